@@ -1,6 +1,6 @@
 import type { CancelSignal } from './cancel.ts'
 
-/** A replacement for AbortController, which belongs to the platforms and not to the language. */
+/** A minimal AbortController. The client uses only standard JavaScript, and AbortController is an API of Node and of browsers. */
 export class Canceller {
   readonly #listeners = new Set<() => void>()
   #isAborted = false

@@ -8,7 +8,7 @@ import { allowWrites, type WriteGuard } from './write-guard.ts'
 
 /** What the client needs from its environment. */
 export type ClientEnv = Pick<Env, 'clock' | 'timers' | 'random' | 'network' | 'compression' | 'crc32c' | 'digest'> & {
-  /** Shows programs their bytes as the platform's own kind: a Buffer of Node prints as text. Must not copy. */
+  /** Wraps bytes in the platform's own type, such as Node's Buffer, before the application gets them. Must not copy them. */
   readonly ownBytes?: (bytes: Uint8Array) => Uint8Array
 }
 
@@ -25,7 +25,7 @@ export interface ClientOptions {
   readonly clientId: string
   /** A function is awaited before each connection, for key stores that have to be opened first. */
   readonly tls?: TlsOptions | (() => Promise<TlsOptions>)
-  /** A function is called before each connection, for a listener that may begin or stop to ask for a sign-in. */
+  /** A function is called before each connection, for a listener that may start or stop requiring authentication. */
   readonly sasl?: SaslCredentials | (() => SaslCredentials | undefined)
   /** Limit for one attempt to connect, including handshakes. */
   readonly connectTimeoutMs?: number
@@ -36,7 +36,7 @@ export interface ClientOptions {
   /** Metadata is refreshed before use when it is older than this. */
   readonly metadataMaxAgeMs?: number
   /**
-   * Idle connections are closed after this time, or half as much again at the latest. This is before Azure drops them silently
+   * Idle connections are closed after 1 to 1.5 times this duration. With the default, that is before Azure drops them silently
    * after 4 minutes.
    */
   readonly idleConnectionMs?: number
@@ -45,13 +45,13 @@ export interface ClientOptions {
    * changes nothing.
    */
   readonly createsTopics?: boolean
-  /** Whether to try again after failures that usually pass. Default: true. */
+  /** Whether to try again after retriable errors. Default: true. */
   readonly retries?: boolean
   /** The pauses between retries. */
   readonly backoff?: Backoff
-  /** Receives a warning for each kind of trouble after which the client tries again. Default: none. */
+  /** Receives a warning for each kind of error that the client retries. Default: none. */
   readonly logger?: Logger | null
-  /** The cluster that the client has to stay on. Default: the cluster of the first bootstrap address that answers. */
+  /** The cluster id that the client accepts; it rejects any other cluster. Default: that of the first bootstrap address that responds. */
   readonly pin?: ClusterPin | undefined
   /** Sees every request that would change the cluster, and may reject it. Default: all are allowed. */
   readonly writeGuard?: WriteGuard
@@ -75,8 +75,8 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     tls: options.tls,
     sasl: options.sasl,
     connectTimeoutMs: options.connectTimeoutMs ?? 10_000,
-    requestTimeoutMs: options.requestTimeoutMs ?? requestTimeoutOf(bootstrap),
-    apiTimeoutMs: options.apiTimeoutMs ?? 2 * requestTimeoutOf(bootstrap),
+    requestTimeoutMs: options.requestTimeoutMs ?? chooseRequestTimeoutMs(bootstrap),
+    apiTimeoutMs: options.apiTimeoutMs ?? 2 * chooseRequestTimeoutMs(bootstrap),
     metadataMaxAgeMs: options.metadataMaxAgeMs ?? 60_000,
     idleConnectionMs: options.idleConnectionMs ?? 150_000,
     createsTopics: options.createsTopics ?? false,
@@ -92,7 +92,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
 const eventHubsHost = /\.servicebus\.(?:windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)\.?$/i
 
 /** Azure Event Hubs may take 20 s for a request, and Microsoft recommends a limit of 60 s. */
-const requestTimeoutOf = (bootstrap: readonly Endpoint[]): number =>
+const chooseRequestTimeoutMs = (bootstrap: readonly Endpoint[]): number =>
   bootstrap.some(({ host }) => eventHubsHost.test(host)) ? 60_000 : 15_000
 
 const defaultPort = 9092
@@ -108,10 +108,16 @@ export function parseBootstrap(text: string): readonly Endpoint[] {
   return endpoints
 }
 
+const protocolPrefix = /[A-Za-z_0-9-]+:\/\//
+/** An IPv6 address in brackets, any other host, or nothing if a port follows. */
+const hostPart = /\[(?<ipv6>[0-9A-Fa-f:.]+)\]|(?<name>[^\s:/[\]]+)|(?=:\d)/
+const portPart = /:(?<port>\d{1,5})/
+const endpointPattern = new RegExp(`^(?:${protocolPrefix.source})?(?:${hostPart.source})(?:${portPart.source})?$`)
+
 function parseEndpoint(text: string): Endpoint {
-  const match = /^(?:[A-Za-z_0-9-]+:\/\/)?(?:\[([0-9A-Fa-f:.]+)\]|([^\s:/[\]]+)|(?=:\d))(?::(\d{1,5}))?$/.exec(text)
-  const host = match === null ? undefined : (match[1] ?? match[2] ?? 'localhost')
-  const port = match?.[3] === undefined ? defaultPort : Number(match[3])
+  const parts = endpointPattern.exec(text)?.groups
+  const host = parts === undefined ? undefined : (parts.ipv6 ?? parts.name ?? 'localhost')
+  const port = parts?.port === undefined ? defaultPort : Number(parts.port)
   if (host === undefined || port < 1 || port > 65_535) throw new TypeError(`not an address: ${text}`)
   return { host, port }
 }

@@ -1,3 +1,5 @@
+// The client side of the bridge, the RPC protocol between Brokerbench's processes. A call has one response, and a stream has many items.
+// Streams use credits for flow control: the server may send one item for each credit, and the client grants more as it consumes them.
 import type { Bridge, CallName, InputOf, ItemOf, OutputOf, StreamName } from './contract.ts'
 import { FailureError, type Failure } from './failure.ts'
 import type { ToMain, ToWindow } from './messages.ts'
@@ -54,18 +56,18 @@ export function bridgeClient(send: (message: ToMain) => void, credits: number = 
         signal?.addEventListener('abort', cancel, { once: true })
         send({ kind: 'call', id, name, input })
       })
-      // A page that polls uses one signal for as long as it is open.
+      // Without this, listeners would pile up, because a page that polls uses one signal for all its calls.
       return response.finally(() => signal?.removeEventListener('abort', cancel)) as Promise<OutputOf<N>>
     },
     stream<N extends StreamName>(name: N, input: InputOf<N>, signal?: AbortSignal): AsyncIterable<ItemOf<N>> {
-      return items(name, input, signal) as AsyncIterable<ItemOf<N>>
+      return readStream(name, input, signal) as AsyncIterable<ItemOf<N>>
     },
   }
 
-  async function* items(name: string, input: unknown, signal: AbortSignal | undefined): AsyncGenerator<unknown, void> {
+  async function* readStream(name: string, input: unknown, signal: AbortSignal | undefined): AsyncGenerator<unknown, void> {
     if (signal?.aborted === true) return
     const id = (lastId += 1)
-    const queue = itemQueue(credits, count => send({ kind: 'credit', id, count }))
+    const queue = createItemQueue(credits, count => send({ kind: 'credit', id, count }))
     streams.set(id, queue)
     const end = () => queue.end()
     signal?.addEventListener('abort', end, { once: true })
@@ -78,6 +80,7 @@ export function bridgeClient(send: (message: ToMain) => void, credits: number = 
       }
     } finally {
       signal?.removeEventListener('abort', end)
+      // A stream that is still registered was not ended by the server, so it has to be cancelled.
       if (streams.delete(id)) send({ kind: 'cancel', id })
     }
   }
@@ -95,14 +98,14 @@ interface ItemQueue<T> {
 }
 
 /** Grants new credits once half of them are used, so that streams of small items need few messages. */
-function itemQueue<T>(credits: number, grant: (count: number) => void): ItemQueue<T> {
-  const waiting: T[] = []
+function createItemQueue<T>(credits: number, grant: (count: number) => void): ItemQueue<T> {
+  const queuedItems: T[] = []
   const ending: { isEnded: boolean; failure: Error | undefined } = { isEnded: false, failure: undefined }
   let wake: () => void = () => undefined
-  let taken = 0
+  let takenSinceGrant = 0
   return {
     push(item) {
-      waiting.push(item)
+      queuedItems.push(item)
       wake()
     },
     end(error) {
@@ -111,17 +114,17 @@ function itemQueue<T>(credits: number, grant: (count: number) => void): ItemQueu
       wake()
     },
     async take() {
-      while (waiting.length === 0 && !ending.isEnded) await new Promise<void>(resolve => (wake = resolve))
-      if (waiting.length === 0) {
+      while (queuedItems.length === 0 && !ending.isEnded) await new Promise<void>(resolve => (wake = resolve))
+      if (queuedItems.length === 0) {
         if (ending.failure !== undefined) throw ending.failure
         return { done: true }
       }
-      taken += 1
-      if (!ending.isEnded && taken >= credits / 2) {
-        grant(taken)
-        taken = 0
+      takenSinceGrant += 1
+      if (!ending.isEnded && takenSinceGrant >= credits / 2) {
+        grant(takenSinceGrant)
+        takenSinceGrant = 0
       }
-      return { done: false, value: waiting.shift() as T }
+      return { done: false, value: queuedItems.shift() as T }
     },
   }
 }

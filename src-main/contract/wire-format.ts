@@ -1,15 +1,17 @@
 import { EncodedJson } from './encoded-json.ts'
 import type { ToWindow } from './messages.ts'
 
+const lengthFieldBytes = 4
+
 /**
- * Encodes a message for the WebSocket. Without binary data it is JSON text. Otherwise it is a binary frame: the length of the
- * JSON as uint32 (big-endian), the JSON in UTF-8, then the binary parts. In the JSON, a Uint8Array is represented as `{"$bytes":
- * length}`, in the order of the binary parts. No object in `views/` has a key `$bytes`.
+ * Encodes a message for the WebSocket between the main process and the UI. Without binary data it is JSON text. Otherwise it is a
+ * binary frame: the length of the JSON as uint32 (big-endian), the JSON in UTF-8, then the blobs (the content of each Uint8Array).
+ * In the JSON, a blob is replaced with `{"$bytes": length}`, in the same order. No real object in a message has a key `$bytes`.
  */
 export function encodeMessage(message: object): string | Uint8Array<ArrayBuffer> {
   if ('value' in message && message.value instanceof EncodedJson)
-    return encodedOk(message as ToWindow & { kind: 'ok' }, message.value)
-  // Most messages contain no binary data, and a replacer takes twice as long as the rest.
+    return wrapEncodedResponse(message as ToWindow & { kind: 'ok' }, message.value)
+  // Most messages contain no binary data, and skip the replacer function below, which is slow.
   if (!holdsBytes(message)) return JSON.stringify(message)
   const blobs: Uint8Array[] = []
   // Reads the original value, because a Node Buffer has already been converted to a plain object in `value`.
@@ -19,24 +21,25 @@ export function encodeMessage(message: object): string | Uint8Array<ArrayBuffer>
     blobs.push(original)
     return { $bytes: original.length }
   })
-  return binaryFrame(new TextEncoder().encode(json), blobs)
+  return buildBinaryFrame(new TextEncoder().encode(json), blobs)
 }
 
 /** Builds the `ok` message around a response that is already JSON, without parsing it. */
-const encodedOk = ({ kind, id }: ToWindow & { kind: 'ok' }, { json }: EncodedJson<unknown>): string =>
+const wrapEncodedResponse = ({ kind, id }: ToWindow & { kind: 'ok' }, { json }: EncodedJson<unknown>): string =>
   `{"kind":"${kind}","id":${id},"value":${json}}`
 
 /** Throws for anything that `encodeMessage` cannot have created. */
 export function decodeMessage(data: string | Uint8Array): unknown {
   if (typeof data === 'string') return JSON.parse(data)
-  if (data.length < 4) throw new Error('message frame too short')
+  if (data.length < lengthFieldBytes) throw new Error('message frame too short')
   const jsonLength = new DataView(data.buffer, data.byteOffset, data.byteLength).getUint32(0)
-  if (jsonLength > data.length - 4) throw new Error('message frame shorter than its length says')
-  let position = 4 + jsonLength
+  if (jsonLength > data.length - lengthFieldBytes) throw new Error('message frame shorter than its length says')
+  // The start of the next blob. Parsing advances it at each `$bytes` placeholder.
+  let position = lengthFieldBytes + jsonLength
   const value = JSON.parse(
-    new TextDecoder('utf-8', { fatal: true }).decode(data.subarray(4, position)),
+    new TextDecoder('utf-8', { fatal: true }).decode(data.subarray(lengthFieldBytes, position)),
     (_key, part: unknown) => {
-      const length = blobLength(part)
+      const length = readBlobLength(part)
       if (length === undefined) return part
       if (length > data.length - position) throw new Error('blob longer than its frame')
       const blob = data.slice(position, position + length)
@@ -51,15 +54,15 @@ export function decodeMessage(data: string | Uint8Array): unknown {
 export function holdsBytes(part: unknown): boolean {
   if (typeof part !== 'object' || part === null) return false
   if (part instanceof Uint8Array) return true
-  for (const inner of Array.isArray(part) ? part : Object.values(part)) if (holdsBytes(inner)) return true
+  for (const child of Array.isArray(part) ? part : Object.values(part)) if (holdsBytes(child)) return true
   return false
 }
 
-function binaryFrame(json: Uint8Array, blobs: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-  const frame = new Uint8Array(blobs.reduce((size, blob) => size + blob.length, 4 + json.length))
+function buildBinaryFrame(json: Uint8Array, blobs: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const frame = new Uint8Array(blobs.reduce((size, blob) => size + blob.length, lengthFieldBytes + json.length))
   new DataView(frame.buffer).setUint32(0, json.length)
-  frame.set(json, 4)
-  let position = 4 + json.length
+  frame.set(json, lengthFieldBytes)
+  let position = lengthFieldBytes + json.length
   for (const blob of blobs) {
     frame.set(blob, position)
     position += blob.length
@@ -67,7 +70,8 @@ function binaryFrame(json: Uint8Array, blobs: readonly Uint8Array[]): Uint8Array
   return frame
 }
 
-function blobLength(part: unknown): number | undefined {
+/** Returns undefined unless `part` is a `$bytes` placeholder. */
+function readBlobLength(part: unknown): number | undefined {
   if (typeof part !== 'object' || part === null || !('$bytes' in part)) return undefined
   const length = part.$bytes
   if (!Number.isSafeInteger(length) || (length as number) < 0) throw new Error('bad blob length')

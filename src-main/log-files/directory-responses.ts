@@ -1,3 +1,5 @@
+// Responds to Kafka requests from the files of a log directory, without a running broker. An ordinary client can then read them.
+// In the responses, `response.zero` provides the default for every field, and -1 means unknown or none, as in Kafka's protocol.
 import { CompressionError, type Compression } from '../../broker-core/kafka/env/codec.ts'
 import { errorCode } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../broker-core/kafka/protocol/api.ts'
@@ -22,9 +24,12 @@ import { directoryEndpoint, type OpenedDirectory } from './opened-directory.ts'
 import type { PartitionFiles } from './partition-files.ts'
 import { storedGroups, storedTopicNames, storedTransactions } from './stored-coordinators.ts'
 
-const earliest = -2
-const latest = -1
-const newest = -3
+// The special timestamps of ListOffsets.
+const earliestTimestamp = -2
+const latestTimestamp = -1
+const maxTimestamp = -3
+
+const readCommitted = 1
 
 interface ApiHandler {
   readonly api: Api
@@ -34,10 +39,10 @@ interface ApiHandler {
 /** Builds the handlers of a simulated broker that has only these files. It supports a few APIs, all read-only. */
 export function createDirectoryHandlers(directory: OpenedDirectory, compression: Compression): ReadonlyMap<number, ApiHandler> {
   const handlers = new Map<number, ApiHandler>()
-  function on<Req, Res>(api: Api<Req, Res>, handle: (body: Req) => Res | Promise<Res>): void {
+  function addHandler<Req, Res>(api: Api<Req, Res>, handle: (body: Req) => Res | Promise<Res>): void {
     handlers.set(api.key, { api, handle: handle as (body: unknown) => unknown })
   }
-  on(apiVersions, () => ({
+  addHandler(apiVersions, () => ({
     ...apiVersions.response.zero,
     apiKeys: [...handlers.values()].map(({ api }) => ({
       apiKey: api.key,
@@ -45,23 +50,25 @@ export function createDirectoryHandlers(directory: OpenedDirectory, compression:
       maxVersion: api.versions[1],
     })),
   }))
-  on(metadata, body => handleMetadata(directory, body))
-  on(listOffsets, body => handleListOffsets(directory, body, compression))
-  on(fetch, body => handleFetch(directory, body))
-  on(describeLogDirs, body => handleDescribeLogDirs(directory, body))
-  for (const { api, handle } of coordinatorHandlers(directory, compression))
+  addHandler(metadata, body => handleMetadata(directory, body))
+  addHandler(listOffsets, body => handleListOffsets(directory, body, compression))
+  addHandler(fetch, body => handleFetch(directory, body))
+  addHandler(describeLogDirs, body => handleDescribeLogDirs(directory, body))
+  for (const { api, handle } of createCoordinatorHandlers(directory, compression))
     handlers.set(api.key, { api, handle: (body, context) => handle(body, context) })
   return handlers
 }
 
 /** Handlers for the group and transaction coordinator APIs, backed by the internal topics. */
-function coordinatorHandlers(directory: OpenedDirectory, compression: Compression): readonly Handler[] {
+function createCoordinatorHandlers(directory: OpenedDirectory, compression: Compression): readonly Handler[] {
   const stored = { directory, compression, nowMs: Date.now }
   const groups = storedGroups(stored)
   const transactions = storedTransactions(stored)
-  const here = { error: 'NONE', nodeId: directory.nodeId, ...directoryEndpoint } as const
+  const thisBroker = { error: 'NONE', nodeId: directory.nodeId, ...directoryEndpoint } as const
   return [
-    findCoordinatorHandler({ coordinators: { find: () => Promise.resolve(here), ensureTopic: () => Promise.resolve(true) } }),
+    findCoordinatorHandler({
+      coordinators: { find: () => Promise.resolve(thisBroker), ensureTopic: () => Promise.resolve(true) },
+    }),
     listGroupsHandler({ groups }),
     describeGroupsHandler({ groups }),
     consumerGroupDescribeHandler({ groups }),
@@ -72,7 +79,7 @@ function coordinatorHandlers(directory: OpenedDirectory, compression: Compressio
   ]
 }
 
-const unreadable = errorCode('UNKNOWN_SERVER_ERROR')
+const ioErrorCode = errorCode('UNKNOWN_SERVER_ERROR')
 
 /** Falls back to `otherwise` on I/O errors: a file that is unreadable or was just deleted must not hide the other partitions. */
 function orOnIoError<T>(read: () => T, otherwise: T): T {
@@ -87,26 +94,27 @@ function orOnIoError<T>(read: () => T, otherwise: T): T {
 type MetadataTopic = ResponseOf<typeof metadata>['topics'][number]
 
 function handleMetadata(directory: OpenedDirectory, body: RequestOf<typeof metadata>): ResponseOf<typeof metadata> {
+  // A topic that the directory lacks is represented by its name.
   const requested = body.topics?.map(({ name }) => directory.topic(name ?? '') ?? name ?? '') ?? directory.topics()
   const { nodeId } = directory
   const topics = requested.map((topic): MetadataTopic => {
-    if (typeof topic === 'string') return { ...noTopic, errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'), name: topic }
-    const count = Math.max(-1, ...topic.partitions.map(it => it.partition)) + 1
-    const held = new Set(topic.partitions.map(it => it.partition))
+    if (typeof topic === 'string') return { ...topicDefaults, errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'), name: topic }
+    const partitionCount = Math.max(-1, ...topic.partitions.map(it => it.partition)) + 1
+    const storedPartitions = new Set(topic.partitions.map(it => it.partition))
     return {
-      ...noTopic,
+      ...topicDefaults,
       name: topic.name,
       topicId: topic.topicId,
       isInternal: topic.name.startsWith('__'),
       // Partitions on other brokers have no leader here.
-      partitions: Array.from({ length: count }, (_, partitionIndex) => ({
-        errorCode: held.has(partitionIndex) ? 0 : errorCode('REPLICA_NOT_AVAILABLE'),
+      partitions: Array.from({ length: partitionCount }, (_, partitionIndex) => ({
+        errorCode: storedPartitions.has(partitionIndex) ? 0 : errorCode('REPLICA_NOT_AVAILABLE'),
         partitionIndex,
-        leaderId: held.has(partitionIndex) ? nodeId : -1,
+        leaderId: storedPartitions.has(partitionIndex) ? nodeId : -1,
         leaderEpoch: -1,
         replicaNodes: [nodeId],
-        isrNodes: held.has(partitionIndex) ? [nodeId] : [],
-        offlineReplicas: held.has(partitionIndex) ? [] : [nodeId],
+        isrNodes: storedPartitions.has(partitionIndex) ? [nodeId] : [],
+        offlineReplicas: storedPartitions.has(partitionIndex) ? [] : [nodeId],
       })),
     }
   })
@@ -114,7 +122,7 @@ function handleMetadata(directory: OpenedDirectory, body: RequestOf<typeof metad
   return { ...metadata.response.zero, brokers, clusterId: directory.clusterId, controllerId: nodeId, topics }
 }
 
-const noTopic: MetadataTopic = {
+const topicDefaults: MetadataTopic = {
   errorCode: 0,
   name: '',
   topicId: 'AAAAAAAAAAAAAAAAAAAAAA',
@@ -131,37 +139,41 @@ async function handleListOffsets(
   const topics: ResponseOf<typeof listOffsets>['topics'][number][] = []
   const yieldToEventLoop = createYielder()
   for (const { name, partitions } of body.topics) {
-    const found: (typeof topics)[number]['partitions'][number][] = []
+    const partitionResults: (typeof topics)[number]['partitions'][number][] = []
     for (const { partitionIndex, timestamp } of partitions) {
-      const none = { partitionIndex, errorCode: 0, timestamp: -1, offset: -1, leaderEpoch: -1 }
+      const noOffset = { partitionIndex, errorCode: 0, timestamp: -1, offset: -1, leaderEpoch: -1 }
       const files = directory.partition(name, partitionIndex)
-      if (files === undefined) found.push({ ...none, errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') })
+      if (files === undefined) partitionResults.push({ ...noOffset, errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') })
       else
-        found.push(
-          orOnIoError(() => ({ ...none, ...offsetAt(files, timestamp, compression) }), { ...none, errorCode: unreadable }),
+        partitionResults.push(
+          orOnIoError(() => ({ ...noOffset, ...findOffset(files, timestamp, compression) }), {
+            ...noOffset,
+            errorCode: ioErrorCode,
+          }),
         )
       await yieldToEventLoop()
     }
-    topics.push({ name, partitions: found })
+    topics.push({ name, partitions: partitionResults })
   }
   return { ...listOffsets.response.zero, topics }
 }
 
-function offsetAt(files: PartitionFiles, timestamp: number, compression: Compression): { timestamp?: number; offset: number } {
-  if (timestamp === earliest) return { offset: files.startOffset() }
-  if (timestamp === latest) return { offset: files.endOffset() }
-  if (timestamp !== newest && timestamp < 0) return { offset: -1 }
-  const found = timestamp === newest ? files.newest() : undefined
-  const batch = timestamp === newest ? found?.batch : files.batchAt(timestamp)
+function findOffset(files: PartitionFiles, timestamp: number, compression: Compression): { timestamp?: number; offset: number } {
+  if (timestamp === earliestTimestamp) return { offset: files.startOffset() }
+  if (timestamp === latestTimestamp) return { offset: files.endOffset() }
+  // The other special timestamps are not supported.
+  if (timestamp !== maxTimestamp && timestamp < 0) return { offset: -1 }
+  const newest = timestamp === maxTimestamp ? files.newest() : undefined
+  const batch = timestamp === maxTimestamp ? newest?.batch : files.batchAt(timestamp)
   if (batch === undefined) return { offset: -1 }
-  const requested = found?.timestampMs ?? timestamp
+  const targetMs = newest?.timestampMs ?? timestamp
   try {
     for (const record of recordsOf(batch, compression))
-      if (record.timestampMs >= requested && record.offset >= files.startOffset())
+      if (record.timestampMs >= targetMs && record.offset >= files.startOffset())
         return { timestamp: record.timestampMs, offset: record.offset }
   } catch (error) {
     if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error
-    // If the batch is damaged, reading it will report that.
+    // The batch is damaged, so its first offset is returned. Fetching from there will report the damage.
     return { timestamp: batchMaxTimestamp(batch, 0), offset: batchBaseOffset(batch, 0) }
   }
   return { offset: -1 }
@@ -170,20 +182,21 @@ function offsetAt(files: PartitionFiles, timestamp: number, compression: Compres
 type FetchedPartition = ResponseOf<typeof fetch>['responses'][number]['partitions'][number]
 
 function handleFetch(directory: OpenedDirectory, body: RequestOf<typeof fetch>): ResponseOf<typeof fetch> {
-  const all = directory.topics()
+  const allTopics = directory.topics()
   let bytesLeft = body.maxBytes
   const responses = body.topics.map(({ topic, topicId, partitions }) => {
-    const found = topic === '' ? all.find(it => it.topicId === topicId) : directory.topic(topic)
+    // Newer versions of Fetch identify a topic by its id, and leave the name empty.
+    const storedTopic = topic === '' ? allTopics.find(it => it.topicId === topicId) : directory.topic(topic)
     return {
       topic,
       topicId,
       partitions: partitions.map(requested => {
-        const files = found?.filesOf.get(requested.partition)
+        const files = storedTopic?.filesOf.get(requested.partition)
         const limits = { isolation: body.isolationLevel, bytesMax: Math.min(requested.partitionMaxBytes, bytesLeft) }
-        const result = orOnIoError(() => fetchedPartition(files, requested, limits), {
-          ...noPartition,
+        const result = orOnIoError(() => fetchPartition(files, requested, limits), {
+          ...partitionDefaults,
           partitionIndex: requested.partition,
-          errorCode: unreadable,
+          errorCode: ioErrorCode,
         })
         bytesLeft -= result.records?.sizeBytes ?? 0
         return result
@@ -193,13 +206,13 @@ function handleFetch(directory: OpenedDirectory, body: RequestOf<typeof fetch>):
   return { ...fetch.response.zero, responses }
 }
 
-function fetchedPartition(
+function fetchPartition(
   files: PartitionFiles | undefined,
   requested: { readonly partition: number; readonly fetchOffset: number },
   limits: { readonly isolation: number; readonly bytesMax: number },
 ): FetchedPartition {
   const base: FetchedPartition = {
-    ...noPartition,
+    ...partitionDefaults,
     partitionIndex: requested.partition,
     errorCode: files === undefined ? errorCode('UNKNOWN_TOPIC_OR_PARTITION') : 0,
   }
@@ -213,12 +226,12 @@ function fetchedPartition(
   return {
     ...base,
     ...bounds,
-    abortedTransactions: limits.isolation === 1 ? [...files.aborted(requested.fetchOffset, endOffset)] : null,
+    abortedTransactions: limits.isolation === readCommitted ? [...files.aborted(requested.fetchOffset, endOffset)] : null,
     records: { chunks: [bytes], sizeBytes: bytes.length },
   }
 }
 
-const noPartition: FetchedPartition = {
+const partitionDefaults: FetchedPartition = {
   partitionIndex: 0,
   errorCode: 0,
   highWatermark: -1,

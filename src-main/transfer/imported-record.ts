@@ -8,7 +8,7 @@ export interface ImportedRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly ImportedHeader[]
-  /** The envelopes that an export wrote beside the key and value, as JSON. */
+  /** From an exported file: for the key and the value, JSON that names the schema with which it was encoded (its envelope). */
   readonly envelopes?: Readonly<Record<'key' | 'value', string | undefined>>
 }
 
@@ -27,12 +27,15 @@ export function base64Bytes(text: string): Uint8Array {
   return Uint8Array.from(Buffer.from(text, 'base64'))
 }
 
+const spreadsheetNumber = /^\d+(?:[.,]\d+)?(?:E\+?\d+)?$/i
+
 /** Parses a partition number, which spreadsheets may write as `3.0`, `3,0` or `3E+00`. Returns undefined for an empty string and for -1. */
 export function partitionNumber(text: string): number | undefined {
-  const typed = text.trim()
-  if (typed === '' || typed === '-1') return undefined
-  const partition = /^\d+(?:[.,]\d+)?(?:E\+?\d+)?$/i.test(typed) ? Number(typed.replace(',', '.')) : Number.NaN
-  if (!Number.isInteger(partition) || partition > 1_000_000) throw new Error(`“${typed.slice(0, 40)}” is not a partition number`)
+  const trimmed = text.trim()
+  if (trimmed === '' || trimmed === '-1') return undefined
+  const partition = spreadsheetNumber.test(trimmed) ? Number(trimmed.replace(',', '.')) : Number.NaN
+  if (!Number.isInteger(partition) || partition > 1_000_000)
+    throw new Error(`“${trimmed.slice(0, 40)}” is not a partition number`)
   return partition
 }
 
@@ -40,23 +43,31 @@ export function partitionNumber(text: string): number | undefined {
 export interface TimesOfFile {
   /** Applies to times without a time zone. */
   readonly timeZone: string
+  /** The order of day and month in a date such as 03/04/2026. Null if it is unknown. */
   readonly dateOrder: DateOrder | null
-  /** Notes for the user on how timestamps were interpreted. */
+  /** Notes for the user on how timestamps were interpreted. `importedTime` adds to them. */
   readonly notes: Set<string>
 }
 
-/** Parses a timestamp. Returns undefined for an empty string and for -1, Kafka's value for no timestamp. Throws if it is invalid. */
+const notesMax = 10
+/** A number with fewer digits is always taken as milliseconds. The unit of a longer one is guessed, unless it is known. */
+const guessedUnitDigitsMin = 9
+
+/**
+ * Parses a timestamp. Returns undefined for an empty string and for -1, Kafka's value for no timestamp. Throws if it is invalid.
+ * `areMilliseconds` says that the file's numeric timestamps are known to be in milliseconds.
+ */
 export function importedTime(text: string, areMilliseconds: boolean, times: TimesOfFile): number | undefined {
-  const typed = text.trim()
-  if (typed === '' || typed === '-1') return undefined
-  if (/^\d+$/.test(typed) && (areMilliseconds || typed.length < 9)) return milliseconds(typed)
-  const parsed = parseTime(typed, { timeZone: times.timeZone, nowMs: null, dateOrder: times.dateOrder })
-  if ('problem' in parsed) throw new Error(`invalid time “${typed.slice(0, 40)}”: ${parsed.problem}`)
-  if (parsed.note !== null && times.notes.size < 10) times.notes.add(`The time ${typed.slice(0, 40)}: ${parsed.note}.`)
+  const trimmed = text.trim()
+  if (trimmed === '' || trimmed === '-1') return undefined
+  if (/^\d+$/.test(trimmed) && (areMilliseconds || trimmed.length < guessedUnitDigitsMin)) return parseMilliseconds(trimmed)
+  const parsed = parseTime(trimmed, { timeZone: times.timeZone, nowMs: null, dateOrder: times.dateOrder })
+  if ('problem' in parsed) throw new Error(`invalid time “${trimmed.slice(0, 40)}”: ${parsed.problem}`)
+  if (parsed.note !== null && times.notes.size < notesMax) times.notes.add(`The time ${trimmed.slice(0, 40)}: ${parsed.note}.`)
   return parsed.timestampMs
 }
 
-function milliseconds(digits: string): number {
+function parseMilliseconds(digits: string): number {
   const ms = Number(digits)
   if (!Number.isSafeInteger(ms))
     throw new Error(`the time ${digits} is too large to be in milliseconds. Import without keeping the timestamps`)

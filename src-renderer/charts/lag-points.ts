@@ -1,3 +1,4 @@
+// Converts between lags and the points of a chart. A lag may be exact, only a lower bound (`at-least`), or unknown.
 import { knownRecords, type Lag, toLag } from '../../src-main/contract/lag.ts'
 import type { GroupLagLine } from '../../src-main/contract/views/groups.ts'
 import type { TimelineLag } from '../../src-main/contract/views/timeline.ts'
@@ -10,7 +11,7 @@ export const toLagPoint = ({ atMs, lag }: { readonly atMs: number; readonly lag:
   ...(lag.kind === 'at-least' && { isLowerBound: true }),
 })
 
-/** Converts stored samples, with a null at the start of each gap. */
+/** Converts stored samples. Where sampling was interrupted (`gapSinceMs`), a point without a value is inserted to break the line. */
 export const toStoredLagPoints = (samples: TimelineLag['samples']): ChartPoint[] =>
   samples.flatMap(sample => {
     const { atMs, gapSinceMs } = sample
@@ -22,7 +23,12 @@ export const toStoredLagPoints = (samples: TimelineLag['samples']): ChartPoint[]
 export const fromLagPoint = ({ value, isLowerBound }: Omit<ChartPoint, 'atMs'>): Lag =>
   value !== null && isLowerBound === true ? { kind: 'at-least', records: value } : toLag(value)
 
+/** Converts a group's history, which has parallel arrays. `key` selects the lag in records, or the age of the oldest unread record. */
 export function toLinePoints(line: GroupLagLine, key: 'lags' | 'ages' = 'lags'): ChartPoint[] {
-  const lowerBounds = new Set(line.lowerBounds)
-  return line.atMs.map((atMs, at) => ({ atMs, value: line[key][at] ?? null, ...(lowerBounds.has(at) && { isLowerBound: true }) }))
+  const lowerBoundIndexes = new Set(line.lowerBounds)
+  return line.atMs.map((atMs, index) => ({
+    atMs,
+    value: line[key][index] ?? null,
+    ...(lowerBoundIndexes.has(index) && { isLowerBound: true }),
+  }))
 }

@@ -1,31 +1,43 @@
 import { durationOfResetMs } from '../../kafka/model/offset-reset.ts'
 
-/** The settings of a group that the leaders of its partitions follow (KIP-1240). */
+/** The settings of a share group that the partition leaders apply (KIP-1240). */
 export interface ShareSettings {
   readonly lockDurationMs: number
   readonly deliveryCountLimit: number
   readonly recordLocksMax: number
+  /** `backMs` is the duration of `by_duration:…`. */
   readonly offsetReset: 'earliest' | 'latest' | { readonly backMs: number }
   readonly readsCommitted: boolean
+  /** Whether members may renew their locks on acquired records. */
   readonly mayRenew: boolean
 }
 
-/** `own` are the settings of the group. The controller has checked them, but a broker's bounds may have changed since. */
-export function shareSettingsOf(own: ReadonlyMap<string, string>, brokerNumber: (property: string) => number): ShareSettings {
-  const text = (name: string) => own.get(`share.${name}`)?.trim()
-  const number = (name: string): number => {
-    const given = text(name)
-    if (given === undefined) return brokerNumber(`group.share.${name}`)
-    return Math.min(Math.max(Number(given), brokerNumber(`group.share.min.${name}`)), brokerNumber(`group.share.max.${name}`))
+/**
+ * Reads a group's `share.*` configs, with the broker's `group.share.*` configs as the defaults for numbers. Numbers are clamped to the
+ * broker's minimum and maximum, which may have changed since the controller validated them.
+ */
+export function shareSettingsOf(
+  groupConfigs: ReadonlyMap<string, string>,
+  readBrokerNumber: (property: string) => number,
+): ShareSettings {
+  const readText = (name: string) => groupConfigs.get(`share.${name}`)?.trim()
+  const readNumber = (name: string): number => {
+    const given = readText(name)
+    if (given === undefined) return readBrokerNumber(`group.share.${name}`)
+    return Math.min(
+      Math.max(Number(given), readBrokerNumber(`group.share.min.${name}`)),
+      readBrokerNumber(`group.share.max.${name}`),
+    )
   }
-  const reset = text('auto.offset.reset') ?? 'latest'
-  const backMs = durationOfResetMs(reset)
+  const resetPolicy = readText('auto.offset.reset') ?? 'latest'
+  const backMs = durationOfResetMs(resetPolicy)
+  const resetPosition = resetPolicy.toLowerCase() === 'earliest' ? 'earliest' : 'latest'
   return {
-    lockDurationMs: number('record.lock.duration.ms'),
-    deliveryCountLimit: number('delivery.count.limit'),
-    recordLocksMax: number('partition.max.record.locks'),
-    offsetReset: backMs === undefined ? (reset.toLowerCase() === 'earliest' ? 'earliest' : 'latest') : { backMs },
-    readsCommitted: text('isolation.level')?.toLowerCase() === 'read_committed',
-    mayRenew: text('renew.acknowledge.enable')?.toLowerCase() !== 'false',
+    lockDurationMs: readNumber('record.lock.duration.ms'),
+    deliveryCountLimit: readNumber('delivery.count.limit'),
+    recordLocksMax: readNumber('partition.max.record.locks'),
+    offsetReset: backMs === undefined ? resetPosition : { backMs },
+    readsCommitted: readText('isolation.level')?.toLowerCase() === 'read_committed',
+    mayRenew: readText('renew.acknowledge.enable')?.toLowerCase() !== 'false',
   }
 }

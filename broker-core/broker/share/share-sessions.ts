@@ -1,3 +1,5 @@
+// Share sessions (KIP-932), which work like fetch sessions: the broker remembers the partitions that a member of a share group fetches.
+// Each request has an epoch: 0 opens the session, 1, 2, 3 and so on continue it, and -1 closes it.
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import { WatchList } from '../replication/delayed/watch-list.ts'
 import type { SharePartition } from './share-partition.ts'
@@ -9,7 +11,10 @@ const epochMax = 2_147_483_647
 export interface SessionEntry {
   readonly topicId: string
   readonly partition: number
-  /** Undefined unless this broker leads the partition and the user may read it. */
+  /**
+   * The group's delivery state in this partition, which the session detaches from when it no longer needs it. Undefined unless this
+   * broker leads the partition and the user may read it.
+   */
   share: SharePartition | undefined
 }
 
@@ -23,8 +28,9 @@ export class ShareSession {
   readonly groupId: string
   readonly memberId: string
   readonly connectionId: number
+  /** Notifies its watchers when the session ends. */
   readonly ended = new WatchList()
-  /** That of its next request. */
+  /** The epoch that the next request must have. */
   epoch = 1
   readonly #entries = new Map<string, SessionEntry>()
   #isEnded = false
@@ -42,7 +48,7 @@ export class ShareSession {
     return this.#entries.size
   }
 
-  /** Each request begins with another partition, so that a full one cannot starve the others. */
+  /** Returns the entries, starting with a different one for each request, so that a busy partition cannot starve the others. */
   entriesInTurn(): SessionEntry[] {
     const entries = [...this.#entries.values()]
     const first = Math.max(0, this.epoch - 1) % Math.max(1, entries.length)
@@ -63,10 +69,11 @@ export class ShareSession {
     this.#entries.delete(key)
   }
 
-  end(heldRecords: 'release' | 'keep'): void {
+  /** `release` makes the records that the member has acquired available again, and `keep` leaves them with the member. */
+  end(acquiredRecords: 'release' | 'keep'): void {
     this.#isEnded = true
     for (const { share } of this.#entries.values()) {
-      if (heldRecords === 'release') share?.deliveries?.release(this.memberId)
+      if (acquiredRecords === 'release') share?.deliveries?.release(this.memberId)
       share?.detach()
     }
     this.#entries.clear()
@@ -84,24 +91,24 @@ export class ShareSessions {
     this.#sessionsMax = sessionsMax
   }
 
-  /** A member that opens a second session keeps its records. */
+  /** Replaces the member's previous session, if any. The member keeps the records that it has acquired. */
   open(groupId: string, memberId: string, connection: SessionConnection): ShareSession | KafkaErrorName {
-    const former = this.#byMember.get(keyOf(groupId, memberId))
-    if (former !== undefined) this.#end(former, 'keep')
+    const previousSession = this.#byMember.get(toMemberKey(groupId, memberId))
+    if (previousSession !== undefined) this.#end(previousSession, 'keep')
     if (this.#byMember.size >= this.#sessionsMax) return 'SHARE_SESSION_LIMIT_REACHED'
     const { connectionId } = connection
     const session = new ShareSession(groupId, memberId, connectionId)
-    const others = this.#byConnection.get(connectionId)
-    this.#byMember.set(keyOf(groupId, memberId), session)
-    this.#byConnection.set(connectionId, (others ?? new Set<ShareSession>()).add(session))
-    if (others === undefined) connection.whenClosed?.(() => this.#disconnected(connectionId))
+    const connectionSessions = this.#byConnection.get(connectionId)
+    this.#byMember.set(toMemberKey(groupId, memberId), session)
+    this.#byConnection.set(connectionId, (connectionSessions ?? new Set<ShareSession>()).add(session))
+    if (connectionSessions === undefined) connection.whenClosed?.(() => this.#disconnected(connectionId))
     return session
   }
 
-  /** The session of a later request, which uses up its epoch. */
+  /** Finds the session for a request that continues or closes it. Checks the request's epoch, and advances the session to the next. */
   resume(groupId: string, memberId: string, epoch: number): ShareSession | KafkaErrorName {
     if (epoch === openingEpoch) return 'INVALID_SHARE_SESSION_EPOCH'
-    const session = this.#byMember.get(keyOf(groupId, memberId))
+    const session = this.#byMember.get(toMemberKey(groupId, memberId))
     if (session === undefined) return 'SHARE_SESSION_NOT_FOUND'
     if (epoch === closingEpoch) return session
     if (epoch !== session.epoch) return 'INVALID_SHARE_SESSION_EPOCH'
@@ -109,7 +116,7 @@ export class ShareSessions {
     return session
   }
 
-  /** SH-12 */
+  /** SH-12: closing a session releases the records that its member has acquired. */
   close(session: ShareSession): void {
     this.#end(session, 'release')
   }
@@ -119,11 +126,12 @@ export class ShareSessions {
     this.#byConnection.delete(connectionId)
   }
 
-  #end(session: ShareSession, heldRecords: 'release' | 'keep'): void {
-    this.#byMember.delete(keyOf(session.groupId, session.memberId))
+  #end(session: ShareSession, acquiredRecords: 'release' | 'keep'): void {
+    this.#byMember.delete(toMemberKey(session.groupId, session.memberId))
     this.#byConnection.get(session.connectionId)?.delete(session)
-    session.end(heldRecords)
+    session.end(acquiredRecords)
   }
 }
 
-const keyOf = (groupId: string, memberId: string): string => `${memberId.length} ${memberId}${groupId}`
+/** The length prefix keeps different pairs of ids from giving the same key. */
+const toMemberKey = (groupId: string, memberId: string): string => `${memberId.length} ${memberId}${groupId}`

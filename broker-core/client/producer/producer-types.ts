@@ -57,17 +57,17 @@ export interface ConsumerGroupMetadata {
   readonly groupInstanceId: string | null
 }
 
-/** Why a batch was closed. `alongside`: a batch of another partition was due at the same broker. */
+/** Why a batch was closed. `alongside` means that it was sent early, with another partition's batch for the same broker. */
 export type CloseReason = 'full' | 'linger' | 'flush' | 'alongside'
 
-interface AboutBatch {
+interface BatchIdentity {
   readonly topic: string
   readonly partition: number
   /** The number of the batch within this producer. */
   readonly batch: number
 }
 
-interface BatchInRequest extends AboutBatch {
+interface BatchInRequest extends BatchIdentity {
   readonly records: number
   readonly bytes: number
   /** The sequence number of the first record; -1 without idempotence. */
@@ -76,8 +76,8 @@ interface BatchInRequest extends AboutBatch {
 
 /** Events of a producer, for monitoring. */
 export type ProducerEvent =
-  | (AboutBatch & { readonly type: 'recordAppended'; readonly records: number; readonly bytes: number })
-  | (AboutBatch & {
+  | (BatchIdentity & { readonly type: 'recordAppended'; readonly records: number; readonly bytes: number })
+  | (BatchIdentity & {
       readonly type: 'batchClosed'
       readonly reason: CloseReason
       readonly records: number
@@ -90,6 +90,6 @@ export type ProducerEvent =
       readonly batches: readonly BatchInRequest[]
     }
   | { readonly type: 'requestAnswered'; readonly request: number; readonly brokerId: number }
-  | (AboutBatch & { readonly type: 'batchAcknowledged'; readonly baseOffset: number })
-  | (AboutBatch & { readonly type: 'batchRetried'; readonly error: KafkaClientError; readonly pauseMs: number })
-  | (AboutBatch & { readonly type: 'batchFailed'; readonly error: KafkaClientError })
+  | (BatchIdentity & { readonly type: 'batchAcknowledged'; readonly baseOffset: number })
+  | (BatchIdentity & { readonly type: 'batchRetried'; readonly error: KafkaClientError; readonly pauseMs: number })
+  | (BatchIdentity & { readonly type: 'batchFailed'; readonly error: KafkaClientError })

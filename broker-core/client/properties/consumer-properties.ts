@@ -61,33 +61,34 @@ export interface ConsumerProperties<K = Uint8Array, V = Uint8Array> extends Clie
 
 export type ConsumerValues<K, V> = Values<ConsumerProperties<K, V>>
 
-/** The names of Java's classes for them, for properties that were copied from a program in Java. */
+/** Java's class names for the assignors are accepted too, so that properties can be copied from a Java program. */
 const assignorClasses: Readonly<Record<string, AssignorName>> = {
   RangeAssignor: 'range',
   RoundRobinAssignor: 'roundrobin',
   StickyAssignor: 'sticky',
   CooperativeStickyAssignor: 'cooperative-sticky',
 }
-const assignorOf = (name: string): string =>
+const toAssignorName = (name: string): string =>
   assignorClasses[name.replace(/^(class )?org\.apache\.kafka\.clients\.consumer\./, '')] ?? name
 
 const assignorNames: readonly AssignorName[] = ['range', 'roundrobin', 'sticky', 'cooperative-sticky']
 
-const assignors: PropertyRule<AssignorName | readonly AssignorName[]> = {
+/** A rule has a property's default (`fallback`), and parses a given value or says what is `expected` instead. */
+const assignorsRule: PropertyRule<AssignorName | readonly AssignorName[]> = {
   fallback: ['range', 'cooperative-sticky'],
   read(given) {
-    const names = typeof given === 'string' ? given.split(',').map(name => assignorOf(name.trim())) : given
-    const isRight = Array.isArray(names) && names.length > 0 && names.every(name => assignorNames.includes(name as AssignorName))
-    return isRight ? { value: names as AssignorName[] } : { expected: `one or more of ${assignorNames.join(', ')}` }
+    const names = typeof given === 'string' ? given.split(',').map(name => toAssignorName(name.trim())) : given
+    const isValid = Array.isArray(names) && names.length > 0 && names.every(name => assignorNames.includes(name as AssignorName))
+    return isValid ? { value: names as AssignorName[] } : { expected: `one or more of ${assignorNames.join(', ')}` }
   },
 }
 
-const reset: PropertyRule<string> = {
+const offsetResetRule: PropertyRule<string> = {
   fallback: 'latest',
   read(given) {
     const value = String(given).trim()
-    const isRight = ['earliest', 'latest', 'none'].includes(value) || durationOfResetMs(value) !== undefined
-    return isRight ? { value } : { expected: 'earliest, latest, none or by_duration: with a duration such as P1DT12H' }
+    const isValid = ['earliest', 'latest', 'none'].includes(value) || durationOfResetMs(value) !== undefined
+    return isValid ? { value } : { expected: 'earliest, latest, none or by_duration: with a duration such as P1DT12H' }
   },
 }
 
@@ -97,9 +98,10 @@ export function offsetResetAt(value: string, nowMs: number): OffsetSpec | 'none'
   return { timestampMs: Math.max(0, Math.floor(nowMs - (durationOfResetMs(value) ?? 0))) }
 }
 
+/** The first argument of each rule is the default. The second one of `wholeNumber` is the minimum. */
 export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {
   const isDeserializer = (given: unknown): given is Deserializer<never> => isFunction(given)
-  // Without a deserializer, keys and values are bytes, as their types say.
+  // The cast is safe: without a deserializer, `K` and `V` default to bytes.
   const bytes = deserializers.bytes as unknown as Deserializer<never>
   const deserializer = objectProperty(bytes, isDeserializer, 'a function, such as deserializers.string')
   return {
@@ -107,7 +109,7 @@ export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {
     'group.id': textOrNull,
     'key.deserializer': deserializer,
     'value.deserializer': deserializer,
-    'auto.offset.reset': reset,
+    'auto.offset.reset': offsetResetRule,
     'enable.auto.commit': booleanProperty(true),
     'auto.commit.interval.ms': wholeNumber(5_000),
     'isolation.level': oneOf('read_uncommitted', ['read_uncommitted', 'read_committed']),
@@ -120,7 +122,7 @@ export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {
     'group.protocol': oneOf('classic', ['classic', 'consumer']),
     'group.remote.assignor': textOrNull,
     'group.instance.id': textOrNull,
-    'partition.assignment.strategy': assignors,
+    'partition.assignment.strategy': assignorsRule,
     'session.timeout.ms': wholeNumber(45_000, 1),
     'heartbeat.interval.ms': wholeNumber(3_000, 1),
     'allow.auto.create.topics': booleanProperty(true),

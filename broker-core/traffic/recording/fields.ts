@@ -1,3 +1,6 @@
+// Decodes a recorded request or response for display, as one line for each field. A recording may have only the beginning of a frame.
+// The decoding follows the message's layout, which describes one version of a value: as a struct (`parts`), an array (`elements`), a
+// nullable struct (`unlessNull`), or else a primitive.
 import { Reader } from '../../kafka/base/bytes/reader.ts'
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
@@ -21,7 +24,7 @@ interface Field {
 
 export interface MessageFields {
   readonly fields: readonly Field[]
-  /** Why the fields end before the message does. */
+  /** Why the fields end before the message does. `cut` means that the rest was not recorded. */
   readonly end: 'cut' | 'malformed' | null
 }
 
@@ -35,7 +38,8 @@ export interface FrameStart {
 export function decodeFields(api: Api, version: number, side: 'request' | 'response', frame: FrameStart): MessageFields {
   const walk = new FieldWalk(frame, api)
   try {
-    walk.header(from => (side === 'request' ? readRequestHeader(from, () => api) : readResponseHeader(from, api, version)))
+    walk.header(reader => (side === 'request' ? readRequestHeader(reader, () => api) : readResponseHeader(reader, api, version)))
+    // The body has no name and no line of its own. Its depth of -1 puts its fields at depth 0.
     walk.value('', api[side].layout({ version, flexible: version >= api.flexibleSince }), -1)
     return { fields: walk.fields, end: frame.bytes.length < frame.sizeBytes ? 'cut' : null }
   } catch (error) {
@@ -61,118 +65,134 @@ const batchHeader = struct({
   recordCount: int32,
 })
 
+/** Reads a frame from its start, and collects the lines in `fields`. */
 class FieldWalk {
   readonly fields: Field[] = []
   /** Its limit is the size of the original frame, not of the recorded bytes, because lengths and counts are validated against it. */
-  readonly #from: Reader
+  readonly #reader: Reader
   readonly #api: Api
   readonly #mayHaveSecrets: boolean
 
   constructor({ bytes, sizeBytes }: FrameStart, api: Api) {
-    this.#from = new Reader(bytes, 0, sizeBytes)
+    this.#reader = new Reader(bytes, 0, sizeBytes)
     this.#api = api
     this.#mayHaveSecrets = mayHaveSecrets(api)
   }
 
-  header(read: (from: Reader) => { readonly correlationId: number }): void {
-    const { correlationId } = read(this.#from)
+  header(read: (reader: Reader) => { readonly correlationId: number }): void {
+    const { correlationId } = read(this.#reader)
     const value = `id ${correlationId}`
     // A request header may have unknown tagged fields, which could hold secrets.
     if (this.#mayHaveSecrets) this.fields.push({ depth: 0, name: 'header', value, hex: '' })
-    else this.#add('header', value, 0, 0)
+    else this.#addLine('header', value, 0, 0)
   }
 
-  value(name: string, layout: Layout<unknown>, depth: number, setting?: string): unknown {
-    const from = this.#from
-    const start = from.position
+  /**
+   * Reads a value and adds its lines. Returns the value if it is a primitive. `configName` is the preceding `name` field of the same
+   * struct, which tells whether the value of a config is a secret.
+   */
+  value(name: string, layout: Layout<unknown>, depth: number, configName?: string): unknown {
+    const reader = this.#reader
+    const start = reader.position
     const { elements, parts, unlessNull } = layout
-    if (parts !== undefined) return this.#struct(name, parts, depth)
-    this.#need(layout.sizeBytesMin)
+    if (parts !== undefined) return this.#readStruct(name, parts, depth)
+    this.#requireRecorded(layout.sizeBytesMin)
     if (unlessNull !== undefined) {
-      const isNull = from.int8() < 0
-      this.#add(name, isNull ? 'null' : 'present', depth, start)
+      const isNull = reader.int8() < 0
+      this.#addLine(name, isNull ? 'null' : 'present', depth, start)
       return isNull || this.value('', unlessNull, depth)
     }
-    if (elements === undefined) return this.#leaf(name, layout, depth, setting)
-    const count = elements.readCount(from)
-    this.#add(name, count < 0 ? 'null' : String(count), depth, start)
+    if (elements === undefined) return this.#readPrimitive(name, layout, depth, configName)
+    const count = elements.readCount(reader)
+    this.#addLine(name, count < 0 ? 'null' : String(count), depth, start)
     for (let index = 0; index < count; index++)
-      if (elements.layout.parts === undefined) this.#leaf(name, elements.layout, depth + 1, undefined, `[${index}]`)
+      if (elements.layout.parts === undefined) this.#readPrimitive(name, elements.layout, depth + 1, undefined, `[${index}]`)
       else this.value('', elements.layout, depth)
     return undefined
   }
 
-  #struct(name: string, { plain, tagged }: StructParts, depth: number): void {
-    if (name !== '') this.#add(name, '', depth, this.#from.position)
-    let setting: string | undefined
+  #readStruct(name: string, { plain, tagged }: StructParts, depth: number): void {
+    if (name !== '') this.#addLine(name, '', depth, this.#reader.position)
+    let configName: string | undefined
     for (const field of plain) {
-      const value = this.value(field.name, field.layout, depth + 1, setting)
-      if (field.name === 'name' && typeof value === 'string') setting = value
+      const value = this.value(field.name, field.layout, depth + 1, configName)
+      if (field.name === 'name' && typeof value === 'string') configName = value
     }
-    if (tagged !== undefined) this.#tagged(tagged, depth + 1)
+    if (tagged !== undefined) this.#readTaggedFields(tagged, depth + 1)
   }
 
   /** Nearly every struct ends with a zero count of tagged fields, which is not shown as a line. */
-  #tagged(known: NonNullable<StructParts['tagged']>, depth: number): void {
-    const from = this.#from
-    this.#need(1)
-    const start = from.position
-    const count = from.unsignedVarint()
-    if (count > 0) this.#add('taggedFields', String(count), depth, start)
+  #readTaggedFields(knownFields: NonNullable<StructParts['tagged']>, depth: number): void {
+    const reader = this.#reader
+    this.#requireRecorded(1)
+    const start = reader.position
+    const count = reader.unsignedVarint()
+    if (count > 0) this.#addLine('taggedFields', String(count), depth, start)
     for (let index = 0; index < count; index++) {
-      this.#need(2)
-      const tagStart = from.position
-      const tag = from.unsignedVarint()
-      const sizeBytes = from.unsignedVarint()
-      const field = known.find(it => it.tag === tag)
-      if (field === undefined) from.advance(sizeBytes)
-      if (field === undefined && this.#mayHaveSecrets) this.#hide(`tag ${tag}`, depth + 1)
-      else this.#add(`tag ${tag}`, `${sizeBytes} bytes`, depth + 1, tagStart)
+      this.#requireRecorded(2)
+      const tagStart = reader.position
+      const tag = reader.unsignedVarint()
+      const sizeBytes = reader.unsignedVarint()
+      const field = knownFields.find(it => it.tag === tag)
+      if (field === undefined) reader.advance(sizeBytes)
+      if (field === undefined && this.#mayHaveSecrets) this.#addRedactedLine(`tag ${tag}`, depth + 1)
+      else this.#addLine(`tag ${tag}`, `${sizeBytes} bytes`, depth + 1, tagStart)
       if (field !== undefined) this.value(field.name, field.layout, depth + 1)
     }
   }
 
-  #leaf(name: string, layout: Layout<unknown>, depth: number, setting: string | undefined, label = name): unknown {
-    this.#need(layout.sizeBytesMin)
-    const start = this.#from.position
-    const value = layout.read(this.#from)
-    if (typeof value !== 'object') this.#need(0)
-    if (this.#mayHaveSecrets && !mayBeShown(this.#api, name, value, setting)) this.#hide(label, depth)
-    else if (isRecords(value)) this.#records(value, depth, start)
-    else this.#add(label, valueText(name, value), depth, start)
+  #readPrimitive(name: string, layout: Layout<unknown>, depth: number, configName: string | undefined, label = name): unknown {
+    this.#requireRecorded(layout.sizeBytesMin)
+    const start = this.#reader.position
+    const value = layout.read(this.#reader)
+    // A string or number must have been recorded completely. Bytes and records (objects) may be truncated.
+    if (typeof value !== 'object') this.#requireRecorded(0)
+    if (this.#mayHaveSecrets && !mayBeShown(this.#api, name, value, configName)) this.#addRedactedLine(label, depth)
+    else if (isRecords(value)) this.#addRecords(value, depth, start)
+    else this.#addLine(label, formatValue(name, value), depth, start)
     return value
   }
 
-  /** Also decodes the header of the first batch. */
-  #records({ chunks: [kept], sizeBytes }: Records, depth: number, start: number): void {
-    const from = this.#from
-    const end = from.position
-    const hasHeader = kept !== undefined && kept.length >= batchHeaderBytes && batchMagic(kept, 0) === currentMagic
-    if (hasHeader) from.position = end - sizeBytes
-    this.#add('records', `${sizeBytes} bytes`, depth, start)
+  /** Adds the lines for records that have just been read. If the first batch's header was recorded, goes back to decode that too. */
+  #addRecords({ chunks: [recordedBytes], sizeBytes }: Records, depth: number, start: number): void {
+    const reader = this.#reader
+    const end = reader.position
+    const hasHeader =
+      recordedBytes !== undefined && recordedBytes.length >= batchHeaderBytes && batchMagic(recordedBytes, 0) === currentMagic
+    if (hasHeader) reader.position = end - sizeBytes
+    this.#addLine('records', `${sizeBytes} bytes`, depth, start)
     if (!hasHeader) return
     this.value('', batchHeader.layout({ version: 0, flexible: false }), depth)
-    this.#add('rest', `${end - from.position} bytes`, depth + 1, from.advance(end - from.position))
+    const restBytes = end - reader.position
+    const restStart = reader.advance(restBytes)
+    this.#addLine('rest', `${restBytes} bytes`, depth + 1, restStart)
   }
 
-  #need(sizeBytes: number): void {
-    if (this.#from.position + sizeBytes > this.#from.bytes.length) this.#from.fail('the bytes end')
+  /** Throws WireFormatError unless the recording reaches this many bytes beyond the current position. */
+  #requireRecorded(sizeBytes: number): void {
+    if (this.#reader.position + sizeBytes > this.#reader.bytes.length) this.#reader.fail('the bytes end')
   }
 
-  #add(name: string, value: string, depth: number, start: number): void {
-    this.fields.push({ depth, name: snakeCase(name), value, hex: hexText(this.#from.bytes.subarray(start, this.#from.position)) })
+  /** The line shows the bytes from `start` up to the current position. */
+  #addLine(name: string, value: string, depth: number, start: number): void {
+    this.fields.push({
+      depth,
+      name: toSnakeCase(name),
+      value,
+      hex: formatHex(this.#reader.bytes.subarray(start, this.#reader.position)),
+    })
   }
 
-  #hide(name: string, depth: number): void {
-    this.fields.push({ depth, name: snakeCase(name), value: null, hex: null })
+  #addRedactedLine(name: string, depth: number): void {
+    this.fields.push({ depth, name: toSnakeCase(name), value: null, hex: null })
   }
 }
 
 const isRecords = (value: unknown): value is Records => typeof value === 'object' && value !== null && 'chunks' in value
-const snakeCase = (name: string): string => name.replace(/[A-Z]/g, letter => `_${letter.toLowerCase()}`)
-const hexText = (bytes: Uint8Array): string => Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join(' ')
+const toSnakeCase = (name: string): string => name.replace(/[A-Z]/g, letter => `_${letter.toLowerCase()}`)
+const formatHex = (bytes: Uint8Array): string => Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join(' ')
 
-function valueText(name: string, value: unknown): string {
+function formatValue(name: string, value: unknown): string {
   if (typeof value === 'number' && /[eE]rrorCode$/.test(name)) return `${value}, ${value === 0 ? 'none' : errorName(value)}`
   if (typeof value === 'string') return JSON.stringify(value)
   return typeof value === 'object' && value !== null ? 'bytes' : String(value)

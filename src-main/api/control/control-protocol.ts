@@ -4,20 +4,20 @@ import type { SliceProgress } from '../../contract/views/slices.ts'
 /**
  * The control socket, through which the CLI and MCP reach a running app or proxy. A client sends one line of JSON, with the `token` from
  * `running.json` and a `request`. The server sends one line for each item of a stream, then a last line, and closes the connection.
- * A client cancels its request by closing the connection.
+ * A client cancels its request by closing the connection. The server writes `running.json` into its data directory when it starts.
  *
  * Since version 3, the line also has the `directory` (a `DirectoryIdentity`) in which the client found `running.json`. A copy of a data
  * directory has the same file, so the server runs no request that is meant for another directory.
  */
 export interface ControlRequest {
-  /** An operation of the contract. */
+  /** The operation to call, such as `faults.add`. */
   readonly name: string
   readonly input?: unknown
   readonly transport: 'cli' | 'mcp'
 }
 
 export interface ControlResponse {
-  /** The `proof` from `running.json`. */
+  /** A secret from `running.json`, with which the server authenticates itself to the client. */
   readonly proof?: string
   /** Present in all lines except the last one. */
   readonly item?: unknown
@@ -37,7 +37,10 @@ export const directoryCheckVersion = 3
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** In version 1, a client sends a `question` instead of a `request`. */
+/**
+ * In version 1, a client sends a flat `question` instead of a `request`. For example, the request `{ name: 'faults.remove', input:
+ * { id: 7 } }` was the question `{ name: 'faults', action: 'remove', id: 7 }`.
+ */
 interface LegacyMapping {
   /** The fields that identify the question. */
   readonly question: Fields
@@ -72,9 +75,9 @@ const legacyMappings: Readonly<Record<string, LegacyMapping>> = {
 
 /** Returns undefined for an unknown question. */
 export function fromLegacyQuestion(question: Fields): ControlRequest | undefined {
-  for (const [name, { question: identity, fields = {} }] of Object.entries(legacyMappings)) {
-    if (Object.entries(identity).some(([key, value]) => question[key] !== value)) continue
-    const input = Object.fromEntries(Object.entries(fields).map(([legacy, current]) => [current, question[legacy]]))
+  for (const [name, { question: identifyingFields, fields = {} }] of Object.entries(legacyMappings)) {
+    if (Object.entries(identifyingFields).some(([key, value]) => question[key] !== value)) continue
+    const input = Object.fromEntries(Object.entries(fields).map(([legacyName, inputName]) => [inputName, question[legacyName]]))
     return { name, input: { connection: 'local', ...input }, transport: 'cli' }
   }
   return undefined
@@ -84,7 +87,9 @@ export function fromLegacyQuestion(question: Fields): ControlRequest | undefined
 export function toLegacyQuestion({ name, input }: ControlRequest): Fields | undefined {
   const mapping = legacyMappings[name]
   if (mapping === undefined) return undefined
-  const values = Object.entries(mapping.fields ?? {}).map(([legacy, current]) => [legacy, (input as Fields)[current]] as const)
+  const values = Object.entries(mapping.fields ?? {}).map(
+    ([legacyName, inputName]) => [legacyName, (input as Fields)[inputName]] as const,
+  )
   return { ...mapping.question, ...mapping.padding, ...Object.fromEntries(values.filter(([, value]) => value !== undefined)) }
 }
 

@@ -9,15 +9,19 @@ import type { Workbench } from '../workbench.ts'
 import { getDiagnoses } from './finding-handlers.ts'
 import { getProxies } from './proxy-handlers.ts'
 
-/** Records are searched and decoded by `scan`, in a worker process. */
+/**
+ * `records.explain` returns the history of one record: who produced it, and which groups have consumed it. It is built from evidence such
+ * as the clients' requests and the groups' offsets. Records are searched and decoded by `scan`, in a worker process.
+ */
 export function recordHistoryHandlers(workbench: Workbench, scan: Handlers['records.scan']): Pick<Handlers, 'records.explain'> {
   const { clusters, hostOf, monitors, nowMs, timelines } = workbench
   return {
     async 'records.explain'(request, context) {
       const { connection } = request
-      // A history must not mix evidence from before and after a restore.
+      // The call is aborted if a snapshot is restored meanwhile, so that it never mixes evidence from before and after that.
       const signal = AbortSignal.any([context.signal, clusters.untilReplaced(connection)])
       const { client, sampler } = monitors.of(connection)
+      // Only a cluster that this app runs has a host. The requests to another cluster are seen only if they go through a proxy.
       const host = hostOf(connection)
       const traffic = (host ?? getProxies(workbench).of(connection))?.traffic
       const evidence = await collectEvidence(request, {
@@ -27,15 +31,16 @@ export function recordHistoryHandlers(workbench: Workbench, scan: Handlers['reco
         nowMs,
         timeline: timelines.of(connection),
         traffic: traffic && { source: host ? 'requests' : 'proxy', history: (...query) => traffic.history(...query) },
-        scan: (input, stop) => scan(input, { ...context, signal: stop }),
+        scan: (input, callSignal) => scan(input, { ...context, signal: callSignal }),
         diagnose: group => getDiagnoses(workbench)(connection).ofGroup(group),
         listFindings: async () => (await getDiagnoses(workbench)(connection).now()).findings,
-        findDeadLetters: async (record, stop) =>
-          findDeadLetters(client, await fetchAllTopics(client, { signal: stop }), record, stop),
+        findDeadLetters: async (record, callSignal) =>
+          findDeadLetters(client, await fetchAllTopics(client, { signal: callSignal }), record, callSignal),
       })
       signal.throwIfAborted()
       const history = buildRecordHistory(evidence)
       if (host === undefined) return history
+      // The brokers' files are on this machine, so the history also says where each replica stores the record.
       const { topic, position } = history
       const partition = position === null ? undefined : client.cluster().topics.get(topic)?.partitions[position.partition]
       const replicas = partition?.replicas ?? []

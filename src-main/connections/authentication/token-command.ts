@@ -1,3 +1,4 @@
+// Gets access tokens from other programs: from a command that the user has configured, or from a cloud vendor's CLI.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
@@ -38,7 +39,8 @@ interface VendorCommand {
 export async function runVendorCli({ program, args, environment, advice }: VendorCommand): Promise<string> {
   const env = { ...withUserPath(process.env), ...environment }
   const options = { ...spawnOptions, env }
-  // On Windows, both CLIs are batch files. Only cmd.exe can run those, and it would prefer one in the current directory.
+  // On Windows, the vendors' CLIs are batch files, which only cmd.exe can run. It would prefer a file in the current directory to the
+  // PATH, so it is started in the system directory.
   const child =
     process.platform === 'win32'
       ? spawn([program, ...args].join(' '), {
@@ -68,15 +70,17 @@ export interface FreshToken {
   readonly expiresInSeconds: number | undefined
 }
 
+const visibleAscii = /^[\x21-\x7e]+$/
+
 /**
  * Finds the token in a response or in a command's output: either JSON as from a token endpoint, or the token alone. Undefined for
  * anything else.
  */
 export function parseToken(text: string): FreshToken | undefined {
-  const bare = text.trim()
-  if (!bare.startsWith('{')) return /^[\x21-\x7e]+$/.test(bare) ? { token: bare, expiresInSeconds: undefined } : undefined
+  const trimmed = text.trim()
+  if (!trimmed.startsWith('{')) return visibleAscii.test(trimmed) ? { token: trimmed, expiresInSeconds: undefined } : undefined
   try {
-    const response = JSON.parse(bare) as Readonly<Record<string, unknown>>
+    const response = JSON.parse(trimmed) as Readonly<Record<string, unknown>>
     const token = response['access_token'] ?? response['accessToken'] ?? response['token'] ?? response['id_token']
     const expiresIn = Number(response['expires_in'] ?? Number.NaN)
     return typeof token === 'string' ? { token, expiresInSeconds: expiresIn > 0 ? expiresIn : undefined } : undefined

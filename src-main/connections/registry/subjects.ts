@@ -1,3 +1,4 @@
+// Reads subjects, their versions and their compatibility levels from a Schema Registry's REST API.
 import { z } from 'zod'
 import type {
   SubjectResult,
@@ -15,7 +16,7 @@ import { parseResponse, schemaResponse, versionsResponse, inContextOf } from './
 import { messageNames } from '../../formats/decoders/protobuf/protobuf-typed.ts'
 import { fetchPagedList, fetchSubjectNames, fetchWholeList } from './paged-list.ts'
 
-const registered = schemaResponse.extend({
+const versionResponse = schemaResponse.extend({
   id: z.number().int(),
   version: z.number().int(),
 })
@@ -27,19 +28,20 @@ export async function schemaVersion(
   signal: AbortSignal,
 ): Promise<SchemaVersion> {
   const text = await client.request(`${subjectPath(subject)}/versions/${version}?deleted=true`, { signal })
-  const { schema, schemaType, references, id } = parseResponse(text, registered)
-  const own = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
-  return { subject, version, id, type: schemaType ?? 'AVRO', schema, references: own }
+  const { schema, schemaType, references, id } = parseResponse(text, versionResponse)
+  // A reference is relative to the schema context of the subject, such as `:.shop:`.
+  const qualifiedReferences = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
+  return { subject, version, id, type: schemaType ?? 'AVRO', schema, references: qualifiedReferences }
 }
 
-/** The messages that the newest schema of a subject defines. Throws HttpError. */
+/** Lists the Protobuf message types that the newest schema of a subject defines. Throws HttpError. */
 export async function subjectMessages(client: RegistryClient, subject: string, signal: AbortSignal): Promise<readonly string[]> {
   const text = await client.request(`${subjectPath(subject)}/versions/latest`, { signal })
-  const { schema, schemaType } = parseResponse(text, registered)
+  const { schema, schemaType } = parseResponse(text, versionResponse)
   return schemaType === 'PROTOBUF' ? messageNames(schema) : []
 }
 
-const ids = z.array(z.number().int())
+const idsResponse = z.array(z.number().int())
 const referrersMax = 100
 
 /** Finds the schemas that refer to a version, and where the first `referrersMax` of them are registered. Throws HttpError. */
@@ -49,33 +51,33 @@ export async function findReferrers(
   signal: AbortSignal,
 ): Promise<readonly SchemaReferrer[]> {
   const path = `${subjectPath(subject)}/versions/${version}/referencedby`
-  const found = await fetchWholeList(client, path, ids, signal).catch(noneIfMissing)
-  const each = await mapConcurrently(
-    found.slice(0, referrersMax),
+  const referrerIds = await fetchWholeList(client, path, idsResponse, signal).catch(returnEmptyIfMissing)
+  const referrersById = await mapConcurrently(
+    referrerIds.slice(0, referrersMax),
     registryConcurrencyMax,
     async (id): Promise<readonly SchemaReferrer[]> => {
       try {
-        const where = await fetchWholeList(client, `/schemas/ids/${id}/versions`, versionsResponse, signal)
-        return where.map(place => ({ id, ...place }))
+        const registrations = await fetchWholeList(client, `/schemas/ids/${id}/versions`, versionsResponse, signal)
+        return registrations.map(registration => ({ id, ...registration }))
       } catch {
         return [{ id, subject: null, version: null }]
       }
     },
   )
-  return [...each.flat(), ...found.slice(referrersMax).map(id => ({ id, subject: null, version: null }))]
+  return [...referrersById.flat(), ...referrerIds.slice(referrersMax).map(id => ({ id, subject: null, version: null }))]
 }
 
 /** A deleted version has no referrers. Some registries report it as missing instead. */
-function noneIfMissing(error: unknown): readonly number[] {
+function returnEmptyIfMissing(error: unknown): readonly number[] {
   if (error instanceof HttpError && error.kind === 'missing') return []
   throw error
 }
 
-const names = z.array(z.string())
-const numbers = z.array(z.number().int())
+const namesResponse = z.array(z.string())
+const versionNumbersResponse = z.array(z.number().int())
 /** Confluent's registry uses one name for the level when it is set, and another when it is read. */
-const level = z.object({ compatibilityLevel: z.string().optional(), compatibility: z.string().optional() })
-const newest = z.object({
+const levelResponse = z.object({ compatibilityLevel: z.string().optional(), compatibility: z.string().optional() })
+const idAndTypeResponse = z.object({
   id: z.number().int(),
   schemaType: z
     .enum(['AVRO', 'PROTOBUF', 'JSON'])
@@ -93,22 +95,24 @@ export async function subjectList(
   client: RegistryClient,
   { withDeleted, signal }: { readonly withDeleted: boolean; readonly signal: AbortSignal },
 ): Promise<Omit<SubjectList, 'url'>> {
+  // What could not be read, and why.
   const missing: string[] = []
-  const [present, all, registryLevel] = await Promise.all([
+  const [undeleted, includingDeleted, registryLevel] = await Promise.all([
     fetchSubjectNames(client, signal),
-    withDeleted ? fetchPagedList(client, '/subjects?deleted=true', names, signal) : undefined,
-    levelOf(client, null, signal).catch((error: Error) => {
+    withDeleted ? fetchPagedList(client, '/subjects?deleted=true', namesResponse, signal) : undefined,
+    fetchRegistryLevel(client, signal).catch((error: Error) => {
       missing.push(`compatibility (${error.message})`)
       return null
     }),
   ])
-  const cut = present.cut ?? all?.cut ?? null
-  if (cut !== null) missing.push(`subjects (${cut})`)
-  const known = new Set(present.items)
+  // `cut` is set if a list was too long to be read completely.
+  const truncation = undeleted.cut ?? includingDeleted?.cut ?? null
+  if (truncation !== null) missing.push(`subjects (${truncation})`)
+  const undeletedSet = new Set(undeleted.items)
   // A subject that is not in a partial list may still exist.
-  const deleted = present.cut === null ? (all?.items ?? []).filter(subject => !known.has(subject)) : []
+  const deleted = undeleted.cut === null ? (includingDeleted?.items ?? []).filter(subject => !undeletedSet.has(subject)) : []
   const subjects = [
-    ...present.items.map(subject => ({ subject, isDeleted: false })),
+    ...undeleted.items.map(subject => ({ subject, isDeleted: false })),
     ...deleted.map(subject => ({ subject, isDeleted: true })),
   ]
   return { subjects: subjects.sort((a, b) => (a.subject < b.subject ? -1 : 1)), level: registryLevel, missing }
@@ -129,38 +133,35 @@ export const summarizeSubjects = (
   })
 
 async function summarizeSubject(client: RegistryClient, subject: string, signal: AbortSignal): Promise<SubjectSummary> {
-  const present = await versionsOf(client, subject, { isWithDeleted: false, signal })
-  const versions = present.length > 0 ? present : await versionsOf(client, subject, { isWithDeleted: true, signal })
-  const [{ schemaType: type, id }, own] = await Promise.all([
+  const undeleted = await fetchVersions(client, subject, { isWithDeleted: false, signal })
+  const versions = undeleted.length > 0 ? undeleted : await fetchVersions(client, subject, { isWithDeleted: true, signal })
+  const [{ schemaType: type, id }, subjectLevel] = await Promise.all([
     client
       .request(`${subjectPath(subject)}/versions/${versions.at(-1) ?? 'latest'}?deleted=true`, { signal })
-      .then(text => parseResponse(text, newest)),
-    levelOf(client, subject, signal),
+      .then(text => parseResponse(text, idAndTypeResponse)),
+    fetchLevel(client, subject, signal),
   ])
-  return { subject, versions, type, id, level: own }
+  return { subject, versions, type, id, level: subjectLevel }
 }
 
 /** Reads the versions and compatibility level of a subject. Throws HttpError. */
 export async function subjectDetail(client: RegistryClient, subject: string, signal: AbortSignal): Promise<SubjectDetail> {
-  const [present, all, own, registryLevel] = await Promise.all([
-    versionsOf(client, subject, { isWithDeleted: false, signal }),
-    versionsOf(client, subject, { isWithDeleted: true, signal }),
-    levelOf(client, subject, signal),
-    levelOf(client, null, signal).catch(() => null),
+  const [undeleted, includingDeleted, subjectLevel, registryLevel] = await Promise.all([
+    fetchVersions(client, subject, { isWithDeleted: false, signal }),
+    fetchVersions(client, subject, { isWithDeleted: true, signal }),
+    fetchLevel(client, subject, signal),
+    fetchRegistryLevel(client, signal).catch(() => null),
   ])
-  const known = new Set(present)
-  const versions = [...new Set([...present, ...all])]
+  const undeletedSet = new Set(undeleted)
+  const versions = [...new Set([...undeleted, ...includingDeleted])]
     .sort((a, b) => a - b)
-    .map((version): VersionName => ({ version, isDeleted: !known.has(version) }))
+    .map((version): VersionName => ({ version, isDeleted: !undeletedSet.has(version) }))
   if (versions.length === 0) throw new HttpError('missing', `the registry has no subject ${subject}`)
-  return { subject, versions, level: own, registryLevel }
+  return { subject, versions, level: subjectLevel, registryLevel }
 }
 
-/**
- * The versions of a subject. Empty if there are none, or only deleted ones that were not requested. Registries report that as an
- * error.
- */
-async function versionsOf(
+/** Returns the version numbers of a subject. If there are none to list, registries respond with an error, which becomes an empty list. */
+async function fetchVersions(
   client: RegistryClient,
   subject: string,
   { isWithDeleted, signal }: { readonly isWithDeleted: boolean; readonly signal: AbortSignal },
@@ -169,7 +170,7 @@ async function versionsOf(
     return await fetchWholeList(
       client,
       `${subjectPath(subject)}/versions${isWithDeleted ? '?deleted=true' : ''}`,
-      numbers,
+      versionNumbersResponse,
       signal,
     )
   } catch (error) {
@@ -178,11 +179,13 @@ async function versionsOf(
   }
 }
 
+const fetchRegistryLevel = (client: RegistryClient, signal: AbortSignal) => fetchLevel(client, null, signal)
+
 /** The compatibility level of a subject, or of the registry (null). Returns null if the subject has none of its own. */
-async function levelOf(client: RegistryClient, subject: string | null, signal: AbortSignal): Promise<string | null> {
+async function fetchLevel(client: RegistryClient, subject: string | null, signal: AbortSignal): Promise<string | null> {
   try {
     const text = await client.request(subject === null ? '/config' : `/config/${encodeURIComponent(subject)}`, { signal })
-    const response = parseResponse(text, level)
+    const response = parseResponse(text, levelResponse)
     return response.compatibilityLevel ?? response.compatibility ?? null
   } catch (error) {
     if (subject !== null && error instanceof HttpError && error.kind === 'missing') return null

@@ -11,7 +11,7 @@ import { restartingTunnel, type Tunnel, TunnelError } from './tunnel.ts'
 
 /** Each forward is a process, and the brokers control which addresses are requested. Further addresses are rejected. */
 const forwardsMax = 100
-/** Long enough for clients to retry, and so to get kubectl's error instead of a closed connection. */
+/** After a forward has broken down, connections fail with kubectl's error for this long, so that a client that retries gets to see it. */
 const breakdownPauseMs = 2_000
 
 /**
@@ -22,12 +22,13 @@ export function kubectlTunnel(settings: KubectlSettings, bootstrapHosts: readonl
   const forwards = new Map<string, Tunnel>()
   const env = withUserPath(environment)
   let pinnedContext = settings.context
-  const start = async (target: KubernetesTarget, port: number, life: AbortController) => {
-    const context = pinnedContext ?? (await currentContext(env, life.signal))
-    if (life.signal.aborted) throw new TunnelError('the tunnel was closed')
-    const open = await startForward(kubectlArguments(context, target, port), target, env, life)
+  /** Starts one kubectl process, and returns a function that connects through it. Aborting `lifetime` stops the process. */
+  const start = async (target: KubernetesTarget, port: number, lifetime: AbortController) => {
+    const context = pinnedContext ?? (await readCurrentContext(env, lifetime.signal))
+    if (lifetime.signal.aborted) throw new TunnelError('the tunnel was closed')
+    const openSocket = await startForward(kubectlArguments(context, target, port), target, env, lifetime)
     pinnedContext ??= context
-    return open
+    return openSocket
   }
   return {
     async open(endpoint) {
@@ -37,10 +38,11 @@ export function kubectlTunnel(settings: KubectlSettings, bootstrapHosts: readonl
           'not-found',
           `${endpoint.host} does not match a pod or service: map it to one, as in ${endpoint.host}=kafka-0`,
         )
+      // All forwards use the same context, so the key leaves it out.
       const key = kubectlArguments(null, target, endpoint.port).join(' ')
       if (!forwards.has(key) && forwards.size >= forwardsMax)
         throw new TunnelError(`kubectl already forwards to ${forwardsMax} addresses, which is the limit`)
-      const forward = forwards.get(key) ?? restartingTunnel(life => start(target, endpoint.port, life))
+      const forward = forwards.get(key) ?? restartingTunnel(lifetime => start(target, endpoint.port, lifetime))
       forwards.set(key, forward)
       return await forward.open(endpoint)
     },
@@ -54,7 +56,7 @@ export function kubectlTunnel(settings: KubectlSettings, bootstrapHosts: readonl
 }
 
 /** Null if kubectl has no context, as inside a pod, or cannot run. The forward then reports why. */
-function currentContext(env: Environment, signal: AbortSignal): Promise<string | null> {
+function readCurrentContext(env: Environment, signal: AbortSignal): Promise<string | null> {
   return new Promise(resolve => {
     execFile(
       'kubectl',
@@ -77,7 +79,12 @@ function kubectlArguments(context: string | null, { resource, namespace }: Kuber
   ]
 }
 
-async function startForward(args: readonly string[], { resource }: KubernetesTarget, env: Environment, life: AbortController) {
+async function startForward(
+  args: readonly string[],
+  { resource }: KubernetesTarget,
+  env: Environment,
+  lifetime: AbortController,
+) {
   const name = `kubectl port-forward to ${resource}`
   const toError = (reason: string, stderr: string) =>
     new TunnelError([`${name} ${reason}`, lastLine(stderr)].filter(Boolean).join(': '))
@@ -86,29 +93,29 @@ async function startForward(args: readonly string[], { resource }: KubernetesTar
     return error === undefined ? undefined : new TunnelError(`${name} has failed: ${error}`, { pauseMs: breakdownPauseMs })
   }
   const ready = /^Forwarding from 127\.0\.0\.1:(\d+) ->/m
-  const port = Number((await startTunnelProgram({ program: 'kubectl', args, env, ready, toError, findBreakdown }, life))[1])
+  const readyMatch = await startTunnelProgram({ program: 'kubectl', args, env, ready, toError, findBreakdown }, lifetime)
+  const port = Number(readyMatch[1])
   return async (): Promise<Duplex> => {
     const socket = connect({ host: '127.0.0.1', port, noDelay: true })
     await once(socket, 'connect').catch(() => {
-      life.abort()
+      lifetime.abort()
       throw new TunnelError(`${name} has ended`)
     })
     return socket
   }
 }
 
+const forwardingError = /(?:error creating (?:error|forwarding) stream|an error occurred forwarding).*/
+
 /**
- * kubectl only logs a stream that it cannot create or forward, and then fails every later connection in the same way. A connection that
- * one side has reset is logged too, but is harmless.
+ * Returns the logged error that shows that a forward has broken down. When kubectl cannot create or forward a stream, it keeps running,
+ * but fails every later connection in the same way. A connection that one side has reset is logged too, but is harmless.
  */
 export function findForwardingError(stderr: string): string | undefined {
-  const lines = stderr.split('\n').slice(0, -1)
-  const errors = lines.flatMap(
-    line =>
-      /(?:error creating (?:error|forwarding) stream|an error occurred forwarding).*/.exec(extractLogMessage(line))?.[0] ?? [],
-  )
+  const completeLines = stderr.split('\n').slice(0, -1)
+  const errors = completeLines.flatMap(line => forwardingError.exec(extractLogMessage(line))?.[0] ?? [])
   return errors.find(error => !/reset by peer|broken pipe/.test(error))?.slice(0, 500)
 }
 
-/** Newer releases write structured logs, in which the error is a quoted field. */
+/** Newer releases write structured logs, in which the error is a quoted field: `err="…"`, with `\"` for a quote inside it. */
 const extractLogMessage = (line: string): string => / err="((?:\\.|[^"\\])*)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line

@@ -1,6 +1,7 @@
 // Compiles an Avro schema and a query into a tree of plans, which tell `avro-walk.ts` what to do with each value of a record.
 // A query has field paths, whose values it needs, and search words ("needles"), which it looks for in the decoded JSON.
 // Example: for {id: long, note: string} and the path `id`, the plan of `id` gets a `wantedPath`, and that of `note` is skippable.
+// A `NeedleMask` is a set of needles, with one bit for each. A value "shows" a needle if its JSON would contain that word.
 // Plans are plain data rather than generated functions, because a schema from a registry must never become code.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import type { NumberLogical } from '../decoders/avro/avro-logical.ts'
@@ -33,14 +34,15 @@ export class ValuePlan {
   needlesShownByIndex: NeedleMask[] = []
   /** The needles that may or may not be in the value's text, such as "42" for a long. */
   needlesToCheck: NeedleMask = 0
-  /** Whether no path or needle concerns this scalar, or union of scalars. Strings are still checked for escapes. */
+  /** Whether no path or needle concerns this scalar, or union of scalars. A string is still checked for `#escapeNeedles`. */
   isSkippable = false
   isString = false
   isDouble = false
+  /** The logical type of an int or long, such as a timestamp. */
   logical: NumberLogical | undefined = undefined
   /** The JSON of each enum symbol. */
   symbols: readonly string[] = []
-  /** An upper bound for the text of a record's fields, or of one element. The walk gives up if the text would be too long. */
+  /** An upper bound for the text of a record's fields, or of one element. Overly long values are left to the full decoder. */
   textCharsMax = 0
 
   constructor(type: AvroType) {
@@ -51,6 +53,7 @@ export class ValuePlan {
 
 export class AvroCompiler {
   readonly #needles: Needles
+  /** The needles that may start inside a JSON escape, as "note" does in `\note`. A search of the raw bytes would miss them. */
   readonly #escapeNeedles: number
   readonly #plans = new CompiledTypes<AvroType, ValuePlan>()
 
@@ -157,7 +160,7 @@ export class AvroCompiler {
       case 'bytes':
       case 'fixed':
         plan.encoding = type.kind === 'bytes' ? 'length-prefixed' : 'fixed-size'
-        // The limit keeps positions within the range of small integers.
+        // `giveUpPosition` is beyond the end of any value. Capping the size there keeps positions within V8's small integers.
         plan.sizeBytes = type.kind === 'bytes' ? 0 : Math.min(type.sizeBytes, giveUpPosition)
         plan.needlesToCheck =
           needles.selectPossibleInHex() | (type.logical === undefined ? 0 : needles.select(decimalUuidOrDuration))

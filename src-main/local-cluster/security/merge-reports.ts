@@ -1,4 +1,6 @@
 // Each broker knows only the authentications and requests that it has served. This file merges their reports into one for the cluster.
+// A report lists the permissions that were `used` or `refused`, the `clients`, the TLS handshakes that clients have `abandoned`, and the
+// periods in which they got past the handshake (`reached`).
 import { mergeByKey } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type {
   AbandonedHandshakes,

@@ -60,6 +60,7 @@ async function readNewestMetadata({ from, signal, source, to }: ExportJob, env: 
   for (const { brokerId } of source.members) {
     const directory = brokerDirectory(from, brokerId)
     if (!existsSync(join(directory, metadataDirectoryName))) throw needsStartError(`broker ${brokerId} has no metadata log`)
+    // A broker postpones changes to files that another program has open. Only its next start applies those that are left.
     if (readSettled(directory, env.disk).hasPostponedChanges)
       throw needsStartError(`broker ${brokerId} stopped while another program was using its files`)
     // Throws if a newer release has written the directory.

@@ -42,10 +42,13 @@ export async function readOneRecord(client: KafkaClient, position: RecordAddress
   for (const batch of response.batches) {
     if (batch.lastOffset < offset) continue
     for (const records of recordsOfBatch(batch, { compression, from: offset })) {
+      // One record may stand for a whole damaged range of offsets, so it is found by where it ends.
       const record = records.find(it => endOf(it) > offset)
-      if (record !== undefined && record.offset > offset) break
+      const isOffsetMissing = record !== undefined && record.offset > offset
+      if (isOffsetMissing) break
       if (record !== undefined) return { record, batch: readBatchMetadata(batch.bytes, offset, !isDamaged(batch), compression) }
     }
+    // Later batches have only higher offsets.
     break
   }
   throw notFound(`there is no record at offset ${offset} of partition ${partition}: it was removed by retention or compaction`)
@@ -67,13 +70,13 @@ function readBatchMetadata(bytes: Uint8Array, offset: number, crcValid: boolean,
   const batch =
     bytes.length >= batchHeaderBytes ? bytes : Uint8Array.from({ length: batchHeaderBytes }, (_, at) => bytes[at] ?? 0)
   const header = readBatchHeader(batch)
-  const delta = offset - header.baseOffset
+  const offsetDelta = offset - header.baseOffset
   return {
     baseOffset: header.baseOffset,
     lastOffset: batchLastOffset(batch, 0),
     recordCount: header.recordCount,
     sizeBytes: header.sizeBytes,
-    uncompressedBytes: crcValid ? uncompressedBytes(batch, compression) : null,
+    uncompressedBytes: crcValid ? sumUncompressedBytes(batch, compression) : null,
     magic: header.magic,
     compression: batchCompression(batch, 0) ?? 'unknown',
     crc: header.crc,
@@ -82,7 +85,7 @@ function readBatchMetadata(bytes: Uint8Array, offset: number, crcValid: boolean,
     producerId: header.producerId,
     producerEpoch: header.producerEpoch,
     baseSequence: header.baseSequence,
-    sequence: header.baseSequence < 0 ? -1 : sequenceAfter(header.baseSequence, delta),
+    sequence: header.baseSequence < 0 ? -1 : sequenceAfter(header.baseSequence, offsetDelta),
     isTransactional: batchIsTransactional(batch, 0),
     isControl: batchIsControl(batch, 0),
     firstTimestampMs: header.baseTimestampMs,
@@ -91,7 +94,7 @@ function readBatchMetadata(bytes: Uint8Array, offset: number, crcValid: boolean,
 }
 
 /** Returns the total size of all keys, values and headers, or null if the batch can't be decompressed. */
-function uncompressedBytes(batch: Uint8Array, compression: Compression): number | null {
+function sumUncompressedBytes(batch: Uint8Array, compression: Compression): number | null {
   try {
     let bytes = 0
     const record = openRecords(batch, 0, compression)

@@ -1,3 +1,6 @@
+// Reads a window of a segment file for the storage inspector: a few consecutive batches, and the index entries that point into them.
+// A span is a range of bytes in the file that holds one batch, or damaged data. A span without a `header` is damaged, or has messages
+// in a format from before Kafka 0.11 (`old`).
 import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import {
   batchCompression,
@@ -43,28 +46,29 @@ export async function readBatchWindow(
   { at, count }: { readonly at: number; readonly count: number },
   signal: AbortSignal,
 ): Promise<BatchWindow> {
-  const offsets = offsetEntries(segment)
-  const { used } = findLastValidEntry(segment, offsets, it => it.position <= at)
+  const offsetIndex = offsetEntries(segment)
+  // The scan starts at the last batch that the offset index lists at or before `at`.
+  const { used: startEntry } = findLastValidEntry(segment, offsetIndex, it => it.position <= at)
   const spans: BatchSpan[] = []
-  for await (const span of scanSpans(segment, used.position, signal)) {
+  for await (const span of scanSpans(segment, startEntry.position, signal)) {
     if (span.position + span.sizeBytes <= at) continue
     spans.push(span)
     if (spans.length === count) break
   }
-  const batches = withAborted(checkedBatches(segment, spans), [segment, ...following])
+  const batches = markAborted(toCheckedViews(segment, spans), [segment, ...following])
   const first = batches[0]
   const last = batches.at(-1)
-  const isInside = (offset: number) => first !== undefined && offset >= first.baseOffset && offset <= (last?.lastOffset ?? -1)
+  const isInWindow = (offset: number) => first !== undefined && offset >= first.baseOffset && offset <= (last?.lastOffset ?? -1)
   return {
     segmentBytes: fileSizeOf(segment.path),
     batches,
-    offsetEntries: entriesFrom(offsets, isInside, first?.baseOffset ?? 0),
-    timeEntries: entriesFrom(timeEntries(segment), isInside, first?.baseOffset ?? 0),
+    offsetEntries: listEntriesInWindow(offsetIndex, isInWindow, first?.baseOffset ?? 0),
+    timeEntries: listEntriesInWindow(timeEntries(segment), isInWindow, first?.baseOffset ?? 0),
   }
 }
 
 /** Verifies the checksums of the first batches, so that damage is visible before a batch is opened. */
-function checkedBatches(segment: SegmentFile, spans: readonly BatchSpan[]): BatchView[] {
+function toCheckedViews(segment: SegmentFile, spans: readonly BatchSpan[]): BatchView[] {
   const first = spans[0]
   const last = spans.at(-1)
   if (first === undefined || last === undefined) return []
@@ -78,22 +82,24 @@ function checkedBatches(segment: SegmentFile, spans: readonly BatchSpan[]): Batc
     if (span.header === undefined || to > bytes.length) return view
     if (batchSizeBytes(bytes, from) > span.sizeBytes) return { ...view, problem: 'the file ends before the batch does' }
     if (!batchCrcIsValid(bytes, from, crc32c)) return { ...view, problem: 'the checksum does not match the content' }
-    const outcome = markerOutcome(bytes, from)
+    const outcome = readMarkerOutcome(bytes, from)
     return outcome === undefined ? view : { ...view, outcome }
   })
 }
 
-function entriesFrom<Entry extends { readonly offset: number }>(
+function listEntriesInWindow<Entry extends { readonly offset: number }>(
   entries: IndexEntries<Entry>,
-  isInside: (offset: number) => boolean,
+  isInWindow: (offset: number) => boolean,
   firstOffset: number,
 ): Entry[] {
-  const inside: Entry[] = []
-  const { found } = searchEntries(entries.count, index => entries.at(index).offset < firstOffset)
-  for (let index = found; index < entries.count && isInside(entries.at(index).offset); index += 1) inside.push(entries.at(index))
-  return inside
+  const windowEntries: Entry[] = []
+  const { found: countBeforeWindow } = searchEntries(entries.count, index => entries.at(index).offset < firstOffset)
+  for (let index = countBeforeWindow; index < entries.count && isInWindow(entries.at(index).offset); index += 1)
+    windowEntries.push(entries.at(index))
+  return windowEntries
 }
 
+/** Converts a span for display. The argument 0 is the position of the batch within the `header` bytes. */
 export function batchView({ position, sizeBytes, firstOffset, lastOffset, header, problem }: BatchSpan): BatchView {
   return {
     position,
@@ -118,8 +124,8 @@ export function batchView({ position, sizeBytes, firstOffset, lastOffset, header
 /** A transaction can end in a later segment than its records. At most this many segments are searched for its end. */
 const segmentsReadMax = 50
 
-/** What a marker does, or undefined for other batches. The batch must be complete, with a valid checksum. */
-function markerOutcome(bytes: Uint8Array, at: number): BatchView['outcome'] {
+/** Returns a transaction marker's outcome, or undefined for other batches. The batch must be complete, with a valid checksum. */
+function readMarkerOutcome(bytes: Uint8Array, at: number): BatchView['outcome'] {
   try {
     const marker = transactionMarkerIn(bytes, at, nodeCompression)
     return marker && (marker.isAbort ? 'aborted' : 'committed')
@@ -130,13 +136,13 @@ function markerOutcome(bytes: Uint8Array, at: number): BatchView['outcome'] {
 }
 
 /** Marks the batches of aborted transactions. `segments` begins with the one that contains the batches. */
-function withAborted(batches: readonly BatchView[], segments: readonly SegmentFile[]): readonly BatchView[] {
-  const inTransactions = batches.filter(({ header }) => header?.isTransactional === true && !header.isControl)
-  const first = inTransactions[0]
-  const last = inTransactions.at(-1)
+function markAborted(batches: readonly BatchView[], segments: readonly SegmentFile[]): readonly BatchView[] {
+  const transactionalBatches = batches.filter(({ header }) => header?.isTransactional === true && !header.isControl)
+  const first = transactionalBatches[0]
+  const last = transactionalBatches.at(-1)
   if (first === undefined || last === undefined) return batches
   const aborted = abortedOverlapping(
-    transactionIndexes(segments.slice(0, segmentsReadMax)),
+    readTransactionIndexes(segments.slice(0, segmentsReadMax)),
     first.baseOffset,
     last.lastOffset + 1,
   )
@@ -151,6 +157,6 @@ function withAborted(batches: readonly BatchView[], segments: readonly SegmentFi
   })
 }
 
-function* transactionIndexes(segments: readonly SegmentFile[]) {
+function* readTransactionIndexes(segments: readonly SegmentFile[]) {
   for (const { path } of segments) yield decodeTransactionIndex(readIfExists(path.replace(/\.log$/, '.txnindex')))
 }

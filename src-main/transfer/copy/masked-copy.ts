@@ -92,8 +92,8 @@ function createSurveyScan(context: CopyContext, ranges: CopyRanges, recordsMax: 
 
 /** Returns, for each record, either its masked version or the reason why it cannot be masked. */
 async function maskRecords(masker: TopicMasker, records: readonly SourceRecord[]): Promise<(LogRecord | string)[]> {
+  // The masker decodes records like the survey did, and needs the schemas that they refer to loaded first.
   const { decoding } = masker.survey.parts
-  // Loads the schemas that the records refer to.
   await decoding.prepare(records.map(it => it.record))
   return records.map(({ partition, record }) => {
     const maskedParts = masker.mask(record, partition)

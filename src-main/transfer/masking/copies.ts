@@ -1,5 +1,7 @@
 // Finds copies of masked values: a record may repeat such a value in a field that is kept. For example, if `name` is masked, the
 // kept field `error` may still say "no account for Ada". replace-copies.ts then replaces what was found here.
+// The input is one outcome for each value of the record. It says whether the value was masked or kept, and has the value either as a
+// string (`isDecoded`: its text `before` and `after` masking) or as a range of ASCII bytes.
 // Most records have no copies, so a cheap test comes first: a masked value can only occur in the kept text if all its trigrams
 // (sequences of three bytes) do. Only the values that pass this test are decoded and searched for.
 import { escape as escapeQuery } from 'node:querystring'
@@ -11,6 +13,7 @@ import { Trigrams } from './survey/trigrams.ts'
 
 /** A value that was masked in the current record. */
 export interface MaskedValue {
+  /** The value's field. */
   readonly node: FieldNode
   readonly original: string
   readonly pseudonym: string
@@ -77,7 +80,7 @@ function hasOnlyKeptTrigrams(outcome: MaskingOutcome): boolean {
 
 const wasMasked = (outcome: MaskingOutcome): boolean => (outcome.isDecoded ? outcome.after !== undefined : outcome.node.isMasked)
 
-/** Enums and booleans come from a fixed set, so they neither quote a value nor are searched for. */
+/** Enums and booleans come from a fixed set of values. So they are not searched for, and cannot contain a copy. */
 const isMaskedData = (outcome: MaskingOutcome): boolean => wasMasked(outcome) && outcome.type !== 'enum or boolean'
 const isKeptData = (outcome: MaskingOutcome): boolean => !wasMasked(outcome) && outcome.type !== 'enum or boolean'
 
@@ -92,6 +95,7 @@ function readKeptText(outcome: MaskingOutcome): string {
   return `${text}\n${Buffer.from(text, 'base64').toString()}`
 }
 
+/** Whether a text may have URL, form or JSON escapes, such as `%20`, `+` or `\n`. A copy in it may then be spelled differently. */
 const hasEscapes = (text: string): boolean => /[%+\\]/.test(text)
 
 const searchableCharsMin = 4

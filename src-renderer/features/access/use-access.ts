@@ -1,3 +1,4 @@
+// Hooks for the Access page, which shows and edits a cluster's ACLs. A verdict says whether the ACLs allow a principal an operation.
 import { useMemo, useState } from 'react'
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import type { LocalSecurity } from '../../../src-main/contract/views/local-cluster.ts'
@@ -19,10 +20,10 @@ export function useVerdicts(
     [acls, principals, resources],
   )
   const { data, failure } = useCall('access.evaluate', request)
-  const fresh = useMemo(() => data && indexVerdictsByUser(request, data), [request, data])
-  const [last, setLast] = useState(fresh)
-  if (fresh !== undefined && fresh !== last) setLast(fresh)
-  return { byUser: fresh ?? last, failure }
+  const currentVerdicts = useMemo(() => data && indexVerdictsByUser(request, data), [request, data])
+  const [lastVerdicts, setLastVerdicts] = useState(currentVerdicts)
+  if (currentVerdicts !== undefined && currentVerdicts !== lastVerdicts) setLastVerdicts(currentVerdicts)
+  return { byUser: currentVerdicts ?? lastVerdicts, failure }
 }
 
 export const refreshMs = 5_000
@@ -37,6 +38,7 @@ export function reloadTwice(reload: () => Promise<void>): Promise<void> {
 /** The cluster details and actions shared by all tabs of the Access page. */
 export interface AccessCluster {
   readonly connection: string
+  /** Why the cluster cannot be changed. Undefined if it can. */
   readonly readOnly: string | undefined
   /** The connection options for Kafka's CLI tools. */
   readonly server: string
@@ -56,20 +58,21 @@ export function useAccessCluster(
   reload: () => Promise<void>,
 ): AccessCluster {
   const connectionInfo = useConnection(connection)
-  const isPlain = connectionInfo?.security === null || connectionInfo?.security.protocol === 'plaintext'
-  const plain = `--bootstrap-server ${connectionInfo?.bootstrap[0] ?? 'localhost:9092'}`
+  const isPlaintext = connectionInfo?.security === null || connectionInfo?.security.protocol === 'plaintext'
+  const plaintextServer = `--bootstrap-server ${connectionInfo?.bootstrap[0] ?? 'localhost:9092'}`
   const signedInServer =
     security === undefined
-      ? `${plain} --command-config client.properties`
+      ? `${plaintextServer} --command-config client.properties`
       : `--bootstrap-server ${security.bootstrap.split(',')[0]} --command-config ${shellText(`${security.clientFolder}/admin.java.properties`)}`
+  // The secured local cluster may require authentication on its plaintext listener too.
+  const needsNoAuthentication = isPlaintext && security?.isPlainClosed !== true
+  const connectionUser = connectionInfo?.security?.mechanism?.match(/PLAIN|SCRAM/) ? connectionInfo.security.username : undefined
   return {
     connection,
     signedInServer,
     readOnly: useReadOnlyReason(connection),
-    server: isPlain && security?.isPlainClosed !== true ? plain : signedInServer,
-    user:
-      security?.administrator ??
-      (connectionInfo?.security?.mechanism?.match(/PLAIN|SCRAM/) ? (connectionInfo.security.username ?? undefined) : undefined),
+    server: needsNoAuthentication ? plaintextServer : signedInServer,
+    user: security?.administrator ?? connectionUser ?? undefined,
     reload: () => reloadTwice(reload),
     async change({ add = [], remove = [] }) {
       await bridge.call('access.changeRules', { connection, add: [...add], remove: [...remove] })

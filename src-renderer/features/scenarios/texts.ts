@@ -1,3 +1,4 @@
+// The UI texts for scenarios, which inject faults into a cluster and check what is expected of the connected applications.
 import { formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
 
 export const texts = {
@@ -5,6 +6,7 @@ export const texts = {
   named: (title: string) => `Scenario: ${title}`,
   expected: 'Expectations',
   states: { waiting: 'Pending', met: 'Passed', missed: 'Failed', unknown: 'Inconclusive' },
+  /** How many records the application handled before and after a fault. The description of the fault follows. */
   work: (before: number, after: number) => `${plural(before, 'record')} before, ${formatCount(after)} after:`,
   cause: 'Likely bug',
   fix: 'Fix',
@@ -24,6 +26,7 @@ export const texts = {
   faults: 'Faults',
   plan: 'On this cluster',
   source: 'Show YAML',
+  /** Follows the reasons why the faults may have too little effect on this cluster. */
   doubted: 'On this cluster the scenario can fail, but cannot pass. "brokerbench scenario" runs it on a suitable one.',
   run: 'Run scenario',
   line: (line: number) => `Line ${line}:`,

@@ -9,29 +9,34 @@ const levels = Object.keys(texts.levels) as readonly (keyof typeof texts.levels)
 
 interface LevelSelectProps {
   readonly connection: string
-  /** Null selects the registry's default level. */
+  /** The subject whose level is edited, or null to edit the registry's default level. */
   readonly subject: string | null
+  /** Null if the subject has no level of its own. */
   readonly level: string | null
   /** The registry's default level, which applies to subjects without their own. */
   readonly inherited: string | null
   readonly onChanged: () => void
 }
 
-const same = 'same'
+/** The value of the option with which a subject follows the registry's default level. */
+const inheritValue = 'same'
 
 /** Selects the compatibility level, which determines the schema changes that are allowed from now on. */
 export function LevelSelect({ connection, subject, level, inherited, onChanged }: LevelSelectProps) {
-  const readOnly = useReadOnlyReason(connection)
-  const own = levels.map(value => ({ value, label: formatCompatibility(value), hint: words.hints[value] }))
-  const isKnown = level === null || own.some(({ value }) => value === level)
+  const readOnlyReason = useReadOnlyReason(connection)
+  const standardOptions = levels.map(value => ({ value, label: formatCompatibility(value), hint: words.hints[value] }))
+  const isStandardLevel = level === null || standardOptions.some(({ value }) => value === level)
   const options = [
-    ...(subject === null ? [] : [{ value: same, label: words.same(inherited === null ? '' : formatCompatibility(inherited)) }]),
-    ...(isKnown || level === null ? [] : [{ value: level, label: level }]),
-    ...own,
+    ...(subject === null
+      ? []
+      : [{ value: inheritValue, label: words.same(inherited === null ? '' : formatCompatibility(inherited)) }]),
+    // A level that we don't know is still shown, under its raw name.
+    ...(isStandardLevel || level === null ? [] : [{ value: level, label: level }]),
+    ...standardOptions,
   ]
   const change = async (next: string) => {
     try {
-      await bridge.call('registry.setLevel', { connection, subject, level: next === same ? null : next })
+      await bridge.call('registry.setLevel', { connection, subject, level: next === inheritValue ? null : next })
       toast({ level: 'info', title: words.changed, detail: subject ?? words.allSubjects })
       onChanged()
     } catch (error) {
@@ -41,11 +46,11 @@ export function LevelSelect({ connection, subject, level, inherited, onChanged }
   }
   return (
     <Select
-      label={readOnly ?? (subject === null ? words.ofAll : words.ofSubject)}
-      value={level ?? same}
+      label={readOnlyReason ?? (subject === null ? words.ofAll : words.ofSubject)}
+      value={level ?? inheritValue}
       options={options}
       onChange={next => void change(next)}
-      disabled={readOnly !== undefined}
+      disabled={readOnlyReason !== undefined}
     />
   )
 }

@@ -1,3 +1,5 @@
+// Builds the event list in a transaction's details. A span is one transaction from its start to its end. Its `steps` are the state
+// changes that the coordinator has logged, each with the partitions that it `added`.
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { TransactionBatch } from '../../../src-main/contract/views/transactions.ts'
 import { texts } from './texts.ts'
@@ -17,32 +19,32 @@ export interface SpanEvent {
 
 /** Lists everything that happened in a transaction, in order: the coordinator's state changes and the producer's batches. */
 export function listSpanEvents(span: TransactionSpan, batches: readonly TransactionBatch[]): SpanEvent[] {
-  const lines = [
+  const coordinatorEvents = [
     { key: 'began', atMs: span.startedAtMs, text: words.began, kind: 'coordinator' as const, partition: null },
-    ...coordinatorLines(span),
+    ...listCoordinatorEvents(span),
   ]
   const addedAtMs = new Map(span.steps.flatMap(({ atMs, added }) => added.map(it => [partitionName(it), atMs] as const)))
-  const written = selectSpanBatches(span, batches).map(batch =>
-    batchLine(span, batch, addedAtMs.get(partitionName(batch)) ?? span.startedAtMs),
+  const batchEvents = selectSpanBatches(span, batches).map(batch =>
+    toBatchEvent(span, batch, addedAtMs.get(partitionName(batch)) ?? span.startedAtMs),
   )
-  // Within one millisecond, records come after their partition was added and before the outcome.
-  return [...lines, ...written].sort((a, b) => a.atMs - b.atMs || rankOf(a) - rankOf(b))
+  return [...coordinatorEvents, ...batchEvents].sort((a, b) => a.atMs - b.atMs || getTieBreakRank(a) - getTieBreakRank(b))
 }
 
-const coordinatorLines = ({ steps }: TransactionSpan): SpanEvent[] =>
+const listCoordinatorEvents = ({ steps }: TransactionSpan): SpanEvent[] =>
   steps.flatMap(({ state, atMs, added }, index) => {
-    const text = state === 'Ongoing' ? (added.length === 0 ? undefined : words.added(partitionNames(added))) : decisionText(state)
+    const text =
+      state === 'Ongoing' ? (added.length === 0 ? undefined : words.added(partitionNames(added))) : describeEndState(state)
     return text === undefined ? [] : [{ key: `step ${index}`, atMs, text, kind: 'coordinator', partition: null }]
   })
 
-function decisionText(state: string): string | undefined {
+function describeEndState(state: string): string | undefined {
   if (state === 'PrepareCommit') return words.prepareCommit
   if (state === 'PrepareAbort') return words.prepareAbort
   return state.startsWith('Complete') ? words.complete : undefined
 }
 
 /** A marker can be written shortly after the coordinator has recorded the end of the transaction. */
-const slackMs = 1_000
+const markerDelayMaxMs = 1_000
 
 /**
  * Selects the transaction's batches: in each partition, its marker and everything since the previous marker. Record timestamps are of no
@@ -50,28 +52,30 @@ const slackMs = 1_000
  */
 export function selectSpanBatches(span: TransactionSpan, batches: readonly TransactionBatch[]): TransactionBatch[] {
   return [...new Set(batches.map(partitionName))].flatMap(name => {
-    const written = batches.filter(batch => partitionName(batch) === name)
-    return partOfSpan(
+    const partitionBatches = batches.filter(batch => partitionName(batch) === name)
+    return selectInPartition(
       span,
-      written.toSorted((a, b) => a.baseOffset - b.baseOffset),
+      partitionBatches.toSorted((a, b) => a.baseOffset - b.baseOffset),
     )
   })
 }
 
-function partOfSpan(
+function selectInPartition(
   { decidedAtMs, endedAtMs }: TransactionSpan,
-  written: readonly TransactionBatch[],
+  partitionBatches: readonly TransactionBatch[],
 ): readonly TransactionBatch[] {
   const isMarker = ({ kind }: TransactionBatch) => kind !== 'records'
-  if (decidedAtMs === null) return written.slice(written.findLastIndex(isMarker) + 1)
-  const end = written.findIndex(
-    it => isMarker(it) && it.atMs >= decidedAtMs && it.atMs <= (endedAtMs ?? Number.POSITIVE_INFINITY) + slackMs,
+  // An open transaction has no marker yet, so its batches are those after the last marker.
+  if (decidedAtMs === null) return partitionBatches.slice(partitionBatches.findLastIndex(isMarker) + 1)
+  const markerIndex = partitionBatches.findIndex(
+    it => isMarker(it) && it.atMs >= decidedAtMs && it.atMs <= (endedAtMs ?? Number.POSITIVE_INFINITY) + markerDelayMaxMs,
   )
-  if (end < 0) return []
-  return written.slice(written.slice(0, end).findLastIndex(isMarker) + 1, end + 1)
+  if (markerIndex < 0) return []
+  const previousMarkerIndex = partitionBatches.slice(0, markerIndex).findLastIndex(isMarker)
+  return partitionBatches.slice(previousMarkerIndex + 1, markerIndex + 1)
 }
 
-function batchLine({ decidedAtMs }: TransactionSpan, batch: TransactionBatch, addedAtMs: number): SpanEvent {
+function toBatchEvent({ decidedAtMs }: TransactionSpan, batch: TransactionBatch, addedAtMs: number): SpanEvent {
   const { kind, records, baseOffset } = batch
   const name = partitionName(batch)
   const text = kind === 'records' ? words.records(records, name, baseOffset) : words[kind](name)
@@ -81,7 +85,8 @@ function batchLine({ decidedAtMs }: TransactionSpan, batch: TransactionBatch, ad
   return { key: `${name} ${baseOffset}`, atMs, text, kind: kind === 'records' ? 'records' : 'marker', partition: name }
 }
 
-const rankOf = ({ kind, text }: SpanEvent): number => {
+/** The order of events with the same time: began, partitions added, records, the decision to commit or abort, markers, complete. */
+const getTieBreakRank = ({ kind, text }: SpanEvent): number => {
   if (text === words.began) return 0
   if (text === words.complete) return 5
   if (kind === 'records') return 2

@@ -4,7 +4,10 @@ import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { withoutBroker } from './broker-changes.ts'
 import { replyOnly, refusal, refusalFields } from './decision.ts'
 
-/** UnregisterBroker (64): removes the registration. As in Kafka, partitions keep naming the broker until they are reassigned. */
+/**
+ * UnregisterBroker (64): returns the metadata records to write, and the response. They remove the broker from all ISRs and leaderships,
+ * and then its registration. As in Kafka, it stays in the replica lists until the partitions are reassigned.
+ */
 export function decideUnregisterBroker(
   state: ControllerState,
   request: RequestOf<typeof unregisterBroker>,

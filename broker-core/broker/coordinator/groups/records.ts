@@ -1,3 +1,6 @@
+// Converts between the group coordinator's facts and the records in `__consumer_offsets`. A fact is one change of the coordinator's
+// state, such as a committed offset or the new value of a group. An undefined group or offset is a deletion, stored as a tombstone.
+// Classic groups and offsets are converted here, and the other types of groups in their own folders.
 import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
 import type { RecordValueOf } from '../../../kafka/protocol/persisted/coordinator-record.ts'
 import { groupMetadataRecord } from '../../../kafka/protocol/persisted/group/classic-group.ts'
@@ -18,14 +21,19 @@ import { isStreamsFact } from './streams/streams-group.ts'
 /** The newest version without tagged fields. Kafka writes it too, so that older brokers can read the topic. */
 const groupMetadataVersion = 3
 
-/** INT-03. Undefined for soft state. */
+/** INT-03. Returns undefined for a fact that is kept only in memory. */
 export function encodeGroupFact(fact: GroupFact): PersistedFact | undefined {
   switch (fact.kind) {
     case 'classic-group':
       if (!fact.stored) return undefined
-      return groupRecord(groupMetadataRecord, { group: fact.groupId }, fact.group && groupValue(fact.group), groupMetadataVersion)
+      return groupRecord(
+        groupMetadataRecord,
+        { group: fact.groupId },
+        fact.group && encodeClassicGroup(fact.group),
+        groupMetadataVersion,
+      )
     case 'offset':
-      return offsetRecord(fact)
+      return encodeOffset(fact)
     case 'transaction-ended':
       return {
         kind: 'marker',
@@ -39,7 +47,7 @@ export function encodeGroupFact(fact: GroupFact): PersistedFact | undefined {
   }
 }
 
-function groupValue(group: ClassicGroup): RecordValueOf<typeof groupMetadataRecord> {
+function encodeClassicGroup(group: ClassicGroup): RecordValueOf<typeof groupMetadataRecord> {
   return {
     protocolType: group.protocolType ?? '',
     generation: group.generationId,
@@ -59,7 +67,7 @@ function groupValue(group: ClassicGroup): RecordValueOf<typeof groupMetadataReco
   }
 }
 
-function offsetRecord(fact: OffsetFact): PersistedRecord {
+function encodeOffset(fact: OffsetFact): PersistedRecord {
   const { groupId, topic, partition, offset, producer } = fact
   const key = { group: groupId, topic, partition }
   const value = offset && {
@@ -70,13 +78,10 @@ function offsetRecord(fact: OffsetFact): PersistedRecord {
     expireTimestamp: offset.expireTimestampMs,
     topicId: offset.topicId,
   }
-  // Only version 1 has a field for the expiry of an offset.
-  const encoded = groupRecord(
-    offsetCommitRecord,
-    key,
-    value,
-    offset !== undefined && offset.expireTimestampMs >= 0 ? 1 : undefined,
-  )
+  // Only version 1 has a field for the expiry of an offset. Without an expiry, the default version is written.
+  const version = offset !== undefined && offset.expireTimestampMs >= 0 ? 1 : undefined
+  const encoded = groupRecord(offsetCommitRecord, key, value, version)
+  // An offset has a producer if it is committed in a transaction.
   return producer === undefined ? encoded : { ...encoded, producer }
 }
 
@@ -91,13 +96,14 @@ export function decodeGroupFact(persisted: PersistedFact, timestampMs: number): 
   switch (decoded.type) {
     case 'GroupMetadata': {
       const { group: groupId } = decoded.key
-      const group = decoded.value === null ? undefined : groupOf(groupId, decoded.value)
+      const group = decoded.value === null ? undefined : decodeClassicGroup(groupId, decoded.value)
       return { kind: 'classic-group', groupId, group, stored: true }
     }
     case 'OffsetCommit':
-      return offsetFact(decoded.key, decoded.value, persisted.producer)
+      return decodeOffset(decoded.key, decoded.value, persisted.producer)
     case 'LegacyOffsetCommit':
-      return offsetFact(decoded.key, decoded.value && { ...offsetCommitRecord.valueBody.zero, ...decoded.value }, undefined)
+      // The fields that this format lacks get their defaults (`zero`). It is never part of a transaction, so it has no producer.
+      return decodeOffset(decoded.key, decoded.value && { ...offsetCommitRecord.valueBody.zero, ...decoded.value }, undefined)
     default:
       return consumerFactOf(decoded) ?? shareFactOf(decoded) ?? streamsFactOf(decoded, timestampMs)
   }
@@ -107,7 +113,7 @@ function readRecord({ key, value }: PersistedRecord): GroupRecord | undefined {
   return unlessMalformed(() => decodeGroupRecord(key, value))
 }
 
-function offsetFact(
+function decodeOffset(
   { group: groupId, topic, partition }: { readonly group: string; readonly topic: string; readonly partition: number },
   value: RecordValueOf<typeof offsetCommitRecord> | null,
   producer: FactProducer | undefined,
@@ -128,7 +134,7 @@ function offsetFact(
 }
 
 /** GRP-13: a loaded group continues its generation. */
-function groupOf(groupId: string, value: RecordValueOf<typeof groupMetadataRecord>): ClassicGroup {
+function decodeClassicGroup(groupId: string, value: RecordValueOf<typeof groupMetadataRecord>): ClassicGroup {
   const members = new Map<string, ClassicMember>()
   const staticMembers = new Map<string, string>()
   for (const stored of value.members) {
@@ -137,6 +143,7 @@ function groupOf(groupId: string, value: RecordValueOf<typeof groupMetadataRecor
       groupInstanceId: stored.groupInstanceId,
       clientId: stored.clientId,
       clientHost: stored.clientHost,
+      // Version 0 of the record has no rebalance timeout.
       rebalanceTimeoutMs: stored.rebalanceTimeout < 0 ? stored.sessionTimeout : stored.rebalanceTimeout,
       sessionTimeoutMs: stored.sessionTimeout,
       protocols: value.protocol === null ? [] : [{ name: value.protocol, metadata: stored.subscription }],

@@ -1,5 +1,7 @@
 // Resumes the groups of a partition of `__consumer_offsets` after this broker has become their coordinator and has loaded the log.
-// Timers are not stored, so they are started again here. Ids such as GRP-13 refer to docs/rules.
+// Timers are not stored, so they are started again here.
+// Nothing is changed directly: the result is a decision, which lists facts (changes of state), timers, and effects (work for the share
+// coordinators). A draft is a working copy of one group that collects such a decision.
 
 import { type ClassicGroup, emptyClassicGroup } from './classic/classic-group.ts'
 import { ClassicDraft } from './classic/draft.ts'
@@ -55,6 +57,7 @@ function resumeConsumerGroup(group: ConsumerGroup, context: GroupContext): Group
   const draft = new ConsumerDraft(group, group.groupId)
   for (const member of group.members.values()) {
     draft.sessionTimer(member.memberId, member.classic?.sessionTimeoutMs ?? sessionTimeoutMs(context, group.groupId))
+    // Such a member still has to give up some partitions, within its rebalance timeout.
     if (member.state === 'unrevoked') draft.revocationTimer(member.memberId, member.rebalanceTimeoutMs)
   }
   return draft.decision()

@@ -2,8 +2,9 @@ import type { Timers } from '../../../kafka/env/clock.ts'
 import type { WatchList } from './watch-list.ts'
 
 /**
- * Lets a request wait. Resolves when `isOver` holds or `timeoutMs` have passed. There is no polling: the condition is checked now and at
- * every notification of the lists, so it must be cheap.
+ * Delays a request, like Kafka's purgatory. Resolves when `isOver` holds or `timeoutMs` have passed. A watch list calls the functions
+ * that have joined it whenever something changes, such as a partition's log. `isOver` is checked now and at every such change, so it
+ * must be cheap.
  */
 export function waitForPartitions(
   isOver: () => boolean,

@@ -8,13 +8,13 @@ import { handler, type Handler } from '../handler.ts'
 type Resource = ResponseOf<typeof describeAcls>['resources'][number]
 type Acl = Resource['acls'][number]
 
-/** The answer to requests about access control entries where there is no authorizer (SEC-15). */
+/** The error for ACL requests to a broker without an authorizer (SEC-15). */
 export const securityDisabled = {
   errorCode: errorCode('SECURITY_DISABLED'),
   errorMessage: 'No Authorizer is configured.',
 }
 
-/** DescribeAcls v1-3, SEC-15: the entries by resource. */
+/** DescribeAcls v1-3, SEC-15: returns the ACLs that match the request's filter, grouped by resource. */
 export function describeAclsHandler(deps: { hasAuthorizer(): boolean; image(): MetadataImage }): Handler<typeof describeAcls> {
   return handler(describeAcls, filter => {
     if (!deps.hasAuthorizer())
@@ -22,14 +22,14 @@ export function describeAclsHandler(deps: { hasAuthorizer(): boolean; image(): M
     const problem = aclFilterProblem(filter)
     if (problem !== undefined)
       return { throttleTimeMs: 0, errorCode: errorCode('INVALID_REQUEST'), errorMessage: problem, resources: [] }
-    const found = new Map<string, Resource & { acls: Acl[] }>()
+    const resourcesByKey = new Map<string, Resource & { acls: Acl[] }>()
     for (const entry of [...deps.image().accessControlEntries.values()].filter(aclFilter(filter))) {
       const { host, operation, patternType, permissionType, principal, resourceName, resourceType } = entry
       const key = `${resourceType}:${patternType}:${resourceName}`
-      const resource = found.get(key) ?? { resourceType, resourceName, patternType, acls: [] }
-      found.set(key, resource)
+      const resource = resourcesByKey.get(key) ?? { resourceType, resourceName, patternType, acls: [] }
+      resourcesByKey.set(key, resource)
       resource.acls.push({ principal, host, operation, permissionType })
     }
-    return { throttleTimeMs: 0, errorCode: 0, errorMessage: null, resources: [...found.values()] }
+    return { throttleTimeMs: 0, errorCode: 0, errorMessage: null, resources: [...resourcesByKey.values()] }
   })
 }

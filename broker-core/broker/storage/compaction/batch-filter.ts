@@ -1,3 +1,5 @@
+// Log compaction for one batch: removes the records that are no longer needed. A batch that keeps a tombstone or an obsolete transaction
+// marker gets a delete horizon (KIP-534), the time after which those may be removed too. It is stored in place of the base timestamp.
 import {
   attributesWithDeleteHorizon,
   batchBaseTimestamp,
@@ -16,39 +18,41 @@ import { varintBytes, writeVarint } from '../../../kafka/records/record-varint.t
 
 export interface FilterRules {
   readonly codecs: BatchCodecs
-  /** For the topic's own codec; a batch may use another one, with other levels. */
+  /** The topic's codec and its level. A batch with another codec is compressed at that codec's default level. */
   readonly compressionLevel: { readonly codec: string; readonly level: number | undefined }
-  /** now + delete.retention.ms: the deletion time that tombstones get at their first cleaning (KIP-534). */
+  /** The delete horizon for a batch that has none yet: now + delete.retention.ms. */
   readonly newHorizonMs: number
   /** Whether the current record of the cursor stays. */
   keeps(record: RecordCursor): boolean
 }
 
 /**
- * What remains of a batch: the same bytes when nothing is removed, a smaller batch with the original offsets and sequences
- * (DISK-04), an empty one when `keepsEmpty`, or undefined. `isMarkerOfEmptyTransaction` sets the deletion time of a marker.
+ * Returns what remains of a batch: the same bytes if nothing changes, or else a new batch with the original offsets and sequences
+ * (DISK-04). If no record remains, returns an empty batch with `keepsEmpty`, and otherwise undefined.
+ * `isMarkerOfEmptyTransaction` says that the batch is the marker of a transaction whose records have all been removed.
  */
 export function filterBatch(
   batch: Uint8Array,
   rules: FilterRules,
   options: { readonly keepsEmpty: boolean; readonly isMarkerOfEmptyTransaction: boolean },
 ): Uint8Array | undefined {
-  const records = openRecords(batch, 0, rules.codecs.compression)
+  const cursor = openRecords(batch, 0, rules.codecs.compression)
   const kept: KeptRecord[] = []
-  let count = 0
+  let originalCount = 0
   let hasTombstone = false
-  while (records.next()) {
-    count++
-    if (!rules.keeps(records)) continue
-    if (records.valueLength < 0) hasTombstone = true
-    kept.push(keptRecord(records))
+  while (cursor.next()) {
+    originalCount++
+    if (!rules.keeps(cursor)) continue
+    if (cursor.valueLength < 0) hasTombstone = true
+    kept.push(toKeptRecord(cursor))
   }
-  if (kept.length === 0) return options.keepsEmpty ? emptyBatch(batch, rules.codecs) : undefined
+  if (kept.length === 0) return options.keepsEmpty ? createEmptyBatch(batch, rules.codecs) : undefined
   const needsHorizon = !batchHasDeleteHorizon(batch, 0) && (hasTombstone || options.isMarkerOfEmptyTransaction)
-  if (kept.length === count && !needsHorizon) return batch
-  return rebuilt(batch, records.bytes, kept, needsHorizon ? rules.newHorizonMs : undefined, rules)
+  if (kept.length === originalCount && !needsHorizon) return batch
+  return rebuildBatch(batch, cursor.bytes, kept, needsHorizon ? rules.newHorizonMs : undefined, rules)
 }
 
+/** A record's position in the uncompressed bytes of its batch. */
 interface KeptRecord {
   readonly start: number
   readonly end: number
@@ -57,75 +61,80 @@ interface KeptRecord {
   readonly restAt: number
 }
 
-const keptRecord = (records: RecordCursor): KeptRecord => ({
-  start: records.start,
-  end: records.end,
-  timestampDelta: records.timestampDelta,
-  restAt: records.offsetDeltaAt,
+const toKeptRecord = (cursor: RecordCursor): KeptRecord => ({
+  start: cursor.start,
+  end: cursor.end,
+  timestampDelta: cursor.timestampDelta,
+  restAt: cursor.offsetDeltaAt,
 })
 
-function rebuilt(
+/** Builds a batch of the kept records. `recordBytes` has all records, uncompressed. `horizonMs` is the delete horizon to set, if any. */
+function rebuildBatch(
   batch: Uint8Array,
-  block: Uint8Array,
+  recordBytes: Uint8Array,
   kept: readonly KeptRecord[],
   horizonMs: number | undefined,
   rules: FilterRules,
 ): Uint8Array {
   const header = readBatchHeader(batch)
-  const records = horizonMs === undefined ? joined(block, kept) : rebased(block, kept, header.baseTimestampMs - horizonMs)
+  const records =
+    horizonMs === undefined
+      ? concatRecords(recordBytes, kept)
+      : rebaseTimestamps(recordBytes, kept, header.baseTimestampMs - horizonMs)
   const codec = batchCompression(batch, 0) ?? 'none'
   const level = codec === rules.compressionLevel.codec ? rules.compressionLevel.level : undefined
-  const stored = codec === 'none' ? records : rules.codecs.compression.compress(codec, records, level)
-  const bytes = new Uint8Array(batchHeaderBytes + stored.length)
-  bytes.set(stored, batchHeaderBytes)
+  const compressed = codec === 'none' ? records : rules.codecs.compression.compress(codec, records, level)
+  const bytes = new Uint8Array(batchHeaderBytes + compressed.length)
+  bytes.set(compressed, batchHeaderBytes)
   const baseTimestampMs = horizonMs ?? header.baseTimestampMs
   writeBatchHeader(bytes, 0, {
     ...header,
     sizeBytes: bytes.length,
     attributes: horizonMs === undefined ? header.attributes : attributesWithDeleteHorizon(header.attributes),
     baseTimestampMs,
-    maxTimestampMs: maxTimestampOf(batch, kept),
+    maxTimestampMs: findMaxTimestamp(batch, kept),
     recordCount: kept.length,
   })
   stampCrc(bytes, 0, rules.codecs.crc32c)
   return bytes
 }
 
-function maxTimestampOf(batch: Uint8Array, kept: readonly KeptRecord[]): number {
+function findMaxTimestamp(batch: Uint8Array, kept: readonly KeptRecord[]): number {
   if (batchIsLogAppendTime(batch, 0)) return batchMaxTimestamp(batch, 0)
   const base = batchBaseTimestamp(batch, 0)
   return kept.reduce((max, record) => Math.max(max, base + record.timestampDelta), -1)
 }
 
-/** The unchanged records: their deltas still refer to the same base. */
-function joined(block: Uint8Array, kept: readonly KeptRecord[]): Uint8Array {
+/** Copies the records unchanged, for a batch that keeps its base timestamp. */
+function concatRecords(recordBytes: Uint8Array, kept: readonly KeptRecord[]): Uint8Array {
   const bytes = new Uint8Array(kept.reduce((sum, record) => sum + record.end - record.start, 0))
   let at = 0
   for (const { start, end } of kept) {
-    bytes.set(block.subarray(start, end), at)
+    bytes.set(recordBytes.subarray(start, end), at)
     at += end - start
   }
   return bytes
 }
 
-/** The same records with timestamps relative to another base that differs by `shift`. */
-function rebased(block: Uint8Array, kept: readonly KeptRecord[], shift: number): Uint8Array {
-  const bodyBytes = (record: KeptRecord) => 1 + varintBytes(record.timestampDelta + shift) + record.end - record.restAt
+/** Copies the records, and adds `shiftMs` to each timestamp delta, for a batch that gets a new base timestamp. */
+function rebaseTimestamps(recordBytes: Uint8Array, kept: readonly KeptRecord[], shiftMs: number): Uint8Array {
+  // A record consists of its length, one byte of attributes (always 0), the timestamp delta, and the rest.
+  const bodyBytes = (record: KeptRecord) => 1 + varintBytes(record.timestampDelta + shiftMs) + record.end - record.restAt
   const total = kept.reduce((sum, record) => sum + varintBytes(bodyBytes(record)) + bodyBytes(record), 0)
   const bytes = new Uint8Array(total)
   let at = 0
   for (const record of kept) {
     at = writeVarint(bytes, at, bodyBytes(record))
     bytes[at++] = 0
-    at = writeVarint(bytes, at, record.timestampDelta + shift)
-    bytes.set(block.subarray(record.restAt, record.end), at)
+    at = writeVarint(bytes, at, record.timestampDelta + shiftMs)
+    bytes.set(recordBytes.subarray(record.restAt, record.end), at)
     at += record.end - record.restAt
   }
   return bytes
 }
 
-/** CLEAN-06: only the header, which keeps a producer's last sequence. */
-function emptyBatch(batch: Uint8Array, codecs: BatchCodecs): Uint8Array {
+/** CLEAN-06: returns a batch with only a header, which preserves its producer's last sequence number. */
+function createEmptyBatch(batch: Uint8Array, codecs: BatchCodecs): Uint8Array {
   const header = readBatchHeader(batch)
   const bytes = new Uint8Array(batchHeaderBytes)
   writeBatchHeader(bytes, 0, {

@@ -1,3 +1,4 @@
+// The `acls` command, the counterpart of kafka-acls.sh. `context.given` holds the parsed command-line options.
 import { patternNames } from '../../../../broker-core/kafka/model/acls.ts'
 import {
   type AclBinding,
@@ -36,6 +37,7 @@ const options = {
   consumer: flag('what a consumer needs: Read and Describe on the topics, Read on the group'),
   principal: {
     ...optionalText('User:NAME', 'with --list: only ACLs for this user; may be repeated'),
+    // Keeps the values of all repetitions.
     read: (all: readonly string[]) => all,
   },
   'resource-pattern-type': text('TYPE', 'literal (default) or prefixed; with --list and --remove also any or match'),
@@ -53,11 +55,11 @@ export const aclsCommand = command({
     const { given } = context
     validateOptions(given)
     if (given.list) return list(context)
-    const chosen = buildAcls(given)
-    if (given.add) validateAdd(given, chosen)
+    const requestedAcls = buildAcls(given)
+    if (given.add) validateAdd(given, requestedAcls)
     const client = await context.connect()
-    if (given.add) for (const one of chosen) await add(context, client, one)
-    else await remove(context, client, chosen)
+    if (given.add) for (const resourceAcls of requestedAcls) await add(context, client, resourceAcls)
+    else await remove(context, client, requestedAcls)
   },
 })
 
@@ -65,35 +67,35 @@ function validateOptions(given: Context['given']): void {
   const isGiven = (name: keyof typeof given) => (Array.isArray(given[name]) ? given[name].length > 0 : Boolean(given[name]))
   if (['list', 'add', 'remove'].filter(name => isGiven(name as 'list')).length !== 1)
     throw new UsageFailure('Command must include exactly one action: --list, --add, --remove.')
-  const excluded = [
+  const incompatibleOptions = [
     ['list', ['producer', 'consumer', 'allow-host', 'allow-principal', 'deny-host', 'deny-principal']],
     ['producer', ['operation', 'deny-principal', 'deny-host']],
     ['consumer', ['operation', 'deny-principal', 'deny-host']],
   ] as const
-  for (const [used, others] of excluded) {
-    const other = isGiven(used) ? others.find(isGiven) : undefined
-    if (other !== undefined) throw new UsageFailure(`Option "[${used}]" can't be used with option "[${other}]"`)
+  for (const [option, others] of incompatibleOptions) {
+    const other = isGiven(option) ? others.find(isGiven) : undefined
+    if (other !== undefined) throw new UsageFailure(`Option "[${option}]" can't be used with option "[${other}]"`)
   }
   if (isGiven('principal') && !given.list) throw new UsageFailure('The --principal option is only available if --list is set')
   if (given.producer && !isGiven('topic')) throw new UsageFailure('With --producer you must specify a --topic')
   if (given.idempotent && !given.producer)
     throw new UsageFailure('The --idempotent option is only available if --producer is set')
-  const hasOthers = !given.producer && (given.cluster || isGiven('transactional-id'))
-  if (given.consumer && (!isGiven('topic') || !isGiven('group') || hasOthers))
+  const hasNonConsumerResources = !given.producer && (given.cluster || isGiven('transactional-id'))
+  if (given.consumer && (!isGiven('topic') || !isGiven('group') || hasNonConsumerResources))
     throw new UsageFailure(
       'With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be specified.',
     )
 }
 
-function validateAdd(given: Context['given'], chosen: readonly ResourceAcls[]): void {
+function validateAdd(given: Context['given'], requestedAcls: readonly ResourceAcls[]): void {
   const pattern = patternNames[patternOf(given)] ?? 'UNKNOWN'
   if (pattern !== 'LITERAL' && pattern !== 'PREFIXED')
     throw new UsageFailure(`A '--resource-pattern-type' value of '${pattern}' is not valid when adding acls.`)
-  if (chosen.some(({ acls }) => acls.length === 0))
+  if (requestedAcls.some(({ acls }) => acls.length === 0))
     throw new UsageFailure('You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.')
 }
 
-const listed = (acls: readonly AclBinding[]): string => acls.map(it => `\t${aclText(it)}`).join('\n')
+const formatAclLines = (acls: readonly AclBinding[]): string => acls.map(it => `\t${aclText(it)}`).join('\n')
 
 async function add({ io }: Context, client: KafkaClient, { resource, acls }: ResourceAcls): Promise<void> {
   const existing = new Set((await listAcls(client, resource)).flatMap(found => found.acls.map(aclText)))
@@ -102,55 +104,56 @@ async function add({ io }: Context, client: KafkaClient, { resource, acls }: Res
     await io.write(`Acl (pattern=${name}, entry=${aclText(acl)}) already exists.\n`)
   const missing = acls.filter(it => !existing.has(aclText(it)))
   if (missing.length === 0) return
-  await io.write(`Adding ACLs for resource \`${name}\`: \n ${listed(missing)}\n\n`)
+  await io.write(`Adding ACLs for resource \`${name}\`: \n ${formatAclLines(missing)}\n\n`)
   for (const outcome of await addAcls(client, missing)) expectDone(outcome, { api: 'CreateAcls' })
 }
 
-async function remove({ given, io }: Context, client: KafkaClient, chosen: readonly ResourceAcls[]): Promise<void> {
+async function remove({ given, io }: Context, client: KafkaClient, requestedAcls: readonly ResourceAcls[]): Promise<void> {
   const isConfirmed = given.force ? async () => true : confirmations(io)
-  for (const { resource, acls } of chosen) {
-    if (!(await isConfirmed(removalQuestion(resource, acls)))) continue
+  for (const { resource, acls } of requestedAcls) {
+    if (!(await isConfirmed(formatRemovalPrompt(resource, acls)))) continue
     for (const outcome of await removeAcls(client, acls.length === 0 ? [everyAclOf(resource)] : acls))
       expectDone(outcome, { api: 'DeleteAcls' })
   }
 }
 
-function removalQuestion(resource: Resource, acls: readonly AclBinding[]): string {
+function formatRemovalPrompt(resource: Resource, acls: readonly AclBinding[]): string {
   const from = `resource filter \`${resourcePatternText(resource)}\`? (y/n)`
   if (acls.length === 0) return `Are you sure you want to delete all ACLs for ${from}`
-  return `Are you sure you want to remove ACLs: \n ${listed(acls)}\n from ${from}`
+  return `Are you sure you want to remove ACLs: \n ${formatAclLines(acls)}\n from ${from}`
 }
 
 async function list(context: Context): Promise<void> {
   const { given, io } = context
   const client = await context.connect()
   const resources = selectResources(given)
-  const found = new Map<string, ResourceAcls>()
+  const aclsByResource = new Map<string, ResourceAcls>()
   for (const resource of resources.length === 0 ? [anyResource] : resources)
-    for (const one of await listAcls(client, resource)) found.set(resourcePatternText(one.resource), one)
+    for (const resourceAcls of await listAcls(client, resource))
+      aclsByResource.set(resourcePatternText(resourceAcls.resource), resourceAcls)
   const principals = given.principal.filter(it => it !== '').map(parsePrincipal)
-  if (principals.length === 0) return show(context, [...found.values()])
-  const shown = principals.map(principal => ({
+  if (principals.length === 0) return printAcls(context, [...aclsByResource.values()])
+  const aclsByPrincipal = principals.map(principal => ({
     principal,
-    resources: [...found.values()]
+    resources: [...aclsByResource.values()]
       .map(({ resource, acls }) => ({ resource, acls: acls.filter(it => it.principal === principal) }))
       .filter(({ acls }) => acls.length > 0),
   }))
   if (given.json)
-    return show(
+    return printAcls(
       context,
-      shown.flatMap(it => it.resources),
+      aclsByPrincipal.flatMap(it => it.resources),
     )
-  for (const one of shown) {
-    await io.write(`ACLs for principal \`${one.principal}\`\n`)
-    await show(context, one.resources)
+  for (const principalAcls of aclsByPrincipal) {
+    await io.write(`ACLs for principal \`${principalAcls.principal}\`\n`)
+    await printAcls(context, principalAcls.resources)
   }
 }
 
-async function show({ given, io }: Context, found: readonly ResourceAcls[]): Promise<void> {
+async function printAcls({ given, io }: Context, resources: readonly ResourceAcls[]): Promise<void> {
   // Existing scripts expect this field to be named `rules`.
-  const output = found.map(it => ({ resource: it.resource, rules: it.acls }))
+  const output = resources.map(it => ({ resource: it.resource, rules: it.acls }))
   if (given.json) return io.write(`${JSON.stringify(output, null, 2)}\n`)
-  for (const { resource, acls } of found)
-    await io.write(`Current ACLs for resource \`${resourcePatternText(resource)}\`:\n${listed(acls)}\n\n`)
+  for (const { resource, acls } of resources)
+    await io.write(`Current ACLs for resource \`${resourcePatternText(resource)}\`:\n${formatAclLines(acls)}\n\n`)
 }

@@ -1,3 +1,4 @@
+// The `cluster` command, the counterpart of kafka-cluster.sh. `context.given` holds the parsed command-line options.
 import { describeCluster, unregisterBroker, unregisterController } from '../../../../broker-core/client/admin/cluster.ts'
 import { describeClusterId, memoryPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ConnectionChoice } from '../../connection/connect.ts'
@@ -30,27 +31,29 @@ export const cluster = command({
   examples: ['cluster-id'],
   run: context =>
     runAction(context, {
-      'cluster-id': clusterId,
+      'cluster-id': printClusterId,
       'accept-id': acceptId,
       'list-endpoints': listEndpoints,
       unregister: it => unregister(it, 'Broker', unregisterBroker),
       'unregister-controller': it => unregister(it, 'Controller', unregisterController),
-      'api-versions': it => brokerApiVersions.run({ ...it, connect: () => connected(it) }),
+      'api-versions': it => brokerApiVersions.run({ ...it, connect: () => connectWithConfig(it) }),
     }),
 })
 
-const connected = (context: Context, choice: Partial<ConnectionChoice> = {}) => {
+/** Connects, and accepts `--config` as another name for `--command-config`. */
+const connectWithConfig = (context: Context, choice: Partial<ConnectionChoice> = {}) => {
   const configFile = context.given['command-config'] ?? context.given.config
   return context.connect({ ...choice, ...(configFile === undefined ? {} : { configFile }) })
 }
 
-async function clusterId(context: Context): Promise<void> {
-  const client = await connected(context)
+async function printClusterId(context: Context): Promise<void> {
+  const client = await connectWithConfig(context)
   const id = client.cluster().clusterId
   if (context.given.json) return context.io.write(`${JSON.stringify({ clusterId: id })}\n`)
   await context.io.write(id === null ? 'No cluster ID found. The Kafka version is probably too old.\n' : `Cluster ID: ${id}\n`)
 }
 
+/** A saved connection is pinned to a cluster id, and rejects any other cluster. This pins it to the cluster that is there now. */
 async function acceptId(context: Context): Promise<void> {
   const { given, io } = context
   if (given.connection === undefined) throw new UsageFailure('accept-id needs -c with a saved connection')
@@ -58,39 +61,39 @@ async function acceptId(context: Context): Promise<void> {
   if (given['bootstrap-server'] !== undefined)
     throw new UsageFailure('-c names the cluster already: leave --bootstrap-server out')
   const { name, bootstrap } = savedConnection(given.connection, io)
+  // A temporary pin replaces the saved one. It accepts the cluster of `--cluster-id`, or any cluster without that option.
   const pin = memoryPin('Check --cluster-id.', given['cluster-id'])
-  const client = await connected(context, { bootstrap: bootstrap.join(','), options: { pin } })
+  const client = await connectWithConfig(context, { bootstrap: bootstrap.join(','), options: { pin } })
   const id = client.identity()?.id ?? null
   const previousId = acceptClusterId(given.connection, id, io)
   if (given.json)
     return io.write(`${JSON.stringify({ connection: name, clusterId: id, previousClusterId: previousId ?? null })}\n`)
-  const before = previousId === undefined || previousId === id ? '' : ` instead of ${describeClusterId(previousId)}`
-  await io.write(`${name} is now pinned to ${describeClusterId(id)}${before}.\n`)
+  const insteadOfPrevious = previousId === undefined || previousId === id ? '' : ` instead of ${describeClusterId(previousId)}`
+  await io.write(`${name} is now pinned to ${describeClusterId(id)}${insteadOfPrevious}.\n`)
 }
 
 async function listEndpoints(context: Context): Promise<void> {
   const { given, io } = context
-  const { brokers } = await describeCluster(await connected(context))
-  const found = brokers.filter(it => given['include-fenced-brokers'] || !it.isFenced)
-  if (given.json) return io.write(`${JSON.stringify(found, null, 2)}\n`)
-  const widths = [
-    10,
-    widthOf(
-      found.map(it => it.host),
-      9,
-    ),
-    10,
-    10,
-    10,
-    15,
-  ]
-  const rows = found.map(it => [it.nodeId, it.host, it.port, String(it.rack), it.isFenced ? 'fenced' : 'unfenced', 'broker'])
+  const { brokers } = await describeCluster(await connectWithConfig(context))
+  const listedBrokers = brokers.filter(it => given['include-fenced-brokers'] || !it.isFenced)
+  if (given.json) return io.write(`${JSON.stringify(listedBrokers, null, 2)}\n`)
+  const hosts = listedBrokers.map(it => it.host)
+  const hostWidthMin = 9
+  const widths = [10, widthOf(hosts, hostWidthMin), 10, 10, 10, 15]
+  const rows = listedBrokers.map(it => [
+    it.nodeId,
+    it.host,
+    it.port,
+    String(it.rack),
+    it.isFenced ? 'fenced' : 'unfenced',
+    'broker',
+  ])
   await io.write([['ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE'], ...rows].map(cells => row(cells, widths)).join(''))
 }
 
 async function unregister(context: Context, role: string, request: typeof unregisterController): Promise<void> {
   const { id } = context.given
   if (id === undefined) throw new UsageFailure('argument --id/-i is required')
-  expectDone(await request(await connected(context), id))
+  expectDone(await request(await connectWithConfig(context), id))
   await context.io.write(`${role} ${id} is no longer registered.\n`)
 }

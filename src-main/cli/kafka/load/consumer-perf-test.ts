@@ -1,3 +1,4 @@
+// The counterpart of kafka-consumer-perf-test.sh, with the same output. `context.given` holds the parsed command-line options.
 import { subscribeConsumer } from '../records/consume-records.ts'
 import { consumerProperties } from '../../connection/client-properties.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
@@ -25,38 +26,57 @@ export const consumerPerfTest = command({
   async run(context) {
     const { given, io } = context
     const meter = new ConsumerMeter(context)
-    const { client, properties, topics } = await prepare(context)
+    const { client, properties, topics } = await connectAndSelectTopics(context)
     const isDetailed = given['show-detailed-stats']
     if (!given['hide-header']) await io.write(`${isDetailed ? 'time, threadId' : 'start.time, end.time'}, ${columns}\n`)
     const start = { atMs: Date.now(), count: 0, bytes: 0 }
     let joinedAtMs: number | undefined
-    const consumer = subscribeConsumer(client, properties, topics, io, () => void (joinedAtMs ??= Date.now()))
-    const progress = (before: MeterReading, now: MeterReading) =>
-      `${meter.date(now.atMs)}, 0, ${figures(before, now, joinedAtMs)}`
-    const end = await meter.read(() => consumer.poll(100), progress).finally(() => consumer.close())
-    if (!isDetailed) await io.write(`${meter.date(start.atMs)}, ${meter.date(end.atMs)}, ${figures(start, end, joinedAtMs)}\n`)
+    const onPartitionsAssigned = () => void (joinedAtMs ??= Date.now())
+    const consumer = subscribeConsumer(client, properties, topics, io, onPartitionsAssigned)
+    // There is only one consumer, so the threadId is always 0.
+    const formatProgress = (before: MeterReading, now: MeterReading) =>
+      `${meter.date(now.atMs)}, 0, ${formatFigures(before, now, joinedAtMs)}`
+    const end = await meter.read(() => consumer.poll(100), formatProgress).finally(() => consumer.close())
+    if (!isDetailed)
+      await io.write(`${meter.date(start.atMs)}, ${meter.date(end.atMs)}, ${formatFigures(start, end, joinedAtMs)}\n`)
     meter.warnIfShort()
   },
 })
 
-async function prepare({ given, io, connect }: CommandContext<typeof options>) {
+async function connectAndSelectTopics({ given, io, connect }: CommandContext<typeof options>) {
   if ((given.topic === undefined) === (given.include === undefined))
     throw new UsageFailure('Exactly one of --include/--topic is required.')
-  const all = new Map(commandProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']))
-  all.set('group.id', given.group ?? all.get('group.id') ?? `perf-consumer-${Math.floor(Math.random() * 100_000)}`)
-  all.set('auto.offset.reset', given['from-latest'] ? 'latest' : 'earliest')
-  if (given['fetch-size'] !== undefined) all.set('max.partition.fetch.bytes', String(given['fetch-size']))
-  const { properties, options: connecting } = consumerProperties(all, io)
-  const client = await connect({ topics: null, properties: connectionProperties(all), options: connecting })
+  const rawProperties = new Map(
+    commandProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']),
+  )
+  rawProperties.set(
+    'group.id',
+    given.group ?? rawProperties.get('group.id') ?? `perf-consumer-${Math.floor(Math.random() * 100_000)}`,
+  )
+  rawProperties.set('auto.offset.reset', given['from-latest'] ? 'latest' : 'earliest')
+  if (given['fetch-size'] !== undefined) rawProperties.set('max.partition.fetch.bytes', String(given['fetch-size']))
+  const { properties, options: clientOptions } = consumerProperties(rawProperties, io)
+  // `topics: null` loads the metadata of all topics.
+  const client = await connect({ topics: null, properties: connectionProperties(rawProperties), options: clientOptions })
   const isSelected = given.include === undefined ? (name: string) => name === given.topic : topicMatcher(given.include)
   const topics = [...client.cluster().topics.keys()].filter(isSelected)
   if (topics.length === 0) throw new CommandFailure(`there is no topic ${given.topic ?? given.include}`)
   return { client, properties, topics }
 }
 
-function figures(before: MeterReading, now: MeterReading, joinedAtMs = before.atMs): string {
-  const fetching = { ...before, atMs: Math.max(before.atMs, joinedAtMs) }
+/** Formats the `columns` for the period between two readings. Time before the group was joined counts as rebalance time. */
+function formatFigures(before: MeterReading, now: MeterReading, joinedAtMs = before.atMs): string {
+  const fetchStart = { ...before, atMs: Math.max(before.atMs, joinedAtMs) }
   const [megabytesPerSecond, recordsPerSecond] = speeds(before, now)
-  const times = [fetching.atMs - before.atMs, now.atMs - fetching.atMs]
-  return [megabytes(now.bytes), megabytesPerSecond, now.count, recordsPerSecond, ...times, ...speeds(fetching, now)].join(', ')
+  const rebalanceMs = fetchStart.atMs - before.atMs
+  const fetchMs = now.atMs - fetchStart.atMs
+  return [
+    megabytes(now.bytes),
+    megabytesPerSecond,
+    now.count,
+    recordsPerSecond,
+    rebalanceMs,
+    fetchMs,
+    ...speeds(fetchStart, now),
+  ].join(', ')
 }

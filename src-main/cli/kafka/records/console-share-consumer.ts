@@ -1,3 +1,4 @@
+// The counterpart of kafka-console-share-consumer.sh. `context.given` holds the parsed command-line options.
 import type { ShareReader, SharedRecords } from '../../../../broker-core/client/share/share-reader.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { resolveGroupId } from '../../connection/client-properties.ts'
@@ -39,25 +40,26 @@ export const consoleShareConsumer = command({
     const groupId = resolveGroupId(given.group, properties.get('group.id'), '--consumer-config') ?? 'console-share-consumer'
     const print = selectFormat(given, io)
     const consumer = (await connectToShare(context, { topic: given.topic, groupId }, properties)).join()
-    const printed = await printAll(context, consumer, print).finally(() => consumer.close())
-    io.printError(`Processed a total of ${printed} messages`)
+    const printedCount = await printAll(context, consumer, print).finally(() => consumer.close())
+    io.printError(`Processed a total of ${printedCount} messages`)
     if (given['enable-systest-events']) await io.write('shutdown_complete\n')
   },
 })
 
-const limitOf = (given: number | undefined): number => (given === undefined || given < 0 ? Number.POSITIVE_INFINITY : given)
+/** An option that is missing or negative means no limit. */
+const toLimit = (value: number | undefined): number => (value === undefined || value < 0 ? Number.POSITIVE_INFINITY : value)
 
 async function printAll(context: Context, consumer: ShareReader, print: PrintRecord): Promise<number> {
   const { given, io } = context
-  const recordsMax = limitOf(given['max-messages'])
+  const recordsMax = toLimit(given['max-messages'])
   const output = new OutputBuffer(io)
   let count = 0
   while (count < recordsMax) {
-    const polled = await consumer.poll(limitOf(given['timeout-ms']), io.signal)
+    const polled = await consumer.poll(toLimit(given['timeout-ms']), io.signal)
     if (polled.length === 0) break
-    for (const shared of polled) {
-      const records = shared.records.slice(0, recordsMax - count)
-      await printSome(context, { ...shared, records }, print, output)
+    for (const delivery of polled) {
+      const records = delivery.records.slice(0, recordsMax - count)
+      await printAndAcknowledge(context, { ...delivery, records }, print, output)
       count += records.length
     }
   }
@@ -65,22 +67,28 @@ async function printAll(context: Context, consumer: ShareReader, print: PrintRec
 }
 
 /** Acknowledges records only after they have been written, so that none is lost when the output fails. */
-async function printSome({ given, io }: Context, shared: SharedRecords, print: PrintRecord, output: OutputBuffer): Promise<void> {
-  const type = given.reject ? 'reject' : given.release ? 'release' : 'accept'
-  const printed = []
+async function printAndAcknowledge(
+  { given, io }: Context,
+  delivery: SharedRecords,
+  print: PrintRecord,
+  output: OutputBuffer,
+): Promise<void> {
+  const acknowledgeType = given.reject ? 'reject' : given.release ? 'release' : 'accept'
+  const printedRecords = []
   try {
-    for (const record of shared.records) {
+    for (const record of delivery.records) {
       try {
+        // If `print` throws, `addWhole` discards the partial line.
         output.addWhole(() => print({ ...record, leaderEpoch: undefined, headers: () => [...record.headers] }, output))
-        printed.push(record)
+        printedRecords.push(record)
       } catch (error) {
         if (!given['reject-message-on-error']) throw error
         io.printError(`${record.topic}-${record.partition} at offset ${record.offset}: ${(error as Error).message}`)
-        shared.acknowledge(record, 'reject')
+        delivery.acknowledge(record, 'reject')
       }
     }
   } finally {
     await output.flush()
-    for (const record of printed) shared.acknowledge(record, type)
+    for (const record of printedRecords) delivery.acknowledge(record, acknowledgeType)
   }
 }

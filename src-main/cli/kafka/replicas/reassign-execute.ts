@@ -13,12 +13,13 @@ import { alterReplicaLogDirs } from '../../../../broker-core/kafka/protocol/mess
  */
 export async function execute(context: ReassignContext): Promise<void> {
   const { given, io } = context
+  // The replicas that each partition should have, from --reassignment-json-file.
   const targets = readTargets(context)
   const { throttle, 'replica-alter-log-dirs-throttle': directoryThrottle } = given
   for (const rate of [throttle, directoryThrottle])
     if (rate !== undefined && rate < 1) throw new UsageFailure('a throttle must be greater than 0')
   const client = await context.connect({ topics: [...new Set(targets.map(it => it.topic))] })
-  await check(client, targets, given)
+  await validateTargets(client, targets, given)
   await io.write(`Current partition replica assignment\n\n${await currentAssignmentJson(client, targets)}\n\n`)
   await io.write('Save this to use as the --reassignment-json-file option during rollback\n')
   if (throttle !== undefined || directoryThrottle !== undefined)
@@ -33,23 +34,29 @@ export async function execute(context: ReassignContext): Promise<void> {
     await setRates(client, targets, throttleChanges.setDirectoryRate(directoryThrottle))
     await io.write(`The replica-alter-dir throttle limit was set to ${directoryThrottle} B/s\n`)
   }
-  await start(client, targets)
+  await startReassignments(client, targets)
   const names = targets.map(it => `${it.topic}-${it.partition}`)
   await io.write(`Successfully started partition reassignment${names.length === 1 ? '' : 's'} for ${names.join(',')}\n`)
-  const moved = await moveDirectories(client, targets)
-  if (moved.length > 0)
-    await io.write(`Successfully started log directory move${moved.length === 1 ? '' : 's'} for: ${moved.join(',')}\n`)
+  const movedReplicas = await moveDirectories(client, targets)
+  if (movedReplicas.length > 0)
+    await io.write(
+      `Successfully started log directory move${movedReplicas.length === 1 ? '' : 's'} for: ${movedReplicas.join(',')}\n`,
+    )
 }
 
-async function check(client: KafkaClient, targets: readonly TargetReplicas[], given: ReassignContext['given']): Promise<void> {
-  const active = given.additional ? [] : await listReassignments(client)
-  if (active.length > 0)
+async function validateTargets(
+  client: KafkaClient,
+  targets: readonly TargetReplicas[],
+  given: ReassignContext['given'],
+): Promise<void> {
+  const ongoingReassignments = given.additional ? [] : await listReassignments(client)
+  if (ongoingReassignments.length > 0)
     throw new CommandFailure(
       'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one. The --additional flag can also be used to change the throttle by resubmitting the current reassignment.',
     )
   const { brokers, topics } = client.cluster()
-  const unknown = [...new Set(targets.flatMap(it => it.replicas))].filter(id => !brokers.has(id))
-  if (unknown.length > 0) throw new CommandFailure(`Unknown broker id ${unknown[0]}`)
+  const unknownBrokerIds = [...new Set(targets.flatMap(it => it.replicas))].filter(id => !brokers.has(id))
+  if (unknownBrokerIds.length > 0) throw new CommandFailure(`Unknown broker id ${unknownBrokerIds[0]}`)
   for (const { topic, partition, replicas } of targets) {
     const current = topics.get(topic)?.partitions[partition]
     expectVisible(topic, topics.get(topic))
@@ -69,14 +76,14 @@ async function setThrottles(client: KafkaClient, targets: readonly TargetReplica
     to: replicas,
   }))
   for (const [topic, { leader, follower }] of throttledReplicas(moving)) {
-    const changes = throttleChanges.setReplicas({ leader: sorted(leader), follower: sorted(follower) })
+    const changes = throttleChanges.setReplicas({ leader: sortReplicaList(leader), follower: sortReplicaList(follower) })
     expectDone(await alterConfigs(client, { type: 'topic', name: topic }, changes), { api: 'IncrementalAlterConfigs', topic })
   }
   await setRates(client, targets, throttleChanges.setRates(bytesPerSecond))
 }
 
 /** Kafka's tool writes the lists of throttled replicas in alphabetical order. */
-const sorted = (list: string): string => list.split(',').sort().join()
+const sortReplicaList = (list: string): string => list.split(',').sort().join()
 
 /** Sets the rates on all brokers that send or receive data. */
 async function setRates(
@@ -90,7 +97,7 @@ async function setRates(
     expectDone(await alterConfigs(client, { type: 'broker', name: String(id) }, changes), { api: 'IncrementalAlterConfigs' })
 }
 
-async function start(client: KafkaClient, targets: readonly TargetReplicas[]): Promise<void> {
+async function startReassignments(client: KafkaClient, targets: readonly TargetReplicas[]): Promise<void> {
   const outcomes = await alterReassignments(
     client,
     targets.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),

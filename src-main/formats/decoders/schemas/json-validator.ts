@@ -1,3 +1,4 @@
+// Validates JSON values against a JSON Schema, and turns the errors of the validation library into short messages for the user.
 import { validate, type OutputUnit } from '@cfworker/json-schema'
 import { formatErrorPath, type SchemaCheck } from '../decoder.ts'
 import { resolveJsonSchema, type ResolvedJsonSchema } from './resolve-json-schema.ts'
@@ -11,7 +12,7 @@ export type CheckJson = (text: string) => SchemaCheck
 
 /** Longer values are not checked, because that would block the worker for too long. */
 const charsMax = 1_048_576
-const namedMax = 3
+const listedProblemsMax = 3
 
 /** One way in which a value violates a schema. */
 export interface Violation {
@@ -20,29 +21,30 @@ export interface Violation {
   readonly cause: string
 }
 
-/** Empty if the value is valid. */
+/** Empty if the value is valid. `unchecked` says why it could not be validated. */
 export type Violations = readonly Violation[] | { readonly unchecked: string }
 
 export function createJsonCheck(schema: string, references: readonly ReferencedSchema[]): CheckJson {
   const validateText = createJsonValidator(schema, references)
   return text => {
-    const found = validateText(text)
-    return 'unchecked' in found ? found : found.length === 0 ? undefined : { misfit: formatViolations(found) }
+    const violations = validateText(text)
+    if ('unchecked' in violations) return violations
+    return violations.length === 0 ? undefined : { misfit: formatViolations(violations) }
   }
 }
 
 export function formatViolations(violations: readonly Violation[]): string {
-  const named = [...new Set(violations.map(({ problem }) => problem))]
-  const more = named.length - namedMax
-  return `${named.slice(0, namedMax).join('; ')}${more > 0 ? `; and ${more} more` : ''}`
+  const problems = [...new Set(violations.map(({ problem }) => problem))]
+  const omittedCount = problems.length - listedProblemsMax
+  return `${problems.slice(0, listedProblemsMax).join('; ')}${omittedCount > 0 ? `; and ${omittedCount} more` : ''}`
 }
 
 export function createJsonValidator(schema: string, references: readonly ReferencedSchema[]): (text: string) => Violations {
-  let known: ResolvedJsonSchema
+  let resolvedSchema: ResolvedJsonSchema
   try {
     // The validator would silently ignore this keyword.
     if (schema.includes('"$dynamicRef"')) throw new Error('it contains $dynamicRef')
-    known = resolveJsonSchema(schema, references)
+    resolvedSchema = resolveJsonSchema(schema, references)
   } catch (error) {
     const unchecked = `the schema cannot be used: ${(error as Error).message}`
     return () => ({ unchecked })
@@ -57,49 +59,62 @@ export function createJsonValidator(schema: string, references: readonly Referen
       return []
     }
     try {
-      const { valid, errors } = validate(value, known.root, known.draft, known.parts, false)
-      return valid ? [] : causesIn(errors).map(error => toViolation(value, error))
+      const stopsAtFirstError = false
+      const { valid, errors } = validate(
+        value,
+        resolvedSchema.root,
+        resolvedSchema.draft,
+        resolvedSchema.parts,
+        stopsAtFirstError,
+      )
+      return valid ? [] : selectRootCauses(errors).map(error => toViolation(value, error))
     } catch (error) {
-      return { unchecked: reasonOf(error as Error) }
+      return { unchecked: explainValidatorError(error as Error) }
     }
   }
 }
 
-function reasonOf({ name, message }: Error): string {
+function explainValidatorError({ name, message }: Error): string {
   const reference = /^Unresolved \$ref ("[^"]*")/.exec(message)?.[1]
   if (reference !== undefined) return `the schema refers to ${reference}, which is not known`
   return name === 'RangeError' ? 'it is nested too deeply' : `the schema cannot be used: ${message}`
 }
 
-/** Keeps the errors that name a cause. Drops those that only point to a nested error, or say that the value could have been null. */
-function causesIn(errors: readonly OutputUnit[]): readonly OutputUnit[] {
-  const deepest = errors.filter(({ keyword, keywordLocation: at, instanceLocation }, index) => {
+/**
+ * The library reports a violation once for each enclosing level of the schema, outermost first. This keeps only the innermost errors.
+ * An error that only says that the value could have been null is dropped too, unless there is no other.
+ */
+function selectRootCauses(errors: readonly OutputUnit[]): readonly OutputUnit[] {
+  const innermostErrors = errors.filter(({ keyword, keywordLocation, instanceLocation }, index) => {
     if (keyword === 'properties' || keyword === 'additionalProperties' || keyword === 'patternProperties') return false
-    const isAbout = (other: OutputUnit) =>
-      other.keywordLocation.startsWith(`${at}/`) && `${other.instanceLocation}/`.startsWith(`${instanceLocation}/`)
-    return !errors.slice(index + 1).some(isAbout)
+    // `keywordLocation` is a JSON pointer into the schema, and `instanceLocation` one into the value.
+    const isNestedError = (other: OutputUnit) =>
+      other.keywordLocation.startsWith(`${keywordLocation}/`) && `${other.instanceLocation}/`.startsWith(`${instanceLocation}/`)
+    return !errors.slice(index + 1).some(isNestedError)
   })
-  const others = deepest.filter(({ error }) => !error.endsWith('Expected "null".'))
-  return others.length > 0 ? others : deepest
+  const withoutNullErrors = innermostErrors.filter(({ error }) => !error.endsWith('Expected "null".'))
+  return withoutNullErrors.length > 0 ? withoutNullErrors : innermostErrors
 }
 
 function toViolation(value: unknown, { keyword, instanceLocation, error }: OutputUnit): Violation {
-  const path = pathOf(instanceLocation, value)
-  const found = shown(valueAt(value, path))
+  const path = pointerToPath(instanceLocation, value)
+  const found = formatValue(findValue(value, path))
   const where = path.length === 0 ? '' : `${formatErrorPath(path)}: `
   const field = fieldText(path)
   switch (keyword) {
     case 'type':
-      return { problem: `${where}expected ${expectedIn(error)}, found ${found}`, cause: `${field} has another type` }
+      return { problem: `${where}expected ${extractExpectedTypes(error)}, found ${found}`, cause: `${field} has another type` }
     case 'enum':
     case 'const': {
       const rule = error.replace(/^Instance does not match/, 'it must be').replace(/\.$/, '')
       return { problem: `${where}found ${found}, but ${rule}`, cause: `${field} is ${found}` }
     }
     case 'required': {
-      const missing = [...path, /"(.*)"\.$/.exec(error)?.[1] ?? '']
-      return { problem: `${formatErrorPath(missing)} is missing`, cause: `no ${fieldText(missing)}` }
+      // The library's message ends with the name of the property, in quotes.
+      const missingPath = [...path, /"(.*)"\.$/.exec(error)?.[1] ?? '']
+      return { problem: `${formatErrorPath(missingPath)} is missing`, cause: `no ${fieldText(missingPath)}` }
     }
+    // The schema `false` accepts nothing, as in `additionalProperties: false`.
     case 'false':
       return { problem: `${formatErrorPath(path)} is not in the schema`, cause: `${field} is unknown` }
     default:
@@ -112,27 +127,28 @@ export const fieldText = (path: readonly (string | number)[]): string =>
   path.filter(step => typeof step === 'string').join('.') || 'the value'
 
 /** Extracts the types from `Expected "integer"` or `Expected "string", "null"`. */
-const expectedIn = (error: string): string => (/Expected (.*)\.$/.exec(error)?.[1] ?? '').replaceAll('"', '')
+const extractExpectedTypes = (error: string): string => (/Expected (.*)\.$/.exec(error)?.[1] ?? '').replaceAll('"', '')
 
 /** Converts a JSON pointer to a path. A numeric segment is an index only where the value is an array. */
-function pathOf(pointer: string, value: unknown): readonly (string | number)[] {
+function pointerToPath(pointer: string, value: unknown): readonly (string | number)[] {
   const path: (string | number)[] = []
-  let at = value
+  let current = value
   for (const part of pointer.split('/').slice(1)) {
     const name = decodeURIComponent(part).replaceAll('~1', '/').replaceAll('~0', '~')
-    path.push(Array.isArray(at) ? Number(name) : name)
-    at = valueAt(at, [name])
+    path.push(Array.isArray(current) ? Number(name) : name)
+    current = findValue(current, [name])
   }
   return path
 }
 
-const valueAt = (value: unknown, path: readonly (string | number)[]): unknown =>
+const findValue = (value: unknown, path: readonly (string | number)[]): unknown =>
   path.reduce(
-    (at, step) => (typeof at === 'object' && at !== null ? (at as Record<string | number, unknown>)[step] : undefined),
+    (current, step) =>
+      typeof current === 'object' && current !== null ? (current as Record<string | number, unknown>)[step] : undefined,
     value,
   )
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing'
   return text.length > 60 ? `${text.slice(0, 60)}…` : text
 }

@@ -27,6 +27,7 @@ export interface SourceSchema {
 export interface SchemaId<Schema = SourceSchema> {
   readonly part: RecordPart
   readonly bytes: Uint8Array
+  /** The id, and whether it is in a prefix or in a header. */
   readonly framing: Framing
   readonly source: Schema
 }
@@ -45,7 +46,7 @@ export function findFraming(topic: string, part: RecordPart, record: RecordBytes
   return bytes === null ? undefined : readFraming(part, bytes, record.headers, topic, hasGlobalIds)
 }
 
-/** Whether the schema is registered under the subject that the default `TopicNameStrategy` uses. */
+/** Whether the schema is registered under the subject that the default `TopicNameStrategy` uses, with or without a context prefix. */
 export const hasTopicSubject = ({ subjects }: SourceSchema, topic: string, part: RecordPart): boolean =>
   subjects.some(subject => subject === `${topic}-${part}` || subject.endsWith(`:${topic}-${part}`))
 
@@ -140,6 +141,7 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
   #isRealId(candidate: SchemaId): boolean {
     if (this.#isConfirmedForTopic(candidate)) return true
     // The schema is not registered for this topic. That is normal with record-name strategies, and in dead-letter or mirrored topics.
+    // Its leniency says whether it would also decode random bytes: any at all, any of this size, or none (`strict`).
     const leniency = measureLeniency(toFramedBytes(candidate))
     if (this.#hasSimilarPartWithoutId(candidate, leniency)) return false
     // The schema of another topic is believable, unless the bytes may be a number that it accepts only because it is lenient.

@@ -1,3 +1,6 @@
+// The producer lab is an interactive lesson: a real producer sends generated orders to a practice cluster, while the user changes
+// settings such as `linger.ms` and watches the batches and requests. The user can also follow one record through every step of the
+// producer; a `RecordFollower` collects those steps. The `LabRoom` runs one lab at a time, and provides the cluster.
 import { setTimeout as pause } from 'node:timers/promises'
 import {
   partitioners,
@@ -30,7 +33,7 @@ class NetworkLatency {
   /** Takes over `faults`: any other fault is removed. */
   constructor(faults: Faults) {
     this.#faults = faults
-    // No fault lasts longer than an hour, but a lab may.
+    // A fault lasts for an hour at most, but a lab may run longer. So the fault is added again when it expires.
     this.#stopWatching = faults.watch(({ ended }) => {
       if (ended?.by === 'time') queueMicrotask(() => void this.#apply().catch(() => undefined))
     })
@@ -57,29 +60,30 @@ class NetworkLatency {
 }
 
 export function producerLabHandlers(room: LabRoom): Pick<Handlers, 'labs.produce' | 'labs.changeProducer' | 'labs.followRecord'> {
-  let current: ProducerRun | undefined
-  const running = (): ProducerRun => {
-    if (current !== undefined) return current
+  let currentRun: ProducerRun | undefined
+  const requireRun = (): ProducerRun => {
+    if (currentRun !== undefined) return currentRun
     throw new FailureError({ code: 'NOT_FOUND', message: 'The producer lab is not running.', hint: 'Open it, or run it again.' })
   }
   return {
     async *'labs.produce'(settings, { signal }) {
-      let own: ProducerRun | undefined
+      let ownRun: ProducerRun | undefined
       try {
         yield* room.run(
-          producerLab(settings, run => (current = own = run)),
+          createProducerLab(settings, run => (currentRun = ownRun = run)),
           signal,
         )
       } finally {
-        if (current === own) current = undefined
+        // A newer run may already have replaced this one.
+        if (currentRun === ownRun) currentRun = undefined
       }
     },
     async 'labs.changeProducer'(settings) {
-      await running().change(settings)
+      await requireRun().change(settings)
       return null
     },
     async *'labs.followRecord'(_input, { signal }) {
-      yield* running().follow(signal)
+      yield* requireRun().follow(signal)
     },
   }
 }
@@ -87,9 +91,9 @@ export function producerLabHandlers(room: LabRoom): Pick<Handlers, 'labs.produce
 /** Two for each broker, so that requests carry batches of several partitions. */
 const partitions = 6
 const topic = 'producer-lab'
-const clientIdOf = (producer: number): string => `producer-lab-${producer}`
-const itemEveryMs = 100
-const sendEveryMs = 10
+const toClientId = (producerNumber: number): string => `producer-lab-${producerNumber}`
+const reportIntervalMs = 100
+const sendIntervalMs = 10
 
 /** Keeps a lab that is left running from filling the disk: old segments are deleted within seconds. */
 const configs = {
@@ -98,16 +102,16 @@ const configs = {
   'file.delete.delay.ms': '1000',
 }
 
-/** Runs until it is cancelled. `begun` gets the run, so that its settings can be changed. */
-function producerLab(settings: ProducerLabSettings, begun: (run: ProducerRun) => void): Lab<ProducerLabItem> {
+/** Runs until it is cancelled. `onStarted` gets the run, so that its settings can be changed. */
+function createProducerLab(settings: ProducerLabSettings, onStarted: (run: ProducerRun) => void): Lab<ProducerLabItem> {
   return async function* (tools) {
     const run = new ProducerRun(tools, { name: topic, leaders: await createTopic(tools) }, settings)
     await run.change(settings)
-    begun(run)
-    const sending = setInterval(() => run.send(), sendEveryMs)
+    onStarted(run)
+    const sending = setInterval(() => run.send(), sendIntervalMs)
     try {
       for (;;) {
-        await pause(itemEveryMs, undefined, { signal: tools.signal })
+        await pause(reportIntervalMs, undefined, { signal: tools.signal })
         yield run.take()
       }
     } finally {
@@ -120,15 +124,16 @@ function producerLab(settings: ProducerLabSettings, begun: (run: ProducerRun) =>
 async function createTopic({ admin, signal }: RunTools): Promise<readonly number[]> {
   await admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 3, configs }])
   for (;;) {
-    const [described] = await admin.describeTopics([topic])
-    const leaders = (described?.partitions ?? []).toSorted((a, b) => a.partition - b.partition).map(it => it.leader)
+    const [description] = await admin.describeTopics([topic])
+    const leaders = (description?.partitions ?? []).toSorted((a, b) => a.partition - b.partition).map(it => it.leader)
     if (leaders.length === partitions && leaders.every(leader => leader >= 0)) return leaders
     await pause(50, undefined, { signal })
   }
 }
 
-interface Running {
+interface ActiveProducer {
   readonly producer: LabProducer
+  /** Identifies the producer in the events that the UI is shown. */
   readonly tracked: TrackedProducer
   readonly settings: ProducerLabSettings
 }
@@ -136,9 +141,16 @@ interface Running {
 /** Memory that a record needs in addition to its value. */
 const overheadBytes = 100
 
-/** Settings that take effect only with a new producer. */
-const propertiesOf = ({ batchSize, lingerMs, compression, acks, inFlightMax, isIdempotent, partitioner }: ProducerLabSettings) =>
-  [batchSize, lingerMs, compression, acks, inFlightMax, isIdempotent, partitioner].join(' ')
+/** Joins the settings that take effect only with a new producer. When this text changes, the producer is replaced. */
+const serializeProducerSettings = ({
+  batchSize,
+  lingerMs,
+  compression,
+  acks,
+  inFlightMax,
+  isIdempotent,
+  partitioner,
+}: ProducerLabSettings) => [batchSize, lingerMs, compression, acks, inFlightMax, isIdempotent, partitioner].join(' ')
 
 /** An application that sends orders to one topic. Its settings may change at any time. */
 class ProducerRun {
@@ -152,16 +164,16 @@ class ProducerRun {
   readonly #makeOrder = createOrderGenerator(Math.random)
   readonly #followers = new Set<RecordFollower>()
   /** Follower of the record being sent right now. */
-  #sending: RecordFollower | undefined
+  #sendingFollower: RecordFollower | undefined
   #settings: ProducerLabSettings
-  #running: Running | undefined
+  #activeProducer: ActiveProducer | undefined
   /** Includes replaced producers, which close once their records are delivered. */
-  readonly #open = new Set<LabProducer>()
-  #producers = 0
+  readonly #openProducers = new Set<LabProducer>()
+  #producerCount = 0
   #replacing: Promise<void> | undefined
   /** Bytes that were sent, but have neither been acknowledged nor failed yet. */
-  #heldBytes = 0
-  #isHeldBack = false
+  #bufferedBytes = 0
+  #isBufferFull = false
 
   constructor(
     tools: Pick<RunTools, 'bootstrap' | 'brokers' | 'atEnd'>,
@@ -170,7 +182,7 @@ class ProducerRun {
   ) {
     const nowMs = performance.now()
     this.#bootstrap = tools.bootstrap
-    tools.atEnd(() => Promise.all([...this.#open].map(producer => producer.close())))
+    tools.atEnd(() => Promise.all([...this.#openProducers].map(producer => producer.close())))
     this.#latency = new NetworkLatency(tools.brokers.faults)
     tools.atEnd(() => this.#latency.end())
     this.#topic = topic.name
@@ -184,33 +196,36 @@ class ProducerRun {
   /** Resolves when the settings are in effect. If several changes come in a row, those in between may be skipped. */
   async change(settings: ProducerLabSettings): Promise<void> {
     this.#settings = settings
-    this.#replacing ??= this.#replace().finally(() => (this.#replacing = undefined))
+    this.#replacing ??= this.#replaceProducer().finally(() => (this.#replacing = undefined))
     await this.#replacing
-    // A replaced producer gets its responses without delay, so that it finishes quickly.
-    await this.#latency.set(clientIdOf(this.#producers), this.#settings.answerDelayMs)
+    // Only the newest producer's responses are delayed, so that a replaced one finishes quickly.
+    await this.#latency.set(toClientId(this.#producerCount), this.#settings.answerDelayMs)
   }
 
-  async #replace(): Promise<void> {
-    while (this.#running === undefined || propertiesOf(this.#running.settings) !== propertiesOf(this.#settings)) {
-      const before = this.#running
-      this.#running = await this.#start(this.#settings)
-      if (before !== undefined) void this.#retire(before.producer)
+  async #replaceProducer(): Promise<void> {
+    while (
+      this.#activeProducer === undefined ||
+      serializeProducerSettings(this.#activeProducer.settings) !== serializeProducerSettings(this.#settings)
+    ) {
+      const previous = this.#activeProducer
+      this.#activeProducer = await this.#startProducer(this.#settings)
+      if (previous !== undefined) void this.#retire(previous.producer)
     }
   }
 
   async #retire(producer: LabProducer): Promise<void> {
     await producer.close()
-    this.#open.delete(producer)
+    this.#openProducers.delete(producer)
   }
 
-  async #start(settings: ProducerLabSettings): Promise<Running> {
-    const tracked = { number: ++this.#producers, batchSize: settings.batchSize, acks: settings.acks }
+  async #startProducer(settings: ProducerLabSettings): Promise<ActiveProducer> {
+    const tracked = { number: ++this.#producerCount, batchSize: settings.batchSize, acks: settings.acks }
     const producer = openProducer(this.#bootstrap, settings, {
-      followed: () => this.#sending,
-      clientId: clientIdOf(tracked.number),
+      followed: () => this.#sendingFollower,
+      clientId: toClientId(tracked.number),
       onEvent: event => this.#onEvent(tracked, event),
     })
-    this.#open.add(producer)
+    this.#openProducers.add(producer)
     await producer.partitionsFor(this.#topic)
     return { producer, tracked, settings }
   }
@@ -223,11 +238,11 @@ class ProducerRun {
 
   /** Sends all records that are due. */
   send(): void {
-    this.#isHeldBack = false
+    this.#isBufferFull = false
     const due = this.#pace.due(performance.now(), this.#settings.recordsPerSecond)
     for (let count = 0; count < due; count++) {
-      if (this.#heldBytes > bufferMemory) {
-        this.#isHeldBack = true
+      if (this.#bufferedBytes > bufferMemory) {
+        this.#isBufferFull = true
         return
       }
       this.#sendOne(this.#makeOrder(this.#settings))
@@ -237,22 +252,22 @@ class ProducerRun {
   #sendOne(order: ReturnType<ReturnType<typeof createOrderGenerator>>, follower?: RecordFollower): void {
     const bytes = this.#settings.recordBytes + overheadBytes
     const sentAtMs = performance.now()
-    this.#heldBytes += bytes
-    this.#sending = follower
-    this.#running?.producer.send({ topic: this.#topic, ...order }, (error, metadata) => {
-      this.#heldBytes -= bytes
+    this.#bufferedBytes += bytes
+    this.#sendingFollower = follower
+    this.#activeProducer?.producer.send({ topic: this.#topic, ...order }, (error, metadata) => {
+      this.#bufferedBytes -= bytes
       if (metadata === undefined) this.#meter.failed()
       else this.#meter.delivered(performance.now() - sentAtMs)
       follower?.delivered(error, metadata)
     })
-    this.#sending = undefined
+    this.#sendingFollower = undefined
   }
 
   /** Sends one extra record, and reports its progress until it is acknowledged or fails. */
   async *follow(signal: AbortSignal): AsyncGenerator<FollowedRecord, void> {
     await this.#replacing
-    if (this.#running === undefined) return
-    const { tracked, settings } = this.#running
+    if (this.#activeProducer === undefined) return
+    const { tracked, settings } = this.#activeProducer
     const order = this.#makeOrder(this.#settings)
     const follower = new RecordFollower({ ...tracked, ...settings, partitions: this.#partitions }, order, () => performance.now())
     this.#followers.add(follower)
@@ -267,9 +282,10 @@ class ProducerRun {
     }
   }
 
+  /** Returns the next update for the UI. */
   take(): ProducerLabItem {
     const nowMs = performance.now()
-    return { ...this.#tracker.take(nowMs), figures: this.#meter.take(nowMs, this.#isHeldBack) }
+    return { ...this.#tracker.take(nowMs), figures: this.#meter.take(nowMs, this.#isBufferFull) }
   }
 }
 
@@ -301,7 +317,7 @@ function openProducer(bootstrap: string, settings: ProducerLabSettings, hooks: P
     'max.in.flight.requests.per.connection': settings.inFlightMax,
     'enable.idempotence': isIdempotent(settings),
     'partitioner.class': settings.partitioner === 'roundRobin' ? partitioners.roundRobin() : null,
-    ...interceptorAndSerializers(hooks),
+    ...createInterceptorAndSerializers(hooks),
   }
   const producer = new KafkaProducer<string, Order>(properties, nodeEnv())
   producer.observe(hooks.onEvent)
@@ -309,7 +325,7 @@ function openProducer(bootstrap: string, settings: ProducerLabSettings, hooks: P
 }
 
 /** The interceptor and the serializers that a record passes before it reaches the partitioner. */
-function interceptorAndSerializers({ followed }: ProducerHooks) {
+function createInterceptorAndSerializers({ followed }: ProducerHooks) {
   let count = 0
   return {
     'interceptor.classes': [

@@ -5,6 +5,7 @@
 // 4. Examines the selected groups.
 // Example: of 5,000 groups, 300 are suspects. A round examines the 200 most urgent. The other 100 keep their earlier results or,
 // if they have none, count as not checked yet.
+// An examination gives a diagnosis for the group's page, and drafts: raw results, which the caller turns into findings for the user.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { takeHighest } from '../../../base/take-highest.ts'
@@ -33,10 +34,12 @@ type Sources = Pick<ConnectionMonitor, 'topicDetails' | 'polling' | 'denials' | 
 /** What one round of diagnoses has in common. */
 interface Round {
   readonly sample: ClusterSample
+  /** The requests of the clients, if they can be observed. */
   readonly activity: ClientActivity | undefined
   readonly shareGroups: ReadonlyMap<string, ShareGroupActivity>
   /** Cached so that a group's page shows exactly the same text as the list. */
   readonly examined: Map<string, Examination>
+  /** What the caller has already found out about each group's clients. */
   readonly clientDrafts: ReadonlyMap<string, readonly { readonly draft: Draft }[]>
 }
 
@@ -88,6 +91,7 @@ const urgency = {
 /** Holds the results of the last round. Each call of `all` is one round. */
 export class GroupFindings {
   readonly #sources: Sources
+  /** Remembers each group's progress and obstacles between rounds. */
   readonly #followed: FollowedGroups
   #lastResults = new Map<string, SuspectResult>()
   #round: Round | undefined
@@ -208,7 +212,7 @@ export class GroupFindings {
     return sampledMs !== null && !mayHaveFindings(this.#sources.sampler, group)
   }
 
-  /** The groups that were unread in the last round, or that it has left for later. */
+  /** Counts the groups whose offsets had not been read by the last round, and the suspects that it has left undecided. */
   countUnchecked(): number {
     return this.#uncheckedCount
   }
@@ -267,6 +271,7 @@ export class GroupFindings {
   #checkReadiness({ group, state, error }: SampledGroup): boolean {
     const { sampler } = this.#sources
     const lag = sampler.group(group)?.now
+    // `asOfMs` is the time of the group's last sample, and `stepMs` the time between its last two.
     if (lag === undefined || lag.asOfMs === null) return false
     // If the offsets are unreadable, the result says just that, and needs no members.
     if (error !== null || lag.isStale) return true

@@ -43,16 +43,18 @@ const isLayout = (value: unknown): value is 'together' | 'apart' => value === 't
 
 /** Charts the lag of all groups on one time axis. Dragging over a peak explains what happened during it. */
 export function LagPage({ connection }: { readonly connection: string }) {
-  const mayBeLimited = useMayBeLimited(connection)
+  // An external cluster silently omits the groups that the user may not describe.
+  const mayHaveHiddenGroups = useMayBeLimited(connection)
   const [unit, setUnit] = useRemembered<LagUnit>('lag.unit', 'count', isUnit)
   const [layout, setLayout] = useRemembered<'together' | 'apart'>('lag.layout', 'together', isLayout)
   const shownRange = useShownRange(routeId({ kind: 'lag', connection }))
   // `zoom` is the range that the user has dragged over, or null.
   const { zoom } = shownRange
   const { state, nowMs, series, legend } = useChart(connection, shownRange, unit)
-  // `colours` has an entry for each group that is drawn.
+  // `lines` has the lag history of each group, and `colours` an entry for each group that is drawn.
   const { lines, range, groups, colours } = legend
-  const marks = useRebalanceMarks(connection, null, range, colours)
+  // Null selects the rebalances of all drawn groups, and not of a single one.
+  const rebalanceMarks = useRebalanceMarks(connection, null, range, colours)
   const charts = useRef<HTMLDivElement>(null)
   return (
     <Page label={pageTexts.page}>
@@ -72,8 +74,8 @@ export function LagPage({ connection }: { readonly connection: string }) {
       <Loaded state={state} lines={10} hasChart>
         {() =>
           lines.length === 0 ? (
-            <EmptyState title={mayBeLimited ? texts.groups.noneVisible : texts.groups.none}>
-              {mayBeLimited ? texts.groups.noneVisibleHint : texts.groups.noneHint}
+            <EmptyState title={mayHaveHiddenGroups ? texts.groups.noneVisible : texts.groups.none}>
+              {mayHaveHiddenGroups ? texts.groups.noneVisibleHint : texts.groups.noneHint}
             </EmptyState>
           ) : (
             <Scroll>
@@ -82,7 +84,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
                   <div ref={charts} className={styles.charts}>
                     <LagCharts
                       series={series}
-                      marks={marks}
+                      marks={rebalanceMarks}
                       range={range}
                       unit={unit}
                       isApart={layout === 'apart'}
@@ -111,7 +113,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
   )
 }
 
-/** Shows the most severe finding across all groups. It describes the present, so it is hidden while a past peak is selected. */
+/** Shows the most severe finding (diagnosed issue) of all groups. It is about the present, so it is hidden during a zoom into the past. */
 function WorstFinding({ connection, lines }: { readonly connection: string; readonly lines: readonly LagLine[] }) {
   const worstFinding = useFinding(connection, it => needsAttention(it) && listAffectedGroups(it).length > 0)
   const group = worstFinding?.groups[0] ?? ''
@@ -153,6 +155,7 @@ function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUni
     [userSelection, lines, range, deletedGroups],
   )
   const colours = useGroupColours(connection, selectedGroups)
+  // A large cluster is sampled in turns, and the groups on the screen come first.
   const reportVisible = useOnScreen(connection)
   useEffect(() => reportVisible({ groups: selectedGroups }), [reportVisible, selectedGroups])
   // Time lags cannot be added up, and the total of one group would only repeat its line.

@@ -1,3 +1,5 @@
+// Lays out the drawing of a consumer group in the consumer lab. Each member is a card in a grid, and each partition is a small chip on its
+// member's card. Unassigned partitions lie on a shelf below the cards.
 import { labMembersMax } from '../../../../src-main/contract/limits.ts'
 import type { LabMemberView } from '../../../../src-main/contract/views/lab-consumer.ts'
 
@@ -26,74 +28,76 @@ export interface GroupStageLayout {
   readonly chips: readonly Point[]
   /** The position of the button that adds a member. */
   readonly free: Point
-  /** Unassigned partitions are placed on a shelf below the cards. */
   readonly shelfY: number
+  /** The number of partitions on the shelf. */
   readonly shelved: number
 }
 
 const gapPx = 12
+const chipGapPx = 4
 const cardWidthMinPx = 88
 /** Cards keep their width up to this many columns, so that they don't move when a member joins or leaves. */
 const columnsMin = 4
 const cardsInRowMax = 10
-const headPx = 40
+const cardHeaderPx = 40
 const actionsPx = 34
 const wideCardMinPx = 176
 
 /** Positions all cards and partitions. Partitions are not children of the cards, so that they can animate from one to another. */
 export function layoutGroupStage(members: readonly LabMemberView[], partitions: number, widthPx: number): GroupStageLayout {
   const chipPx = partitions <= 24 ? 26 : 22
-  const pitch = chipPx + 4
-  const fitting = Math.max(1, Math.min(cardsInRowMax, Math.floor((widthPx + gapPx) / (cardWidthMinPx + gapPx))))
+  // The distance from one chip to the next.
+  const chipPitchPx = chipPx + chipGapPx
+  const columnsThatFit = Math.max(1, Math.min(cardsInRowMax, Math.floor((widthPx + gapPx) / (cardWidthMinPx + gapPx))))
   // Includes the button that adds a member.
   const cardCount = Math.min(labMembersMax, members.length + 1)
-  const rows = Math.ceil(cardCount / fitting)
-  const columns = Math.max(Math.min(columnsMin, fitting), Math.ceil(cardCount / rows))
+  const rows = Math.ceil(cardCount / columnsThatFit)
+  const columns = Math.max(Math.min(columnsMin, columnsThatFit), Math.ceil(cardCount / rows))
   const cardWidthPx = Math.floor((widthPx - gapPx * (columns - 1)) / columns)
   const isWide = cardWidthPx >= wideCardMinPx
   const paddingPx = isWide ? 10 : 6
-  const chipsInRow = Math.max(1, Math.floor((cardWidthPx - 2 * paddingPx + 4) / pitch))
+  const chipsInRow = Math.max(1, Math.floor((cardWidthPx - 2 * paddingPx + chipGapPx) / chipPitchPx))
   // Leave room for slightly more than an even share, so that cards rarely grow when partitions move.
   const chipsMax = Math.max(
     Math.ceil((partitions / Math.max(1, members.length)) * 1.25),
     ...members.map(one => one.partitions.length),
   )
   const chipRows = Math.max(1, Math.ceil(chipsMax / chipsInRow))
-  const cardHeightPx = headPx + chipRows * pitch + (isWide ? actionsPx : 4)
-  const positionOf = (index: number): Point => ({
+  const cardHeightPx = cardHeaderPx + chipRows * chipPitchPx + (isWide ? actionsPx : 4)
+  const locateCard = (index: number): Point => ({
     x: (index % columns) * (cardWidthPx + gapPx),
     y: Math.floor(index / columns) * (cardHeightPx + gapPx),
   })
-  const cards = members.map((_, index) => positionOf(index))
+  const cards = members.map((_, index) => locateCard(index))
   const shelfY = rows * (cardHeightPx + gapPx)
   const chips: Point[] = Array.from({ length: partitions })
-  for (const index of placementOrder(members)) {
+  for (const index of orderForPlacement(members)) {
     const card = cards[index] as Point
-    members[index]?.partitions.forEach((partition, at) => {
+    members[index]?.partitions.forEach((partition, slot) => {
       chips[partition] = {
-        x: card.x + paddingPx + (at % chipsInRow) * pitch,
-        y: card.y + headPx + Math.floor(at / chipsInRow) * pitch,
+        x: card.x + paddingPx + (slot % chipsInRow) * chipPitchPx,
+        y: card.y + cardHeaderPx + Math.floor(slot / chipsInRow) * chipPitchPx,
       }
     })
   }
-  const shelved = placeOnShelf(chips, { widthPx, pitch, y: shelfY })
-  const free = positionOf(members.length)
+  const shelved = placeOnShelf(chips, { widthPx, chipPitchPx, y: shelfY })
+  const free = locateCard(members.length)
   return { heightPx: shelfY + chipPx, cardWidthPx, cardHeightPx, chipPx, isWide, cards, chips, free, shelfY, shelved }
 }
 
 /** Two members can claim the same partition. Running members are placed last, so that the partition appears on their card. */
-function placementOrder(members: readonly LabMemberView[]): readonly number[] {
+function orderForPlacement(members: readonly LabMemberView[]): readonly number[] {
   const rank = (index: number) => (members[index]?.state === 'running' ? 1 : 0)
   return members.map((_, index) => index).sort((a, b) => rank(a) - rank(b))
 }
 
-/** Centers the unassigned partitions on the shelf, closer together if there are many, and returns their count. */
-function placeOnShelf(chips: Point[], { widthPx, pitch, y }: { widthPx: number; pitch: number; y: number }): number {
-  const free = Array.from(chips.keys()).filter(partition => chips[partition] === undefined)
-  const step = Math.min(pitch, widthPx / Math.max(1, free.length))
-  const leftPx = (widthPx - step * free.length) / 2
-  free.forEach((partition, at) => {
-    chips[partition] = { x: Math.round(leftPx + at * step), y }
+/** Fills the gaps in `chips`: centers the unassigned partitions on the shelf, closer together if there are many. Returns their count. */
+function placeOnShelf(chips: Point[], { widthPx, chipPitchPx, y }: { widthPx: number; chipPitchPx: number; y: number }): number {
+  const unassigned = Array.from(chips.keys()).filter(partition => chips[partition] === undefined)
+  const step = Math.min(chipPitchPx, widthPx / Math.max(1, unassigned.length))
+  const leftPx = (widthPx - step * unassigned.length) / 2
+  unassigned.forEach((partition, slot) => {
+    chips[partition] = { x: Math.round(leftPx + slot * step), y }
   })
-  return free.length
+  return unassigned.length
 }

@@ -1,3 +1,5 @@
+// The header of the Keys view, which shows the latest value of each key in a topic. A moment is a point in the topic's history, given as
+// a time or as offsets. The view shows the keys at the moment `at` (by default now), or their changes from the moment `since` to `at`.
 import { useEffect, useState, type ReactNode } from 'react'
 import { dayMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { Moment } from '../../../../src-main/contract/views/keys.ts'
@@ -21,6 +23,8 @@ const buckets = 90
 const refreshMs = 30_000
 /** Dragging is debounced, because each new point in time reads the topic again. */
 const debounceMs = 300
+const dateChars = 'YYYY-MM-DD '.length
+const dateAndTimeChars = 'YYYY-MM-DD hh:mm:ss'.length
 
 interface KeysHeadProps {
   readonly connection: string
@@ -29,18 +33,19 @@ interface KeysHeadProps {
   readonly onMoments: (moments: KeyMoments) => void
   /** Undefined until the topic is read. */
   readonly counts: KeyCounts | undefined
+  /** What may have removed values that the keys had at the earlier moment: compaction or retention. */
   readonly removal: RemovalCause | null
   /** The line under the sentence. */
   readonly note: ReactNode
-  /** Why the counts are not those of the whole topic. */
+  /** Why not all keys are counted: a text filter (`narrowed`), a query (`partial`), or records that could not be read. */
   readonly limit: 'narrowed' | 'partial' | 'incomplete' | undefined
 }
 
 /** Summarises the keys or their changes, above a time axis with the two compared moments. */
 export function KeysHead({ connection, topic, moments, onMoments, counts, removal, note, limit }: KeysHeadProps) {
-  const written = useCall('records.histogram', { connection, topic, partitions: null, buckets }, { refreshMs }).data
-  const sentence = counts === undefined ? { main: '', rest: words.reading } : keysSentence(counts, moments, removal)
-  const hasAxis = written === undefined || (written.total > 0 && written.counts.length > 0)
+  const histogram = useCall('records.histogram', { connection, topic, partitions: null, buckets }, { refreshMs }).data
+  const sentence = counts === undefined ? { main: '', rest: words.reading } : summarizeKeys(counts, moments, removal)
+  const hasAxis = histogram === undefined || (histogram.total > 0 && histogram.counts.length > 0)
   return (
     <div className={styles.head}>
       <PageHead
@@ -52,29 +57,36 @@ export function KeysHead({ connection, topic, moments, onMoments, counts, remova
       />
       {hasAxis && (
         <div className={styles.axis}>
-          {written !== undefined && <Axis written={written} moments={moments} onMoments={onMoments} />}
+          {histogram !== undefined && <Axis histogram={histogram} moments={moments} onMoments={onMoments} />}
         </div>
       )}
     </div>
   )
 }
 
-const keysSentence = (counts: KeyCounts, { at, since }: KeyMoments, removal: RemovalCause | null) =>
+const summarizeKeys = (counts: KeyCounts, { at, since }: KeyMoments, removal: RemovalCause | null) =>
   since === undefined ? stateSentence(counts, at === undefined) : changeSentence(counts, removal)
 
-function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | 'onMoments'> & { readonly written: Histogram }) {
+/** A histogram of the records over time, with a handle for each moment. Positions are fractions of its width, from 0 to 1. */
+function Axis({
+  histogram,
+  moments,
+  onMoments,
+}: Pick<KeysHeadProps, 'moments' | 'onMoments'> & { readonly histogram: Histogram }) {
   const timeZone = useTimeZone()
   const nowMs = useNow(refreshMs)
-  const [{ since, at }, drag] = useDragged(moments, onMoments)
-  const { fromMs, toMs, counts } = written
-  const toShare = (moment: Moment | undefined, otherwise: number) =>
-    moment?.kind === 'time' ? (moment.timestampMs - fromMs) / Math.max(1, toMs - fromMs) : otherwise
-  const from = toShare(since, 0)
-  const to = toShare(at, 1)
-  const momentAt = (share: number): Moment => ({ kind: 'time', timestampMs: Math.round(fromMs + share * (toMs - fromMs)) })
-  const timeText = (ms: number) => formatTime(ms, timeZone).slice(nowMs - fromMs > dayMs ? 0 : 11, 19)
-  const both = (earlier: Moment | undefined, later: Moment | undefined) =>
-    drag({ ...(earlier && { since: earlier }), ...(later && { at: later }) })
+  const [{ since, at }, setDraggedMoments] = useDraggedMoments(moments, onMoments)
+  const { fromMs, toMs, counts } = histogram
+  const toFraction = (moment: Moment | undefined, fallback: number) =>
+    moment?.kind === 'time' ? (moment.timestampMs - fromMs) / Math.max(1, toMs - fromMs) : fallback
+  const from = toFraction(since, 0)
+  const to = toFraction(at, 1)
+  const toMoment = (fraction: number): Moment => ({ kind: 'time', timestampMs: Math.round(fromMs + fraction * (toMs - fromMs)) })
+  const needsDate = nowMs - fromMs > dayMs
+  const formatAxisTime = (ms: number) => formatTime(ms, timeZone).slice(needsDate ? 0 : dateChars, dateAndTimeChars)
+  // A handle at its end of the axis has no moment: at the left end nothing is compared, and the right end means now.
+  const dragTo = (earlier: Moment | undefined, later: Moment | undefined) =>
+    setDraggedMoments({ ...(earlier && { since: earlier }), ...(later && { at: later }) })
   return (
     <>
       {barHeights(counts).map((height, index) => {
@@ -93,8 +105,8 @@ function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | '
           label={texts.axis.earlier}
           textAt="bottom"
           share={from}
-          text={since === undefined ? texts.axis.compare : texts.axis.thenAt(timeText(since.timestampMs))}
-          onMove={share => both(share === 0 ? undefined : momentAt(Math.min(share, to)), at)}
+          text={since === undefined ? texts.axis.compare : texts.axis.thenAt(formatAxisTime(since.timestampMs))}
+          onMove={fraction => dragTo(fraction === 0 ? undefined : toMoment(Math.min(fraction, to)), at)}
         />
       )}
       {(at === undefined || at.kind === 'time') && (
@@ -102,8 +114,8 @@ function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | '
           label={texts.axis.now}
           textAt="bottom"
           share={to}
-          text={at === undefined ? texts.axis.present : timeText(at.timestampMs)}
-          onMove={share => both(since, share === 1 ? undefined : momentAt(Math.max(share, from)))}
+          text={at === undefined ? texts.axis.present : formatAxisTime(at.timestampMs)}
+          onMove={fraction => dragTo(since, fraction === 1 ? undefined : toMoment(Math.max(fraction, from)))}
         />
       )}
     </>
@@ -111,7 +123,7 @@ function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | '
 }
 
 /** The moments while the user drags them. They are only passed on to `onMoments` once they stop changing. */
-function useDragged(moments: KeyMoments, onMoments: (moments: KeyMoments) => void) {
+function useDraggedMoments(moments: KeyMoments, onMoments: (moments: KeyMoments) => void) {
   const [dragged, setDragged] = useState<KeyMoments | null>(null)
   const latest = useLatestValue(onMoments)
   useEffect(() => {

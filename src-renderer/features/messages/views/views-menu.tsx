@@ -26,7 +26,7 @@ interface ViewsMenuProps {
   readonly columns: ColumnsInView | null
 }
 
-/** Opens, saves and manages views, and names the one whose columns and decoders are in use. */
+/** A view is a saved query with its columns and decoders. This menu opens, saves and manages views, and its button names the open one. */
 export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
   // The file in which the saved views are stored. Undefined until it has been read.
   const file = useLatest('saved.watch', undefined).data
@@ -34,6 +34,7 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
   const [dialog, setDialog] = useState<'save' | 'manage' | null>(null)
   const views = file?.views ?? []
   const viewEntries = useViewEntries(views, page)
+  // The query as it is typed in the search box, submitted or not.
   const { draft } = messages.searching.search
   const invalidQueryReason = draft.text.trim() === '' || canSearch(draft) ? undefined : words.invalidQuery
   const closeView = () => {
@@ -72,7 +73,7 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
 function useViewEntries(views: readonly SavedView[], page: OpenTopic): MenuEntry[] {
   const [history] = useSearchHistory()
   if (views.length === 0) return []
-  /** A view for any topic comes last, unless an earlier release pinned it to this topic. */
+  // A view without a topic applies to any topic. It comes last, unless the user pinned its query to this topic in an earlier release.
   const isListedFirst = ({ name, topic }: SavedView) =>
     topic !== null || isPinnedTo(history, name, scanKey(page.connection, page.topic))
   const rank = (view: SavedView) => (isListedFirst(view) ? 0 : 1)

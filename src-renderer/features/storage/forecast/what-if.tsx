@@ -16,7 +16,9 @@ const compactionNames = ['min.cleanable.dirty.ratio', 'min.compaction.lag.ms', '
 
 export interface WhatIfProps {
   readonly current: readonly ForecastSetting[]
+  /** The text that the user has typed, by config name. */
   readonly typed: TypedSettings
+  /** The result of parsing `typed`: `set` has the values that differ from the current ones, and `problems` the errors. */
   readonly read: ParsedSettings
   /** Why the settings cannot be applied, if so. They can still be tried out. */
   readonly readOnly: string | undefined
@@ -25,24 +27,24 @@ export interface WhatIfProps {
   readonly onReview: () => void
 }
 
-/** A form for trying out settings. Nothing changes until they are reviewed and applied. */
-export function WhatIf({ current, typed, read, readOnly, onType, onClear, onReview }: WhatIfProps) {
+/** A form for trying out a topic's configs in its storage forecast. Nothing changes until they are reviewed and applied. */
+export function WhatIf({ current, typed, read: parsed, readOnly, onType, onClear, onReview }: WhatIfProps) {
   const findCurrentValue = (name: string) => current.find(it => it.name === name)?.value ?? null
   const policy = typed['cleanup.policy'] ?? findCurrentValue('cleanup.policy') ?? 'delete'
-  const names = [
+  const fieldNames = [
     ...(policy.includes('delete') ? deletionNames : []),
     ...segmentNames,
     ...(policy.includes('compact') ? compactionNames : []),
   ]
-  const count = Object.keys(read.set).length
-  const options = [...new Set([...policies, findCurrentValue('cleanup.policy') ?? 'delete'])].filter(it => it !== '')
+  const changedCount = Object.keys(parsed.set).length
+  const policyOptions = [...new Set([...policies, findCurrentValue('cleanup.policy') ?? 'delete'])].filter(it => it !== '')
   return (
     <form
       className={styles.whatIf}
       aria-label={words.title}
       onSubmit={event => {
         event.preventDefault()
-        if (count > 0 && readOnly === undefined) onReview()
+        if (changedCount > 0 && readOnly === undefined) onReview()
       }}
     >
       <h3>{words.title}</h3>
@@ -52,27 +54,27 @@ export function WhatIf({ current, typed, read, readOnly, onType, onClear, onRevi
           label="cleanup.policy"
           className={styles.policy ?? ''}
           value={policy}
-          options={options.map(value => ({ value, label: value }))}
+          options={policyOptions.map(value => ({ value, label: value }))}
           onChange={value => onType('cleanup.policy', value)}
         />
-        {names.map(name => (
+        {fieldNames.map(name => (
           <SettingField
             key={name}
             name={name}
             text={typed[name] ?? editableValue(name, findCurrentValue(name))}
-            read={read}
+            parsed={parsed}
             onType={onType}
           />
         ))}
       </div>
       <div className={styles.whatIfFoot}>
-        {count === 0 ? (
+        {changedCount === 0 ? (
           <span className="muted">{words.hint}</span>
         ) : (
           <>
             <Button onClick={onClear}>{words.clear}</Button>
             <Button tone="primary" submits disabledReason={readOnly}>
-              {words.review(count)}
+              {words.review(changedCount)}
             </Button>
           </>
         )}
@@ -84,22 +86,22 @@ export function WhatIf({ current, typed, read, readOnly, onType, onClear, onRevi
 interface SettingFieldProps {
   readonly name: string
   readonly text: string
-  readonly read: ParsedSettings
+  readonly parsed: ParsedSettings
   readonly onType: (name: string, text: string) => void
 }
 
-function SettingField({ name, text, read, onType }: SettingFieldProps) {
-  const isTried = read.set[name] !== undefined
+function SettingField({ name, text, parsed, onType }: SettingFieldProps) {
+  const isChanged = parsed.set[name] !== undefined
   return (
     <>
-      <span className={isTried ? `mono ${styles.triedName}` : 'mono'} aria-hidden>
+      <span className={isChanged ? `mono ${styles.triedName}` : 'mono'} aria-hidden>
         {name}
       </span>
       <TextField
         label={name}
         hideLabel
         value={text}
-        error={read.problems[name]}
+        error={parsed.problems[name]}
         onChange={next => onType(name, next)}
         onFocus={event => event.target.select()}
       />

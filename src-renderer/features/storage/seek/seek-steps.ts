@@ -1,3 +1,5 @@
+// Explains how a broker finds a record by offset or time (a seek): it picks a segment, searches its indexes, scans batches, and reads the
+// record. Each step has a sentence, and is drawn as a row of cells (a rung), such as the segments with the chosen one highlighted.
 import type {
   SeekExplanation,
   SeekTarget,
@@ -10,8 +12,11 @@ import { texts } from '../texts.ts'
 import type { Sentence } from '../../../common/monitoring/sentence.ts'
 import { formatBytes, formatCount } from '../../../../src-main/shared/text/numbers.ts'
 
+const words = texts.seek
+
 /** A cell in one level of a lookup. The next level shows the contents of the `found` cell. */
 export interface RungCell {
+  /** `skipped` is a batch that the scan has passed. `rest` stands for items that are not drawn, and `entries` for other index entries. */
   readonly kind: 'plain' | 'found' | 'skipped' | 'rest' | 'entries'
   readonly label: string
   readonly note?: string
@@ -33,34 +38,36 @@ const segmentsShown = 6
 const skippedShown = 3
 
 /** Builds the cells for each step of a lookup, keyed by the step's title. */
-export function buildSeekRungs(found: SeekExplanation, around: SeekSurroundings): ReadonlyMap<string, readonly RungCell[]> {
+export function buildSeekRungs(seek: SeekExplanation, surroundings: SeekSurroundings): ReadonlyMap<string, readonly RungCell[]> {
   return new Map([
-    [words.segment, segmentCells(around.segments, found.segment)],
-    [words.timeIndex, indexCells(found.timeIndex)],
-    [words.index, indexCells(found.offsetIndex)],
-    [words.scan, batchCells(around.batches, found)],
-    [words.batch, around.records.slice(0, recordsShown).map(it => recordCell(it, found))],
-    [words.record, found.record === null || around.bytes === undefined ? [] : fieldCells(around.bytes)],
+    [words.segment, segmentCells(surroundings.segments, seek.segment)],
+    [words.timeIndex, indexCells(seek.timeIndex)],
+    [words.index, indexCells(seek.offsetIndex)],
+    [words.scan, batchCells(surroundings.batches, seek)],
+    [words.batch, surroundings.records.slice(0, recordsShown).map(it => recordCell(it, seek))],
+    [words.record, seek.record === null || surroundings.bytes === undefined ? [] : fieldCells(surroundings.bytes)],
   ])
 }
 
-const more = (count: number): RungCell[] => (count > 0 ? [{ kind: 'rest', label: words.more(count), weight: 0.6 }] : [])
+/** Returns one cell for this many omitted items, or no cell if there are none. */
+const createMoreCell = (count: number): RungCell[] => (count > 0 ? [{ kind: 'rest', label: words.more(count), weight: 0.6 }] : [])
 
-function segmentCells(segments: SeekSurroundings['segments'], chosen: number | null): RungCell[] {
-  const at = segments.findIndex(it => it.baseOffset === chosen)
-  const first = Math.max(0, Math.min(at - segmentsShown / 2, segments.length - segmentsShown))
+/** Shows a few segments, with the chosen one as close to the middle as possible. */
+function segmentCells(segments: SeekSurroundings['segments'], chosenBaseOffset: number | null): RungCell[] {
+  const chosenIndex = segments.findIndex(it => it.baseOffset === chosenBaseOffset)
+  const first = Math.max(0, Math.min(chosenIndex - segmentsShown / 2, segments.length - segmentsShown))
   const cells = segments.slice(first, first + segmentsShown).map(
     ({ baseOffset, sizeBytes }): RungCell => ({
-      kind: baseOffset === chosen ? 'found' : 'plain',
+      kind: baseOffset === chosenBaseOffset ? 'found' : 'plain',
       weight: 1,
       label: formatCount(baseOffset),
       note: formatBytes(sizeBytes),
     }),
   )
-  return [...more(first), ...cells, ...more(segments.length - first - segmentsShown)]
+  return [...createMoreCell(first), ...cells, ...createMoreCell(segments.length - first - segmentsShown)]
 }
 
-/** Entry 0 represents the start of the segment. */
+/** Shows the found entry between the entries before and after it. Entries count from 1, and 0 stands for the start of the segment. */
 function indexCells(search: { readonly entry: number; readonly count: number } | null): RungCell[] {
   if (search === null) return []
   const { entry, count } = search
@@ -83,7 +90,7 @@ function batchCells(batches: readonly BatchView[], { batch, scannedBatches }: Se
   const skipped = batches.filter(it => it.position < batch.position).slice(0, skippedShown)
   return [
     ...skipped.map(it => toCell('skipped', it)),
-    ...more(scannedBatches - 1 - skipped.length),
+    ...createMoreCell(scannedBatches - 1 - skipped.length),
     toCell('found', batch),
     ...batches
       .filter(it => it.position > batch.position)
@@ -100,11 +107,12 @@ const recordCell = ({ offset, index }: StoredRecord, { record }: SeekExplanation
 
 const previewBytes = 160
 
+/** Shows the beginning of the key and of the value as text, with a dot for anything unprintable. `bytes` is in hex digits. */
 function fieldCells({ bytes, fields }: RecordBytes): RungCell[] {
-  const shown = fields.filter(({ name, length }) => (name === 'key' || name === 'value') && length > 0)
-  return shown.map(({ name, at, length }) => {
-    const digits = bytes.slice(at * 2, (at + Math.min(length, previewBytes)) * 2).match(/../g) ?? []
-    const text = new TextDecoder().decode(Uint8Array.from(digits, pair => Number.parseInt(pair, 16)))
+  const keyAndValue = fields.filter(({ name, length }) => (name === 'key' || name === 'value') && length > 0)
+  return keyAndValue.map(({ name, at, length }) => {
+    const hexPairs = bytes.slice(at * 2, (at + Math.min(length, previewBytes)) * 2).match(/../g) ?? []
+    const text = new TextDecoder().decode(Uint8Array.from(hexPairs, pair => Number.parseInt(pair, 16)))
     const label = text.replace(/[\p{C}\uFFFD]/gu, '·')
     return { kind: 'plain', label, note: `${name}, ${formatBytes(length)}`, weight: name === 'key' ? 1 : 4 }
   })
@@ -117,28 +125,26 @@ export function describeSeek({ record, batch, scannedBytes }: SeekExplanation): 
   return { tone: 'muted', main: words.foundAfter(record.offset, scannedBytes), rest }
 }
 
-const words = texts.seek
-
 export interface SeekStep {
   readonly title: string
   readonly text: string
 }
 
 /** Lists the steps of a broker's lookup, in order. */
-export function listSeekSteps(found: SeekExplanation, to: SeekTarget, timeText: (ms: number) => string): SeekStep[] {
-  const { segment, segmentCount, furtherSegments, timeIndex, offsetIndex, batch, scannedBytes, scannedBatches } = found
+export function listSeekSteps(seek: SeekExplanation, target: SeekTarget, formatTime: (ms: number) => string): SeekStep[] {
+  const { segment, segmentCount, furtherSegments, timeIndex, offsetIndex, batch, scannedBytes, scannedBatches } = seek
   if (segment === null || offsetIndex === null) return [{ title: words.record, text: words.nothing }]
-  const chosen = 'offset' in to ? words.segmentByOffset : words.segmentByTime
+  const describeSegment = 'offset' in target ? words.segmentByOffset : words.segmentByTime
   const further = furtherSegments === 0 ? '' : words.further(furtherSegments)
-  const times = timeIndex === null ? [] : [{ title: words.timeIndex, text: timeStep(timeIndex, timeText) }]
-  const inBatch = batch === null ? [] : [batchStep(batch)]
+  const timeIndexSteps = timeIndex === null ? [] : [{ title: words.timeIndex, text: describeTimeSearch(timeIndex, formatTime) }]
+  const batchSteps = batch === null ? [] : [batchStep(batch)]
   return [
-    { title: words.segment, text: chosen(segment, segmentCount) + further },
-    ...times,
-    { title: words.index, text: offsetStep(offsetIndex) },
+    { title: words.segment, text: describeSegment(segment, segmentCount) + further },
+    ...timeIndexSteps,
+    { title: words.index, text: describeOffsetSearch(offsetIndex) },
     { title: words.scan, text: words.scanned(scannedBytes, scannedBatches) },
-    ...inBatch,
-    { title: words.record, text: recordStep(found, to, timeText) },
+    ...batchSteps,
+    { title: words.record, text: describeRecord(seek, target, formatTime) },
   ]
 }
 
@@ -149,26 +155,26 @@ const batchStep = ({ baseOffset, lastOffset, position }: NonNullable<SeekExplana
 
 type Search = Pick<NonNullable<SeekExplanation['offsetIndex']>, 'count' | 'isDamaged'>
 
-function withoutEntry({ count, isDamaged }: Search): string {
+function explainMissingEntry({ count, isDamaged }: Search): string {
   if (isDamaged === true) return words.damagedIndex
   return count === 0 ? words.noEntries : words.noneBefore(count)
 }
 
-function timeStep(search: NonNullable<SeekExplanation['timeIndex']>, timeText: (ms: number) => string): string {
+function describeTimeSearch(search: NonNullable<SeekExplanation['timeIndex']>, formatTime: (ms: number) => string): string {
   const { entry, count, comparisons, timestampMs, offset } = search
-  if (entry === 0) return withoutEntry(search)
-  return `${words.found(entry, count, comparisons)}, ${words.toOffset(timeText(timestampMs), offset)}`
+  if (entry === 0) return explainMissingEntry(search)
+  return `${words.found(entry, count, comparisons)}, ${words.toOffset(formatTime(timestampMs), offset)}`
 }
 
-function offsetStep(search: NonNullable<SeekExplanation['offsetIndex']>): string {
+function describeOffsetSearch(search: NonNullable<SeekExplanation['offsetIndex']>): string {
   const { entry, count, comparisons, offset, position, isDamaged } = search
-  if (entry === 0) return withoutEntry(search)
+  if (entry === 0) return explainMissingEntry(search)
   const found = `${words.found(entry, count, comparisons)}: ${words.toByte(offset, position)}`
   return isDamaged === true ? `${found}; ${words.damagedEntries}` : found
 }
 
-function recordStep({ record, problem }: SeekExplanation, to: SeekTarget, timeText: (ms: number) => string): string {
+function describeRecord({ record, problem }: SeekExplanation, target: SeekTarget, formatTime: (ms: number) => string): string {
   if (record === null) return problem === null ? words.nothing : words.damaged(problem)
-  const gap = 'offset' in to && record.offset !== to.offset ? words.gap(to.offset) : ''
-  return words.recordAt(record.offset, timeText(record.timestampMs), record.index) + gap
+  const gap = 'offset' in target && record.offset !== target.offset ? words.gap(target.offset) : ''
+  return words.recordAt(record.offset, formatTime(record.timestampMs), record.index) + gap
 }

@@ -13,26 +13,28 @@ interface Replica {
   readonly isLeader: boolean
 }
 
-/** Shows a new topic's planned replicas, grouped by broker. */
+/** Shows a new topic's planned replicas, grouped by broker. `replicas` has the broker ids of each partition, leader first. */
 export function ReplicaLayout({ replicas }: { readonly replicas: readonly (readonly number[])[] | null }) {
   return (
     <section aria-label={words.layout} className={styles.layout}>
       <h3 className="muted">{words.layout}</h3>
       <div className={styles.brokers} tabIndex={-1}>
         {replicas === null && <p className="muted">{words.layoutPending}</p>}
-        {byBroker(replicas ?? []).map(([brokerId, held]) => (
-          <Broker key={brokerId} brokerId={brokerId} held={held} />
+        {groupByBroker(replicas ?? []).map(([brokerId, brokerReplicas]) => (
+          <Broker key={brokerId} brokerId={brokerId} brokerReplicas={brokerReplicas} />
         ))}
       </div>
     </section>
   )
 }
 
-const Broker = ({ brokerId, held }: { readonly brokerId: number; readonly held: readonly Replica[] }) => (
+const Broker = ({ brokerId, brokerReplicas }: { readonly brokerId: number; readonly brokerReplicas: readonly Replica[] }) => (
   <div className={styles.broker}>
-    <span className="muted">{words.brokerSummary(brokerId, held.filter(it => it.isLeader).length, held.length)}</span>
+    <span className="muted">
+      {words.brokerSummary(brokerId, brokerReplicas.filter(it => it.isLeader).length, brokerReplicas.length)}
+    </span>
     <div>
-      {held.slice(0, shownMax).map(({ partition, isLeader }) => (
+      {brokerReplicas.slice(0, shownMax).map(({ partition, isLeader }) => (
         <i
           key={partition}
           data-leader={isLeader}
@@ -42,18 +44,18 @@ const Broker = ({ brokerId, held }: { readonly brokerId: number; readonly held: 
           {partition}
         </i>
       ))}
-      {held.length > shownMax && <span className="muted">{texts.loss.more(held.length - shownMax)}</span>}
+      {brokerReplicas.length > shownMax && <span className="muted">{texts.loss.more(brokerReplicas.length - shownMax)}</span>}
     </div>
   </div>
 )
 
-function byBroker(replicas: readonly (readonly number[])[]): [number, Replica[]][] {
+function groupByBroker(replicas: readonly (readonly number[])[]): [number, Replica[]][] {
   const brokers = new Map<number, Replica[]>()
   for (const [partition, ids] of replicas.entries())
     for (const id of ids) {
-      const held = brokers.get(id) ?? []
-      brokers.set(id, held)
-      held.push({ partition, isLeader: id === ids[0] })
+      const brokerReplicas = brokers.get(id) ?? []
+      brokers.set(id, brokerReplicas)
+      brokerReplicas.push({ partition, isLeader: id === ids[0] })
     }
   return [...brokers].sort(([a], [b]) => a - b)
 }

@@ -1,5 +1,6 @@
 // Removes members from a consumer group (KIP-848) when they leave or time out. Changes are recorded in a *draft*, a working copy
-// of the group, and returned as a *decision*: records to write, timers and the response. Ids such as CG-01 refer to docs/rules.
+// of the group, and returned as a *decision*: records to write, timers and the response.
+// A *ticket* identifies the request to respond to. `answer` is a decision with only a response, and `nothing` is an empty one.
 
 import { answer, nothing } from '../../runtime/machine.ts'
 import { type GroupContext, sessionTimeoutMs } from '../common/context.ts'
@@ -77,7 +78,7 @@ export function decideConsumerSessionExpired(
   return draft.decision()
 }
 
-/** CG-06: fences a member that was asked to give partitions up and still has them in the same epoch. */
+/** CG-06: fences a member that was asked to give partitions up, and still has them (`unrevoked`) in the same epoch. */
 export function decideRevocationExpired(
   group: ConsumerGroup | undefined,
   command: { readonly memberId: string; readonly memberEpoch: number },
