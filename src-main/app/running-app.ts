@@ -40,7 +40,7 @@ export interface AppOptions extends SharedOptions, Pick<ServeOptions, 'brokers' 
   /** The network on which the registry at `registryPort` reaches the brokers. Default: Node's. */
   readonly registryNetwork?: Network
   readonly httpApi?: HttpApiSettings | undefined
-  /** Broker threads, which may already be loading their code. By default they are created here. */
+  /** The brokers' worker threads, which the caller may start early. By default they are created here. `discard` ends unused ones. */
   readonly threads?: BrokerThreads | undefined
 }
 
@@ -97,7 +97,8 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     async () => cluster && (await openControlServer(cluster, api, { httpApi: options.httpApi, registryUrl: registry?.url })),
   )
   const close = once(async () => {
-    // Remove `running.json` while the data directory is still locked. Later, the file could belong to the next instance.
+    // Closing the control server removes `running.json`. That must happen while the data directory is still locked, because the file
+    // could later belong to the next instance.
     const controlServer = await startControlOnce.started
     controlServer?.close()
     await Promise.all([registry?.close(), closeAll({ workbench: api.workbench, cluster })])
@@ -138,7 +139,10 @@ function prepareDataDirectory(options: AppOptions): string {
   return dataDirectory
 }
 
-/** Cleans up after interrupted imports. Removes their temporary files now, and returns a function for the part that needs brokers. */
+/**
+ * Cleans up after imports of records that were interrupted, each of which has left a journal file. Removes their temporary files now,
+ * and returns a function for the part that needs running brokers.
+ */
 async function cleanUpImports({ host }: LocalCluster, registry: LocalRegistry | undefined, notices: Notices) {
   await removeAbandonedStaging(host.shape.dataDirectory)
   const journals = await listImportJournals(host.shape.dataDirectory)
@@ -168,6 +172,7 @@ function reportInternalError(error: unknown, where: string): void {
 
 /** Fails at startup, instead of on the first page, if the directory cannot be opened. */
 async function checkOpenable(path: string, notices: Notices): Promise<void> {
+  // A bundle is Brokerbench's file of exported records. It has to be imported, and cannot be opened in place.
   const { isBundle } = await import('../transfer/slices/bundle/is-bundle.ts')
   if (isBundle(path)) throw new Error(`${path} is a bundle: use brokerbench open, or "Open a file…" on the page Snapshots`)
   const { openDirectoryFiles, rejectNewerLogDirectories } = await import('../log-files/opened-directory.ts')
@@ -213,6 +218,7 @@ async function openRegistryOnFreePort(
   return registry
 }
 
+/** The registry shares the cluster's security settings and injected faults, and reports the errors that it returns for the diagnosis. */
 const registryOptions = ({ host }: LocalCluster) => ({
   ...registryAccess(host),
   fault: host.faults.forRegistry(),

@@ -26,11 +26,13 @@ export interface WindowRequest {
 export type LaunchRequest =
   /** `of` is the command to show help for. */
   | { readonly kind: 'help'; readonly of?: string | undefined }
+  /** `words` are the arguments after `help`. */
   | { readonly kind: 'manual'; readonly words: readonly string[] }
   | { readonly kind: 'version' }
   | { readonly kind: 'command'; readonly name: EntryName; readonly args: readonly string[] }
   | WindowRequest
 
+/** The options that the app accepts when it opens a window, by their name with the dashes. */
 const windowFlags = new Map(Object.entries(windowCommand.flags).map(([name, flag]) => [`--${name}`, flag]))
 
 interface LaunchContext {
@@ -94,7 +96,8 @@ function splitArguments(args: readonly string[]): {
     const flag = windowFlags.get(name)
     if (flag === undefined) continue
     // The value is either the next argument, as in `--brokers 1`, or inline, as in `--brokers=1`.
-    const isValueNextArgument = flag.value !== undefined && inlineValueParts.length === 0
+    const takesValue = flag.value !== undefined
+    const isValueNextArgument = takesValue && inlineValueParts.length === 0
     if (isValueNextArgument) {
       options.push({ name, value: args[index + 1], args: args.slice(index, index + 2) })
       index += 1

@@ -5,22 +5,25 @@ import type { HostEvents } from './host-events.ts'
 import type { HostTraffic } from './host-traffic.ts'
 import type { HostSecurity } from './security/host-security.ts'
 
-// The interface through which `chaos/faults` plugs into the local cluster.
+// The interfaces through which fault injection (`chaos/faults`) plugs into the local cluster. A fault is a failure that the user sets up
+// on purpose, such as a delayed response or a full disk.
 
 /** The schema registry calls this before each response. Resolves with the HTTP status to fail with, if any. */
 export type RegistryFault = (isClientGone: () => boolean) => Promise<number | undefined>
 
+/** `Faults` starts, lists and ends faults. */
 export interface InjectedFaults extends Faults {
+  /** Returns the hook through which the schema registry applies the faults that target it. */
   forRegistry(): RegistryFault
-  /** Makes the brokers record what clients do in this memory (see `Journal`). Pass undefined to stop. */
+  /** Makes the brokers write a journal of what clients do to this memory, by which a scenario is judged. Pass undefined to stop. */
   keepJournal(memory: SharedArrayBuffer | undefined): Promise<void>
 }
 
 export interface FaultInjector {
   readonly faults: InjectedFaults
-  /** Wraps `run`, so that every broker receives the active faults when it starts. */
+  /** Wraps the function that starts a broker, so that every broker receives the active faults when it starts. */
   wrapRun(run: RunBroker): RunBroker
-  /** Ends all faults without undoing them. Called before the whole cluster stops. */
+  /** Ends all faults without undoing their effects. Called before the whole cluster stops. */
   abandon(): void
 }
 

@@ -12,26 +12,28 @@ const fileVariable = `${secretVariable}_FILE`
 const secretCharsMin = 16
 
 /**
- * Returns the secret from which pseudonyms are derived: from the environment, or from `ownFile`, which is created on first use. It is not
- * in the keychain, because the CLI cannot open that and must produce the same pseudonyms as the app.
+ * Returns the secret from which masking derives its pseudonyms. It comes from the environment, or else from `ownFile`, which is created on
+ * first use. It is not in the keychain, because the CLI cannot open that and must produce the same pseudonyms as the app.
  */
 export function maskingSecret(ownFile: string, environment: (name: string) => string | undefined): string {
-  const given = environment(secretVariable)
-  const named = environment(fileVariable)
-  if (given !== undefined && named !== undefined)
+  const secretFromVariable = environment(secretVariable)
+  const fileFromVariable = environment(fileVariable)
+  if (secretFromVariable !== undefined && fileFromVariable !== undefined)
     throw badInput(`both ${secretVariable} and ${fileVariable} are set`, 'Set only one.')
-  const secret = (given ?? secretIn(named ?? ownFile, named === undefined)).trim()
+  const file = fileFromVariable ?? ownFile
+  const isOwnFile = fileFromVariable === undefined
+  const secret = (secretFromVariable ?? readSecretFile(file, isOwnFile)).trim()
   if (secret.length >= secretCharsMin) return secret
-  const source = given === undefined ? (named ?? ownFile) : secretVariable
+  const source = secretFromVariable === undefined ? file : secretVariable
   throw badInput(
     `the secret for masking in ${source} has fewer than ${secretCharsMin} characters`,
     'Use a random one, such as the output of: openssl rand -hex 32',
   )
 }
 
-function secretIn(path: string, isOwn: boolean): string {
+function readSecretFile(path: string, createsIfMissing: boolean): string {
   try {
-    if (isOwn && !existsSync(path)) create(path)
+    if (createsIfMissing && !existsSync(path)) createSecretFile(path)
     return decodeText(readFileSync(path)).text
   } catch (error) {
     if (error instanceof FileLockedError) throw error
@@ -41,7 +43,7 @@ function secretIn(path: string, isOwn: boolean): string {
 }
 
 /** Creating a hard link fails if the file exists, so two processes that start at the same time agree on one secret. */
-function create(path: string): void {
+function createSecretFile(path: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   const temporary = temporaryPathFor(path)
   try {
@@ -49,6 +51,7 @@ function create(path: string): void {
     linkSync(temporary, path)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).syscall !== 'link') throw error
+    // Either another process has created the file, or the file system has no hard links.
     if (!existsSync(path)) renamePathSync(temporary, path)
   } finally {
     discardPathSync(temporary)

@@ -5,6 +5,7 @@ import type { TopicListPart, TopicSummary } from '../../src-main/contract/views/
 export interface WatchedTopics {
   readonly topics: readonly TopicSummary[]
   readonly asOfMs: number
+  /** Says which details of the topics, such as their sizes, could not be read, and why. */
   readonly missing: readonly string[]
   /** Set if the last refresh failed. `topics` then dates from `asOfMs`. */
   readonly failure: Failure | undefined

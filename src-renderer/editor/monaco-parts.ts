@@ -48,34 +48,36 @@ import { registerJsonText } from './json-text.ts'
 
 import type * as Monaco from 'monaco-editor/editor'
 
-const names = { light: 'workbench-light', dark: 'workbench-dark' } as const
+const themeNames = { light: 'workbench-light', dark: 'workbench-dark' } as const
 
 /** Derives the editor's colours from the UI's design tokens, and updates them when the theme changes. */
 function followTheme({ editor }: typeof Monaco): void {
   const root = document.documentElement
   const apply = () => {
     const theme = root.classList.contains('light') ? 'light' : 'dark'
-    editor.defineTheme(names[theme], themeOf(theme, getComputedStyle(root)))
-    editor.setTheme(names[theme])
+    editor.defineTheme(themeNames[theme], buildTheme(theme, getComputedStyle(root)))
+    editor.setTheme(themeNames[theme])
   }
   apply()
   new MutationObserver(apply).observe(root, { attributes: true, attributeFilter: ['class'] })
 }
 
-function themeOf(theme: 'light' | 'dark', style: CSSStyleDeclaration): Monaco.editor.IStandaloneThemeData {
-  const token = (name: string) => style.getPropertyValue(`--${name}`).trim()
+function buildTheme(theme: 'light' | 'dark', style: CSSStyleDeclaration): Monaco.editor.IStandaloneThemeData {
+  const colour = (name: string) => style.getPropertyValue(`--${name}`).trim()
   return {
     base: theme === 'light' ? 'vs' : 'vs-dark',
     inherit: true,
-    rules: rulesOf(token),
-    colors: coloursOf(token),
+    rules: buildSyntaxRules(colour),
+    colors: buildColours(colour),
   }
 }
 
-type Token = (name: string) => string
+/** Returns the value of one of the UI's CSS variables, as `#rrggbb`. */
+type ReadColour = (name: string) => string
 
-function rulesOf(token: Token): Monaco.editor.ITokenThemeRule[] {
-  const rule = (scope: string, name: string) => ({ token: scope, foreground: token(name).slice(1) })
+function buildSyntaxRules(colour: ReadColour): Monaco.editor.ITokenThemeRule[] {
+  // A rule colours one kind of syntax token. Monaco expects that colour without the `#`.
+  const rule = (scope: string, name: string) => ({ token: scope, foreground: colour(name).slice(1) })
   return [
     rule('', 'text'),
     rule('key', 'key'),
@@ -97,69 +99,69 @@ function rulesOf(token: Token): Monaco.editor.ITokenThemeRule[] {
 /** `alpha` is two hex digits. */
 const withAlpha = (colour: string, alpha: string): string => `${colour}${alpha}`
 
-function coloursOf(token: Token): Record<string, string> {
-  const panel = token('panel')
-  const raised = token('raised')
-  const line = token('line')
-  const strong = token('line-strong')
-  const text = token('text')
-  const accent = token('accent')
-  const selected = token('selected')
+function buildColours(colour: ReadColour): Record<string, string> {
+  const panel = colour('panel')
+  const raised = colour('raised')
+  const line = colour('line')
+  const strongLine = colour('line-strong')
+  const text = colour('text')
+  const accent = colour('accent')
+  const selected = colour('selected')
   return {
     focusBorder: accent,
     foreground: text,
     'editor.background': panel,
     'editor.foreground': text,
     'editorGutter.background': panel,
-    'editorLineNumber.foreground': token('faint'),
+    'editorLineNumber.foreground': colour('faint'),
     'editorLineNumber.activeForeground': text,
     'editorCursor.foreground': accent,
     'editor.selectionBackground': withAlpha(accent, '40'),
     'editor.inactiveSelectionBackground': withAlpha(accent, '26'),
-    'editor.lineHighlightBackground': token('hover'),
+    'editor.lineHighlightBackground': colour('hover'),
     'editor.lineHighlightBorder': withAlpha(panel, '00'),
     'editor.foldBackground': selected,
-    'editor.findMatchBackground': withAlpha(token('warn'), '80'),
-    'editor.findMatchHighlightBackground': withAlpha(token('warn'), '40'),
+    'editor.findMatchBackground': withAlpha(colour('warn'), '80'),
+    'editor.findMatchHighlightBackground': withAlpha(colour('warn'), '40'),
     'editor.wordHighlightBackground': withAlpha(accent, '26'),
-    ...Object.fromEntries([1, 2, 3, 4, 5, 6].map(depth => [`editorBracketHighlight.foreground${depth}`, token('muted')])),
+    ...Object.fromEntries([1, 2, 3, 4, 5, 6].map(depth => [`editorBracketHighlight.foreground${depth}`, colour('muted')])),
     'editorBracketMatch.background': withAlpha(accent, '26'),
     'editorBracketMatch.border': withAlpha(accent, '80'),
     'editorIndentGuide.background1': line,
-    'editorIndentGuide.activeBackground1': strong,
+    'editorIndentGuide.activeBackground1': strongLine,
     'editorWidget.background': raised,
-    'editorWidget.border': strong,
+    'editorWidget.border': strongLine,
     'editorWidget.foreground': text,
     'editorHoverWidget.background': raised,
-    'editorHoverWidget.border': strong,
+    'editorHoverWidget.border': strongLine,
     'editorSuggestWidget.background': raised,
-    'editorSuggestWidget.border': strong,
+    'editorSuggestWidget.border': strongLine,
     'editorSuggestWidget.selectedBackground': selected,
     'editorSuggestWidget.selectedForeground': text,
     'editorSuggestWidget.highlightForeground': accent,
     'editorSuggestWidget.focusHighlightForeground': accent,
-    'editorError.foreground': token('bad'),
-    'editorWarning.foreground': token('warn'),
+    'editorError.foreground': colour('bad'),
+    'editorWarning.foreground': colour('warn'),
     'input.background': panel,
-    'input.border': strong,
+    'input.border': strongLine,
     'input.foreground': text,
-    'input.placeholderForeground': token('faint'),
+    'input.placeholderForeground': colour('faint'),
     'inputOption.activeBackground': selected,
     'inputOption.activeBorder': accent,
     'menu.background': raised,
     'menu.foreground': text,
     'menu.selectionBackground': selected,
     'menu.selectionForeground': text,
-    'list.hoverBackground': token('hover'),
+    'list.hoverBackground': colour('hover'),
     'list.focusBackground': selected,
     'scrollbar.shadow': withAlpha(panel, '00'),
-    'scrollbarSlider.background': withAlpha(strong, 'aa'),
-    'scrollbarSlider.hoverBackground': strong,
-    'scrollbarSlider.activeBackground': strong,
-    'diffEditor.insertedTextBackground': withAlpha(token('good'), '33'),
-    'diffEditor.removedTextBackground': withAlpha(token('bad'), '33'),
-    'diffEditor.insertedLineBackground': withAlpha(token('good'), '1a'),
-    'diffEditor.removedLineBackground': withAlpha(token('bad'), '1a'),
+    'scrollbarSlider.background': withAlpha(strongLine, 'aa'),
+    'scrollbarSlider.hoverBackground': strongLine,
+    'scrollbarSlider.activeBackground': strongLine,
+    'diffEditor.insertedTextBackground': withAlpha(colour('good'), '33'),
+    'diffEditor.removedTextBackground': withAlpha(colour('bad'), '33'),
+    'diffEditor.insertedLineBackground': withAlpha(colour('good'), '1a'),
+    'diffEditor.removedLineBackground': withAlpha(colour('bad'), '1a'),
     'diffEditor.diagonalFill': line,
     'diffEditor.border': line,
     'editorOverviewRuler.border': withAlpha(panel, '00'),

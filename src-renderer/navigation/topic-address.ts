@@ -19,13 +19,14 @@ export type TopicStart =
 
 /** The state of the Messages view. It is part of the URL, so that a shared link shows the same records. */
 export interface MessagesShown {
-  /** `oldest`, `time`, `between`, `offset`, … as in the menu. */
+  /** Where reading starts, as chosen in the menu: `oldest`, `time`, `between`, `offset`, … The next three fields hold its values. */
   readonly start?: string
   readonly offset?: string
   readonly timestampMs?: number
   readonly untilMs?: number
   readonly partitions?: readonly number[]
   readonly isolation?: string
+  /** `shown` if transaction markers are listed. */
   readonly markers?: string
   /** The submitted query, which scans the topic from the start position. */
   readonly query?: string
@@ -53,8 +54,9 @@ export interface MessagesShown {
 export interface TopicChoice {
   readonly topic: string
   readonly view: TopicView
+  /** The start position. */
   readonly at?: TopicStart
-  /** The record whose lookup on disk is explained; only for `storage`. */
+  /** Only for `storage`, which then shows step by step how a broker finds this record on disk. */
   readonly seek?: { readonly partition: number; readonly offset: number }
   /** In `storage`, the selected partition, segment, batch or record. In `partitions`, the highlighted row. */
   readonly part?: StoragePart
@@ -178,7 +180,7 @@ function parseTopicStart([kind, ...numbers]: readonly string[]): TopicStart | un
   return undefined
 }
 
-/** The points in time that the Keys view shows and compares. */
+/** The Keys view shows the latest value of each key as of a `Moment`: now, a time, or offsets. */
 export interface KeyMoments {
   /** The state to show. Defaults to the current one. */
   readonly at?: Moment

@@ -1,19 +1,22 @@
+// Turns cluster events into the items that the timeline's axis draws. A response for a period lists only its newest events, but counts
+// all of them in a histogram per kind, whose buckets are called steps. Events that are not listed are drawn from those counts.
 import type { TimelineEvent, ShownKind, TimelineWindow } from '../../src-main/contract/views/timeline.ts'
 import type { TimeRange } from '../charts/series.ts'
 import { shownKind } from '../common/monitoring/timeline-kinds.ts'
 import type { AxisItem } from './track-marks.ts'
 
-/** When there are more, the oldest are dropped. */
+/** The most events that are kept. Beyond that, the oldest are dropped. */
 export const eventsMax = 20_000
 
 /** Merges events in time order. An event with a known id replaces the earlier version. */
-export function withEvents(events: readonly TimelineEvent[], more: readonly TimelineEvent[]): readonly TimelineEvent[] {
-  if (more.length === 0) return events
+export function withEvents(events: readonly TimelineEvent[], newEvents: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  if (newEvents.length === 0) return events
   const byId = new Map(events.map(event => [event.id, event]))
-  for (const event of more) byId.set(event.id, event)
+  for (const event of newEvents) byId.set(event.id, event)
   return [...byId.values()].sort((a, b) => a.atMs - b.atMs || a.id - b.id).slice(-eventsMax)
 }
 
+/** An event that is still going on (`isOpen`) has no end. */
 export const eventEndMs = ({ atMs, untilMs, isOpen }: TimelineEvent): number =>
   isOpen ? Number.POSITIVE_INFINITY : (untilMs ?? atMs)
 
@@ -36,15 +39,16 @@ export const completeFromMs = ({ response: { events, total }, fromMs }: LoadedPe
   total <= events.length ? fromMs : (events[0]?.atMs ?? Number.POSITIVE_INFINITY)
 
 /** Returns placeholders for the events that are not loaded: one count per kind and step, positioned in the middle of the step. */
-function countedItems({ response, fromMs, toMs }: LoadedPeriod): AxisItem[] {
-  const left = new Map(Object.entries(response.counts).map(([kind, counts]) => [kind, [...counts]]))
+function listPlaceholders({ response, fromMs, toMs }: LoadedPeriod): AxisItem[] {
+  // Start with the counts of all events, and subtract each listed event from its step.
+  const unlistedCountsByKind = new Map(Object.entries(response.counts).map(([kind, counts]) => [kind, [...counts]]))
   for (const { kind, atMs } of response.events) {
-    const counts = left.get(kind) ?? []
+    const counts = unlistedCountsByKind.get(kind) ?? []
     const step = Math.min(counts.length - 1, Math.floor(((atMs - fromMs) / (toMs - fromMs)) * counts.length))
     if (step >= 0) counts[step] = (counts[step] ?? 0) - 1
   }
   const items: AxisItem[] = []
-  for (const [kind, counts] of left) {
+  for (const [kind, counts] of unlistedCountsByKind) {
     for (const [step, count] of counts.entries()) {
       const atMs = fromMs + ((step + 0.5) / counts.length) * (toMs - fromMs)
       if (count > 0) items.push({ kind: kind as ShownKind, atMs, endMs: atMs, level: 'info', count, event: null })
@@ -54,8 +58,8 @@ function countedItems({ response, fromMs, toMs }: LoadedPeriod): AxisItem[] {
 }
 
 /**
- * Returns all items to draw, in time order. `whole` has the newest events. Older ones come from `part` if it has been loaded, and are
- * otherwise represented by counts.
+ * Returns all items to draw, in time order. `events` are the newest events, and `whole` is the response for the whole timeline. Older
+ * events come from `part`, the response for an earlier period, if one has been loaded. The rest are represented by placeholders.
  */
 export function axisItems(
   events: readonly TimelineEvent[],
@@ -63,15 +67,16 @@ export function axisItems(
   part: LoadedPeriod | undefined,
 ): readonly AxisItem[] {
   const newest = events.map(itemOf)
-  const cutMs = completeFromMs(whole)
-  if (cutMs <= whole.fromMs) return newest
-  const counted = countedItems(whole)
-  if (part === undefined) return sortByTime([...counted, ...newest])
-  const known = new Set(events.map(({ id }) => id))
+  const allLoadedFromMs = completeFromMs(whole)
+  const areAllLoaded = allLoadedFromMs <= whole.fromMs
+  if (areAllLoaded) return newest
+  const placeholders = listPlaceholders(whole)
+  if (part === undefined) return sortByTime([...placeholders, ...newest])
+  const knownIds = new Set(events.map(({ id }) => id))
   return sortByTime([
-    ...counted.filter(({ atMs }) => atMs < part.fromMs || atMs >= part.toMs),
-    ...countedItems(part).filter(({ atMs }) => atMs < cutMs),
-    ...part.response.events.filter(({ id }) => !known.has(id)).map(itemOf),
+    ...placeholders.filter(({ atMs }) => atMs < part.fromMs || atMs >= part.toMs),
+    ...listPlaceholders(part).filter(({ atMs }) => atMs < allLoadedFromMs),
+    ...part.response.events.filter(({ id }) => !knownIds.has(id)).map(itemOf),
     ...newest,
   ])
 }

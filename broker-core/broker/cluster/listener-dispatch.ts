@@ -1,3 +1,5 @@
+// Wires up how a node serves requests. A `Dispatch` turns a listener's request frames into response frames, by calling the handler of each
+// API. For clients, it is wrapped in layers, from the outside in: recording of traffic, authentication, injected faults, and quotas.
 import type { Env } from '../../kafka/env/env.ts'
 import type { RequestFaults } from '../../traffic/faults/request-faults.ts'
 import type { Traffic } from '../../traffic/traffic.ts'
@@ -65,24 +67,32 @@ interface DispatchParts {
   readonly security: BrokerSecurity
   readonly env: Env
   readonly loggers: BrokerLoggers
+  /** This node's part in KRaft, including its current view of the cluster's metadata (the image). */
   readonly node: MetadataNode
+  /** A hook that is awaited before new feature levels are written. */
   readonly beforeLevels: BeforeLevels | undefined
+  /** The broker's replicas. */
   readonly data: DataPlane
+  /** The sources of the broker's configs, both static and dynamic. */
   readonly layers: BrokerLayers
   readonly directories: LogDirectories
   readonly topics: TopicCreators
+  /** The broker's coordinators. Its `gate` verifies that a partition belongs to the producer's transaction (KIP-890). */
   readonly coordination: Coordination
+  /** What the broker does for share groups as a partition leader. */
   readonly shares: Shares
+  /** Tracks the activity of clients. */
   readonly traffic: Traffic
   readonly faults: RequestFaults | undefined
+  /** Reports an internal error. */
   bug(error: unknown): void
 }
 
 interface ListenerDispatches {
-  /** What a client listener answers, with the sign-in that its settings ask for now. */
+  /** Returns the dispatch of a client listener, with the authentication that its current settings require. */
   readonly clientDispatch: (listener: string) => Dispatch
   readonly controllerDispatch: Dispatch
-  /** The limits of one client listener. Counts for the whole broker are shared between listeners. */
+  /** The connection limits of one client listener. Counts for the whole broker are shared between listeners. */
   readonly clientLimits: (listener: string) => ConnectionLimits
   readonly controllerLimits: ConnectionLimits
 }
@@ -91,7 +101,7 @@ interface ListenerDispatches {
 export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
   const { bug, config, data, env, node, security } = parts
   const { coordination, directories, layers, topics } = parts
-  const common = {
+  const handlerDeps = {
     config,
     security,
     env,
@@ -106,6 +116,7 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
   }
   const image = () => node.metadata.image()
   const nowMs = () => env.clock.monotonicMs()
+  // The second argument of `rateWindow` is the prefix of the settings, as in `controller.quota.window.num`.
   const quotas = new ClientQuotas(image, rateWindow(layers, ''))
   const mutations = new ControllerMutations({
     quotas,
@@ -115,15 +126,17 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
     nowMs,
   })
   const throttling = new Throttling({ quotas, mutations, clock: env.clock, timers: env.timers })
-  const ofClients = (): Handler[] => [
-    ...clientHandlers({ ...common, served: () => unlimited.served }),
+  // `served` lists the APIs of the dispatch, which does not exist yet, so it is read lazily.
+  const listClientHandlers = (): Handler[] => [
+    ...clientHandlers({ ...handlerDeps, served: () => baseDispatch.served }),
     ...coordinatorHandlers({ ...parts, metadata: node.metadata, replicas: data.replicas, creators: topics }),
     ...parts.shares.handlers(data.replicas),
   ]
-  const facts = { image, createsTopics: configBoolean(config, 'auto.create.topics.enable') }
+  const permissionContext = { image, createsTopics: configBoolean(config, 'auto.create.topics.enable') }
   const checks = accessChecks(security)
-  const unlimited: Dispatch = createDispatch({
-    handlers: throttling.handlers(checkedHandlers(ofClients(), 'broker', facts, decidedByController)),
+  const baseDispatch: Dispatch = createDispatch({
+    // Each handler gets a permission check, except for the APIs that are forwarded to the controller and checked there.
+    handlers: throttling.handlers(checkedHandlers(listClientHandlers(), 'broker', permissionContext, decidedByController)),
     ...checks,
     listenerKind: 'broker',
     traffic: parts.traffic,
@@ -132,11 +145,12 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
   })
   const topicNames = (id: string) => image().topicsById.get(id)?.name
   const faultContext = { brokerId: config.nodeId, topicNames, topologies: parts.traffic.topologies, traffic: parts.traffic }
-  const throttled = faultyDispatch(throttling.dispatch(unlimited), parts.faults, faultContext)
-  const clientDispatch = (listener: string) => recordedDispatch(security.dispatch(listener, throttled), parts.traffic.recording)
+  const throttledDispatch = faultyDispatch(throttling.dispatch(baseDispatch), parts.faults, faultContext)
+  const clientDispatch = (listener: string) =>
+    recordedDispatch(security.dispatch(listener, throttledDispatch), parts.traffic.recording)
   const controllerDispatch: Dispatch = createDispatch({
     handlers: controllerListenerHandlers({
-      ...common,
+      ...handlerDeps,
       beforeLevels: parts.beforeLevels,
       served: () => controllerDispatch.served,
       dispatch: () => controllerDispatch,
@@ -147,9 +161,12 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
     logger: env.logger,
     bug,
   })
-  const shared = { connections: new ConnectionCounts(), quotas: new ConnectionQuotas(image, nowMs, rateWindow(layers, '')) }
-  const clientLimits = (listener: string) => new ConnectionLimits({ layers, nowMs, listener, ...shared })
-  // As in Kafka, the controller counts separately, and quotas of addresses belong to brokers.
+  const brokerWideLimits = {
+    connections: new ConnectionCounts(),
+    quotas: new ConnectionQuotas(image, nowMs, rateWindow(layers, '')),
+  }
+  const clientLimits = (listener: string) => new ConnectionLimits({ layers, nowMs, listener, ...brokerWideLimits })
+  // As in Kafka, the controller counts its connections separately, and connection quotas per IP address don't apply to it.
   const controllerLimits = new ConnectionLimits({ layers, nowMs, listener: config.controllerListener?.name ?? '' })
   return { clientDispatch, controllerDispatch, clientLimits, controllerLimits }
 }

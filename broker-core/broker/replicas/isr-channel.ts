@@ -12,14 +12,14 @@ interface IsrChannelOptions {
   readonly timeoutMs: number
 }
 
-interface Pending {
+interface PendingChange {
   readonly change: IsrChange
   readonly resolve: (result: IsrChangeResult) => void
   readonly reject: (error: unknown) => void
 }
 
-type Answer = ResponseOf<typeof alterPartition>
-type PartitionAnswer = Answer['topics'][number]['partitions'][number]
+type Response = ResponseOf<typeof alterPartition>
+type PartitionResponse = Response['topics'][number]['partitions'][number]
 
 /** After these errors the leader waits for newer metadata; all other errors are retried. */
 const finalErrors: ReadonlySet<KafkaErrorName> = new Set<KafkaErrorName>([
@@ -33,48 +33,49 @@ const finalErrors: ReadonlySet<KafkaErrorName> = new Set<KafkaErrorName>([
 ])
 
 /**
- * REPL-05 for all partitions of this broker. One AlterPartition is in flight; later changes travel together in the next one.
- * Bounded by the number of partitions, each of which has at most one open change.
+ * Sends the ISR changes of this broker's partitions to the controller (REPL-05). Only one AlterPartition request is in flight, and later
+ * changes go together in the next one. The queue needs no limit, because each partition has at most one pending change.
  */
 export function isrChannel(options: IsrChannelOptions): IsrChannel {
-  let waiting: Pending[] = []
-  let isBusy = false
-  const pump = async () => {
+  let waiting: PendingChange[] = []
+  let isSending = false
+  const sendUntilEmpty = async () => {
     while (waiting.length > 0) {
       const sent = waiting
       waiting = []
       await send(options, sent)
     }
-    isBusy = false
+    isSending = false
   }
   return {
     alterIsr: change =>
       new Promise((resolve, reject) => {
         waiting.push({ change, resolve, reject })
-        if (isBusy) return
-        isBusy = true
-        // Waits for other changes of the same turn of the event loop.
-        void Promise.resolve().then(pump)
+        if (isSending) return
+        isSending = true
+        // Send in a microtask, so that other changes that are made in the meantime join this request.
+        void Promise.resolve().then(sendUntilEmpty)
       }),
   }
 }
 
-async function send(options: IsrChannelOptions, sent: readonly Pending[]): Promise<void> {
+async function send(options: IsrChannelOptions, sent: readonly PendingChange[]): Promise<void> {
   try {
-    const answer = await options.controller.send(alterPartition, requestOf(options, sent), { timeoutMs: options.timeoutMs })
-    for (const pending of sent) pending.resolve(resultFor(pending.change, answer))
+    const response = await options.controller.send(alterPartition, buildRequest(options, sent), { timeoutMs: options.timeoutMs })
+    for (const pending of sent) pending.resolve(findResult(pending.change, response))
   } catch (error) {
     for (const pending of sent) pending.reject(error)
   }
 }
 
-function requestOf(options: IsrChannelOptions, sent: readonly Pending[]): RequestOf<typeof alterPartition> {
-  const changed = sent.map(({ change }) => change)
-  const topics = [...groupedBy(changed, change => change.topicId)].map(([topicId, changes]) => ({
+function buildRequest(options: IsrChannelOptions, sent: readonly PendingChange[]): RequestOf<typeof alterPartition> {
+  const allChanges = sent.map(({ change }) => change)
+  const topics = [...groupedBy(allChanges, change => change.topicId)].map(([topicId, changes]) => ({
     topicId,
     partitions: changes.map(change => ({
       partitionIndex: change.partition,
       leaderEpoch: change.leaderEpoch,
+      // Newer versions of the request use `newIsrWithEpochs` instead.
       newIsr: [],
       newIsrWithEpochs: change.newIsr,
       leaderRecoveryState: change.leaderRecoveryState,
@@ -84,16 +85,16 @@ function requestOf(options: IsrChannelOptions, sent: readonly Pending[]): Reques
   return { brokerId: options.brokerId, brokerEpoch: options.brokerEpoch(), topics }
 }
 
-function resultFor(change: IsrChange, answer: Answer): IsrChangeResult {
-  if (answer.errorCode !== 0) return { ok: false, error: errorName(answer.errorCode), retriable: true }
-  const partition = answer.topics
+function findResult(change: IsrChange, response: Response): IsrChangeResult {
+  if (response.errorCode !== 0) return { ok: false, error: errorName(response.errorCode), retriable: true }
+  const partition = response.topics
     .find(topic => topic.topicId === change.topicId)
     ?.partitions.find(candidate => candidate.partitionIndex === change.partition)
   if (partition === undefined) return { ok: false, error: 'UNKNOWN_SERVER_ERROR', retriable: true }
-  return partition.errorCode === 0 ? committed(partition) : refused(errorName(partition.errorCode))
+  return partition.errorCode === 0 ? toSuccess(partition) : toFailure(errorName(partition.errorCode))
 }
 
-const committed = ({ isr, leaderId, leaderEpoch, partitionEpoch }: PartitionAnswer): IsrChangeResult => ({
+const toSuccess = ({ isr, leaderId, leaderEpoch, partitionEpoch }: PartitionResponse): IsrChangeResult => ({
   ok: true,
   isr,
   leader: leaderId,
@@ -101,4 +102,4 @@ const committed = ({ isr, leaderId, leaderEpoch, partitionEpoch }: PartitionAnsw
   partitionEpoch,
 })
 
-const refused = (error: KafkaErrorName): IsrChangeResult => ({ ok: false, error, retriable: !finalErrors.has(error) })
+const toFailure = (error: KafkaErrorName): IsrChangeResult => ({ ok: false, error, retriable: !finalErrors.has(error) })

@@ -1,3 +1,6 @@
+// Chooses and locks the records that one ShareFetch gets from one partition (KIP-932). The `Ledger` tracks the partition's in-flight
+// records, from its start offset to its end offset, as "runs": ranges of offsets with the same state and delivery count.
+// A fetch first takes the runs that are available again, and then "new" records, which lie at or after the ledger's end offset.
 import {
   batchBaseOffset,
   batchIsControl,
@@ -17,14 +20,15 @@ export interface Wanted {
   readonly bytes: number
   /** The first batch of a response may be larger than `bytes`. */
   readonly atLeastOneBatch: boolean
-  /** SH-16: the mode `record_limit`. */
+  /** True in the acquire mode `record_limit`, which never exceeds `records`. Otherwise whole batches are acquired (SH-16). */
   readonly isStrict: boolean
-  /** A range of new records ends with the batch that makes it this long. */
+  /** The request's `BatchSize`. Unless `isStrict` is set, a range of acquired records stops growing once it has this many. */
   readonly batchSize: number
 }
 
 export interface AcquisitionLimits {
   readonly deliveryCountLimit: number
+  /** No new records are acquired while this many offsets are in flight. */
   readonly recordLocksMax: number
 }
 
@@ -34,120 +38,133 @@ interface AcquiredRange {
   readonly deliveryCount: number
 }
 
-/** SH-15: the offset from which records could be acquired, or Infinity. */
+/** Returns the first offset at or after `from` that can be acquired, or Infinity if the lock limit allows none (SH-15). */
 export function nextAcquirable(ledger: Ledger, { recordLocksMax }: AcquisitionLimits, from: number): number {
   const available = ledger.availableFrom(from)
   if (available !== undefined) return Math.max(available.firstOffset, from)
-  return ledger.endOffset - ledger.startOffset < recordLocksMax ? ledger.endOffset : Number.POSITIVE_INFINITY
+  const inFlightCount = ledger.endOffset - ledger.startOffset
+  return inFlightCount < recordLocksMax ? ledger.endOffset : Number.POSITIVE_INFINITY
 }
 
-/** The records that one fetch takes from one partition. It is offered batches in order, and looks only at their headers. */
+/** Collects the records of one fetch, and locks them in the ledger. The caller reads the log at `nextOffset` and calls `offer`. */
 export class Acquisition {
   readonly lock: Lock
-  /** The batches that contain acquired records, as views. */
+  /** The batches that contain acquired records, as views of the offered bytes. */
   readonly chunks: Uint8Array[] = []
   readonly ranges: AcquiredRange[] = []
   sizeBytes = 0
   recordCount = 0
   readonly #ledger: Ledger
   readonly #limits: AcquisitionLimits
-  readonly #wanted: Wanted
-  /** Everything before it has been looked at. */
+  readonly #request: Wanted
+  /** The offset after the last acquired record. */
   #cursor = 0
   #isFull = false
-  /** SH-18: a fetch of suspect records ends before this offset. */
+  /** If this fetch redelivers records that keep failing, it ends before this offset (SH-18). */
   #throttledEndOffset = Number.POSITIVE_INFINITY
-  /** The in-flight batch that further new records join. */
+  /** The range to which further new records are added. An in-flight batch is a range of records that were first acquired together. */
   #inFlightBatch: { readonly firstOffset: number; lastOffset: number } | undefined
 
-  constructor(ledger: Ledger, limits: AcquisitionLimits, wanted: Wanted, memberId: string) {
+  constructor(ledger: Ledger, limits: AcquisitionLimits, request: Wanted, memberId: string) {
     this.#ledger = ledger
     this.#limits = limits
-    this.#wanted = wanted
+    this.#request = request
+    // The lock's timeout starts only when the records are sent to the member.
     this.lock = { memberId, sinceMs: 0, endMs: Number.POSITIVE_INFINITY }
   }
 
-  /** Where to read next; Infinity when it takes no more. */
+  /** The offset to read next, or Infinity if the fetch can acquire nothing more. */
   get nextOffset(): number {
     if (this.#isFull) return Number.POSITIVE_INFINITY
     const offset = nextAcquirable(this.#ledger, this.#limits, this.#cursor)
     return offset < this.#throttledEndOffset ? offset : Number.POSITIVE_INFINITY
   }
 
-  /** How many records it would take from `nextOffset` on, to choose the size of a read. */
+  /** How many records could be acquired from `nextOffset` on. The caller chooses the size of a read by it. */
   get recordsLeft(): number {
     const available = this.#ledger.availableFrom(this.#cursor)
-    const left = this.#wanted.records - this.recordCount
-    return Math.min(left, available === undefined ? this.#roomForNew() : sizeOf(available))
+    const recordsLeft = this.#request.records - this.recordCount
+    return Math.min(recordsLeft, available === undefined ? this.#countFreeLocks() : sizeOf(available))
   }
 
-  /** `chunk` has whole batches, and follows what was read from `nextOffset` so far. */
+  /** Acquires records from `chunk`, which consists of the next whole batches of the log. Only their headers are read. */
   offer(chunk: Uint8Array, aborted: readonly AbortedRange[]): void {
-    let takenFrom = 0
+    // Consecutive batches that are kept become one view, which begins at `keptStart`. `batchEnd` returns -1 if no whole batch is left.
+    let keptStart = 0
     let at = 0
     for (let end = batchEnd(chunk, 0); end !== -1 && !this.#isFull; end = batchEnd(chunk, at)) {
-      if (this.#offerBatch(chunk, at, end - at, aborted)) this.sizeBytes += end - at
+      const isKept = this.#offerBatch(chunk, at, end - at, aborted)
+      if (isKept) this.sizeBytes += end - at
       else {
-        if (takenFrom < at) this.chunks.push(chunk.subarray(takenFrom, at))
-        takenFrom = end
+        if (keptStart < at) this.chunks.push(chunk.subarray(keptStart, at))
+        keptStart = end
       }
       at = end
     }
-    if (takenFrom < at) this.chunks.push(chunk.subarray(takenFrom, at))
+    if (keptStart < at) this.chunks.push(chunk.subarray(keptStart, at))
   }
 
-  /** Returns whether the batch has to be sent. */
+  /** Acquires records from the batch at position `at`. Returns whether it got any, in which case the batch has to be sent. */
   #offerBatch(bytes: Uint8Array, at: number, sizeBytes: number, aborted: readonly AbortedRange[]): boolean {
     const baseOffset = batchBaseOffset(bytes, at)
     const lastOffset = batchLastOffset(bytes, at)
-    const isEmpty = batchRecordCount(bytes, at) === 0 || isAborted(bytes, at, aborted)
-    // Compaction has removed whatever lies between two batches.
-    const skipped = { firstOffset: this.nextOffset, lastOffset: isEmpty ? lastOffset : baseOffset - 1 }
-    if (skipped.firstOffset <= skipped.lastOffset) this.#ledger.skip(skipped)
+    const hasNoDeliverableRecords = batchRecordCount(bytes, at) === 0 || isAborted(bytes, at, aborted)
+    // Archive the offsets that will never be delivered: any before the batch, which compaction has removed, and an empty or aborted batch.
+    const undeliverable = { firstOffset: this.nextOffset, lastOffset: hasNoDeliverableRecords ? lastOffset : baseOffset - 1 }
+    if (undeliverable.firstOffset <= undeliverable.lastOffset) this.#ledger.skip(undeliverable)
     if (this.nextOffset > lastOffset) return false
-    const isFirst = this.sizeBytes === 0 && this.#wanted.atLeastOneBatch
-    this.#isFull = !isFirst && this.sizeBytes + sizeBytes > this.#wanted.bytes
-    const before = this.recordCount
+    const mayExceedBytes = this.sizeBytes === 0 && this.#request.atLeastOneBatch
+    this.#isFull = !mayExceedBytes && this.sizeBytes + sizeBytes > this.#request.bytes
+    const countBefore = this.recordCount
+    // Each call advances `nextOffset`, which is Infinity once the fetch is full.
     for (let offset = this.nextOffset; offset <= lastOffset; offset = this.nextOffset)
-      this.#take(offset, { firstOffset: baseOffset, lastOffset })
-    this.#isFull ||= this.recordCount >= this.#wanted.records
-    return this.recordCount > before
+      this.#acquireRange(offset, { firstOffset: baseOffset, lastOffset })
+    this.#isFull ||= this.recordCount >= this.#request.records
+    return this.recordCount > countBefore
   }
 
-  /** Takes one run of records of a batch. */
-  #take(firstOffset: number, batch: OffsetRange): void {
+  /** Acquires consecutive records of a batch: from an available run, or else new ones. Marks the fetch as full if it may take none. */
+  #acquireRange(firstOffset: number, batch: OffsetRange): void {
     const run = firstOffset < this.#ledger.endOffset ? this.#ledger.availableFrom(firstOffset) : undefined
-    const count = run === undefined ? this.#newToTake() : this.#toTakeAgain(run, firstOffset)
+    const count = run === undefined ? this.#countNewToAcquire() : this.#countToRedeliver(run, firstOffset)
     if (count > 0) {
       const lastOffset = Math.min(firstOffset + count - 1, batch.lastOffset, run?.lastOffset ?? batch.lastOffset)
       if (run === undefined) this.#trackInFlightBatch(firstOffset, batch.lastOffset)
-      this.#note({ firstOffset, lastOffset }, (run?.deliveryCount ?? 0) + 1)
+      this.#addAcquiredRange({ firstOffset, lastOffset }, (run?.deliveryCount ?? 0) + 1)
       this.#ledger.acquire({ firstOffset, lastOffset }, this.lock)
     } else this.#isFull = true
   }
 
-  #newToTake(): number {
-    return this.#wanted.isStrict
-      ? Math.min(this.#wanted.records - this.recordCount, this.#roomForNew())
+  /** Infinity stands for the whole rest of the batch. */
+  #countNewToAcquire(): number {
+    return this.#request.isStrict
+      ? Math.min(this.#request.records - this.recordCount, this.#countFreeLocks())
       : Number.POSITIVE_INFINITY
   }
 
-  /** SH-18: a suspect run comes first in its fetch and ends it. With each failure, half as much of its in-flight batch is taken. */
-  #toTakeAgain(run: Readonly<Run>, firstOffset: number): number {
+  /**
+   * Returns how many records of an available run may be delivered again. To isolate a poison record, a run that has used up half of its
+   * deliveries is "suspect", and gets a fetch of its own (SH-18). That fetch takes half of the run's in-flight batch, after the next
+   * failure a quarter, and so on. The last delivery has a single record. This sets `#throttledEndOffset` accordingly.
+   */
+  #countToRedeliver(run: Readonly<Run>, firstOffset: number): number {
     const { deliveryCountLimit } = this.#limits
-    const left = this.#wanted.isStrict ? this.#wanted.records - this.recordCount : Number.POSITIVE_INFINITY
-    const halvings = run.deliveryCount - Math.max(2, Math.ceil(deliveryCountLimit / 2)) + 1
-    if (halvings > 0 && this.#throttledEndOffset === Number.POSITIVE_INFINITY) {
+    const recordsLeft = this.#request.isStrict ? this.#request.records - this.recordCount : Number.POSITIVE_INFINITY
+    const suspectDeliveryCount = Math.max(2, Math.ceil(deliveryCountLimit / 2))
+    const isSuspect = run.deliveryCount >= suspectDeliveryCount
+    const isAlreadyThrottled = this.#throttledEndOffset !== Number.POSITIVE_INFINITY
+    if (isSuspect && !isAlreadyThrottled) {
       if (this.recordCount > 0) return 0
       const batch = this.#ledger.findInFlightBatch(firstOffset) ?? run
       const isLastDelivery = run.deliveryCount >= deliveryCountLimit - 1
+      const halvings = run.deliveryCount - suspectDeliveryCount + 1
       const count = isLastDelivery ? 1 : Math.max(1, sizeOf(batch) >> halvings)
       this.#throttledEndOffset = Math.min(firstOffset + count, run.lastOffset + 1, batch.lastOffset + 1)
     }
-    return Math.min(left, this.#throttledEndOffset - firstOffset)
+    return Math.min(recordsLeft, this.#throttledEndOffset - firstOffset)
   }
 
-  /** An in-flight batch ends with a batch of the log, even if `record_limit` acquires only a part of that batch. */
+  /** Extends the current in-flight batch, or starts one. It reaches to the end of the log's batch, even if only a part is acquired. */
   #trackInFlightBatch(firstOffset: number, lastOffset: number): void {
     if (this.#inFlightBatch !== undefined && this.#mayExtend(this.#inFlightBatch)) this.#inFlightBatch.lastOffset = lastOffset
     else {
@@ -157,25 +174,25 @@ export class Acquisition {
   }
 
   #mayExtend(range: OffsetRange): boolean {
-    return this.#wanted.isStrict || sizeOf(range) < this.#wanted.batchSize
+    return this.#request.isStrict || sizeOf(range) < this.#request.batchSize
   }
 
-  #roomForNew(): number {
+  #countFreeLocks(): number {
     return this.#limits.recordLocksMax - (this.#ledger.endOffset - this.#ledger.startOffset)
   }
 
-  #note(range: OffsetRange, deliveryCount: number): void {
+  #addAcquiredRange(range: OffsetRange, deliveryCount: number): void {
     const { firstOffset, lastOffset } = range
     const last = this.ranges.at(-1)
-    const continues = last?.deliveryCount === deliveryCount && last.lastOffset + 1 === firstOffset
-    if (continues && this.#mayExtend(last)) last.lastOffset = lastOffset
+    const isContinuation = last?.deliveryCount === deliveryCount && last.lastOffset + 1 === firstOffset
+    if (isContinuation && this.#mayExtend(last)) last.lastOffset = lastOffset
     else this.ranges.push({ firstOffset, lastOffset, deliveryCount })
     this.recordCount += sizeOf(range)
     this.#cursor = lastOffset + 1
   }
 }
 
-/** SH-06: as in Kafka, the marker of an aborted transaction is delivered like any other marker. */
+/** Whether a batch has records of an aborted transaction. False for the abort marker, which is delivered as in Kafka (SH-06). */
 function isAborted(bytes: Uint8Array, at: number, aborted: readonly AbortedRange[]): boolean {
   if (aborted.length === 0 || !batchIsTransactional(bytes, at) || batchIsControl(bytes, at)) return false
   const producerId = batchProducerId(bytes, at)

@@ -3,42 +3,49 @@ import type { DroppedRecords, WorkerCounts } from '../../kafka/model/records-in-
 import type { DeliveryOutcome } from './ledger.ts'
 import { type OffsetRange, sizeOf } from './runs.ts'
 
+/** A member of a share group. */
 export interface Worker {
   readonly memberId: string
   readonly clientId: string
 }
 
 type Counts = { -readonly [Name in keyof WorkerCounts]: WorkerCounts[Name] }
+/** Records that the group has given up on, because they were rejected or have reached the delivery limit. */
 type Dropped = Omit<DroppedRecords, 'agoMs' | 'deadLetter'> & { readonly atMs: number; deadLetter: DroppedRecords['deadLetter'] }
 
-/** Beyond these, the oldest are forgotten. */
-const workersMax = 250
+/** How many members and dropped ranges are kept. Beyond that, the oldest are forgotten. */
+const membersMax = 250
 const droppedMax = 20
 
-const causes = { rejected: 'rejected', released: 'released', expired: 'lock-expired' } as const
+const causesByOutcome = { rejected: 'rejected', released: 'released', expired: 'lock-expired' } as const
 
-/** What happened in one share partition, for those who look at it. No decision depends on it. */
+/** Counts what each member did in one share partition, and lists the dropped records. It is for display, and does not affect delivery. */
 export class ShareActivityLog {
-  readonly #workers = new Map<string, Counts>()
+  readonly #countsByMember = new Map<string, Counts>()
   readonly #dropped: Dropped[] = []
 
-  count({ memberId, clientId }: Worker, what: 'delivered' | 'refused', records: number): void {
-    const none = { memberId, clientId, delivered: 0, accepted: 0, released: 0, rejected: 0, expired: 0, refused: 0 }
-    const counts = this.#workers.get(memberId) ?? none
-    counts[what] += records
-    setNewest(this.#workers, memberId, counts, workersMax)
+  /** Counts records that were delivered to a member, or whose acknowledgement failed because the member no longer held them. */
+  count({ memberId, clientId }: Worker, counter: 'delivered' | 'refused', recordCount: number): void {
+    const zeroCounts = { memberId, clientId, delivered: 0, accepted: 0, released: 0, rejected: 0, expired: 0, refused: 0 }
+    const counts = this.#countsByMember.get(memberId) ?? zeroCounts
+    counts[counter] += recordCount
+    setNewest(this.#countsByMember, memberId, counts, membersMax)
   }
 
+  /** Records the end of a delivery. `how` says what the member did with the records, and `state` is their state afterwards. */
   ended(outcome: DeliveryOutcome, atMs: number): void {
     const { firstOffset, lastOffset, deliveryCount, memberId, how, state } = outcome
-    const counts = this.#workers.get(memberId)
+    const counts = this.#countsByMember.get(memberId)
     if (counts !== undefined) counts[how] += sizeOf(outcome)
-    if (how === 'accepted' || state === 'available') return
+    const willBeRedelivered = state === 'available'
+    if (how === 'accepted' || willBeRedelivered) return
+    // Records are `archiving` while they are being written to the group's dead-letter topic.
     const deadLetter = state === 'archiving' ? 'waiting' : 'none'
-    this.#dropped.push({ firstOffset, lastOffset, deliveryCount, memberId, cause: causes[how], atMs, deadLetter })
+    this.#dropped.push({ firstOffset, lastOffset, deliveryCount, memberId, cause: causesByOutcome[how], atMs, deadLetter })
     if (this.#dropped.length > droppedMax) this.#dropped.shift()
   }
 
+  /** Notes whether dropped records could be written to the dead-letter topic. */
   deadLettersEnded({ firstOffset, lastOffset }: OffsetRange, result: 'written' | 'lost'): void {
     for (const dropped of this.#dropped) {
       if (dropped.firstOffset <= lastOffset && dropped.lastOffset >= firstOffset) dropped.deadLetter = result
@@ -46,13 +53,13 @@ export class ShareActivityLog {
   }
 
   clear(): void {
-    this.#workers.clear()
+    this.#countsByMember.clear()
     this.#dropped.length = 0
   }
 
   view(nowMs: number): { readonly workers: WorkerCounts[]; readonly dropped: DroppedRecords[] } {
     return {
-      workers: [...this.#workers.values()].map(counts => ({ ...counts })),
+      workers: [...this.#countsByMember.values()].map(counts => ({ ...counts })),
       dropped: this.#dropped.map(({ atMs, ...dropped }) => ({ ...dropped, agoMs: nowMs - atMs })),
     }
   }

@@ -6,12 +6,14 @@ import { KafkaClientError } from '../client-error.ts'
 export interface BlockedRecord {
   readonly topic: string
   readonly bytes: number
+  /** Adds the record to a batch. */
   append(): void
   fail(error: KafkaClientError): void
 }
 
 interface Entry {
   readonly record: BlockedRecord
+  /** When `max.block.ms` runs out. */
   readonly untilMs: number
 }
 
@@ -21,23 +23,24 @@ export interface BlockedRecordsOptions {
   /** Resolves when the partitions of the topic are known. */
   readonly lookUp: (topic: string) => Promise<unknown>
   readonly hasRoomFor: (bytes: number) => boolean
-  /** Called when a record has to wait for memory, so that waiting batches are sent. */
+  /** Called when a record has to wait for memory, so that the producer sends its batches and frees some. */
   readonly onFull: () => void
 }
 
 /**
- * Records that are blocked because their topic is not known yet or `buffer.memory` is full, in order. They wait for
- * `max.block.ms` at most. Together they may use `bytesMax`; further records are refused immediately.
+ * Holds the records for which Java's `send()` would block, and keeps their order. A record waits first for its topic's metadata, and
+ * then for room in `buffer.memory`, for at most `max.block.ms`. Beyond a total of `bytesMax`, further records are rejected immediately.
  */
 export class BlockedRecords {
   readonly #options: BlockedRecordsOptions
   readonly #maxBlockMs: number
   readonly #bytesMax: number
-  readonly #byTopic = new Map<string, Entry[]>()
-  readonly #forMemory = new Fifo<Entry>()
-  #bytes = 0
+  /** By topic. */
+  readonly #waitingForMetadata = new Map<string, Entry[]>()
+  readonly #waitingForMemory = new Fifo<Entry>()
+  #blockedBytes = 0
   #cancelTimer: CancelTimer | undefined
-  #emptied: (() => void)[] = []
+  #emptyListeners: (() => void)[] = []
 
   constructor(limits: { readonly maxBlockMs: number; readonly bytesMax: number }, options: BlockedRecordsOptions) {
     this.#options = options
@@ -45,27 +48,27 @@ export class BlockedRecords {
     this.#bytesMax = limits.bytesMax
   }
 
-  /** Whether further records of this topic have to wait, too. */
+  /** Whether a new record of this topic has to wait as well, so that it does not overtake blocked ones. */
   isBusy(topic: string): boolean {
-    return this.#forMemory.length > 0 || this.#byTopic.has(topic)
+    return this.#waitingForMemory.length > 0 || this.#waitingForMetadata.has(topic)
   }
 
   isWaitingForMemory(): boolean {
-    return this.#forMemory.length > 0
+    return this.#waitingForMemory.length > 0
   }
 
   add(record: BlockedRecord, isTopicKnown: boolean): void {
-    if (this.#bytes > 0 && this.#bytes + record.bytes > this.#bytesMax) {
+    if (this.#blockedBytes > 0 && this.#blockedBytes + record.bytes > this.#bytesMax) {
       const detail = 'too many records wait for room in buffer.memory: await the promises of earlier ones first'
       return record.fail(new KafkaClientError('OVERLOADED', { topic: record.topic }, detail))
     }
     const entry: Entry = { record, untilMs: this.#options.clock.monotonicMs() + this.#maxBlockMs }
-    this.#bytes += record.bytes
-    const others = this.#byTopic.get(record.topic)
-    if (others !== undefined) others.push(entry)
-    else if (isTopicKnown) this.#waitForMemory(entry)
+    this.#blockedBytes += record.bytes
+    const earlierEntries = this.#waitingForMetadata.get(record.topic)
+    if (earlierEntries !== undefined) earlierEntries.push(entry)
+    else if (isTopicKnown) this.#appendOrWaitForMemory(entry)
     else {
-      this.#byTopic.set(record.topic, [entry])
+      this.#waitingForMetadata.set(record.topic, [entry])
       void this.#lookUp(record.topic)
     }
   }
@@ -77,84 +80,88 @@ export class BlockedRecords {
     } catch (error) {
       failure = error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', { topic }, String(error))
     }
-    const entries = this.#byTopic.get(topic) ?? []
-    this.#byTopic.delete(topic)
+    const entries = this.#waitingForMetadata.get(topic) ?? []
+    this.#waitingForMetadata.delete(topic)
     for (const entry of entries) {
-      if (failure === undefined) this.#waitForMemory(entry)
-      else this.#refuse(entry, failure)
+      if (failure === undefined) this.#appendOrWaitForMemory(entry)
+      else this.#reject(entry, failure)
     }
     this.#resolveIfEmpty()
   }
 
-  #waitForMemory(entry: Entry): void {
-    if (this.#forMemory.length === 0 && this.#options.hasRoomFor(entry.record.bytes)) return this.#append(entry)
-    this.#forMemory.push(entry)
-    if (this.#forMemory.length === 1) this.#options.onFull()
-    this.#watchTime()
+  #appendOrWaitForMemory(entry: Entry): void {
+    if (this.#waitingForMemory.length === 0 && this.#options.hasRoomFor(entry.record.bytes)) return this.#append(entry)
+    this.#waitingForMemory.push(entry)
+    if (this.#waitingForMemory.length === 1) this.#options.onFull()
+    this.#scheduleTimeout()
   }
 
   /** Called when memory has been freed. */
   retry(): void {
-    for (let entry = this.#forMemory.first(); entry !== undefined; entry = this.#forMemory.first()) {
+    for (let entry = this.#waitingForMemory.first(); entry !== undefined; entry = this.#waitingForMemory.first()) {
       if (!this.#options.hasRoomFor(entry.record.bytes)) break
-      this.#forMemory.shift()
+      this.#waitingForMemory.shift()
       this.#append(entry)
     }
-    if (this.#forMemory.length === 0) this.#stopWatching()
+    if (this.#waitingForMemory.length === 0) this.#cancelTimeout()
     this.#resolveIfEmpty()
   }
 
   #append({ record }: Entry): void {
-    this.#bytes -= record.bytes
+    this.#blockedBytes -= record.bytes
     record.append()
   }
 
-  #refuse({ record }: Entry, reason: KafkaClientError): void {
-    this.#bytes -= record.bytes
+  #reject({ record }: Entry, reason: KafkaClientError): void {
+    this.#blockedBytes -= record.bytes
     record.fail(reason)
   }
 
-  /** Sets the only timer, for the oldest record. */
-  #watchTime(): void {
-    const first = this.#forMemory.first()
+  /** Starts the timer for the first record that is waiting for memory, unless it is already running. One timer serves all records. */
+  #scheduleTimeout(): void {
+    const first = this.#waitingForMemory.first()
     if (first === undefined || this.#cancelTimer !== undefined) return
     this.#cancelTimer = this.#options.timers.after(Math.max(0, first.untilMs - this.#options.clock.monotonicMs()), () => {
       this.#cancelTimer = undefined
-      this.#expire()
-      this.#watchTime()
+      this.#rejectExpired()
+      this.#scheduleTimeout()
     })
   }
 
-  #stopWatching(): void {
+  #cancelTimeout(): void {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
   }
 
-  #expire(): void {
+  #rejectExpired(): void {
     const nowMs = this.#options.clock.monotonicMs()
     const detail = `buffer.memory stayed full for ${this.#maxBlockMs} ms (max.block.ms)`
-    for (const entry of this.#forMemory.clear()) {
-      if (entry.untilMs > nowMs) this.#forMemory.push(entry)
-      else this.#refuse(entry, new KafkaClientError('REQUEST_TIMED_OUT', { topic: entry.record.topic }, detail))
+    // `clear` empties the queue and returns its entries. Those with time left are put back.
+    for (const entry of this.#waitingForMemory.clear()) {
+      if (entry.untilMs > nowMs) this.#waitingForMemory.push(entry)
+      else this.#reject(entry, new KafkaClientError('REQUEST_TIMED_OUT', { topic: entry.record.topic }, detail))
     }
     this.#resolveIfEmpty()
   }
 
-  /** Resolves when all records that are blocked now have been added to a batch or refused. */
+  /** Resolves when no record is blocked any more, because all have been added to a batch or rejected. */
   async emptied(): Promise<void> {
-    if (this.#bytes > 0) await new Promise<void>(resolve => this.#emptied.push(resolve))
+    if (this.#blockedBytes > 0) await new Promise<void>(resolve => this.#emptyListeners.push(resolve))
   }
 
   #resolveIfEmpty(): void {
-    if (this.#bytes > 0) return
-    for (const resolve of this.#emptied.splice(0)) resolve()
+    if (this.#blockedBytes > 0) return
+    for (const resolve of this.#emptyListeners.splice(0)) resolve()
   }
 
-  /** Refuses all blocked records. */
+  /** Rejects all blocked records. */
   clear(reason: KafkaClientError): void {
-    this.#stopWatching()
-    const all = [...this.#forMemory.clear(), ...[...this.#byTopic.values()].flatMap(entries => entries.splice(0))]
-    for (const entry of all) this.#refuse(entry, reason)
+    this.#cancelTimeout()
+    const all = [
+      ...this.#waitingForMemory.clear(),
+      ...[...this.#waitingForMetadata.values()].flatMap(entries => entries.splice(0)),
+    ]
+    for (const entry of all) this.#reject(entry, reason)
     this.#resolveIfEmpty()
   }
 }

@@ -49,19 +49,19 @@ export interface Acl {
   readonly permissionType: number
 }
 
-const namesOf = (codes: Readonly<Record<string, number>>): readonly string[] =>
+const toKafkaNames = (codes: Readonly<Record<string, number>>): readonly string[] =>
   Object.keys(codes).map(name => name.replace(/[A-Z]/g, '_$&').toUpperCase())
 
 /** The names that Kafka's tools use, such as `DESCRIBE_CONFIGS`. The position of a name is its number. */
-export const resourceNames = namesOf(aclResource)
-export const operationNames = namesOf(aclOperation)
-export const patternNames = namesOf(aclPattern)
-export const permissionNames = namesOf(aclPermission)
+export const resourceNames = toKafkaNames(aclResource)
+export const operationNames = toKafkaNames(aclOperation)
+export const patternNames = toKafkaNames(aclPattern)
+export const permissionNames = toKafkaNames(aclPermission)
 
 export const operationName = (code: number): string => operationNames[code] ?? String(code)
 export const resourceTypeName = (code: number): string => resourceNames[code] ?? String(code)
 
-/** Whether an ACL can have this resource type, operation or permission. `unknown` and `any` are only for filters. */
+/** Whether an ACL can have this code, which indexes one of the lists above. In each, 0 (`unknown`) and 1 (`any`) are only for filters. */
 export const isStorable = (names: readonly string[], code: number): boolean => code > aclResource.any && code < names.length
 
 const { read, write, create, alter, describe, clusterAction, describeConfigs, alterConfigs, idempotentWrite } = aclOperation
@@ -78,10 +78,11 @@ const operationsByResource: ReadonlyMap<number, readonly number[]> = new Map<num
 /** The operations that mean something for this type of resource, besides `all`. */
 export const operationsOn = (resourceType: number): readonly number[] => operationsByResource.get(resourceType) ?? []
 
+/** For example, `describe` is implied by `read`. */
 const impliedBy: ReadonlyMap<number, readonly number[]> = new Map<number, readonly number[]>([
   [describe, [read, write, aclOperation.delete, alter]],
   [describeConfigs, [alterConfigs]],
 ])
 
-/** SEC-12: whether an ACL that allows `one` operation also allows the `other`. An ACL that denies implies nothing. */
-export const implies = (one: number, other: number): boolean => impliedBy.get(other)?.includes(one) === true
+/** SEC-12: whether an ACL that allows the operation `granted` also allows `requested`. An ACL that denies implies nothing. */
+export const implies = (granted: number, requested: number): boolean => impliedBy.get(requested)?.includes(granted) === true

@@ -7,7 +7,7 @@ import { type CompressionName, type Crc32c, compressionNames } from '../env/code
  * can write them.
  */
 export const batchHeaderBytes = 61
-/** Bytes that `batchLength` does not count. */
+/** The size of the first two fields, `baseOffset` and `batchLength`, which `batchLength` does not count. */
 export const batchOverheadBytes = 12
 export const currentMagic = 2
 
@@ -25,6 +25,8 @@ const producerEpochAt = 51
 const baseSequenceAt = 53
 const recordCountAt = 57
 
+/** The low byte of the 16-bit attributes, which has all the defined bits. */
+const flagsAt = attributesAt + 1
 const compressionMask = 0x07
 const logAppendTimeBit = 0x08
 const transactionalBit = 0x10
@@ -45,7 +47,7 @@ const batchAttributes = (bytes: Uint8Array, at: number): number => getInt16(byte
 export const batchLastOffsetDelta = (bytes: Uint8Array, at: number): number => getInt32(bytes, at + lastOffsetDeltaAt)
 export const batchLastOffset = (bytes: Uint8Array, at: number): number =>
   batchBaseOffset(bytes, at) + batchLastOffsetDelta(bytes, at)
-/** With `batchHasDeleteHorizon` it contains the delete horizon instead. */
+/** If `batchHasDeleteHorizon` is true, this field holds the delete horizon instead. */
 export const batchBaseTimestamp = (bytes: Uint8Array, at: number): number => getInt64(bytes, at + baseTimestampAt)
 export const batchMaxTimestamp = (bytes: Uint8Array, at: number): number => getInt64(bytes, at + maxTimestampAt)
 export const batchProducerId = (bytes: Uint8Array, at: number): number => getInt64(bytes, at + producerIdAt)
@@ -53,37 +55,38 @@ export const batchProducerEpoch = (bytes: Uint8Array, at: number): number => get
 export const batchBaseSequence = (bytes: Uint8Array, at: number): number => getInt32(bytes, at + baseSequenceAt)
 export const batchRecordCount = (bytes: Uint8Array, at: number): number => getInt32(bytes, at + recordCountAt)
 
-export const batchIsLogAppendTime = (bytes: Uint8Array, at: number): boolean => (bytes[at + 22]! & logAppendTimeBit) !== 0
-export const batchIsTransactional = (bytes: Uint8Array, at: number): boolean => (bytes[at + 22]! & transactionalBit) !== 0
-export const batchIsControl = (bytes: Uint8Array, at: number): boolean => (bytes[at + 22]! & controlBit) !== 0
-export const batchHasDeleteHorizon = (bytes: Uint8Array, at: number): boolean => (bytes[at + 22]! & deleteHorizonBit) !== 0
-/** Undefined for the undefined codes 5 to 7. */
+export const batchIsLogAppendTime = (bytes: Uint8Array, at: number): boolean => (bytes[at + flagsAt]! & logAppendTimeBit) !== 0
+export const batchIsTransactional = (bytes: Uint8Array, at: number): boolean => (bytes[at + flagsAt]! & transactionalBit) !== 0
+export const batchIsControl = (bytes: Uint8Array, at: number): boolean => (bytes[at + flagsAt]! & controlBit) !== 0
+export const batchHasDeleteHorizon = (bytes: Uint8Array, at: number): boolean => (bytes[at + flagsAt]! & deleteHorizonBit) !== 0
+/** Returns undefined for the codes 5 to 7, which Kafka does not use. */
 export const batchCompression = (bytes: Uint8Array, at: number): CompressionName | undefined =>
-  compressionNames[bytes[at + 22]! & compressionMask]
+  compressionNames[bytes[at + flagsAt]! & compressionMask]
 
-/** DISK-01: sequences wrap from 2147483647 to 0. */
+/** Adds `delta` to a sequence number, which wraps from 2147483647 to 0 (DISK-01). */
 export const sequenceAfter = (sequence: number, delta: number): number =>
   sequence > 2147483647 - delta ? delta - (2147483647 - sequence) - 1 : sequence + delta
 
+/** Returns -1 for a batch without sequence numbers. */
 export const batchLastSequence = (bytes: Uint8Array, at: number): number => {
   const first = batchBaseSequence(bytes, at)
   return first < 0 ? -1 : sequenceAfter(first, batchLastOffsetDelta(bytes, at))
 }
 
-/** PROD-07: what the leader writes into a batch; neither field is covered by the CRC. */
+/** Writes the two fields that the leader assigns (PROD-07). The CRC covers neither, so it stays valid. */
 export function stampOffsetAndEpoch(bytes: Uint8Array, at: number, baseOffset: number, leaderEpoch: number): void {
   setInt64(bytes, at + baseOffsetAt, baseOffset)
   setInt32(bytes, at + leaderEpochAt, leaderEpoch)
 }
 
-/** PROD-05: sets maxTimestamp to the time of the append and attribute bit 3, and recalculates the CRC. */
+/** Marks the batch as LogAppendTime, sets maxTimestamp to the time of the append, and recalculates the CRC (PROD-05). */
 export function stampLogAppendTime(bytes: Uint8Array, at: number, timestampMs: number, crc32c: Crc32c): void {
   setInt16(bytes, at + attributesAt, (batchAttributes(bytes, at) & definedAttributesMask) | logAppendTimeBit)
   setInt64(bytes, at + maxTimestampAt, timestampMs)
   stampCrc(bytes, at, crc32c)
 }
 
-/** Sets maxTimestamp to the value from the records, clears attribute bit 3, and recalculates the CRC. */
+/** Marks the batch as CreateTime, sets maxTimestamp to the highest timestamp of its records, and recalculates the CRC. */
 export function stampMaxTimestamp(bytes: Uint8Array, at: number, timestampMs: number, crc32c: Crc32c): void {
   setInt16(bytes, at + attributesAt, batchAttributes(bytes, at) & definedAttributesMask & ~logAppendTimeBit)
   setInt64(bytes, at + maxTimestampAt, timestampMs)
@@ -96,7 +99,7 @@ export function stampProducerId(bytes: Uint8Array, at: number, producerId: numbe
   stampCrc(bytes, at, crc32c)
 }
 
-/** KIP-534: sets bit 6 and writes the horizon instead of baseTimestamp. The records' deltas must already be relative to it. */
+/** Sets the flag which says that baseTimestamp is the delete horizon (KIP-534). The caller must write that timestamp. */
 export const attributesWithDeleteHorizon = (attributes: number): number => attributes | deleteHorizonBit
 
 export function stampCrc(bytes: Uint8Array, at: number, crc32c: Crc32c): void {
@@ -158,8 +161,8 @@ export function writeBatchHeader(into: Uint8Array, at: number, header: Omit<Batc
   setInt32(into, at + recordCountAt, header.recordCount)
 }
 
-/** Attribute bits from their meanings. */
-export function batchAttributeBits(of: {
+/** Encodes the `attributes` field. */
+export function batchAttributeBits(flags: {
   readonly compression: CompressionName
   readonly logAppendTime?: boolean
   readonly transactional?: boolean
@@ -167,10 +170,10 @@ export function batchAttributeBits(of: {
   readonly deleteHorizon?: boolean
 }): number {
   return (
-    compressionNames.indexOf(of.compression) |
-    (of.logAppendTime ? logAppendTimeBit : 0) |
-    (of.transactional ? transactionalBit : 0) |
-    (of.control ? controlBit : 0) |
-    (of.deleteHorizon ? deleteHorizonBit : 0)
+    compressionNames.indexOf(flags.compression) |
+    (flags.logAppendTime ? logAppendTimeBit : 0) |
+    (flags.transactional ? transactionalBit : 0) |
+    (flags.control ? controlBit : 0) |
+    (flags.deleteHorizon ? deleteHorizonBit : 0)
   )
 }

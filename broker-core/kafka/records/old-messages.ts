@@ -1,6 +1,7 @@
 // Reads the message formats 0 and 1, which Kafka wrote before 0.11 (docs/rules/files.md), and converts them to current record batches.
 // A message is an offset, a size, a CRC, the format (magic), attributes, a timestamp (only in format 1), a key and a value. A compressed
-// message is a wrapper, whose value contains other messages. Its first fields are at the same positions as in a current batch.
+// message is a wrapper, whose value contains other messages. The offset, size and magic are at the same positions as in a current batch,
+// so the functions for batch headers can read them.
 
 import { getInt32, getInt64, getUint32 } from '../base/bytes/big-endian.ts'
 import { crc32, xxh32 } from '../base/bytes/hashes.ts'

@@ -1,3 +1,5 @@
+// Injects the user's faults into one broker, by wrapping its disk and its network. A fault can fill or slow down the disk, or "cut" the
+// broker off from other brokers, as in a network partition. Faults that affect single requests are left to `RequestFaults`.
 import { type Disk, type DiskFile, InjectedDiskError } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { JournalWriter } from '../journal/journal-writer.ts'
@@ -13,7 +15,7 @@ export interface FaultUpdate {
   readonly faults: readonly ActiveFault[]
   /** All ports of each broker. */
   readonly ports: ReadonlyMap<number, readonly number[]>
-  /** The memory for the journal. Set only while a scenario is running. */
+  /** Shared memory for the journal, in which brokers record what clients do. Set only while a failure scenario is running. */
   readonly journal?: ArrayBufferLike | undefined
 }
 
@@ -22,47 +24,51 @@ export class BrokerFaults {
   readonly env: Env
   readonly requests: RequestFaults
   readonly #network: CutNetwork
-  #own: readonly ActiveFault[] = []
+  #ownFaults: readonly ActiveFault[] = []
 
   /** Disk access is synchronous, so a slow disk is simulated with `block`, which blocks the whole broker. */
   constructor(env: Env, block: (active: ActiveFault, forMs: number) => void) {
     const beforeWrite = (path: string): void => {
-      for (const active of this.#own) {
+      for (const active of this.#ownFaults) {
+        // A fault may apply only a limited number of times. `takeHit` uses up one, and returns false if none is left.
         if (active.fault.disk === undefined || !takeHit(active)) continue
         if (active.fault.disk === 'full') throw new InjectedDiskError('no-space', path, 'a fault has filled the disk')
         block(active, delayMsOf(active.fault))
       }
     }
     this.#network = new CutNetwork(env.network, env.timers)
-    this.env = { ...env, network: this.#network, disk: faultyDisk(env.disk, beforeWrite) }
+    this.env = { ...env, network: this.#network, disk: wrapDisk(env.disk, beforeWrite) }
     this.requests = new RequestFaults(env)
   }
 
   /** The faults that target this broker. */
   get own(): readonly ActiveFault[] {
-    return this.#own
+    return this.#ownFaults
   }
 
   set({ brokerId, faults, ports, journal }: FaultUpdate): void {
-    // The writer is kept, because it may be holding requests. A scenario always unsets the journal before the next one sets its own.
+    // An existing writer is kept, because it may be delaying requests. It cannot be an earlier scenario's, as each unsets its journal.
     this.requests.journal = journal && (this.requests.journal ?? new JournalWriter(journal, brokerId, this.env))
-    this.#own = faults.filter(({ fault }) => fault.broker === brokerId)
+    this.#ownFaults = faults.filter(({ fault }) => fault.broker === brokerId)
     this.requests.set(faults)
-    const isCutOff = (other: number) => faults.some(({ fault }) => cuts(fault, brokerId, other) || cuts(fault, other, brokerId))
-    this.#network.cut([...ports].flatMap(([other, its]) => (other !== brokerId && isCutOff(other) ? its : [])))
+    const isCutOff = (other: number) =>
+      faults.some(({ fault }) => isCutBetween(fault, brokerId, other) || isCutBetween(fault, other, brokerId))
+    const blockedPorts = [...ports].flatMap(([other, otherPorts]) => (other !== brokerId && isCutOff(other) ? otherPorts : []))
+    this.#network.cut(blockedPorts)
   }
 }
 
-const cuts = ({ broker, cut = [] }: Fault, from: number, to: number): boolean =>
+/** Whether the fault targets the broker `from`, and cuts it off from the broker `to`. */
+const isCutBetween = ({ broker, cut = [] }: Fault, from: number, to: number): boolean =>
   broker === from && (cut === 'all' || cut.includes(to))
 
 /** Calls `beforeWrite`, which may throw or block, before every write to a file. */
-const faultyDisk = (disk: Disk, beforeWrite: (path: string) => void): Disk => ({
+const wrapDisk = (disk: Disk, beforeWrite: (path: string) => void): Disk => ({
   ...disk,
-  open: (path, mode) => (mode === 'read' ? disk.open(path, mode) : faultyFile(disk.open(path, mode), beforeWrite)),
+  open: (path, mode) => (mode === 'read' ? disk.open(path, mode) : wrapFile(disk.open(path, mode), beforeWrite)),
 })
 
-const faultyFile = (file: DiskFile, beforeWrite: (path: string) => void): DiskFile => ({
+const wrapFile = (file: DiskFile, beforeWrite: (path: string) => void): DiskFile => ({
   path: file.path,
   size: () => file.size(),
   readAt: (into, position) => file.readAt(into, position),
@@ -76,6 +82,7 @@ const faultyFile = (file: DiskFile, beforeWrite: (path: string) => void): DiskFi
   close: () => file.close(),
 })
 
+/** An outgoing connection. Once it has been cut, it stays cut. */
 interface Link {
   readonly port: number
   isCut: boolean
@@ -89,42 +96,45 @@ class CutNetwork implements Network {
   readonly #network: Network
   readonly #timers: Timers
   readonly #links = new Map<Socket, Link>()
-  #ports: ReadonlySet<number> = new Set()
+  #blockedPorts: ReadonlySet<number> = new Set()
 
   constructor(network: Network, timers: Timers) {
     this.#network = network
     this.#timers = timers
-    this.listen = (...given) => network.listen(...given)
+    this.listen = (...args) => network.listen(...args)
   }
 
   /** Replaces the set of blocked ports. A blocked connection has lost bytes, so it is closed when its port is unblocked. */
   cut(ports: readonly number[]): void {
-    this.#ports = new Set(ports)
+    this.#blockedPorts = new Set(ports)
     for (const [socket, link] of this.#links)
-      if (this.#ports.has(link.port)) link.isCut = true
+      if (this.#blockedPorts.has(link.port)) link.isCut = true
       else if (link.isCut) this.#timers.soon(() => socket.destroy())
   }
 
   readonly connect = async (endpoint: Endpoint, options: ConnectOptions): Promise<Socket> => {
-    for (let waitedMs = 0; this.#ports.has(endpoint.port); waitedMs += retryMs) {
+    for (let waitedMs = 0; this.#blockedPorts.has(endpoint.port); waitedMs += retryMs) {
       if (waitedMs >= options.timeoutMs) throw new NetworkError('timeout', `${endpoint.host}:${endpoint.port} is cut by a fault`)
       await new Promise<void>(resolve => this.#timers.after(retryMs, resolve))
     }
     const socket = await this.#network.connect(endpoint, options)
-    const link = { port: endpoint.port, isCut: this.#ports.has(endpoint.port) }
+    const link = { port: endpoint.port, isCut: this.#blockedPorts.has(endpoint.port) }
     this.#links.set(socket, link)
-    return cuttable(socket, link, () => this.#links.delete(socket))
+    return wrapSocket(socket, link, () => this.#links.delete(socket))
   }
 }
 
-const cuttable = (socket: Socket, link: Link, gone: () => void): Socket => ({
+/** Returns a socket that discards all data in both directions once `link.isCut` is set. Writes then still report success. */
+const wrapSocket = (socket: Socket, link: Link, onClosed: () => void): Socket => ({
   remoteAddress: socket.remoteAddress,
   setHandlers: handlers =>
     socket.setHandlers({
-      data: bytes => void (link.isCut || handlers.data(bytes)),
+      data(bytes) {
+        if (!link.isCut) handlers.data(bytes)
+      },
       drained: () => handlers.drained(),
       closed(error) {
-        gone()
+        onClosed()
         handlers.closed(error)
       },
     }),

@@ -17,11 +17,11 @@ import { type PartitionLag, sumGroupLag } from '../../sampling/groups/partition-
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
 
 /** Older committed offsets may no longer tell whether a group has passed a record. */
-const recentMs = 30_000
+const recentOffsetsMaxAgeMs = 30_000
 
 export interface ConsumersSample<Group extends SampledGroup = SampledGroup> {
   readonly groups: readonly Group[]
-  /** The tracker's `now` is the latest sample of the group. */
+  /** Returns the object that follows a group's lag over time. Its `now` is the latest sample of the group. */
   lagTracker(group: string): Pick<GroupLagTracker, 'now'> | undefined
   /** True in a large cluster, where the groups are sampled at different times. */
   readonly isLargeCluster?: boolean
@@ -59,7 +59,7 @@ export function describeMissingGroups(sampler: ClusterSampler): MissingGroups {
 /** Says how old the committed offsets of these groups are, unless all are recent. */
 export function describeOldOffsets({ groups, lagTracker, isLargeCluster }: ConsumersSample, nowMs: number): MissingGroups {
   const ageMs = groups.reduce((maxAgeMs, { group }) => Math.max(maxAgeMs, nowMs - (lagTracker(group)?.now.asOfMs ?? nowMs)), 0)
-  return isLargeCluster === true && ageMs >= recentMs
+  return isLargeCluster === true && ageMs >= recentOffsetsMaxAgeMs
     ? { incomplete: `The committed offsets are up to ${formatDuration(ageMs)} old.` }
     : {}
 }
@@ -68,7 +68,7 @@ export function describeOldOffsets({ groups, lagTracker, isLargeCluster }: Consu
 const byLag = (a: ConsumerRow, b: ConsumerRow): number =>
   (knownRecords(b.lag) ?? -1) - (knownRecords(a.lag) ?? -1) || (a.group < b.group ? -1 : 1)
 
-/** Lists the groups with committed offsets for the topic, highest lag first. */
+/** Lists the groups with committed offsets for the topic, highest lag first. `pauseIfDue` yields to the event loop now and then. */
 export async function listConsumerRows(
   topic: string,
   consumersSample: ConsumersSample,
@@ -119,7 +119,7 @@ export async function listTopicConsumers(
 /** A group's lag, summed up over the partitions of one topic. */
 type TopicTotals = Omit<ConsumerRow, 'group' | 'state' | 'type' | 'asOfMs'>
 
-/** The page of a topic requests the totals of all its groups every few seconds, although few of the groups have a new sample. */
+/** The totals are cached per sample, because a topic's page requests them every few seconds, when few groups have a new sample. */
 const totalsCache = new WeakMap<GroupLag, { readonly topic: string; readonly topicTotals: TopicTotals }>()
 
 function getTopicTotals(topic: string, groupSample: GroupLag): TopicTotals {
@@ -203,6 +203,7 @@ export function commitsOfRecord(
   const notCommittedBy: string[] = []
   for (const { group, type } of groups) {
     const partitionLag = lagTracker(group)?.now.lags.find(record)
+    // `recordsPastEnd` is how far the committed offset lies beyond the end offset.
     if (partitionLag === undefined || partitionLag.recordsPastEnd > 0) continue
     if (partitionLag.offset > record.offset) committedBy.push(group)
     else if (type !== 'share') notCommittedBy.push(group)

@@ -6,7 +6,7 @@ import { isOwnHost, listenOnLoopback, loopback } from '../../base/process/listen
 import type { SocketOptions, WebSockets } from './web-sockets.ts'
 
 export interface WebServer {
-  /** Contains the token. Anyone who has it can do everything that the UI can. */
+  /** The address of the UI. It contains a secret token, with which anyone can do everything that the UI can. */
   readonly url: string
   readonly port: number
   close(): Promise<void>
@@ -17,6 +17,7 @@ export interface WebServerOptions {
   readonly root: string
   /** 0 chooses a free port. */
   readonly port: number
+  /** Called with a message port, not a TCP port, for each browser that connects its WebSocket. */
   readonly onPort: (port: Port<unknown, ToWindow>) => void
   readonly report: (error: unknown, where: string) => void
 }
@@ -50,32 +51,35 @@ async function serveFile(
   response: ServerResponse,
   options: { root: string; host: string },
 ): Promise<void> {
-  const refuse = (status: number, text: string) => {
-    response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8', ...pageHeaders(undefined) }).end(`${text}\n`)
+  const reject = (status: number, text: string) => {
+    const headersWithoutSocket = pageHeaders(undefined)
+    response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8', ...headersWithoutSocket }).end(`${text}\n`)
   }
-  if (!isOwnHost(request.headers.host, options.host)) return refuse(421, 'This host name is not allowed.')
-  if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(405, 'Only GET and HEAD are supported.')
+  if (!isOwnHost(request.headers.host, options.host)) return reject(421, 'This host name is not allowed.')
+  if (request.method !== 'GET' && request.method !== 'HEAD') return reject(405, 'Only GET and HEAD are supported.')
   const pathname = (request.url ?? '/').split('?', 1)[0] as string
   const file = await readStaticFile(options.root, pathname)
-  if (file === undefined) return refuse(404, 'Not found.')
+  if (file === undefined) return reject(404, 'Not found.')
+  // The Content Security Policy names the page's WebSocket. It cannot name an IPv6 address, but browsers allow that socket as 'self'.
+  const isIpv6Host = request.headers.host?.startsWith('[')
+  const allowedSocketUrl = isIpv6Host ? undefined : `ws://${request.headers.host}`
   response.writeHead(200, {
     'Content-Type': file.contentType,
     'Content-Length': file.bytes.length,
     'Cache-Control': file.immutable ? 'public, max-age=31536000, immutable' : 'no-store',
-    // The policy cannot name an IPv6 address. Current browsers allow the socket anyway, as 'self'.
-    ...pageHeaders(request.headers.host?.startsWith('[') ? undefined : `ws://${request.headers.host}`),
+    ...pageHeaders(allowedSocketUrl),
   })
   response.end(request.method === 'HEAD' ? undefined : file.bytes)
 }
 
 /** Loads the WebSocket code at the first connection, because most test clusters never get one. */
 function lazyWebSockets(server: Server, options: SocketOptions): { close(): Promise<void> } {
-  let loaded: Promise<WebSockets> | undefined
+  let socketsLoading: Promise<WebSockets> | undefined
   server.on('upgrade', (request, socket, head) => {
     // Ignore the error: nothing is left to do for a connection that broke meanwhile.
     socket.on('error', () => undefined)
-    loaded ??= import('./web-sockets.ts').then(({ createWebSockets }) => createWebSockets(options))
-    void loaded.then(sockets => sockets.upgrade(request, socket, head))
+    socketsLoading ??= import('./web-sockets.ts').then(({ createWebSockets }) => createWebSockets(options))
+    void socketsLoading.then(sockets => sockets.upgrade(request, socket, head))
   })
-  return { close: async () => (await loaded)?.close() }
+  return { close: async () => (await socketsLoading)?.close() }
 }

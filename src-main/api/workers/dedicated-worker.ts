@@ -46,13 +46,17 @@ export interface DedicatedWorkers {
   prepare(): void
 }
 
+/** `pinOf` returns the cluster id that a connection must have. `onThrottle` is called when a broker throttles a worker's requests. */
 export interface DedicatedWorkerOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'> {
+  /** The pool of worker processes. */
   readonly workers: WorkerStore
+  /** Remembers the values that have crashed a worker, and creates the guards. */
   readonly crashingValues: CrashingValues
   /** Returns the settings with which a worker connects to a cluster. Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
   /** Aborts when the cluster of a connection is replaced, for example by a reset, which ends all jobs on it. */
   readonly untilReplaced?: (connection: string) => AbortSignal
+  /** The timeouts after which a worker counts as stuck. By default, `limitsFor` chooses them. */
   readonly limits?: WatchLimits
 }
 
@@ -86,6 +90,7 @@ async function* retryAfterCrash<Item>(
 ): AsyncGenerator<Item, void> {
   let hasCrashed = false
   for (;;) {
+    // Writing down each value is slow, so only a worker that follows a crash is told to.
     const guard = crashingValues.guard(hasCrashed)
     try {
       yield* runAttempt(guard)
@@ -116,6 +121,7 @@ async function* withWorker<Item>(
   const worker = workers.take()
   const { timers } = workers
   const cacheLease = leaseCache?.()
+  // The link carries the messages to and from the worker, and watches that it responds. Calls are made through one of its named ports.
   const link = workerLink(worker, {
     timers,
     guard,
@@ -129,7 +135,8 @@ async function* withWorker<Item>(
   const port = link.port('run')
   onWorker?.(port)
   const clusterReplaced = AbortSignal.any(listCallConnections(input).flatMap(connection => untilReplaced?.(connection) ?? []))
-  // Cancelling the job is not enough: a producer would still retry its last batches, and write them to the new cluster.
+  // If the cluster is replaced, the worker is killed. Cancelling the job is not enough:
+  // a producer would still retry its last batches, and write them to the new cluster.
   const kill = () => void worker.end()
   clusterReplaced.addEventListener('abort', kill)
   try {

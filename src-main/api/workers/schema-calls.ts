@@ -20,25 +20,29 @@ import { autoDecoders, createRequestDecoding, openSource, type SourceRequest, ty
 /** Enough records to see which schema producers are currently using. */
 const recordsForSubject = 20
 
+/** An outline is the text of a schema together with the list of its fields. */
 const toOutline = (type: SchemaType, text: string): SchemaOutline => ({ text, fields: schemaFields(type, text) })
 
 /** Handlers for records and their schemas. They must not write, because the main process retries them if the worker crashes. */
 export function schemaCalls(context: WorkerContext): Partial<Handlers> {
+  // `sources` has the settings of each connection, and opens its Kafka client and its schemas.
   const { sources } = context
   const requireRegistry = (connection: string) => {
     const { registry } = sources.get(connection)
     if (registry === null) throw badInput('the connection has no schema registry', 'Add one in the connection settings.')
     return registry
   }
+  /** Opens what is needed to check a topic's records against the registry's schemas. */
   const openCheckSources = async (request: SourceRequest): Promise<CheckSources> => {
-    const { client, schemas } = await openSource(sources, request)
+    const { client, schemas: schemaSources } = await openSource(sources, request)
     const address = requireRegistry(request.connection)
-    return { client, schemas: schemas.schemas ?? registrySchemas(address), registry: registryClient(address) }
+    return { client, schemas: schemaSources.schemas ?? registrySchemas(address), registry: registryClient(address) }
   }
+  /** Returns the decoded keys or values (`part`) of a topic's newest records. */
   const readNewestTexts = async (request: ParsedOf<'records.inferSchemas'> & SourceRequest, signal: AbortSignal) => {
-    const { topic, part, records } = request
+    const { topic, part, records: count } = request
     const { client, schemas } = await openSource(sources, request)
-    const newestRecords = await sampleNewestRecords(client, topic, { count: records, signal })
+    const newestRecords = await sampleNewestRecords(client, topic, { count, signal })
     return await decodeTexts(newestRecords, part, createRequestDecoding(context, autoDecoders(topic), schemas))
   }
   return {
@@ -58,11 +62,12 @@ export function schemaCalls(context: WorkerContext): Partial<Handlers> {
       usualTypes(await readNewestTexts({ ...request, inBackground: true }, signal)),
     'records.sample': async request => await createSubjectSample(requireRegistry(request.connection), request, Date.now()),
     async 'records.previewGenerated'({ connection, topic, count, ...part }) {
+      // The encoders are loaded as for a produce request that has only this part. `name` is 'key' or 'value', `typed` is the user's input.
       const request = { topic, key: null, value: null, headers: [], [part.name]: part.typed }
       const encoders = await loadRequestEncoders(request, { local: undefined, registry: requireRegistry(connection) })
       return previewGenerated(part, encoders, count, Date.now())
     },
-    // The schema checks are loaded on first use.
+    // Checks whether a topic's newest records can be read with a schema. The code for this is loaded on first use.
     async 'registry.fit'(request, { signal }) {
       const { checkRecords } = await import('../../records/schema-check/check-records.ts')
       const decoding = createRequestDecoding(
@@ -88,6 +93,7 @@ export function schemaCalls(context: WorkerContext): Partial<Handlers> {
         throw badInput(`cannot add ${field.name}: ${(error as Error).message}`, 'Edit the schema as text.')
       }
     },
+    // Finds the topics whose recent records use a subject's schemas.
     async 'registry.uses'(request, { signal }) {
       const { findSchemaUses } = await import('../../records/schema-check/schema-uses.ts')
       return await findSchemaUses(await openCheckSources(request), request, signal)

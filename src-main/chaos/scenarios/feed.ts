@@ -1,3 +1,6 @@
+// Produces the input records of a failure scenario. A "feed" sends records to one topic at a planned rate, while the scenario's timeline
+// injects faults. The timeline's clock stops whenever it waits for the application under test, so the length of a run is not known.
+// With a "fixed input" (`inputSize`), exactly that many records are sent however long it takes, so that runs can be compared.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Producer } from '../../../broker-core/client/node/index.ts'
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
@@ -13,12 +16,13 @@ export type InputRecord = Pick<ProducerRecord, 'key' | 'value' | 'headers'>
 export interface InputSource {
   /** Infinite for records that are generated from a schema. */
   readonly size: number
-  /** Counts from 1. A record without a key gets a generated one. */
+  /** `number` counts from 1. A record without a key gets a generated one. */
   recordAt(number: number): InputRecord
 }
 
 /** What a feed needs to know about the timeline. */
 interface FeedClock {
+  /** The time on the timeline's clock. */
   readonly positionMs: number
   /** While the timeline waits for the application, every feed that has begun keeps producing. */
   readonly isWaiting: boolean
@@ -29,9 +33,10 @@ interface FeedClock {
 const stepMs = 50
 /** A limited source is slowed down so that its remaining records would last this long, because it is unknown how long the run will wait. */
 const reserveSeconds = 15
+/** Like all rates here, in records per second. */
 const rateMin = 0.5
-/** A feed never stops for an application that has fallen behind, because one that has lost records looks the same. */
-const backlogRate = 2
+/** A feed slows to this rate for an application that has fallen behind. It never stops, because lost records look like a backlog too. */
+const rateDuringBacklog = 2
 
 interface FeedState {
   /** How many records of the source are left. */
@@ -41,13 +46,17 @@ interface FeedState {
   readonly isWaiting: boolean
 }
 
-/** Time spent waiting is not part of the plan, so it must not add more than a second of backlog to a slow application. */
+/** Returns the planned rate, or a lower one if the source is running out or the application has fallen behind. */
 export function chooseRate(feed: Pick<SteadyFeed, 'rate' | 'backlog'>, { left, backlog, isWaiting }: FeedState): number {
-  const backlogMax = Math.min(feed.backlog ?? Number.POSITIVE_INFINITY, isWaiting ? feed.rate : Number.POSITIVE_INFINITY)
-  return Math.min(feed.rate, Math.max(rateMin, left / reserveSeconds), backlog < backlogMax ? feed.rate : backlogRate)
+  // Time spent waiting is not part of the plan, so it must not leave a slow application with more than one second's records.
+  const backlogMaxWhileWaiting = isWaiting ? feed.rate : Number.POSITIVE_INFINITY
+  const backlogMax = Math.min(feed.backlog ?? Number.POSITIVE_INFINITY, backlogMaxWhileWaiting)
+  const rateForSource = Math.max(rateMin, left / reserveSeconds)
+  const rateForApplication = backlog < backlogMax ? feed.rate : rateDuringBacklog
+  return Math.min(feed.rate, rateForSource, rateForApplication)
 }
 
-/** A source that would have too few records left starts again instead. */
+/** Skips the first `count` records of a source. If fewer than `count` would be left, none are skipped. */
 const skipRecords = (source: InputSource, count: number): InputSource =>
   source.size < 2 * count ? source : { size: source.size - count, recordAt: number => source.recordAt(count + number) }
 
@@ -58,13 +67,15 @@ export class Feeder {
   readonly #tools: RunTools
   readonly #source: InputSource | undefined
   readonly #producer: Producer
+  /** Counts the records that the brokers have acknowledged to any producer, and those that applications have fetched. */
   readonly #journal: Pick<Journal, 'produced' | 'consumed'>
   readonly #inputSize: number | undefined
+  /** How many input records earlier runs have used. This run continues after them. */
   readonly #usedRecords: number
-  #count = 0
+  #sentCount = 0
   #abortedCount = 0
   #acknowledgedCount = 0
-  #transactionalIds = 0
+  #transactionalProducerCount = 0
 
   constructor(
     tools: RunTools,
@@ -80,21 +91,26 @@ export class Feeder {
     this.#producer = this.#createProducer()
   }
 
-  /** Aborted records are no part of a fixed input. */
-  get #left(): number {
-    if (this.#inputSize !== undefined) return this.#inputSize - (this.#count - this.#abortedCount)
-    return (this.#source?.size ?? Number.POSITIVE_INFINITY) - this.#count
+  /** Records that were sent in aborted transactions don't count towards a fixed input. */
+  get #recordsLeft(): number {
+    if (this.#inputSize !== undefined) return this.#inputSize - (this.#sentCount - this.#abortedCount)
+    return (this.#source?.size ?? Number.POSITIVE_INFINITY) - this.#sentCount
   }
 
-  /** Returns the offset of the record in partition 0. */
+  /** Sends a record that the application cannot parse to partition 0, and returns its offset. */
   sendPoison({ topic, poison }: PoisonFeed): Promise<number> {
-    return writingTo(topic, async () => (await this.#producer.send({ topic, partition: 0, value: poison })).offset)
+    return withTopicInErrors(topic, async () => (await this.#producer.send({ topic, partition: 0, value: poison })).offset)
   }
 
-  /** Resolves when the timeline has ended and all records are acknowledged. */
+  /**
+   * Produces a feed's records, and resolves when the timeline has ended and all are acknowledged. If `feed.isAborted` is set, they are
+   * sent in transactions that are then aborted.
+   */
   run(feed: SteadyFeed, clock: FeedClock): Promise<void> {
-    return writingTo(feed.topic, async () => {
-      const producer = feed.isAborted ? this.#createProducer(`${feedingClient}-${++this.#transactionalIds}`) : this.#producer
+    return withTopicInErrors(feed.topic, async () => {
+      const producer = feed.isAborted
+        ? this.#createProducer(`${feedingClient}-${++this.#transactionalProducerCount}`)
+        : this.#producer
       if (feed.isAborted) await producer.initTransactions()
       const failures: Error[] = []
       const onDelivery = (error: Error | null | undefined) => {
@@ -103,7 +119,7 @@ export class Feeder {
       }
       for await (const count of this.#pace(feed, clock)) {
         if (feed.isAborted) producer.beginTransaction()
-        for (let sent = 0; sent < count && this.#left > 0; sent += 1) producer.send(this.#nextRecord(feed), onDelivery)
+        for (let sent = 0; sent < count && this.#recordsLeft > 0; sent += 1) producer.send(this.#nextRecord(feed), onDelivery)
         // Without the flush, an abort would discard the records before they reach the log.
         if (feed.isAborted) await producer.flush().then(() => producer.abortTransaction())
         if (failures.length > 0) break
@@ -113,35 +129,41 @@ export class Feeder {
     })
   }
 
-  /** Yields how many records are due: those that the file plans by the timeline's position, plus those for the time spent waiting. */
+  /** At each step, yields how many records are due: for the time by which the timeline has advanced, and for the time spent waiting. */
   async *#pace(feed: SteadyFeed, clock: FeedClock): AsyncGenerator<number> {
-    const { atMs, forMs } = feed
-    let fedMs = 0
-    let due = 0
-    let lastMs = Date.now()
+    const { atMs: startMs, forMs: durationMs } = feed
+    let lastPlannedMs = 0
+    // Fractions of a record carry over to the next step.
+    let dueRecords = 0
+    let lastStepAtMs = Date.now()
     for (let isLast = false; !isLast; await pause(stepMs, undefined, { signal: this.#tools.signal })) {
       isLast = clock.hasEnded
-      const plannedMs = Math.min(forMs, Math.max(0, clock.positionMs - atMs))
-      const waitedMs = clock.isWaiting && clock.positionMs >= atMs ? Date.now() - lastMs : 0
-      const left = this.#left
+      // How much of the feed's planned duration has passed.
+      const plannedMs = Math.min(durationMs, Math.max(0, clock.positionMs - startMs))
+      const waitedMs = clock.isWaiting && clock.positionMs >= startMs ? Date.now() - lastStepAtMs : 0
+      const left = this.#recordsLeft
       const isFixed = this.#inputSize !== undefined
-      const handled = isFixed ? this.#journal.consumed : this.#journal.produced - this.#acknowledgedCount
-      const backlog = this.#count - this.#abortedCount - handled
+      // The application's outputs are all produced records minus the feeds' own.
+      const processedCount = isFixed ? this.#journal.consumed : this.#journal.produced - this.#acknowledgedCount
+      const backlog = this.#sentCount - this.#abortedCount - processedCount
       this.ranOut ||= left === 0 && !clock.areFaultsOver
-      due += (chooseRate(feed, { left, backlog, isWaiting: clock.isWaiting }) * (plannedMs - fedMs + waitedMs)) / 1_000
-      fedMs = plannedMs
-      lastMs = Date.now()
-      const count = isFixed && clock.areFaultsOver && !feed.isAborted ? left : Math.ceil(due - 1e-6)
-      due -= count
+      const rate = chooseRate(feed, { left, backlog, isWaiting: clock.isWaiting })
+      dueRecords += (rate * (plannedMs - lastPlannedMs + waitedMs)) / 1_000
+      lastPlannedMs = plannedMs
+      lastStepAtMs = Date.now()
+      const sendsRestAtOnce = isFixed && clock.areFaultsOver && !feed.isAborted
+      // The tiny subtraction keeps a floating-point error from being rounded up to a whole record.
+      const count = sendsRestAtOnce ? left : Math.ceil(dueRecords - 1e-6)
+      dueRecords -= count
       if (count > 0) yield count
     }
   }
 
-  #nextRecord({ topic, keys, value, isAborted }: SteadyFeed): ProducerRecord {
-    this.#count += 1
+  #nextRecord({ topic, keys: keyCount, value, isAborted }: SteadyFeed): ProducerRecord {
+    this.#sentCount += 1
     if (isAborted) this.#abortedCount += 1
-    const number = this.#currentNumber(isAborted)
-    const keyNumber = keys === undefined ? number : ((number - 1) % keys) + 1
+    const number = this.#chooseRecordNumber(isAborted)
+    const keyNumber = keyCount === undefined ? number : ((number - 1) % keyCount) + 1
     const key = this.#source?.recordAt(keyNumber).key ?? `${topic}-${this.#usedRecords + keyNumber}`
     return {
       topic,
@@ -150,10 +172,13 @@ export class Feeder {
     }
   }
 
-  /** A fixed input has the same records in every run, so aborted ones come from after its end, or else from its start. */
-  #currentNumber(isAborted: boolean): number {
-    if (this.#inputSize === undefined) return this.#count
-    if (!isAborted) return this.#count - this.#abortedCount
+  /**
+   * Returns the number of the input record to send now. A fixed input must have the same records in every run, so aborted records are
+   * taken from after its end, and wrap around to the start of the source.
+   */
+  #chooseRecordNumber(isAborted: boolean): number {
+    if (this.#inputSize === undefined) return this.#sentCount
+    if (!isAborted) return this.#sentCount - this.#abortedCount
     return ((this.#inputSize + this.#abortedCount - 1) % (this.#source?.size ?? Number.POSITIVE_INFINITY)) + 1
   }
 
@@ -168,7 +193,7 @@ export class Feeder {
   }
 }
 
-async function writingTo<T>(topic: string, write: () => Promise<T>): Promise<T> {
+async function withTopicInErrors<T>(topic: string, write: () => Promise<T>): Promise<T> {
   try {
     return await write()
   } catch (error) {

@@ -1,3 +1,5 @@
+// The API's calls for groups. Each entry of `groupsCalls` has the type of its response, the schema of its request, and whether it changes
+// the cluster. `onGroup` is the schema of a connection and a group id. `onAbridgedGroup` can also ask for only the most lagging partitions.
 import { z } from 'zod'
 import type {
   FetchLag,
@@ -16,32 +18,34 @@ import type { DeletedOffsets, ResetPlan, ResetResult } from '../views/resets.ts'
 import type { StreamsTopology } from '../views/topology.ts'
 import { call, offset, onAbridgedGroup, onConnection, onGroup, partition, stream, timestampMs, topicName } from './common.ts'
 
-/** Without times, the last 15 minutes. Otherwise the history on disk, reduced to 2,000 samples. */
-const lagHistory = onGroup.extend({
+/** Without times, this returns the last 15 minutes. Otherwise it returns the history on disk, reduced to 2,000 samples. */
+const lagHistoryRequest = onGroup.extend({
   fromMs: timestampMs.nullable().default(null),
   toMs: timestampMs.nullable().default(null),
 })
 
-/** Without times, the last 15 minutes, in steps of a second. Otherwise the history on disk. */
-const lagLines = onConnection.extend({
+/** Without times, this returns the last 15 minutes in steps of a second. Otherwise it returns the history on disk. */
+const lagLinesRequest = onConnection.extend({
   fromMs: timestampMs.nullable().default(null),
   toMs: timestampMs.nullable().default(null),
   max: z.number().int().min(2).max(2_000).default(500),
 })
 
+/** A null group selects all groups. */
 const stallsRequest = onConnection.extend({
   group: z.string().max(10_000).nullable().default(null),
   fromMs: timestampMs,
   toMs: timestampMs,
 })
 
+/** Where a reset moves the offsets to. */
 const target = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('earliest') }),
   z.object({ kind: z.literal('latest') }),
   z.object({ kind: z.literal('offset'), offset }),
   /** The first record at or after this time, or the end if there is none. */
   z.object({ kind: z.literal('time'), timestampMs }),
-  /** The time this long before now. */
+  /** Like `time`, for the time this long before now. The limit is 100 years. */
   z.object({ kind: z.literal('duration'), beforeMs: z.number().int().min(0).max(3_155_760_000_000) }),
   /** Relative to the committed offset, limited to the offsets of the partition. */
   z.object({ kind: z.literal('shift'), by: z.number().int().min(-Number.MAX_SAFE_INTEGER).max(Number.MAX_SAFE_INTEGER) }),
@@ -55,7 +59,7 @@ const target = z.discriminatedUnion('kind', [
   }),
 ])
 
-/** What to reset: all committed offsets of the group, or some of them. */
+/** What to reset. Null selects all committed offsets of the group, and null `partitions` selects a whole topic. */
 const scope = z
   .array(z.object({ topic: topicName, partitions: z.array(partition).min(1).max(10_000).nullable() }))
   .min(1)
@@ -63,16 +67,16 @@ const scope = z
   .nullable()
   .default(null)
 
-const planReset = onGroup.extend({ target, scope })
+const planResetRequest = onGroup.extend({ target, scope })
 
 /** Deletes the committed offsets for a topic or some of its partitions. */
-const deleteOffsets = onGroup.extend({
+const deleteOffsetsRequest = onGroup.extend({
   topic: topicName,
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
 })
 
-/** The moves of a plan. The current committed offsets must still equal `from`. */
-const applyReset = onGroup.extend({
+/** Applies the offset changes that `groups.planReset` has previewed. Each committed offset must still equal its `from`. */
+const applyResetRequest = onGroup.extend({
   moves: z
     .array(z.object({ topic: topicName, partition, from: offset.nullable(), to: offset }))
     .min(1)
@@ -80,31 +84,31 @@ const applyReset = onGroup.extend({
 })
 
 /** A null value restores the cluster's default. */
-const changeSetting = onGroup.extend({ name: z.string().min(1).max(249), value: z.string().max(65_536).nullable() })
+const changeSettingRequest = onGroup.extend({ name: z.string().min(1).max(249), value: z.string().max(65_536).nullable() })
 
 export const groupsCalls = {
   'groups.list': call<GroupList>()(onConnection, { writes: false }),
-  /** The first items have all groups, and later ones the changes. Groups are only checked while `findings.watch` is open. */
+  /** The first items have all groups, and later ones the changes. Groups are only diagnosed while `findings.watch` is open. */
   'groups.watch': stream<GroupListPart>()(onConnection, { writes: false }),
   'groups.detail': call<GroupDetail>()(onAbridgedGroup, { writes: false }),
-  /** The in-flight records of a share group. Null for other clusters, because only the local brokers report them. */
+  /** The in-flight records of a share group. Null except on the local cluster, whose brokers report them. */
   'groups.inFlight': call<InFlight | null>()(onGroup, { writes: false }),
   /** The topology and tasks of a Kafka Streams application. */
   'groups.topology': call<StreamsTopology>()(onGroup, { writes: false }),
   'groups.settings': call<readonly GroupSetting[]>()(onGroup, { writes: false }),
-  'groups.changeSetting': call<null>()(changeSetting, { writes: true }),
-  'groups.lagHistory': call<LagHistory>()(lagHistory, { writes: false }),
+  'groups.changeSetting': call<null>()(changeSettingRequest, { writes: true }),
+  'groups.lagHistory': call<LagHistory>()(lagHistoryRequest, { writes: false }),
   /** The lag over time of the 50 groups with the highest lag. */
-  'groups.lagLines': call<readonly GroupLagLine[]>()(lagLines, { writes: false }),
-  /** The lag of the consumers that never commit. Empty for other clusters, because only the local brokers see fetch positions. */
+  'groups.lagLines': call<readonly GroupLagLine[]>()(lagLinesRequest, { writes: false }),
+  /** The lag of the consumers that never commit. Empty except on the local cluster, whose brokers report fetch positions. */
   'groups.fetchLags': call<readonly FetchLag[]>()(onConnection, { writes: false, transports: ['ui', 'cli'] }),
   /** The newest 1,000 periods in which groups were stuck at one record. Ongoing ones are included only for a single group. */
   'groups.stands': call<readonly Stall[]>()(stallsRequest, { writes: false }),
-  'groups.planReset': call<ResetPlan>()(planReset, { writes: false }),
-  'groups.applyReset': call<ResetResult>()(applyReset, { writes: true }),
+  'groups.planReset': call<ResetPlan>()(planResetRequest, { writes: false }),
+  'groups.applyReset': call<ResetResult>()(applyResetRequest, { writes: true }),
   'groups.delete': call<null>()(onGroup, { writes: true }),
   /** Rejected while members are subscribed to the topic. */
-  'groups.deleteOffsets': call<DeletedOffsets>()(deleteOffsets, { writes: true }),
+  'groups.deleteOffsets': call<DeletedOffsets>()(deleteOffsetsRequest, { writes: true }),
   'groups.lag': stream<LagItem>()(onAbridgedGroup, { writes: false }),
   /** The first item has the group's latest rebalances, and each later item one new rebalance. */
   'groups.rebalances': stream<readonly RebalanceEvent[]>()(onGroup, { writes: false }),

@@ -1,14 +1,15 @@
+// What the Storage view shows of a topic's files on disk, from replicas and segments down to batches and the bytes of a record.
 /** What rolling, retention or compaction did to the replicas of a partition. */
 export interface MaintenanceRun {
   readonly asOfMs: number
-  /** The leader's first. */
+  /** The leader comes first. */
   readonly replicas: readonly MaintainedReplica[]
 }
 
 export interface MaintainedReplica {
   readonly brokerId: number
   readonly isLeader: boolean
-  /** Null if nothing was done; then `problem` says why. */
+  /** The effect on this replica. Null if nothing was done; then `problem` says why. */
   readonly done: {
     readonly before: LogFigures
     readonly after: LogFigures
@@ -27,7 +28,7 @@ interface LogFigures {
   readonly logEndOffset: number
 }
 
-/** The files of all partitions of a topic, as scanned so far. Later items contain only the replicas that changed. */
+/** One item of a stream that lists the files of a topic's partitions. Items after the first contain only the replicas that changed. */
 export interface TopicStorageItem {
   readonly asOfMs: number
   readonly partitionCount: number
@@ -47,10 +48,11 @@ export interface ReplicaStorage {
   readonly hasFiles: boolean
   readonly sizeBytes: number
   readonly segmentCount: number
-  /** From the oldest to the newest segment. Neighbours in the same state are joined if there are very many. */
+  /** The segments, oldest first. If there are very many, neighbours in the same state are joined into one run. */
   readonly runs: readonly SegmentRun[]
 }
 
+/** `count` consecutive segments in the same state. */
 export interface SegmentRun {
   /** The base offset of the first segment. */
   readonly baseOffset: number
@@ -75,7 +77,7 @@ export interface PartitionStorage {
   /** Files that were renamed to `.deleted`, but still use space. */
   readonly removed: { readonly count: number; readonly sizeBytes: number }
   readonly checkpoints: PartitionCheckpoints
-  /** At most the newest 1,000. */
+  /** The leader epochs, at most the newest 1,000. */
   readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[]
   /** The offsets of the producer snapshots, at most the newest 1,000. */
   readonly snapshots: readonly number[]
@@ -96,22 +98,26 @@ export interface PartitionCheckpoints {
   readonly logStart: number | null
   readonly highWatermark: number | null
   readonly recoveryPoint: number | null
+  /** The offset up to which the log cleaner has compacted the log. */
   readonly cleaned: number | null
 }
 
+/** An entry of a segment's offset index. */
 export interface OffsetEntry {
-  /** Starts at 1. */
+  /** The number of the entry, starting at 1. */
   readonly entry: number
   readonly offset: number
   readonly position: number
 }
 
+/** An entry of a segment's time index. */
 export interface TimeEntry {
   readonly entry: number
   readonly timestampMs: number
   readonly offset: number
 }
 
+/** The files of one segment, and the content of its indexes. */
 export interface SegmentStorage {
   readonly baseOffset: number
   readonly sizeBytes: number
@@ -170,7 +176,7 @@ export interface BatchView {
     readonly isTransactional: boolean
     readonly isControl: boolean
   } | null
-  /** For a transaction marker, what it does to the records before it. For records, `aborted` if consumers skip them for that reason. */
+  /** For a transaction marker, whether it commits or aborts. For other batches, `aborted` if their transaction was aborted. */
   readonly outcome?: 'committed' | 'aborted'
   /** Why these bytes cannot be read, such as a wrong checksum. Only the first few megabytes of a window are checked. */
   readonly problem?: string
@@ -245,14 +251,17 @@ export interface SeekExplanation {
   readonly problem: string | null
 }
 
+/** A binary search in an index with `count` entries. */
 interface IndexSearch {
   readonly count: number
   readonly comparisons: number
+  /** The number of the entry that was found, starting at 1. */
   readonly entry: number
   /** True if the entry that the search found is wrong, so that an earlier one or the start of the segment was used. */
   readonly isDamaged?: boolean
 }
 
+/** Where each replica stores a record. */
 export interface RecordLocation {
   readonly offset: number
   readonly partition: number

@@ -18,21 +18,21 @@ export interface Decoder {
    * longer value.
    */
   recognise(bytes: Uint8Array, isWhole: boolean): string | undefined
-  /** Formatted for reading. Throws DecodeError when the bytes are not of this format. */
+  /** Returns the whole text, formatted for reading. Throws DecodeError when the bytes are not of this format. */
   decode(bytes: Uint8Array): string
   /** Returns one line for a table row. `bytes` may be only the start of the value. */
   preview(bytes: Uint8Array, isWhole: boolean): string
   /** Returns at least the first `charsMax` characters of what `decode` returns. Present only if this is faster. Throws DecodeError. */
   decodeStart?(bytes: Uint8Array, charsMax: number): string
-  /** Like `decode`, but compact. Present only if the result differs. Throws DecodeError. */
+  /** Like `decode`, but without added whitespace. Present only if the result differs. Throws DecodeError. */
   compact?(bytes: Uint8Array): string
   /** Finds the byte range of each field, so that the UI can highlight it. Undefined when the ranges are not known. Throws DecodeError. */
   spans?(bytes: Uint8Array): SpanTree | undefined
   /** Returns the value's type and where its data starts, for rewriting it in place. Undefined for another schema. Throws DecodeError. */
   layout?(bytes: Uint8Array): ValueLayout | undefined
   /**
-   * Returns a faster decoder for all values that have the same prefix and schema headers as this one. Undefined if those are not enough to
-   * know how to read them, as with compressed values. Throws DecodeError.
+   * A value names its schema in a prefix, such as Confluent's schema id, or in record headers. This returns a faster decoder for all values
+   * that name it in the same way. Undefined if that is not enough to read them, as with compressed values. Throws DecodeError.
    */
   createSharedDecoding?(bytes: Uint8Array): SharedDecoding | undefined
   /** The registered schema that the decoder uses, if known. */
@@ -128,7 +128,7 @@ const emptyElementsMax = 65_536
  * arrays and maps are nested. Decoders check this before they allocate memory, because a few bytes can claim millions of elements.
  */
 export interface DecodeBudget {
-  /** Takes the declared size of an array, map or block. Throws DecodeError if the value is too short to hold that many elements. */
+  /** Deducts the declared size of an array, map or block. Throws DecodeError if the value is too short to hold that many elements. */
   claim(count: number | bigint): void
 }
 
@@ -143,7 +143,7 @@ export function decodeBudget(sizeBytes: number, options: { readonly hasEmptyElem
   }
 }
 
-/** Longer text is not shown. It is half of V8's limit for strings. */
+/** The longest decoded text that is shown: half of V8's limit for strings. */
 export const shownCharsMax = 268_435_456
 
 /** Throws DecodeError if text of this length would be too long. */

@@ -1,3 +1,5 @@
+// The consumers of the sample shop, a demo workload for the local cluster. They are real members of their groups. Most keep up with the
+// orders, while the group `fulfilment` falls behind now and then, so that there is some lag to explore.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { AssignorName } from '../../../broker-core/client/consumer/assignors.ts'
@@ -15,13 +17,14 @@ export const waitMaxMs = 2_000
 interface RateLimiter {
   /** Resolves when these records may count as read: immediately without a limit, and after `waitMaxMs` at the latest. */
   take(records: number): Promise<void>
-  /** Ends all waiting. */
+  /** Resolves all pending `take` calls, and makes later ones return immediately. */
   end(): void
 }
 
 export function createRateLimiter(perSecond: () => number, nowMs: () => number = () => performance.now()): RateLimiter {
+  // The time until which the records so far have used up the rate.
   let freeAtMs = 0
-  const waiting = new Map<NodeJS.Timeout, () => void>()
+  const resolversByTimer = new Map<NodeJS.Timeout, () => void>()
   let isOver = false
   return {
     async take(records) {
@@ -30,24 +33,24 @@ export function createRateLimiter(perSecond: () => number, nowMs: () => number =
       if (isOver || freeAtMs <= atMs) return
       await new Promise<void>(resolve => {
         const timer = setTimeout(() => {
-          waiting.delete(timer)
+          resolversByTimer.delete(timer)
           resolve()
         }, freeAtMs - atMs)
-        waiting.set(timer, resolve)
+        resolversByTimer.set(timer, resolve)
       })
     },
     end() {
       isOver = true
-      for (const [timer, resolve] of waiting) {
+      for (const [timer, resolve] of resolversByTimer) {
         clearTimeout(timer)
         resolve()
       }
-      waiting.clear()
+      resolversByTimer.clear()
     },
   }
 }
 
-/** The time when the next records may be read. */
+/** Returns when the next records may be consumed, if `records` arrive at `atMs` and earlier ones have used the rate until `freeAtMs`. */
 export function nextFreeMs(
   freeAtMs: number,
   atMs: number,
@@ -65,8 +68,9 @@ export function nextFreeMs(
 const firstAwayMs = 90_000
 const awayForMs = 30_000
 const awayEveryMs = 360_000
-const aloneShare = 0.35
-const togetherShare = 3
+/** The group's consume rate as a multiple of the order rate, with one member and with both. */
+const aloneRateFactor = 0.35
+const togetherRateFactor = 3
 const checkEveryMs = 2_000
 
 /** Whether the second member is away at this time after the consumers started. */
@@ -76,9 +80,11 @@ export const isSecondAway = (elapsedMs: number): boolean =>
 export interface ConsumerSources {
   /** Creates a separate client with this client id. */
   readonly serviceClient: (clientId: string) => KafkaClient
+  /** Returns the actual names of the shop's topics and groups. */
   readonly names: ShopNames
   readonly shareGroup: ShopShareGroup | undefined
   readonly ordersPerSecond: () => number
+  /** Reports an error. */
   readonly failed: (error: unknown) => void
 }
 
@@ -90,7 +96,7 @@ export interface ShopConsumers {
 
 export function startShopConsumers(sources: ConsumerSources): ShopConsumers {
   const { failed, names } = sources
-  const member = (clientId: string, groupId: keyof typeof topicsOfGroups, perSecond: () => number) =>
+  const join = (clientId: string, groupId: keyof typeof topicsOfGroups, perSecond: () => number) =>
     joinShopGroup({
       groupId: names.group(groupId),
       perSecond,
@@ -100,38 +106,40 @@ export function startShopConsumers(sources: ConsumerSources): ShopConsumers {
       assignor: groupId === 'billing' ? 'range' : 'cooperative-sticky',
       batchesFetches: groupId === 'dashboards' || groupId === 'shipping-mail',
     })
-  const steady = [
-    member('billing-1', 'billing', unlimited),
-    member('billing-2', 'billing', unlimited),
-    member('dashboards-1', 'dashboards', unlimited),
-    member('shipping-mail-1', 'shipping-mail', unlimited),
+  const steadyMembers = [
+    join('billing-1', 'billing', unlimited),
+    join('billing-2', 'billing', unlimited),
+    join('dashboards-1', 'dashboards', unlimited),
+    join('shipping-mail-1', 'shipping-mail', unlimited),
   ]
-  const workers = startLabelPrinters(sources)
+  const labelPrinters = startLabelPrinters(sources)
   const startMs = performance.now()
   let isAlone = false
-  const perSecond = () => sources.ordersPerSecond() * (isAlone ? aloneShare : togetherShare / 2)
-  const first = member('fulfilment-1', 'fulfilment', perSecond)
-  const joinSecond = () => member('fulfilment-2', 'fulfilment', perSecond)
-  let second: ShopMember | undefined = joinSecond()
+  const perSecond = () => sources.ordersPerSecond() * (isAlone ? aloneRateFactor : togetherRateFactor / 2)
+  const firstMember = join('fulfilment-1', 'fulfilment', perSecond)
+  const joinSecond = () => join('fulfilment-2', 'fulfilment', perSecond)
+  let secondMember: ShopMember | undefined = joinSecond()
 
-  async function comeOrGo(): Promise<void> {
-    if (isSecondAway(performance.now() - startMs) === isAlone) return
-    isAlone = !isAlone
-    const leaving = second
-    second = isAlone ? undefined : joinSecond()
+  async function updateSecondMember(): Promise<void> {
+    const shouldBeAlone = isSecondAway(performance.now() - startMs)
+    if (shouldBeAlone === isAlone) return
+    isAlone = shouldBeAlone
+    const leaving = secondMember
+    secondMember = isAlone ? undefined : joinSecond()
     await leaving?.leave('at once')
   }
-  const watch = repeat(comeOrGo, checkEveryMs, failed)
+  const secondMemberUpdates = repeat(updateSecondMember, checkEveryMs, failed)
 
   return {
     async stop(mode) {
-      await watch.stop()
-      const members = [...steady, first, second]
-      await Promise.all([...members.map(it => it?.leave(mode)), ...workers.map(it => it.leave(leaveWithinMs[mode]))])
+      await secondMemberUpdates.stop()
+      const members = [...steadyMembers, firstMember, secondMember]
+      await Promise.all([...members.map(it => it?.leave(mode)), ...labelPrinters.map(it => it.leave(leaveWithinMs[mode]))])
     },
   }
 }
 
+/** Starts the four members of the shop's share group, which pretend to print a label for each shipment. */
 function startLabelPrinters({ failed, names, ordersPerSecond, shareGroup, serviceClient }: ConsumerSources) {
   if (shareGroup === undefined) return []
   const work = { groupId: shareGroup.group, topic: names.topic(shareGroupTopic), ordersPerSecond, failed }
@@ -139,7 +147,7 @@ function startLabelPrinters({ failed, names, ordersPerSecond, shareGroup, servic
 }
 
 /** Repeats an action. Each run starts after the previous one has finished. */
-function repeat(act: () => Promise<void>, everyMs: number, failed: (error: unknown) => void): { stop(): Promise<void> } {
+function repeat(action: () => Promise<void>, everyMs: number, failed: (error: unknown) => void): { stop(): Promise<void> } {
   const stopping = new AbortController()
   let wake = () => {}
   const loop = async () => {
@@ -151,7 +159,7 @@ function repeat(act: () => Promise<void>, everyMs: number, failed: (error: unkno
           resolve()
         }
       })
-      if (!stopping.signal.aborted) await act().catch(failed)
+      if (!stopping.signal.aborted) await action().catch(failed)
     }
   }
   const running = loop()
@@ -169,8 +177,8 @@ const unlimited = (): number => Number.POSITIVE_INFINITY
 
 const rejoinAfterMs = 5_000
 /**
- * A shop that is deleted waits only briefly. A shop that pauses waits long enough to commit and leave, so that its groups are
- * empty afterwards.
+ * How long a member may take to leave. A shop that is being deleted waits only briefly (`at once`). A shop that pauses waits long enough
+ * for its members to commit and leave (`in order`), so that its groups are empty afterwards.
  */
 const leaveWithinMs = { 'at once': 2_000, 'in order': 15_000 } as const
 /** Short, so that a member that could not leave disappears quickly. */
@@ -201,7 +209,7 @@ interface ShopMember {
 
 function joinShopGroup(options: MemberOptions): ShopMember {
   const { client, failed, perSecond, topics } = options
-  const pace = createRateLimiter(perSecond)
+  const rateLimiter = createRateLimiter(perSecond)
   const leaving = new AbortController()
   let consumer = newConsumer(options)
 
@@ -211,11 +219,13 @@ function joinShopGroup(options: MemberOptions): ShopMember {
     })
     while (!leaving.signal.aborted) {
       const polled = await consumer.pollBatches()
-      if (polled !== undefined) await pace.take(Math.max(0, (polled.batches.at(-1)?.lastOffset ?? -1) + 1 - polled.fromOffset))
+      if (polled === undefined) continue
+      const nextOffset = (polled.batches.at(-1)?.lastOffset ?? -1) + 1
+      await rateLimiter.take(Math.max(0, nextOffset - polled.fromOffset))
     }
   }
 
-  async function read(): Promise<void> {
+  async function consumeUntilLeaving(): Promise<void> {
     for (;;) {
       try {
         return await consume()
@@ -223,36 +233,36 @@ function joinShopGroup(options: MemberOptions): ShopMember {
         if (leaving.signal.aborted) return
         failed(error)
       }
-      // The error was permanent, for example a deleted topic. Another consumer joins later.
+      // The error was permanent, for example a deleted topic. Drop this consumer without a clean close, and join with a new one later.
       await consumer.abandon()
       await sleep(rejoinAfterMs, undefined, { signal: leaving.signal }).catch(() => undefined)
       if (leaving.signal.aborted) return
       consumer = newConsumer(options)
     }
   }
-  const reading = read()
+  const consuming = consumeUntilLeaving()
 
   return {
     async leave(mode) {
       leaving.abort()
-      pace.end()
+      rateLimiter.end()
       consumer.wakeup()
-      const left = reading.then(() => consumer.close()).catch(() => undefined)
-      await Promise.race([left, sleep(leaveWithinMs[mode], undefined, { ref: false })])
+      const closed = consuming.then(() => consumer.close()).catch(() => undefined)
+      await Promise.race([closed, sleep(leaveWithinMs[mode], undefined, { ref: false })])
       await consumer.abandon()
       await closeQuietly(client)
     },
   }
 }
 
-/** Skips records that retention deleted while the shop was stopped. The doctor would report fetching them as a problem. */
+/** Skips records that retention deleted while the shop was stopped. The diagnosis would report fetching them as a problem. */
 async function skipDeleted(consumer: KafkaConsumer, client: KafkaClient, assigned: readonly TopicPartition[]): Promise<void> {
   if (assigned.length === 0) return
   const queries = assigned.map(({ topic, partition }) => ({ topic, partition, at: 'earliest' as const }))
   const starts = (await listOffsets(client, queries, { timeoutMs: 2_000 })).filter(it => it.error === 'NONE' && it.offset > 0)
   if (starts.length === 0) return
   const committed = await consumer.committed(starts)
-  for (const [at, start] of starts.entries()) if ((committed[at] ?? 0) < start.offset) consumer.seek(start, start.offset)
+  for (const [index, start] of starts.entries()) if ((committed[index] ?? 0) < start.offset) consumer.seek(start, start.offset)
 }
 
 function newConsumer({ assignor, client, failed, groupId, batchesFetches, perSecond }: MemberOptions): KafkaConsumer {

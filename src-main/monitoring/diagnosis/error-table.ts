@@ -1,3 +1,4 @@
+// The usual cause and the fix for each error of the Kafka protocol and of the schema registry, as the diagnosis shows them.
 import { errorMessage, type KafkaErrorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 
 /**
@@ -14,6 +15,7 @@ interface ErrorAdvice {
   readonly fix: string
 }
 
+/** Returns a function that builds the table entries of one class, as in `fatal(fix, cause)`. */
 const advise =
   (errorClass: ErrorClass) =>
   (fix: string, cause?: string): Omit<ErrorAdvice, 'cause'> & { readonly cause: string | undefined } => ({
@@ -24,6 +26,7 @@ const advise =
 const retriable = advise('retriable')
 const fatal = advise('fatal')
 
+// Entries that several errors share.
 const protocolStep = advise('routine')('Nothing to fix: the client library handles it.')
 const adminResult = advise('routine')('Nothing to fix, unless the caller expected another result.')
 const betweenBrokers = retriable('Check the logs of the brokers and controllers. Applications do not send this request.')
@@ -276,9 +279,13 @@ export const unknownSchemaIdFix =
   'Use the same schema registry in producers and consumers. If the registry was reset, restart the producers, which cache ids.'
 
 export function registryAdviceFor(code: number, message: string) {
-  const fix = 'Start the subject again with "additionalProperties": false, or change its compatibility level.'
-  if (message.includes('PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL')) return { cause: 'the schema is incompatible', fix }
-  return registryTable[code] ?? (/^(409|422)\d\d$/.test(String(code)) ? registryTable[Math.floor(code / 100)] : undefined)
+  if (message.includes('PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL')) {
+    const fix = 'Start the subject again with "additionalProperties": false, or change its compatibility level.'
+    return { cause: 'the schema is incompatible', fix }
+  }
+  // An error code such as 42202 is an HTTP status plus two digits. For 409 and 422, the advice for the status fits all of its codes.
+  const fallsBackToStatus = /^(409|422)\d\d$/.test(String(code))
+  return registryTable[code] ?? (fallsBackToStatus ? registryTable[Math.floor(code / 100)] : undefined)
 }
 
 export const adviceFor = (error: KafkaErrorName): ErrorAdvice => ({

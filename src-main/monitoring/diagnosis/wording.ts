@@ -1,6 +1,7 @@
+// Helpers for the sentences of the diagnosis.
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
 
-const headlineMax = 80
+const headlineCharsMax = 80
 const shortenedWordMin = 12
 
 /** The name if there is only one, and otherwise the count: `orders-1`, or `5 partitions`. */
@@ -24,21 +25,32 @@ export const distinct = (names: readonly (string | null | undefined)[]): string[
 /** Unicode bidirectional controls. In the name of a group or a client, they would reverse the rest of the sentence. */
 export const stripBidiControls = (text: string): string => text.replace(/[\u202A-\u202E\u2066-\u2069]/g, '')
 
+function shortenInMiddle(word: string, length: number): string {
+  if (word.length <= length) return word
+  const headLength = Math.ceil(length / 2)
+  const tailLength = Math.floor(length / 2) - 1
+  return `${word.slice(0, headLength)}…${word.slice(-tailLength)}`
+}
+
 /** Fits a headline into 80 characters by shortening its longest words, which are names, in the middle. */
 export function fitHeadline(text: string): string {
-  if (text.length <= headlineMax) return text
+  if (text.length <= headlineCharsMax) return text
   const words = text.split(' ')
-  const shorten = (word: string, length: number) =>
-    word.length <= length ? word : `${word.slice(0, Math.ceil(length / 2))}…${word.slice(1 - Math.floor(length / 2))}`
-  for (let length = headlineMax; length >= shortenedWordMin; length -= 2) {
-    const fitted = words.map(word => shorten(word, length)).join(' ')
-    if (fitted.length <= headlineMax) return fitted
+  for (let length = headlineCharsMax; length >= shortenedWordMin; length -= 2) {
+    const fitted = words.map(word => shortenInMiddle(word, length)).join(' ')
+    if (fitted.length <= headlineCharsMax) return fitted
   }
-  return `${text.slice(0, headlineMax - 1)}…`
+  return `${text.slice(0, headlineCharsMax - 1)}…`
 }
 
 /** Whether a text contains a name, and not just as part of a longer word. */
 export function mentions(text: string, name: string): boolean {
-  const parts = name === '' ? ['', ''] : text.split(name)
-  return parts.some((after, index) => index > 0 && !/\w/.test(`${parts[index - 1]?.slice(-1)}${after.slice(0, 1)}`))
+  if (name === '') return true
+  // The name occurs between each part and the next.
+  const parts = text.split(name)
+  return parts.some((textAfter, index) => {
+    if (index === 0) return false
+    const adjacentChars = `${parts[index - 1]?.slice(-1)}${textAfter.slice(0, 1)}`
+    return !/\w/.test(adjacentChars)
+  })
 }

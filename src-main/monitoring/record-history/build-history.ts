@@ -1,5 +1,5 @@
-// Draws the conclusions from a record's evidence, in three steps: what happened to the record itself, what happened to it in each group
-// and for consumers without a group, and which of these results becomes the headline.
+// Builds a record's history from its evidence: the log, the committed offsets, and the requests that the brokers have seen. It decides
+// what happened to the record itself, then in each group and for consumers without a group, and finally which result is the headline.
 import { listGaps, toSentence } from '../../contract/coverage.ts'
 import type { HistoryBasis, HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
 import { chooseHeadline } from './choose-headline.ts'
@@ -26,10 +26,12 @@ export function buildRecordHistory(rawEvidence: RecordEvidence): RecordHistory {
   const { outcome, leaderEpoch } = status
   // Dead-letter records name their origin only by offset. If this record is not in the log, they may be about another one.
   const evidence = { ...rawEvidence, deadLetters: isInLog(outcome) ? rawEvidence.deadLetters : [] }
+  // This adds the partition's traffic, and matches its connections to consumers.
   const record = observeRecord(evidence, status)
   const recordExists = position !== null && outcome !== 'not-found'
   const judgedGroups = (recordExists ? evidence.groups : []).map(state => judgeGroup(record, state)).sort(bySeverity)
   const groups = judgedGroups.map(it => it.history)
+  // Any Fetch response with the record that is not listed under a group went to some other consumer.
   const responsesOfGroups = new Set(judgedGroups.flatMap(it => it.listedResponses))
   const consumers = recordExists && outcome !== 'marker' ? listOtherConsumers(record, responsesOfGroups) : []
   // A dead-letter record that names a group is listed under that group. The others are events of the record itself.
@@ -57,14 +59,15 @@ const sourceNotes: Readonly<Record<HistoryBasis['source'], string>> = {
   samples: 'Only the log and the offsets of the groups that you may describe are known. A commit does not prove delivery.',
 }
 
+/** Says where the evidence comes from, and lists its limitations. */
 function describeBasis(evidence: RecordEvidence, { isFullyObserved, outcome }: RecordLogStatus): HistoryBasis {
   const { source, observed, matches, position } = evidence
   const isPartial = source === 'requests' && position !== null && outcome !== 'not-found' && !isFullyObserved
-  const partial = isPartial ? ['Not all requests since it was produced are known, so some deliveries may be missing.'] : []
-  const gaps = matches === null ? [] : listGaps(matches.coverage).map(toSentence)
+  const partialNotes = isPartial ? ['Not all requests since it was produced are known, so some deliveries may be missing.'] : []
+  const searchGapNotes = matches === null ? [] : listGaps(matches.coverage).map(toSentence)
   return {
     source,
     sinceMs: source === 'samples' ? evidence.sampledSinceMs : observed.sinceMs,
-    notes: [sourceNotes[source], ...partial, ...gaps, ...evidence.notes],
+    notes: [sourceNotes[source], ...partialNotes, ...searchGapNotes, ...evidence.notes],
   }
 }

@@ -23,6 +23,7 @@ export type NewestMatchQuery = Pick<InputOf<'records.scan'>, 'filter' | 'partiti
 interface Matches {
   readonly rows: readonly RecordRow[]
   readonly hasMore: boolean
+  /** Lists the gaps: the parts of the topic that were not searched, each with a reason. */
   readonly coverage: Coverage
   /** Advice about the query, such as a misspelled field name. */
   readonly hints: readonly string[]
@@ -30,7 +31,7 @@ interface Matches {
 
 /** Once the newest match is found, the search for older ones continues only this long. */
 const otherMatchesMs = 200
-const timeoutMs = 1_000
+const requestTimeoutMs = 1_000
 const noMatches: Matches = { rows: [], hasMore: false, coverage: fullCoverage, hints: [] }
 
 /** Returns the newest matches, and the offset range that the search was to cover in each partition. */
@@ -39,12 +40,14 @@ export async function findNewest(
   { scan, nowMs, signal }: SearchSources,
   search: NewestMatchQuery,
 ): Promise<Matches & { readonly ranges: readonly OffsetRange[] }> {
+  // `batchFacts` adds the metadata of its batch to each row.
   const scanOptions = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
   const rows: RecordRow[] = []
   let coverage = fullCoverage
   let ranges: readonly OffsetRange[] = []
   let deadlineMs = Number.POSITIVE_INFINITY
-  for await (const item of scan(searchCalls['records.scan'].input.parse({ ...request, ...scanOptions, ...search }), signal)) {
+  const scanRequest = searchCalls['records.scan'].input.parse({ ...request, ...scanOptions, ...search })
+  for await (const item of scan(scanRequest, signal)) {
     // A search that was cancelled must not pass for one that found nothing.
     signal.throwIfAborted()
     if (item.kind === 'hits') rows.push(...item.rows.filter(it => it.damage === undefined))
@@ -66,26 +69,27 @@ export async function findNewest(
 }
 
 /**
- * A search currentEnds at the offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
+ * A search stops at the end offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
  * record after them, so a second search reads what has been appended since.
  */
 export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: NewestMatchQuery): Promise<Matches> {
   const { topic } = request
   const { client, signal } = sources
-  const options = { signal, timeoutMs }
+  const options = { signal, timeoutMs: requestTimeoutMs }
   const { ranges: searchedRanges, ...first } = await findNewest(request, sources, search)
   const queries = searchedRanges.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
   const currentEnds = await listOffsets(client, queries, options)
   const failures = currentEnds
     .filter(it => it.error !== 'NONE')
     .map(it => createGap('unreachable', { partitions: [it.partition], detail: it.error }))
-  const ranges = searchedRanges
+  const appendedRanges = searchedRanges
     .map(({ partition, toOffset }, index) => ({ partition, fromOffset: toOffset, toOffset: currentEnds[index]?.offset ?? -1 }))
     .filter(it => it.fromOffset < it.toOffset)
-  const mayHaveGrown = ranges.length > 0 || failures.length > 0
+  const mayHaveGrown = appendedRanges.length > 0 || failures.length > 0
   // Without compaction, the first result is still valid for the time at which the search began.
   if (!mayHaveGrown || !(await mayBeCompacted(client, topic, options))) return first
-  const second = ranges.length === 0 ? noMatches : await findNewest(request, sources, { ...search, ranges })
+  const second =
+    appendedRanges.length === 0 ? noMatches : await findNewest(request, sources, { ...search, ranges: appendedRanges })
   const rows = [...second.rows, ...first.rows]
   return {
     rows: rows.slice(0, search.hitsMax),

@@ -1,14 +1,17 @@
-// Everything that the outcome, the wording and the summary of one group are derived from.
+// A record's history says what each consumer group did with that record. This file collects the input for one group's part of it.
 import { isPast } from './commit-series.ts'
 import type { ObservedRecord } from './observed-record.ts'
 import { type GroupObservation, observeGroup } from './observe-group.ts'
 import type { GroupState } from './record-evidence.ts'
 
 export interface GroupHistoryContext {
+  /** The record, with the requests that the brokers have seen for its partition. */
   readonly record: ObservedRecord
+  /** The group's current state, including its committed offset. */
   readonly state: GroupState
+  /** What those requests show about this group: deliveries of the record, commits and fetch positions. */
   readonly observation: GroupObservation
-  /** Whether the group's committed offset is past the record. False for a lost record, because another record has reused its offset. */
+  /** Whether the committed offset is past the record. False if a log truncation lost the record, since another has reused its offset. */
   readonly isCommittedPast: boolean
 }
 
@@ -19,6 +22,6 @@ export const createGroupContext = (record: ObservedRecord, state: GroupState): G
   isCommittedPast: isPast(state.committedOffset, record.offset) && record.status.outcome !== 'lost',
 })
 
-/** False if the committed offset could not be read, or refers to another record because this one was lost in a truncation. */
+/** Whether the committed offset says anything about the record. It does not if it could not be read, or if the record was lost. */
 export const canJudgeByCommit = ({ record, state }: GroupHistoryContext): boolean =>
   state.committedOffset !== undefined && record.status.outcome !== 'lost'

@@ -1,16 +1,18 @@
 /** Why a consumer did not commit a record that it had received, or fetched it again. The most serious cause comes first. */
 export const interruptionCauses = [
-  // It stopped without a commit, and the group, which had no offset, restarted after the record.
+  // The consumer stopped without a commit. The group had no committed offset, so it restarted at the end, after the record.
   'restart-at-end',
-  // It was evicted: after max.poll.interval.ms, after its session timeout, or after an unknown timeout.
+  // The consumer was removed from its group after max.poll.interval.ms.
   'late-poll',
+  // The consumer was removed from its group after its session timeout.
   'missed-heartbeats',
+  // The consumer was removed from its group, and it is not known after which timeout.
   'evicted',
   'commit-rejected',
-  // It commits the offset of the processed record instead of the next one.
+  // The consumer commits the offset of the processed record instead of the next one.
   'off-by-one',
   'crash',
-  // It committed all but the last record that it received, and made no commit as it closed.
+  // The consumer committed all but the last record that it received, and made no commit as it closed.
   'last-record-uncommitted',
   'never-committed',
   'exit-without-commit',
@@ -20,23 +22,23 @@ export const interruptionCauses = [
   'offsets-lost',
   // A member committed a lower offset by accident.
   'commit-backwards',
-  // It started over after OFFSET_OUT_OF_RANGE.
+  // The consumer started over after OFFSET_OUT_OF_RANGE.
   'out-of-range-back',
-  // It sought back to exactly this record.
+  // The consumer sought back to exactly this record.
   'retry',
   // A member of a share group released the record, or its lock expired.
   'released',
   // The committed offset was moved back on purpose.
   'reset',
-  // It sought back although the group had committed the record.
+  // The consumer sought back although the group had committed the record.
   'replay',
   'rebalance-without-commit',
-  // Like `last-record-uncommitted`, but it did commit as it closed.
+  // Like `last-record-uncommitted`, but the consumer did commit as it closed.
   'last-record-at-clean-exit',
-  // Like `prefetch`, and this record is the first after the committed offset.
+  // Like `prefetch` below, and this record is the first after the committed offset.
   'first-prefetched',
   'seek-back',
-  // It committed as it closed or rebalanced, so the application had probably not reached the record.
+  // The consumer committed as it closed or rebalanced, so its library had probably fetched the record ahead of the application.
   'prefetch',
 ] as const
 

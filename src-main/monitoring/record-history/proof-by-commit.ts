@@ -1,5 +1,6 @@
 // Proves a delivery by a later commit, for a consumer whose connection is unknown. If the client `billing-1` was sent offset 7 and then
 // committed offset 8 for the group `billing`, the record went to that group. Most of this file rules out the other explanations.
+// A Fetch request does not name a group, so each connection (a `fetcher`) has to be matched to a consumer, which is not always possible.
 import { hasDefaultClientId } from '../applications/client-ids.ts'
 import { findCommitPast, type PassingCommit } from './commit-series.ts'
 import type { RecordResponse } from './partition-traffic.ts'
@@ -7,8 +8,8 @@ import type { GroupState } from './record-evidence.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
 
 /**
- * Returns those of the `unmatched` responses that went to the committing client before its commit. At least one of them went to the
- * group. Returns an empty list if the commit proves nothing.
+ * `unmatched` are the Fetch responses with the record on connections that belong to no known consumer. Returns those that went to the
+ * committing client before its commit, of which at least one went to the group. Returns an empty list if the commit proves nothing.
  */
 export function proveByCommit(
   record: ObservedRecord,
@@ -22,13 +23,14 @@ export function proveByCommit(
   if (commit === undefined || mayShareIdentity(record, commit)) return []
   const beforeCommit = unmatched.filter(it => it.fetcher.client.key === commit.client.key && it.time.fromMs <= commit.time.toMs)
   const connectionCount = new Set(beforeCommit.map(it => it.fetcher)).size
-  // With fewer connections than groups, all of these responses may have gone to the client's other groups.
+  // One client may consume for several groups. With fewer connections than groups, all these responses may have gone to the others.
   if (connectionCount < countCompetingGroups(record, commit, commits)) return []
   // A consumer that seeks past the record also commits past it, without having received it.
   if (mayHaveJumpedOverRecord(record, commit)) return []
   return haveSameIsolationLevel(beforeCommit) ? beforeCommit : []
 }
 
+/** Returns the commit with which each series of commits moved past the record, if it did. */
 export const listCommitsPastRecord = ({ traffic, offset }: ObservedRecord): PassingCommit[] =>
   traffic.commitSeries.flatMap(series => findCommitPast(series, offset) ?? [])
 
@@ -64,7 +66,8 @@ function mayHaveJumpedOverRecord(record: ObservedRecord, commit: PassingCommit):
   return traffic.fetchers.some(fetcher => {
     const isCommittingClient = fetcher.client.key === commit.client.key && fetcher.firstMs <= commit.time.toMs
     const hasSkippedRecord = !receivers.has(fetcher) && fetcher.fetchOffset > offset
-    const mayBelongToGroup = groupConnections.has(fetcher) || (!matchedConnections.has(fetcher) && fetcher.firstOffset <= offset)
+    const isUnmatchedAndStartedEarly = !matchedConnections.has(fetcher) && fetcher.firstOffset <= offset
+    const mayBelongToGroup = groupConnections.has(fetcher) || isUnmatchedAndStartedEarly
     return isCommittingClient && hasSkippedRecord && mayBelongToGroup
   })
 }

@@ -25,14 +25,18 @@ export interface RecordLogStatus {
   readonly deletedByMs: number | null
 }
 
-/** `isTimed` is false if the request may have been a retry that the leader deduplicated. The append then happened before `time`. */
+/**
+ * A write of the leader to its log, with the period in which it happened. `isTimed` is false if the request may have been a retry that
+ * the leader deduplicated. The append then happened before `time`.
+ */
 type TimedAppend = Append & { readonly time: Period }
 
-const rejectionsShown = 5
+const rejectionsShownMax = 5
 const acksAll = -1
 const unobserved = { leaderEpoch: null, acks: null, isFullyObserved: false, deletedByMs: null }
 
 export function judgeRecord(evidence: RecordEvidence): RecordLogStatus {
+  // `log` is what the log now holds at the offset. `lostEpochs` are the leader epochs whose record at that offset was truncated.
   const { position, log, lostEpochs } = evidence
   if (position === null) return judgeMissing(evidence)
   const { offset } = position
@@ -40,7 +44,7 @@ export function judgeRecord(evidence: RecordEvidence): RecordLogStatus {
   // Several records may have had this offset. The epoch identifies the one that is meant.
   const leaderEpoch = position.leaderEpoch ?? log?.leaderEpoch ?? inferLeaderEpoch(evidence, offset, appends)
   const append = appends.find(it => it.leaderEpoch === leaderEpoch)
-  const isFullyObserved = append !== undefined && isObservedSince(evidence, append)
+  const isFullyObserved = append !== undefined && areRequestsObservedSince(evidence, append)
   const isLost = leaderEpoch !== null && lostEpochs.includes(leaderEpoch)
   const outcome = isLost ? 'lost' : findOutcome(log, offset, leaderEpoch)
   const earlierLosses = lostEpochs.filter(it => it !== leaderEpoch).map(epoch => describeEarlierLoss(epoch, appends))
@@ -51,7 +55,7 @@ export function judgeRecord(evidence: RecordEvidence): RecordLogStatus {
   return { ...status, events: [...events, deletion], deletedByMs: deletion.time?.toMs ?? findDeletedByMs(evidence, offset) }
 }
 
-/** For a record whose epoch neither the caller nor the log gives. Prefers the newest append that was not truncated. */
+/** Infers the epoch if neither the caller nor the log gives it. Prefers the newest append that was not truncated. */
 function inferLeaderEpoch({ log, lostEpochs }: RecordEvidence, offset: number, appends: readonly TimedAppend[]): number | null {
   const survivingAppend = appends.find(it => !lostEpochs.includes(it.leaderEpoch))
   if (survivingAppend !== undefined) return survivingAppend.leaderEpoch
@@ -62,21 +66,24 @@ function inferLeaderEpoch({ log, lostEpochs }: RecordEvidence, offset: number, a
 
 /** The appends at this offset, newest leader epoch first. There are several if the offset was reused after a truncation. */
 function listAppends({ observed }: RecordEvidence, offset: number): TimedAppend[] {
-  const runs = observed.brokers.flatMap(it => it.appends)
-  const appends = runs.flatMap(run => {
-    const span = findSpan(run, offset)
-    return span === undefined ? [] : { ...run.source, time: span.time }
+  // Brokers remember appends as ranges of offsets. `findSpan` returns when an offset was appended, if it lies in the range.
+  const appendedRanges = observed.brokers.flatMap(it => it.appends)
+  const appends = appendedRanges.flatMap(range => {
+    const span = findSpan(range, offset)
+    return span === undefined ? [] : { ...range.source, time: span.time }
   })
   return appends.sort((one, other) => other.leaderEpoch - one.leaderEpoch || Number(other.isTimed) - Number(one.isTimed))
 }
 
-function isObservedSince({ source, observed }: RecordEvidence, append: TimedAppend): boolean {
+/** Only the local brokers report all requests (the source `requests`), and only those since `observed.sinceMs`. */
+function areRequestsObservedSince({ source, observed }: RecordEvidence, append: TimedAppend): boolean {
   if (source !== 'requests' || observed.sinceMs === null) return false
   return append.isTimed && append.time.fromMs > observed.sinceMs
 }
 
 function findOutcome(log: LogAtOffset | null, offset: number, leaderEpoch: number | null): RecordOutcome {
   if (log === null || log.content === 'damaged' || log.content === 'missing') return 'unknown'
+  // The offset is before the start of the log, or at or above the high watermark.
   if (log.content === 'outside') return offset < log.startOffset ? 'deleted' : 'not-found'
   const holdsOtherRecord = log.leaderEpoch !== null && log.leaderEpoch !== leaderEpoch
   if (holdsOtherRecord) return 'not-found'
@@ -107,6 +114,7 @@ function describeEarlierLoss(epoch: number, appends: readonly TimedAppend[]): Hi
 
 function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, append: TimedAppend | undefined): HistoryEvent[] {
   const { topic, log, position, newerOffset } = evidence
+  // The pages to which an event can link.
   const transactions = { link: { kind: 'transactions' } } as const
   const timeline = { link: { kind: 'timeline', topic, atMs: append?.time.toMs ?? null } } as const
   switch (outcome) {
@@ -139,17 +147,17 @@ function describeOutcome(evidence: RecordEvidence, outcome: RecordOutcome, appen
 
 /** For a record that has no known partition and offset, for example because a search by key found nothing. */
 function judgeMissing(evidence: RecordEvidence): RecordLogStatus {
-  const describe = ({ client, error, atMs, partition }: RejectedBatch, what: string) =>
-    createEvent('rejected', `${evidence.topic}-${partition} rejected ${what} from ${clientName(client)} with ${error}.`, {
+  const describeRejection = ({ client, error, atMs, partition }: RejectedBatch, batchText: string) =>
+    createEvent('rejected', `${evidence.topic}-${partition} rejected ${batchText} from ${clientName(client)} with ${error}.`, {
       ...attributeToClient(client),
       time: { fromMs: atMs, toMs: atMs },
       error,
     })
-  // No match was chosen as the record, so `others` has all of them, newest first.
+  // `others` has the search's matches except the record itself, newest first. Without a record, that is all of them.
   const newestMatch = evidence.matches?.others[0] ?? null
   const rejection = findRejection({ ...evidence, row: newestMatch })
-  if (rejection !== undefined) return { ...unobserved, outcome: 'rejected', events: [describe(rejection, 'its batch')] }
-  const recentRejections = listRejections(evidence.observed).slice(-rejectionsShown)
+  if (rejection !== undefined) return { ...unobserved, outcome: 'rejected', events: [describeRejection(rejection, 'its batch')] }
+  const recentRejections = listRejections(evidence.observed).slice(-rejectionsShownMax)
   const outcome = evidence.matches?.coverage.gaps.some(isFailedRead) ? 'unknown' : 'not-found'
-  return { ...unobserved, outcome, events: recentRejections.map(it => describe(it, 'a batch')) }
+  return { ...unobserved, outcome, events: recentRejections.map(it => describeRejection(it, 'a batch')) }
 }

@@ -1,4 +1,5 @@
-// Validates a request to compare two topics, and looks up the offset ranges to read.
+// Validates a request to compare two topics, and looks up the offset ranges to read. The request names the first topic, and its `to`
+// names the second. Records of the two are paired by a "link", such as their key. The result describes each side as a `LinkedTopic`.
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -47,7 +48,8 @@ export async function resolveTopics(
       throw badInput(`cannot compare ${selection.topic}: it has more than ${formatCount(offsetsMax)} offsets`)
     return { ...source, signal, selection, resolved, field, linksBy }
   }
-  // The second topic's end is fixed first, so that the source of each of its records is within the first topic's range.
+  // The second topic's end offsets are read first. If it is being copied from the first, each copy in its range then has its original
+  // in the first topic's range.
   const topics = {
     second: await resolve(second, toLink, { ...wholeTopic, topic: to.topic }),
     selected: selectsPart(request) ? await resolve(first, link, { ...request, isolation: wholeTopic.isolation }) : undefined,

@@ -24,6 +24,7 @@ export function listChangedFields(before: LogRecord, now: LogRecord, decoding: D
   const distinctPaths = new Map(allPaths.map(path => [JSON.stringify(path), path]))
   const paths = [...distinctPaths.values()].slice(0, comparedFieldsMax)
   // The values are taken from the JSON text, because `JSON.parse` would round long numbers.
+  // Each result has one entry per path, in the order of `paths`.
   const tree = buildPathTree(paths)
   const oldTextsByPath = findExactValues(oldJson.text, tree, paths.length)
   const newTextsByPath = findExactValues(newJson.text, tree, paths.length)
@@ -65,7 +66,7 @@ function* listLeafPaths(value: object, path: readonly string[] = []): Generator<
   }
 }
 
-/** Returns null if the JSON does not have the field. */
+/** Minifies the first JSON text that was found at a path. Returns null if the value does not have the field. */
 const formatFirstValue = (jsonTexts: readonly string[] | undefined): string | null =>
   jsonTexts?.[0] === undefined ? null : minifyJson(jsonTexts[0])
 

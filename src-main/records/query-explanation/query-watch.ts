@@ -10,7 +10,7 @@ import { findForeignSyntax, type ForeignSyntax } from './foreign-syntax.ts'
 import { ThinningSampler } from './thinning-sampler.ts'
 import { WatchedTerm } from './watched-term.ts'
 
-/** The sample may miss a rare match, so the first matches are also searched for the `excerpts` of each query. */
+/** This many of the scan's first matches are searched for each query's `excerpts` (see below), in case the sample misses them. */
 const checkedMatchesMax = 1_000
 
 /** Collects which terms of one query have matched during a scan. */
@@ -20,7 +20,10 @@ export class WatchedQuery {
   readonly settings: QuerySettings
   /** From left to right. */
   readonly terms: WatchedTerm[] = []
-  /** The pieces of the query that look like another language, such as `lower(status)`. If a record contains one, it was meant as text. */
+  /**
+   * The pieces of the query that look like another query language, such as SQL's `lower(status)`, and are probably mistakes. Each has a
+   * plain text search, because if a record contains the piece, the user did mean it as text.
+   */
   readonly excerpts: readonly { readonly syntax: ForeignSyntax; readonly textSearch: WatchedTerm }[]
 
   constructor(text: string, root: QueryNode, settings: QuerySettings, compilePhrase: (phrase: string) => RecordFilter) {
@@ -33,7 +36,7 @@ export class WatchedQuery {
     }))
   }
 
-  /** Adds the next term. Returns a filter that works like the given one, and also notes its results. */
+  /** Adds the next term, whose field `read` extracts. Returns a filter that works like the given one, and also notes its results. */
   track(filter: RecordFilter, read?: JsonReader): RecordFilter {
     const term = new WatchedTerm(filter, read)
     this.terms.push(term)
@@ -42,7 +45,7 @@ export class WatchedQuery {
 
   /** Notes which of the `excerpts` the record contains. */
   checkExcerpts(partition: number, record: LogRecord): void {
-    // Only whether an excerpt occurs is of interest, not how often.
+    // The weight is the number of records that a sampled one stands for. It is 0 here, because only whether an excerpt occurs matters.
     const weight = 0
     for (const { textSearch } of this.excerpts) if (!textSearch.hasMatched) textSearch.sample(partition, record, weight)
   }

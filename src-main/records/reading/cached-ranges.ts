@@ -28,6 +28,7 @@ export function findCachedRanges(client: KafkaClient, topic: string): CachedRang
 
 /** What the steps of one `CachedRanges.read` call share. */
 interface CachedReading {
+  /** The caller's request: the ranges to read, and the `onChunk` callback that receives their batches. */
   readonly reading: RangeReading
   /** By partition: the id under which the cache stores its batches. A partition that does not use the cache is absent. */
   readonly logIds: ReadonlyMap<number, number>
@@ -64,6 +65,7 @@ class CachedRanges {
    */
   async read(reading: RangeReading, isEndStable: (partition: number) => boolean, fetchRanges: FetchRanges): Promise<void> {
     const partitions = reading.ranges.filter(isUnfinished).map(it => it.partition)
+    // `verify` returns the cache's id for each partition whose cached batches may be used.
     const logIds = await this.#logs.verify(partitions.filter(isEndStable), reading)
     if (logIds.size === 0) return await fetchRanges(reading)
     const context = { reading, logIds, fetchRanges }
@@ -82,6 +84,7 @@ class CachedRanges {
     let ranges = reading.ranges.filter(isUnfinished)
     let pendingLookup = this.#lookUp(ranges, logIds)
     while (ranges.length > 0) {
+      // This also advances `next` in each range that has cached batches.
       const split = splitByCacheResult(ranges, await orCancelled(pendingLookup, reading.signal))
       missingRanges.push(...split.missingRanges)
       ranges = split.stillCachedRanges
@@ -145,7 +148,7 @@ function splitByCacheResult(ranges: readonly ReadRange[], results: readonly Cach
   for (const [index, range] of ranges.entries()) {
     const { spans, missingTo } = results[index] as CacheResult
     if (spans.length > 0) {
-      const chunk = takeSpans(range, spans)
+      const chunk = advanceOverSpans(range, spans)
       split.cachedChunks.push({ range, chunk, endOffset: range.next })
     }
     // If the cache lacks the next offset, `missingTo` is where that hole ends.
@@ -155,7 +158,7 @@ function splitByCacheResult(ranges: readonly ReadRange[], results: readonly Cach
   return split
 }
 
-/** Returns a view of the range that ends earlier, and shares its progress. */
+/** Returns a view of the range that ends earlier. Fetching the view advances `next` and `done` of the original. */
 const limitRange = (range: ReadRange, to: number): ReadRange => ({
   ...range,
   to,
@@ -174,7 +177,7 @@ const limitRange = (range: ReadRange, to: number): ReadRange => ({
 })
 
 /** Sets `range.next` to the end of the spans, and returns their batches as a chunk for which no bytes were fetched. */
-function takeSpans(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
+function advanceOverSpans(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
   const { partition, next: from, to } = range
   const batches: FetchedBatch[] = []
   for (const span of spans) {

@@ -1,3 +1,5 @@
+// Checks whether a registry would accept a new schema for a subject. The registry decides whether it is compatible, but says little about
+// why not. So our own compatibility rules then find the reason, locate it in the schema's text (`places`), and suggest a repair.
 import { z } from 'zod'
 import { locateMessages, locateProblems, suggestRepair } from './repair.ts'
 import type { IncompatibleWith, SchemaVerdict } from '../../contract/views/registry.ts'
@@ -14,33 +16,39 @@ import { schemaVersion, subjectDetail } from '../../connections/registry/subject
 
 const compatibilityResponse = z.object({ is_compatible: z.boolean(), messages: z.array(z.string()).nullish() })
 /** The maximum number of versions to compare if the registry does not say which one is incompatible. */
-const comparedMax = 20
+const comparedVersionsMax = 20
 
 /** Has the registry check the schema, then uses our own rules to locate the reason in its text. Throws HttpError. */
-export async function checkSchema(client: RegistryClient, given: SubjectSchema, signal: AbortSignal): Promise<SchemaVerdict> {
-  const detail = await subjectDetail(client, given.subject, signal).catch(orUndefined)
+export async function checkSchema(client: RegistryClient, candidate: SubjectSchema, signal: AbortSignal): Promise<SchemaVerdict> {
+  const detail = await subjectDetail(client, candidate.subject, signal).catch(ignoreNotFound)
   const versions = detail?.versions.flatMap(it => (it.isDeleted ? [] : [it.version])) ?? []
+  // The compatibility level is the subject's own, or else the registry's default.
   const level = detail?.level ?? detail?.registryLevel ?? null
-  const invalid = await problemOf(client, given)
-  const invalidVerdict = (messages: readonly string[]) => ({
-    ...verdict('invalid', level),
+  const parseErrors = await findParseErrors(client, candidate)
+  const createInvalidVerdict = (messages: readonly string[]) => ({
+    ...createVerdict('invalid', level),
     messages,
-    places: locateMessages(given.schema, invalid ?? messages),
+    places: locateMessages(candidate.schema, parseErrors ?? messages),
   })
-  if (versions.length === 0) return invalid === undefined ? verdict('compatible', level) : invalidVerdict(invalid)
+  if (versions.length === 0)
+    return parseErrors === undefined ? createVerdict('compatible', level) : createInvalidVerdict(parseErrors)
   try {
-    const { is_compatible: isCompatible, messages } = await requestCompatibility(client, given, { level, signal })
-    if (isCompatible) return verdict('compatible', level)
+    const { is_compatible: isCompatible, messages } = await requestCompatibility(client, candidate, { level, signal })
+    if (isCompatible) return createVerdict('compatible', level)
     // Newer registries report an invalid schema as incompatible instead of rejecting it.
-    if (invalid !== undefined) return invalidVerdict(messages?.length ? messages : invalid)
+    if (parseErrors !== undefined) return createInvalidVerdict(messages?.length ? messages : parseErrors)
+    // Leave out the messages that only give context, such as the whole earlier schema.
     const details = (messages ?? []).filter(message => !/^\{(oldSchema|compatibility|validateFields)\b/.test(message))
-    const compared = comparedVersions(messages ?? [], versions, level)
-    const explained = await explainIncompatibility(given, createLocalCheck(client, given, { level, versions: compared, signal }))
-    return { ...verdict('incompatible', level), ...explained, messages: details }
+    const compared = listVersionsToCompare(messages ?? [], versions, level)
+    const explained = await explainIncompatibility(
+      candidate,
+      createLocalCheck(client, candidate, { level, versions: compared, signal }),
+    )
+    return { ...createVerdict('incompatible', level), ...explained, messages: details }
   } catch (error) {
     // The registry also responds with 422 if the text is not a schema.
     if (!(error instanceof HttpError) || error.response?.status !== 422) throw error
-    return invalidVerdict(invalid ?? [error.response.message ?? error.message])
+    return createInvalidVerdict(parseErrors ?? [error.response.message ?? error.message])
   }
 }
 
@@ -51,25 +59,29 @@ export async function checkSchemaLocally(
   schema: RegisteredSchema,
   signal: AbortSignal,
 ): Promise<SchemaVerdict> {
-  const detail = await subjectDetail(client, subject, signal).catch(orUndefined)
+  const detail = await subjectDetail(client, subject, signal).catch(ignoreNotFound)
   const level = detail?.level ?? detail?.registryLevel ?? null
   const version = detail?.versions.findLast(it => !it.isDeleted)?.version
-  const known = compatibilityLevelOf(level ?? '')
-  if (version === undefined || known === undefined) return verdict('compatible', level)
+  const knownLevel = compatibilityLevelOf(level ?? '')
+  if (version === undefined || knownLevel === undefined) return createVerdict('compatible', level)
   const newest = await schemaReader(client).version(subject, 'latest')
   try {
-    const found = findFirstIncompatibility(read(schema), [{ version, read: () => read(newest) }], known)
+    const incompatibility = findFirstIncompatibility(
+      parseSchema(schema),
+      [{ version, read: () => parseSchema(newest) }],
+      knownLevel,
+    )
     return {
-      ...verdict(found === undefined ? 'compatible' : 'incompatible', level),
-      messages: found?.problems.map(it => it.text) ?? [],
+      ...createVerdict(incompatibility === undefined ? 'compatible' : 'incompatible', level),
+      messages: incompatibility?.problems.map(it => it.text) ?? [],
     }
   } catch {
     // One of the two cannot be parsed here. The registry decides on registration.
-    return verdict('compatible', level)
+    return createVerdict('compatible', level)
   }
 }
 
-const verdict = (state: SchemaVerdict['state'], level: string | null): SchemaVerdict => ({
+const createVerdict = (state: SchemaVerdict['state'], level: string | null): SchemaVerdict => ({
   state,
   level,
   reason: null,
@@ -78,7 +90,7 @@ const verdict = (state: SchemaVerdict['state'], level: string | null): SchemaVer
   repair: null,
 })
 
-function orUndefined(error: unknown): undefined {
+function ignoreNotFound(error: unknown): undefined {
   if (error instanceof HttpError && error.kind === 'missing') return undefined
   throw error
 }
@@ -88,13 +100,13 @@ function orUndefined(error: unknown): undefined {
  */
 async function requestCompatibility(
   client: RegistryClient,
-  given: SubjectSchema,
+  candidate: SubjectSchema,
   { level, signal }: { readonly level: string | null; readonly signal: AbortSignal },
 ): Promise<z.output<typeof compatibilityResponse>> {
-  const path = `/compatibility/subjects/${encodeURIComponent(given.subject)}/versions`
+  const path = `/compatibility/subjects/${encodeURIComponent(candidate.subject)}/versions`
   const post = async (url: string) =>
     parseResponse(
-      await client.request(`${url}?verbose=true`, { method: 'POST', body: schemaBody(given), signal }),
+      await client.request(`${url}?verbose=true`, { method: 'POST', body: schemaBody(candidate), signal }),
       compatibilityResponse,
     )
   if (level?.endsWith('_TRANSITIVE') !== true) return await post(`${path}/latest`)
@@ -108,27 +120,33 @@ async function requestCompatibility(
 }
 
 /** Lists the versions to search for the reason: the one that the registry names, then the others that the level covers, newest first. */
-function comparedVersions(messages: readonly string[], versions: readonly number[], level: string | null): readonly number[] {
-  const named = messages.map(message => /oldSchemaVersion:\s*(\d+)/.exec(message)?.[1]).find(it => it !== undefined)
-  const counting = level?.endsWith('_TRANSITIVE') === true ? versions.toReversed().slice(0, comparedMax) : versions.slice(-1)
-  return named === undefined ? counting : [...new Set([Number(named), ...counting])]
+function listVersionsToCompare(
+  messages: readonly string[],
+  versions: readonly number[],
+  level: string | null,
+): readonly number[] {
+  const namedVersion = messages.map(message => /oldSchemaVersion:\s*(\d+)/.exec(message)?.[1]).find(it => it !== undefined)
+  const coveredVersions =
+    level?.endsWith('_TRANSITIVE') === true ? versions.toReversed().slice(0, comparedVersionsMax) : versions.slice(-1)
+  return namedVersion === undefined ? coveredVersions : [...new Set([Number(namedVersion), ...coveredVersions])]
 }
 
-/** The error of our own parser. Undefined if it accepts the schema. */
-async function problemOf(client: RegistryClient, given: SubjectSchema): Promise<readonly string[] | undefined> {
+/** Returns our own parser's error as a list of one message, or undefined if it accepts the schema. `built` fetches its references. */
+async function findParseErrors(client: RegistryClient, candidate: SubjectSchema): Promise<readonly string[] | undefined> {
   try {
-    read(await schemaReader(client).built(given))
+    parseSchema(await schemaReader(client).built(candidate))
     return undefined
   } catch (error) {
     return [(error as Error).message]
   }
 }
 
-const read = ({ type, schema, references }: RegisteredSchema) => readSchema(type, schema, references)
+const parseSchema = ({ type, schema, references }: RegisteredSchema) => readSchema(type, schema, references)
 
+/** Checks the text of a schema against the earlier versions. Resolves to null if it is compatible. */
 type FindIncompatibility = (schema: string) => Promise<IncompatibleWith | null>
 
-/** Empty if our own rules find no problem, or cannot read one of the schemas. Then only the registry's messages are shown. */
+/** Returns the reason and a repair. The result is empty if our own rules find no problem, or cannot read one of the schemas. */
 async function explainIncompatibility(
   { type, schema }: SubjectSchema,
   findIncompatibility: FindIncompatibility,
@@ -139,37 +157,38 @@ async function explainIncompatibility(
   return { reason, places: locateProblems(type, schema, reason), repair }
 }
 
-interface Compared {
+interface LocalCheckOptions {
   readonly level: string | null
   readonly versions: readonly number[]
   readonly signal: AbortSignal
 }
 
-/** Creates a check for edited variants of the given schema. Each earlier version is fetched once. */
+/** Creates a check with our own rules, for the candidate and for attempts to repair it. Each earlier version is fetched once. */
 function createLocalCheck(
   client: RegistryClient,
-  given: SubjectSchema,
-  { level, versions, signal }: Compared,
+  candidate: SubjectSchema,
+  { level, versions, signal }: LocalCheckOptions,
 ): FindIncompatibility {
   const reader = schemaReader(client)
-  const known = new Map<number, { readonly text: string; readonly schema: ReadSchema }>()
+  const loadedVersions = new Map<number, { readonly text: string; readonly schema: ReadSchema }>()
   const load = async (version: number) => {
-    const built = await reader.built(await schemaVersion(client, { subject: given.subject, version }, signal))
-    return { text: built.schema, schema: read(built) }
+    const built = await reader.built(await schemaVersion(client, { subject: candidate.subject, version }, signal))
+    return { text: built.schema, schema: parseSchema(built) }
   }
   return async schema => {
-    const next = read(await reader.built({ ...given, schema }))
+    const variant = parseSchema(await reader.built({ ...candidate, schema }))
     for (const version of versions) {
-      const earlier = known.get(version) ?? (await load(version))
-      known.set(version, earlier)
-      const found = findFirstIncompatibility(
-        next,
+      const earlier = loadedVersions.get(version) ?? (await load(version))
+      loadedVersions.set(version, earlier)
+      const incompatibility = findFirstIncompatibility(
+        variant,
         [{ version, read: () => earlier.schema }],
         compatibilityLevelOf(level ?? '') ?? 'FULL',
       )
-      if (found === undefined) continue
-      const problems = found.problems.slice(0, problemsMax)
-      return { version, reader: found.direction === 'BACKWARD' ? 'new' : 'earlier', problems, schema: earlier.text }
+      if (incompatibility === undefined) continue
+      const problems = incompatibility.problems.slice(0, problemsMax)
+      // `reader` says which of the two schemas cannot read the other's data.
+      return { version, reader: incompatibility.direction === 'BACKWARD' ? 'new' : 'earlier', problems, schema: earlier.text }
     }
     return null
   }

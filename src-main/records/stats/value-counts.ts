@@ -1,6 +1,7 @@
 import type { TopValue } from '../../contract/views/stats.ts'
 import { type CanonicalValue, toFieldValue } from '../search/record-field.ts'
 
+/** A `CanonicalValue` is a number or JSON text, in a form in which equal values are `===`. */
 interface Counter {
   readonly value: CanonicalValue
   count: number
@@ -17,44 +18,49 @@ export class ValueCounts {
   #counters = new Map<CanonicalValue, Counter>()
   /** No value without a counter has occurred more often than this. */
   #evictedMax = 0
-  #distinct: HyperLogLog | undefined
+  /** Created at the first eviction. */
+  #distinctEstimator: HyperLogLog | undefined
 
   constructor(capacity = 100_000) {
     this.#capacity = capacity
   }
 
   get isExact(): boolean {
-    return this.#distinct === undefined
+    return this.#distinctEstimator === undefined
   }
 
-  add(given: CanonicalValue): void {
-    const counter = this.#counters.get(toCountKey(given))
+  add(original: CanonicalValue): void {
+    const counter = this.#counters.get(toCountKey(original))
     if (counter !== undefined) {
       counter.count += 1
       return
     }
     if (this.#counters.size === this.#capacity) this.#evict()
-    const value = detach(given)
+    const value = detach(original)
     this.#counters.set(toCountKey(value), { value, count: 1, maxError: this.#evictedMax })
-    this.#distinct?.add(value)
+    this.#distinctEstimator?.add(value)
   }
 
   distinct(): number {
-    return this.#distinct === undefined ? this.#counters.size : Math.max(this.#capacity + 1, this.#distinct.estimate())
+    return this.#distinctEstimator === undefined
+      ? this.#counters.size
+      : Math.max(this.#capacity + 1, this.#distinctEstimator.estimate())
   }
 
   /** The most frequent values. Ties are ordered by value, so that the result doesn't depend on the order of reading. */
   top(count: number): TopValue[] {
-    let best: Counter[] = []
-    let worst: Counter | undefined
+    // To avoid sorting all counters, candidates are collected, and trimmed to `count` whenever there are twice as many.
+    // A counter that ranks after the last survivor (`cutoff`) cannot make it.
+    let candidates: Counter[] = []
+    let cutoff: Counter | undefined
     for (const counter of this.#counters.values()) {
-      if (worst !== undefined && byFrequency(counter, worst) > 0) continue
-      best.push(counter)
-      if (best.length < count * 2) continue
-      best = best.sort(byFrequency).slice(0, count)
-      worst = best.at(-1)
+      if (cutoff !== undefined && byFrequency(counter, cutoff) > 0) continue
+      candidates.push(counter)
+      if (candidates.length < count * 2) continue
+      candidates = candidates.sort(byFrequency).slice(0, count)
+      cutoff = candidates.at(-1)
     }
-    return best
+    return candidates
       .sort(byFrequency)
       .slice(0, count)
       .map(counter => ({ ...toFieldValue(counter.value), count: counter.count, maxError: counter.maxError }))
@@ -62,20 +68,22 @@ export class ValueCounts {
 
   #evict(): void {
     const counters = [...this.#counters.values()]
-    if (this.#distinct === undefined) {
-      this.#distinct = new HyperLogLog()
-      for (const { value } of counters) this.#distinct.add(value)
+    if (this.#distinctEstimator === undefined) {
+      this.#distinctEstimator = new HyperLogLog()
+      for (const { value } of counters) this.#distinctEstimator.add(value)
     }
     const upperBounds = new Float64Array(counters.map(({ count, maxError }) => count + maxError)).sort()
+    // The median decides which half is evicted.
     this.#evictedMax = upperBounds[upperBounds.length >> 1] as number
     const kept = counters.filter(({ count, maxError }) => count + maxError > this.#evictedMax)
     this.#counters = new Map(kept.map(counter => [toCountKey(counter.value), counter]))
   }
 }
 
-/** A Map finds small integers much faster than fractions, so amounts are stored in hundredths. Different values keep different keys. */
+/** Returns a value's key in the map. A Map finds integers much faster than fractions, so 12.5 gets the key 1250. Keys never collide. */
 export function toCountKey(value: CanonicalValue): CanonicalValue {
   if (typeof value !== 'number') return value
+  // A number this large cannot be scaled exactly. As text, it cannot collide with a scaled one.
   if (Math.abs(value) >= 1e13) return String(value)
   const hundredths = Math.round(value * 100)
   return hundredths / 100 === value ? hundredths : value
@@ -86,6 +94,7 @@ export const detach = (value: CanonicalValue): CanonicalValue => (typeof value =
 
 const byFrequency = (a: Counter, b: Counter): number => b.count - a.count || compareValues(a.value, b.value)
 
+/** Sorts numbers before texts. The two values must differ. */
 export function compareValues(a: CanonicalValue, b: CanonicalValue): number {
   if (typeof a !== typeof b) return typeof a === 'number' ? -1 : 1
   return a < b ? -1 : 1
@@ -93,35 +102,39 @@ export function compareValues(a: CanonicalValue, b: CanonicalValue): number {
 
 const registerBits = 16
 
-/** Estimates the number of distinct values in 64 KiB, with a standard error of about 0.5% (Flajolet et al., 2007). */
+/**
+ * Estimates the number of distinct values in 64 KiB, with a standard error of about 0.5% (Flajolet et al., 2007). Each value is hashed to
+ * a register, which keeps the highest rank that it has seen. A rank is the number of leading zeros in another hash, plus one.
+ */
 class HyperLogLog {
   readonly #registers = new Uint8Array(2 ** registerBits)
 
   add(value: CanonicalValue): void {
     const text = String(value)
     // Two independent 32-bit hashes choose the register and the rank, so that collisions don't matter with billions of values.
-    let first = 0x811c_9dc5
-    let second = 0x9e37_79b9
+    let registerHash = 0x811c_9dc5
+    let rankHash = 0x9e37_79b9
     for (let at = 0; at < text.length; at += 1) {
-      first = Math.imul(first ^ text.charCodeAt(at), 0x0100_0193)
-      second = Math.imul(second ^ text.charCodeAt(at), 0x5bd1_e995)
-      second ^= second >>> 15
+      registerHash = Math.imul(registerHash ^ text.charCodeAt(at), 0x0100_0193)
+      rankHash = Math.imul(rankHash ^ text.charCodeAt(at), 0x5bd1_e995)
+      rankHash ^= rankHash >>> 15
     }
-    const register = mixBits(first) >>> (32 - registerBits)
-    this.#registers[register] = Math.max(this.#registers[register] as number, Math.clz32(mixBits(second)) + 1)
+    const register = mixBits(registerHash) >>> (32 - registerBits)
+    this.#registers[register] = Math.max(this.#registers[register] as number, Math.clz32(mixBits(rankHash)) + 1)
   }
 
   estimate(): number {
     const size = this.#registers.length
     let sum = 0
-    let empty = 0
+    let emptyCount = 0
     for (const rank of this.#registers) {
       sum += 2 ** -rank
-      if (rank === 0) empty += 1
+      if (rank === 0) emptyCount += 1
     }
+    // This is the paper's formula, with its constant for bias correction.
     const estimate = (0.7213 * size * size) / sum
     // The estimate is biased while many registers are empty. Their share is then the better measure (linear counting).
-    return Math.round(estimate < 4 * size && empty > 0 ? size * Math.log(size / empty) : estimate)
+    return Math.round(estimate < 4 * size && emptyCount > 0 ? size * Math.log(size / emptyCount) : estimate)
   }
 }
 

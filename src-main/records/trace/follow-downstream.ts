@@ -1,6 +1,7 @@
 // Follows one record through the applications that consume it, and reports for each of their output topics whether it has arrived.
 // Example: order A-1 in `orders` is consumed by billing, which produces to `invoices`. If `invoices` has a later record with the key A-1,
 // the hop to `invoices` is found, and that record is followed next. If not, and billing has committed past the order, it may be missing.
+// The "link" is the field by which a record is recognized in other topics: its key, a trace ID, or a field that the user names.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { plural } from '../../shared/text/numbers.ts'
@@ -37,6 +38,7 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
   const { connection, topic, offset } = request
   const requestedLink = createFieldLink(request.link ?? 'key')
   const scanner = { ...sources, connection, link: requestedLink }
+  // With no neighbours, `readAround` reads just the requested record.
   const [row] = await readAround(scanner, request, { neighbours: 0 })
   if (row === undefined)
     return { link: null, tone: 'muted', summary: 'The record cannot be read, so it cannot be followed.', hops: [] }
@@ -54,7 +56,7 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
 
 async function listHops(context: DownstreamContext): Promise<DownstreamHop[]> {
   const walk: Walk = { followedRecords: [context.origin], hops: [], repartitionHops: new Set(), searches: 0 }
-  // Breadth first: `searchOutput` appends further records while this loop is running.
+  // The two search functions update `walk`. `searchOutput` appends records while this loop is running, which makes it breadth first.
   for (const followed of walk.followedRecords)
     for (const { consumer, outputs, repartitions } of listConsumers(context.map, followed.topic)) {
       const unfinishedWork = await searchRepartitionTopics(context, walk, { followed, consumer }, repartitions)
@@ -72,11 +74,13 @@ async function listHops(context: DownstreamContext): Promise<DownstreamHop[]> {
 
 /** The progress of following one record. */
 interface Walk {
+  /** The origin, and each record found downstream. A record's `path` lists the topics from the origin's to its own. */
   readonly followedRecords: UpstreamRecord[]
   /** Each hop leads from a topic, through a consumer, to an output topic. */
   readonly hops: DownstreamHop[]
   /** Those of the hops that lead to repartition topics. */
   readonly repartitionHops: Set<DownstreamHop>
+  /** How many topics have been searched. */
   searches: number
 }
 
@@ -89,7 +93,10 @@ interface Consumption {
 const isBeyondLimit = (walk: Walk, followed: UpstreamRecord): boolean =>
   followed.path.length > depthMax || walk.searches >= searchesMax
 
-/** Adds a hop for each repartition topic that has the record. Returns the first reason why the output may not exist yet. */
+/**
+ * Adds a hop for each repartition topic that has the record. Returns the first reason why the consumer may not have produced its output
+ * yet, such as a missing commit, or undefined if it has finished with the record.
+ */
 async function searchRepartitionTopics(
   context: DownstreamContext,
   walk: Walk,
@@ -111,7 +118,7 @@ async function searchRepartitionTopics(
   return unfinishedWork
 }
 
-/** Searches one output topic of a consumer. A record that is found there is followed further. */
+/** Searches one output topic, and judges whether the record is found, missing or unknown there. A match is followed further. */
 async function searchOutput(
   context: DownstreamContext,
   walk: Walk,
@@ -137,7 +144,8 @@ async function searchOutput(
  * only one output. A hop with an aborted match stays missing: the consumer did choose that topic.
  */
 function allowForRouting(hop: DownstreamHop, hops: readonly DownstreamHop[]): DownstreamHop {
-  if (hop.outcome !== 'missing' || hop.rows.length > 0) return hop
+  const hasAbortedMatch = hop.rows.length > 0
+  if (hop.outcome !== 'missing' || hasAbortedMatch) return hop
   const siblings = hops.filter(({ from, consumer }) => from === hop.from && consumer === hop.consumer)
   const hopWithRecord = siblings.find(({ rows }) => rows.some(row => row.transaction !== 'aborted'))
   if (hopWithRecord === undefined) return hop
@@ -148,8 +156,9 @@ function allowForRouting(hop: DownstreamHop, hops: readonly DownstreamHop[]): Do
 }
 
 /**
- * Lists the applications that consume a topic, each with its output topics. For Kafka Streams, the internal topics are no outputs:
- * records only pass through its repartition topics, and its changelogs are ignored.
+ * Lists the applications that consume a topic, each with its output topics. For Kafka Streams, internal topics don't count as
+ * outputs: records only pass through its repartition topics, and its changelogs are ignored. A `use` says that one application consumes
+ * or produces to one topic.
  */
 function listConsumers({ applications, uses }: DownstreamSources['map'], source: string) {
   const byApplication = groupedBy(uses, use => use.application)
@@ -159,7 +168,7 @@ function listConsumers({ applications, uses }: DownstreamSources['map'], source:
     const producedTopics = applicationUses.filter(use => use.does === 'writes').map(use => use.topic)
     const findInternalKind = (topic: string) =>
       topic.startsWith(`${consumer}-`) ? internalTopicSuffix.exec(topic)?.groups?.kind : undefined
-    // The application may have written to a repartition topic before the brokers began to observe it.
+    // Consumed topics count too, because the application may have produced to them before the brokers began to observe it.
     const internalTopics = [...new Set(applicationUses.map(use => use.topic))].filter(
       topic => topic !== source && findInternalKind(topic) !== undefined,
     )

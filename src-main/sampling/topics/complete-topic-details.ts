@@ -25,12 +25,13 @@ const requestTimeoutMs = 5_000
 
 export interface CompleteDetailsSources extends Time {
   readonly client: KafkaClient
+  /** Finds out which topics have been written to with transactions. */
   readonly transactional: TransactionalTopics
-  /** False for an opened log directory. */
+  /** False if the connection is a log directory opened from disk, which has no topic configs. */
   readonly hasConfigs: boolean
 }
 
-/** Numbers by topic name and partition. They are all looked up after each poll, and a concatenated key would be slower. */
+/** Numbers by topic name and partition. All are looked up after each poll, which would be slower with keys such as `orders-3`. */
 type ByPartition = Map<string, number[]>
 
 export class CompleteTopicDetails implements TopicDetails {
@@ -70,7 +71,7 @@ export class CompleteTopicDetails implements TopicDetails {
     return this.#sources.transactional.has(topic)
   }
 
-  /** All values are recent, so no age is shown. */
+  /** Returns no time, because all values are recent, so the UI need not show their age. */
   asOfMs(): undefined {
     return undefined
   }
@@ -80,6 +81,7 @@ export class CompleteTopicDetails implements TopicDetails {
     return this.#responseCount + Number(this.mayHaveTransactions(topic))
   }
 
+  /** Reads all details again if they are older than `maxAgeMs`, or if a topic is new. Waits for the result for at most `withinMs`. */
   async refresh(topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
     const { clock, timers } = this.#sources
     const hasNewTopic = [...topics.keys()].some(name => !this.#configs.has(name))
@@ -90,6 +92,7 @@ export class CompleteTopicDetails implements TopicDetails {
     await resultWithin(timers, withinMs, this.#running)
   }
 
+  /** Makes the next `refresh` read the details again. */
   expire(): void {
     this.#refreshedAtMs = Number.NEGATIVE_INFINITY
   }

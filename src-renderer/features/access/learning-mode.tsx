@@ -1,3 +1,5 @@
+// Learning mode finds the ACLs that an application needs. While its user is in that mode, the local cluster allows it everything and
+// records the permissions that it uses. Afterwards, they can replace the user's ACLs, or be exported.
 import { useState } from 'react'
 import type { AccessRuleView, AccessUser } from '../../../src-main/contract/views/access.ts'
 import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
@@ -28,7 +30,7 @@ import { SubTabs } from '../../widgets/controls/tabs.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { texts } from './texts.ts'
 
-const words = localTexts.learn
+const learnTexts = localTexts.learn
 
 interface TableProps {
   readonly label: string
@@ -44,7 +46,7 @@ function PermissionTable({ acls, label }: TableProps) {
     <table className={classes(styles.table, styles.compact)} aria-label={label}>
       <thead>
         <tr>
-          {[words.kind, words.name, words.operations].map(title => (
+          {[learnTexts.kind, learnTexts.name, learnTexts.operations].map(title => (
             <th key={title} scope="col">
               {title}
             </th>
@@ -53,13 +55,14 @@ function PermissionTable({ acls, label }: TableProps) {
       </thead>
       <tbody>
         {rows.map(({ operations, ...rest }) => {
+          // A row covers several operations, so the ACL that identifies it has none.
           const acl = { ...rest, operation: '' }
           const isDenied = acl.permission === 'DENY'
           return (
             <tr key={aclKey(acl)}>
               <td className="muted">{texts.resource(acl.resourceType)}</td>
               <td>
-                <code>{formatResourceName(acl)}</code> {acl.host !== '*' && words.from(acl.host)}
+                <code>{formatResourceName(acl)}</code> {acl.host !== '*' && learnTexts.from(acl.host)}
               </td>
               <td>
                 <div className={styles.grants}>
@@ -81,6 +84,7 @@ function PermissionTable({ acls, label }: TableProps) {
 interface LearnedAcls {
   readonly principal: string
   readonly acls: readonly AccessRuleView[]
+  /** False if the brokers reached their limit of recorded permissions. */
   readonly isComplete: boolean
 }
 
@@ -96,46 +100,46 @@ interface LearnedProps {
 function LearnedDialog({ cluster, learned, onClose, acls }: LearnedProps) {
   const { principal } = learned
   const neededKeys = new Set(learned.acls.map(aclKey))
-  const remove = acls.filter(acl => acl.principal === principal && !neededKeys.has(aclKey(acl)))
-  const replace = useAction(async () => {
-    await cluster.change({ add: learned.acls, remove })
-    toast({ level: 'info', title: words.replaced, detail: '' })
+  const obsoleteAcls = acls.filter(acl => acl.principal === principal && !neededKeys.has(aclKey(acl)))
+  const replaceAcls = useAction(async () => {
+    await cluster.change({ add: learned.acls, remove: obsoleteAcls })
+    toast({ level: 'info', title: learnTexts.replaced, detail: '' })
     onClose()
   })
   const isEmpty = learned.acls.length === 0
   return (
     <Dialog
-      title={words.result(principal)}
+      title={learnTexts.result(principal)}
       isOpen
       onClose={onClose}
       widthPx={820}
-      note={replace.failure !== undefined && <FailureText failure={replace.failure} />}
+      note={replaceAcls.failure !== undefined && <FailureText failure={replaceAcls.failure} />}
       actions={
         !isEmpty && (
           <Button
             tone="primary"
-            disabled={replace.isRunning}
+            disabled={replaceAcls.isRunning}
             disabledReason={cluster.readOnly}
-            onClick={() => void replace.run()}
+            onClick={() => void replaceAcls.run()}
           >
-            {words.replace}
+            {learnTexts.replace}
           </Button>
         )
       }
     >
       {isEmpty ? (
-        <p>{words.nothing}</p>
+        <p>{learnTexts.nothing}</p>
       ) : (
         <>
-          {!learned.isComplete && <p className="warn">{words.incomplete}</p>}
+          {!learned.isComplete && <p className="warn">{learnTexts.incomplete}</p>}
           <div className={styles.pair}>
             <div>
-              <b>{words.needs(learned.acls.length)}</b>
-              <PermissionTable label={words.needed} acls={learned.acls} />
+              <b>{learnTexts.needs(learned.acls.length)}</b>
+              <PermissionTable label={learnTexts.needed} acls={learned.acls} />
             </div>
             <div>
-              <b>{words.deletes(remove.length)}</b>
-              {remove.length > 0 && <PermissionTable label={words.deleted} acls={remove} />}
+              <b>{learnTexts.deletes(obsoleteAcls.length)}</b>
+              {obsoleteAcls.length > 0 && <PermissionTable label={learnTexts.deleted} acls={obsoleteAcls} />}
             </div>
           </div>
           <AclExport learned={learned} server={cluster.server} />
@@ -159,15 +163,15 @@ function AclExport({ learned: { acls, principal }, server }: { readonly learned:
     <div className={styles.code}>
       <div className={styles.buttons}>
         <SubTabs
-          label={words.formats}
-          tabs={formats.map(value => ({ value, label: words[value] }))}
+          label={learnTexts.formats}
+          tabs={formats.map(value => ({ value, label: learnTexts[value] }))}
           value={format}
           onChange={setFormat}
         />
         <span className="grow" />
-        <Button onClick={() => void copyText(text, words.copied)}>{words.copy}</Button>
+        <Button onClick={() => void copyText(text, learnTexts.copied)}>{learnTexts.copy}</Button>
       </div>
-      <CodeBlock label={words[format]} code={text} language={format === 'commands' ? 'shell' : 'yaml'} />
+      <CodeBlock label={learnTexts[format]} code={text} language={format === 'commands' ? 'shell' : 'yaml'} />
     </div>
   )
 }
@@ -179,15 +183,18 @@ interface LearningProps {
   readonly acls: readonly AccessRuleView[]
 }
 
-const listNeededAcls = (principal: string, { smallest }: LocalPermissions): readonly AccessRuleView[] =>
-  smallest.filter(it => it.principal === principal).map(createAllowAcl)
+const listNeededAcls = (principal: string, { smallest: minimalPermissions }: LocalPermissions): readonly AccessRuleView[] =>
+  minimalPermissions.filter(it => it.principal === principal).map(createAllowAcl)
 
 /** Shows the permissions that each user in learning mode has needed so far, and the resulting ACLs once learning ends. */
 export function LearningStatus({ cluster, permissions, reload, acls }: LearningProps) {
   const [learned, setLearned] = useState<LearnedAcls | null>(null)
   const finish = useAction(async (principal: string) => {
-    const last = await bridge.call('local.learnPermissions', { principals: permissions.learning.filter(it => it !== principal) })
-    setLearned({ principal, isComplete: last.isComplete, acls: listNeededAcls(principal, last) })
+    // The call sets who is in learning mode, so leaving this principal out ends it.
+    const finalPermissions = await bridge.call('local.learnPermissions', {
+      principals: permissions.learning.filter(it => it !== principal),
+    })
+    setLearned({ principal, isComplete: finalPermissions.isComplete, acls: listNeededAcls(principal, finalPermissions) })
     await reload()
   })
   return (
@@ -195,15 +202,15 @@ export function LearningStatus({ cluster, permissions, reload, acls }: LearningP
       {permissions.learning.map(principal => {
         const needed = listNeededAcls(principal, permissions)
         return (
-          <section key={principal} className={styles.learning} aria-label={words.result(principal)}>
+          <section key={principal} className={styles.learning} aria-label={learnTexts.result(principal)}>
             <header>
-              <Headline tone="info" main={words.running(principal)} rest={words.progress(needed.length)} />
+              <Headline tone="info" main={learnTexts.running(principal)} rest={learnTexts.progress(needed.length)} />
               <Button tone="primary" disabled={finish.isRunning} onClick={() => void finish.run(principal)}>
-                {words.finish}
+                {learnTexts.finish}
               </Button>
             </header>
             {finish.failure !== undefined && <FailureText failure={finish.failure} />}
-            <PermissionTable label={words.needed} acls={needed} />
+            <PermissionTable label={learnTexts.needed} acls={needed} />
           </section>
         )
       })}
@@ -212,7 +219,7 @@ export function LearningStatus({ cluster, permissions, reload, acls }: LearningP
   )
 }
 
-/** Offers to start learning mode, which temporarily allows a user everything and records what it uses. */
+/** Offers to start learning mode for a user. */
 export function LearningPrompt({
   connection,
   learning,
@@ -222,11 +229,11 @@ export function LearningPrompt({
   const [isChoosing, setChoosing] = useState(false)
   usePageAction({ kind: 'access', connection }, 'learn', () => setChoosing(true))
   return (
-    <section className={styles.learn} aria-label={words.title}>
-      <b>{words.question}</b>
-      <span className="muted">{words.hint}</span>
+    <section className={styles.learn} aria-label={learnTexts.title}>
+      <b>{learnTexts.question}</b>
+      <span className="muted">{learnTexts.hint}</span>
       <Button disabled={users.length === 0} onClick={() => setChoosing(true)}>
-        {words.start}
+        {learnTexts.start}
       </Button>
       {isChoosing && <ChooseUser learning={learning} users={users} onClose={() => setChoosing(false)} onStarted={onStarted} />}
     </section>
@@ -251,19 +258,24 @@ function ChooseUser({ learning, onClose, onStarted, users }: ChooseProps) {
   })
   return (
     <Dialog
-      title={words.title}
+      title={learnTexts.title}
       isOpen
       onClose={onClose}
       onSubmit={() => void start.run()}
       note={start.failure !== undefined && <FailureText failure={start.failure} />}
       actions={
         <Button tone="primary" submits disabled={start.isRunning}>
-          {words.begin}
+          {learnTexts.begin}
         </Button>
       }
     >
-      <p className="muted">{words.hint}</p>
-      <Select label={words.user} value={user} options={names.map(name => ({ value: name, label: name }))} onChange={setUser} />
+      <p className="muted">{learnTexts.hint}</p>
+      <Select
+        label={learnTexts.user}
+        value={user}
+        options={names.map(name => ({ value: name, label: name }))}
+        onChange={setUser}
+      />
     </Dialog>
   )
 }

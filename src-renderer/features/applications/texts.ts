@@ -3,10 +3,13 @@ import { formatAgo, formatCount, formatRate, plural } from '../../../src-main/sh
 import { formatLag, type Lag } from '../../../src-main/contract/lag.ts'
 import type { MapSide } from './map-nodes.ts'
 
+// The texts of the client map, which has three columns ("sides"): producers (`writers`), topics and consumers (`readers`).
+
 const nouns = { writers: 'application', topics: 'topic', readers: 'application' } as const
 
 export const texts = {
   title: 'Client map',
+  /** For example `3 applications use 5 topics.` */
   uses: (count: number, noun: string, verb: string, topics: number) =>
     `${plural(count, noun)} ${verb}${count === 1 ? 's' : ''} ${plural(topics, 'topic')}.`,
   withFindings: (name: string, count: number) => (count === 1 ? `${name} has findings.` : `${count} applications have findings.`),
@@ -31,16 +34,19 @@ export const texts = {
     { value: 'table', label: 'Table' },
   ],
   sides: { writers: 'Producers', topics: 'Topics', readers: 'Consumers' },
+  /** The label of a box that combines several names. */
   collapsedCount: (side: MapSide, count: number) => plural(count, nouns[side]),
   roles: { writes: 'producer', reads: 'consumer' },
   others: 'Others',
   group: 'group',
   clientId: 'client',
   noGroup: 'no group',
+  /** Marks an application that is on both sides, by the side on which the note appears. */
   also: { writers: 'also consumes', readers: 'also produces' },
   noUse: { writes: 'no known producer', reads: 'no known consumer' },
   open: (name: string) => `Open ${name}`,
   findingsOf: (count: number, name: string) => `${plural(count, 'finding')} about ${name}`,
+  /** The rate, or when an idle producer was last active. */
   rate: ({ perSecond, idleSinceMs }: Pick<TopicUse, 'perSecond' | 'idleSinceMs'>, nowMs: number) =>
     idleSinceMs === null ? formatRate(perSecond) : formatAgo(idleSinceMs, nowMs),
   lag: (lag: Lag) => `lag ${formatLag(lag, 'short')}`,

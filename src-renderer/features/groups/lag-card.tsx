@@ -42,7 +42,7 @@ import { StableHeight } from '../../widgets/layout/stable-height.tsx'
 
 const lagTexts = texts.lag
 
-/** The height of everything but the chart: the summary, the figures and six partition rows. */
+/** The height of the rest of the page: the summary, the key figures and six partition rows. */
 const otherPartsPx = 540
 const chartMinPx = 220
 const chartMaxPx = 480
@@ -56,6 +56,7 @@ const isUnit = (value: unknown): value is Unit => value === 'count' || value ===
 interface LagCardProps {
   readonly connection: string
   readonly group: string
+  /** The live samples of the group's lag. */
   readonly feed: LagFeed
   /** Shown above the chart. */
   readonly figures: ReactNode
@@ -67,15 +68,18 @@ interface LagCardProps {
 export function LagCard({ connection, group, feed, figures, topic }: LagCardProps) {
   const [unit, setUnit] = useRemembered<Unit>('lag.unit', 'count', isUnit)
   const shownRange = useShownRange()
+  // The chart shows the last `spanMs`, or the range `zoom` if the user has zoomed in.
   const { spanMs, zoom, setZoom } = shownRange
   const storedHistory = useStoredLag(connection, group, spanMs, zoom)
   const history = useMemo(() => mergeLagHistory(storedHistory.data ?? null, feed.history), [storedHistory.data, feed.history])
+  // A moment is either a sample or the start of a gap.
   const lastMs = history.moments.at(-1)?.atMs ?? 0
   const firstMs = history.moments[0]?.atMs ?? 0
   const range = useMemo(() => zoom ?? newestRange(lastMs, spanMs, firstMs), [zoom, lastMs, spanMs, firstMs])
+  // The partitions that the user has picked or hidden in the legend.
   const [choice, setChoice] = useState(noChoice)
   const { legendSeries, drawnSeries, listByLag, partitionCount } = useSeries(history, { unit, range, choice })
-  const marks = useRebalanceMarks(connection, group, range)
+  const rebalanceMarks = useRebalanceMarks(connection, group, range)
   const heightPx = Math.min(chartMaxPx, Math.max(chartMinPx, useWindowHeight() - otherPartsPx))
   const isCount = unit === 'count'
   const chart = useRef<HTMLDivElement>(null)
@@ -113,7 +117,7 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
         <div ref={chart}>
           <TimeChart
             range={range}
-            marks={marks}
+            marks={rebalanceMarks}
             series={drawnSeries}
             onZoom={setZoom}
             onOpen={openMessages}

@@ -36,6 +36,7 @@ export const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (
       fact.name,
       <span key={fact.name} className={fact.reset === undefined ? fact.tone : styles.withReset} title={fact.hint}>
         {fact.route === undefined ? (
+          // Next to a button, the value is truncated (`cut`), and its tooltip has the full text.
           <span className={fact.reset && 'cut'} title={fact.reset && fact.value}>
             {fact.value}
           </span>

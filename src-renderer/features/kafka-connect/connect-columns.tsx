@@ -1,3 +1,4 @@
+// The columns of the three tables on the Kafka Connect page: connectors, workers and plugins.
 import { Fragment } from 'react'
 import type { ConnectorPlugin, ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
 import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
@@ -20,19 +21,22 @@ export interface ConnectorRow {
   readonly group: GroupSummary | undefined
 }
 
+/** Shows where the data goes, such as `orders → Jdbc` for a sink, and the other way round for a source. */
 function formatDataFlow({ type, className, topics, topicPattern }: ConnectorSummary): string {
-  const ends = [topics.join(', ') || (topicPattern ?? 'Kafka'), pluginName(className).replace(/(?<=.)(Sink|Source)$/, '')]
+  const kafkaSide = topics.join(', ') || (topicPattern ?? 'Kafka')
+  const externalSystem = pluginName(className).replace(/(?<=.)(Sink|Source)$/, '')
+  const ends = [kafkaSide, externalSystem]
   return (type === 'sink' ? ends : ends.toReversed()).join(' → ')
 }
 
 /** With more tasks than this, a count is easier to read than one square per task. */
 const squaresMax = 6
 
-function Tasks({ tasks }: Pick<ConnectorSummary, 'tasks'>) {
+function TaskSquares({ tasks }: Pick<ConnectorSummary, 'tasks'>) {
   if (tasks.length === 0 || tasks.length > squaresMax) return formatCount(tasks.length)
-  const each = tasks.map(({ task, state }) => texts.taskState(task, connectorStateText(state))).join(', ')
+  const taskStatesText = tasks.map(({ task, state }) => texts.taskState(task, connectorStateText(state))).join(', ')
   return (
-    <span className={styles.tasks} role="img" aria-label={each} title={each}>
+    <span className={styles.tasks} role="img" aria-label={taskStatesText} title={taskStatesText}>
       {tasks.map(({ task, state }) => (
         <i key={task} data-tone={connectorStateTone(state)} />
       ))}
@@ -57,7 +61,7 @@ export const connectorColumns = (connection: string): readonly Column<ConnectorR
     title: titles.tasks,
     widthPx: 110,
     value: ({ connector }) => connector.tasks.length,
-    render: ({ connector }) => <Tasks tasks={connector.tasks} />,
+    render: ({ connector }) => <TaskSquares tasks={connector.tasks} />,
   },
   {
     id: 'rate',
@@ -88,6 +92,7 @@ export const connectorColumns = (connection: string): readonly Column<ConnectorR
     value: ({ connector }) => summarizeConnectorState(connector).text,
     render({ connector }) {
       const { tone, text } = summarizeConnectorState(connector)
+      // Each tone is a CSS class. A healthy state is muted so that problems stand out, and a neutral one has the normal colour.
       return <span className={classes(tone === 'good' ? 'muted' : tone !== 'muted' && tone)}>{text}</span>
     },
   },
@@ -122,9 +127,9 @@ export const workerColumns = (connection: string): readonly Column<WorkerLoad>[]
     grows: true,
     value: row => row.connectors.join(', '),
     render: row =>
-      row.connectors.map((connector, at) => (
+      row.connectors.map((connector, index) => (
         <Fragment key={connector}>
-          {at > 0 && ', '}
+          {index > 0 && ', '}
           <PageLink route={{ kind: 'connector', connection, connector, view: 'tasks' }}>{connector}</PageLink>
         </Fragment>
       )),
@@ -140,7 +145,7 @@ export const pluginColumns: readonly Column<ConnectorPlugin>[] = [
   { id: 'class', title: pluginTitles.className, widthPx: 280, grows: true, mono: true, value: row => row.className },
 ]
 
-/** A sink's lag, highlighted as a warning while its consumer group has a finding. */
+/** A sink's lag, highlighted as a warning while the diagnosis reports more than a hint about its consumer group. */
 function SinkLag({ connection, group, lag }: { readonly connection: string; readonly group: string; readonly lag: Lag }) {
   const finding = useFinding(
     connection,

@@ -25,44 +25,48 @@ import {
 import { texts } from './broker-texts.ts'
 import styles from './overview.module.css'
 
-const words = texts.members
+const brokerTexts = texts.members
 
 export interface LocalBrokersProps {
   readonly rows: readonly BrokerRow[]
+  /** The recent throughput of the brokers. */
   readonly samples: readonly RateSample[]
   readonly local: LocalClusterView
   readonly overview: ClusterOverview | undefined
+  /** The id of the broker to highlight. */
   readonly highlighted: number | undefined
 }
 
 type RequestedAction = { readonly action: 'retire' | 'empty'; readonly brokerId: number }
 
-/** Shows the local cluster's brokers, with actions to add one, retire one, or empty its disk. */
+/** Shows the local cluster's brokers, with actions to add one, retire one (move its replicas away and remove it), or empty its disk. */
 export function LocalBrokers({ rows, samples, local, overview, highlighted }: LocalBrokersProps) {
   const [requested, setRequested] = useState<RequestedAction | null>(null)
+  // Other parts of the UI can open this page with one of these actions.
   usePageAction(localOverview, 'retire-broker', id => setRequested({ action: 'retire', brokerId: Number(id) }))
   usePageAction(localOverview, 'empty-broker', id => setRequested({ action: 'empty', brokerId: Number(id) }))
+  // The retirements in progress, by broker id.
   const retirements = useRetirements()
   const moreActions = useCallback(
     (row: BrokerRow): readonly MenuEntry[] => {
       const { brokerId } = row
-      const isVoter = row.local?.isVoter === true ? words.voterStays : undefined
+      const cannotRetireReason = row.local?.isVoter === true ? brokerTexts.voterStays : undefined
       return [
         {
-          label: words.addFault,
-          hint: words.addFaultHint,
+          label: brokerTexts.addFault,
+          hint: brokerTexts.addFaultHint,
           run: () => openWithAction({ kind: 'faults', connection: localOverview.connection }, 'add-fault', String(brokerId)),
         },
         { kind: 'separator' },
         {
-          label: retirements[brokerId] === undefined ? words.retire : words.retiring,
-          hint: words.retireHint,
-          disabledReason: isVoter,
+          label: retirements[brokerId] === undefined ? brokerTexts.retire : brokerTexts.retiring,
+          hint: brokerTexts.retireHint,
+          disabledReason: cannotRetireReason,
           run: () => setRequested({ action: 'retire', brokerId }),
         },
         {
-          label: words.empty,
-          hint: words.emptyHint,
+          label: brokerTexts.empty,
+          hint: brokerTexts.emptyHint,
           tone: 'danger',
           run: () => setRequested({ action: 'empty', brokerId }),
         },
@@ -79,7 +83,7 @@ export function LocalBrokers({ rows, samples, local, overview, highlighted }: Lo
         samples={samples}
         highlighted={highlighted}
         moreActions={moreActions}
-        aside={<AddBroker disabledReason={local.state === 'running' ? undefined : words.clusterIs(local.state)} />}
+        aside={<AddBroker disabledReason={local.state === 'running' ? undefined : brokerTexts.clusterIs(local.state)} />}
       />
       {requested?.action === 'retire' && <RetireDialog brokerId={requested.brokerId} broker={broker} onClose={close} />}
       {requested?.action === 'empty' && <EmptyDiskDialog brokerId={requested.brokerId} broker={broker} onClose={close} />}
@@ -93,10 +97,10 @@ function AddBroker({ disabledReason }: { readonly disabledReason: string | undef
     setAdding(true)
     try {
       const { brokerId, host, port } = await bridge.call('local.addBroker', {})
-      toast({ level: 'info', title: words.added(brokerId, `${host}:${port}`), detail: words.addedDetail })
+      toast({ level: 'info', title: brokerTexts.added(brokerId, `${host}:${port}`), detail: brokerTexts.addedDetail })
     } catch (error) {
       const { message, hint } = failureOf(error)
-      toast({ level: 'error', title: words.notAdded(message), detail: hint ?? '' })
+      toast({ level: 'error', title: brokerTexts.notAdded(message), detail: hint ?? '' })
     } finally {
       setAdding(false)
     }
@@ -104,19 +108,19 @@ function AddBroker({ disabledReason }: { readonly disabledReason: string | undef
   usePageAction(localOverview, 'add-broker', () => void add())
   return (
     <Button disabled={isAdding} disabledReason={disabledReason} onClick={() => void add()}>
-      {isAdding ? words.adding : words.add}
+      {isAdding ? brokerTexts.adding : brokerTexts.add}
     </Button>
   )
 }
 
-interface MemberDialogProps {
+interface BrokerDialogProps {
   readonly brokerId: number
   readonly broker: BrokerView | undefined
   readonly onClose: () => void
 }
 
 /** Explains what retiring a broker does, prompts for a throttle, and then shows the progress. */
-function RetireDialog({ brokerId, broker, onClose }: MemberDialogProps) {
+function RetireDialog({ brokerId, broker, onClose }: BrokerDialogProps) {
   const [throttleText, setThrottle] = useState('')
   const retirement = useRetirements(state => state[brokerId])
   const isRunning = retirement?.isRunning === true
@@ -126,13 +130,14 @@ function RetireDialog({ brokerId, broker, onClose }: MemberDialogProps) {
     if (isRunning) hasRun.current = true
     else if (hasRun.current && retirement === undefined) onClose()
   }, [isRunning, retirement, onClose])
+  // `throttle` is undefined if the text is invalid. `ambiguity` explains a number that can be read in two ways.
   const { value: throttle, ambiguity } = parseThrottle(throttleText)
   const start = () => {
     if (throttle !== undefined && !isRunning) void retire(brokerId, throttle)
   }
   return (
     <Dialog
-      title={words.retireTitle(brokerId)}
+      title={brokerTexts.retireTitle(brokerId)}
       isOpen
       onClose={onClose}
       onSubmit={start}
@@ -141,22 +146,22 @@ function RetireDialog({ brokerId, broker, onClose }: MemberDialogProps) {
         isRunning ? (
           <>
             <Button disabled={!canCancel(retirement)} onClick={retirement.cancel}>
-              {words.cancelRetirement}
+              {brokerTexts.cancelRetirement}
             </Button>
-            <Button onClick={onClose}>{words.inBackground}</Button>
+            <Button onClick={onClose}>{brokerTexts.inBackground}</Button>
           </>
         ) : (
           <>
             <Button onClick={onClose}>Cancel</Button>
             <Button tone="danger" submits>
-              {words.retireTitle(brokerId)}
+              {brokerTexts.retireTitle(brokerId)}
             </Button>
           </>
         )
       }
     >
       {isRunning ? (
-        <RetireState retirement={retirement} />
+        <RetirementProgress retirement={retirement} />
       ) : (
         <>
           <ol className={styles.steps}>
@@ -165,12 +170,12 @@ function RetireDialog({ brokerId, broker, onClose }: MemberDialogProps) {
             ))}
           </ol>
           <TextField
-            label={words.throttle}
+            label={brokerTexts.throttle}
             value={throttleText}
             onChange={setThrottle}
-            placeholder={words.throttlePlaceholder}
-            hint={words.throttleHint}
-            error={throttle === undefined ? (ambiguity ?? words.throttleError) : undefined}
+            placeholder={brokerTexts.throttlePlaceholder}
+            hint={brokerTexts.throttleHint}
+            error={throttle === undefined ? (ambiguity ?? brokerTexts.throttleError) : undefined}
           />
         </>
       )}
@@ -181,26 +186,33 @@ function RetireDialog({ brokerId, broker, onClose }: MemberDialogProps) {
 /** A retirement can be cancelled only until its replicas have been moved. */
 const canCancel = ({ progress }: Retirement): boolean => progress.phase === 'planning' || progress.phase === 'moving'
 
-function RetireState({ retirement: { progress } }: { readonly retirement: Retirement }) {
+function RetirementProgress({ retirement: { progress } }: { readonly retirement: Retirement }) {
   const fraction = retireFraction(progress)
   return (
     <div className={styles.retiring} role="status">
       <span>{describeRetireProgress(progress)}</span>
-      <progress aria-label={words.retired} max={1} {...(fraction === null ? {} : { value: fraction })} />
+      <progress aria-label={brokerTexts.retired} max={1} {...(fraction === null ? {} : { value: fraction })} />
     </div>
   )
 }
 
 /** Deletes a broker's data, as if its disk had been replaced. */
-function EmptyDiskDialog({ brokerId, broker, onClose }: MemberDialogProps) {
-  const held = broker === undefined ? words.itsReplicas : words.replicasOf(broker.replicaCount, broker.logBytes)
+function EmptyDiskDialog({ brokerId, broker, onClose }: BrokerDialogProps) {
+  const replicasText =
+    broker === undefined ? brokerTexts.itsReplicas : brokerTexts.replicasOf(broker.replicaCount, broker.logBytes)
   const empty = async () => {
     await bridge.call('local.emptyBroker', { brokerId })
-    toast({ level: 'info', title: words.emptied(brokerId), detail: words.emptiedDetail })
+    toast({ level: 'info', title: brokerTexts.emptied(brokerId), detail: brokerTexts.emptiedDetail })
   }
   return (
-    <ConfirmDialog title={words.emptyTitle(brokerId)} isOpen onClose={onClose} action={words.emptyAction(brokerId)} run={empty}>
-      {words.emptyWhat(brokerId, held)}
+    <ConfirmDialog
+      title={brokerTexts.emptyTitle(brokerId)}
+      isOpen
+      onClose={onClose}
+      action={brokerTexts.emptyAction(brokerId)}
+      run={empty}
+    >
+      {brokerTexts.emptyWhat(brokerId, replicasText)}
     </ConfirmDialog>
   )
 }

@@ -8,7 +8,7 @@ import { texts } from './texts.ts'
 import controls from '../../widgets/controls/controls.module.css'
 import styles from './produce.module.css'
 
-const words = texts.placeholders
+const placeholderTexts = texts.placeholders
 
 /** Lists the placeholders, such as `{{uuid}}`. `{{line}}` is only listed where records can be produced from a file. */
 export const PlaceholderList = ({ hasFile }: { readonly hasFile: boolean }) => (
@@ -34,16 +34,16 @@ export const PlaceholderLine = ({ form, onChange }: PlaceholderLineProps) => (
   <div className={styles.placeholderLine}>
     {hasPlaceholders(form) ? (
       <Checkbox
-        label={words.fill}
+        label={placeholderTexts.fill}
         checked={form.fillPlaceholders}
         onChange={fillPlaceholders => onChange({ ...form, fillPlaceholders })}
       />
     ) : (
-      <span className="muted">{words.hint}</span>
+      <span className="muted">{placeholderTexts.hint}</span>
     )}
     <Popover.Root>
       <Popover.Trigger asChild>
-        <Button tone="quiet">{words.all}</Button>
+        <Button tone="quiet">{placeholderTexts.all}</Button>
       </Popover.Trigger>
       <Popover.Portal>
         <Popover.Content
@@ -52,7 +52,7 @@ export const PlaceholderLine = ({ form, onChange }: PlaceholderLineProps) => (
           align="end"
           sideOffset={4}
           collisionPadding={8}
-          aria-label={words.title}
+          aria-label={placeholderTexts.title}
         >
           <PlaceholderList hasFile={false} />
         </Popover.Content>

@@ -23,19 +23,21 @@ interface SendingInput {
 }
 
 /**
- * Checks the form's record while the user types, first here and then in the main process. Sending repeats the second check, and
- * only goes ahead if the user has already seen everything that it finds.
+ * Validates and sends the record of the produce form. While the user types, it is checked here, and then in the main process, for
+ * example against the topic's schema. Sending repeats the second check, and only goes ahead if that finds nothing new to show the user.
  */
 export function useSending(sendingInput: SendingInput) {
   const { connection, topic, mode, form } = sendingInput
   const readOnlyReason = useReadOnlyReason(connection)
   const timeZone = useTimeZone()
+  // `send` produces a single record, and adds it to the list `sends`. A run produces many records in the background.
   const { sends, send } = useSends()
   const run = useProduceRun()
 
   const fieldProblems = mode === 'one' ? validateForm(form, timeZone) : {}
   const localProblem = readOnlyReason ?? Object.values(fieldProblems)[0]
   const request = { ...produceInput(connection, topic, form, timeZone), ...(mode === 'many' && { fillPlaceholders: true }) }
+  // The verdict is the result of the main process's check. `confirm` repeats that check, and resolves to whether sending may go ahead.
   const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(localProblem === undefined ? request : null)
   const disabledReason = localProblem ?? verdict?.problem ?? undefined
   const formStatus = useFormStatus(sendingInput, disabledReason)
@@ -64,6 +66,7 @@ export function useSending(sendingInput: SendingInput) {
   }
 }
 
+/** Returns the form's status message. A single record is also compared with the usual field types of the topic's recent records. */
 function useFormStatus({ connection, topic, mode, form }: SendingInput, disabledReason: string | undefined): FormStatus {
   const usualTypes = useCall('records.usualTypes', { connection, topic, records: formatSampleRecords }).data
   return mode === 'many' && disabledReason === undefined ? templateStatus : findRecordStatus(form, disabledReason, usualTypes)

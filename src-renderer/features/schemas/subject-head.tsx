@@ -12,6 +12,7 @@ interface SubjectHeadProps {
   readonly connection: string
   readonly subject: string
   readonly tabs?: ReactNode
+  /** A short summary of the subject, shown after the title and tabs. */
   readonly facts: ReactNode
   /** The controls at the end of the line. */
   readonly children: ReactNode

@@ -1,3 +1,4 @@
+// Prepares the preview of masking, which shows a record's fields before and after they are masked.
 import { quoteNumbers } from '../../../src-main/shared/json/json-scanner.ts'
 import type { PreviewedField } from '../../../src-main/contract/views/masking.ts'
 import type { RecentRecord, ShownRecord } from '../../../src-main/contract/views/slices.ts'
@@ -14,29 +15,33 @@ function parseKeepingDigits(text: string): unknown {
   }
 }
 
-function leaves(path: string, value: unknown, depth = 0): [string, string][] {
+/** Lists the scalar values with their paths, such as `['value.lines[0].sku', 'A-1']`. */
+function listLeaves(path: string, value: unknown, depth = 0): [string, string][] {
   if (typeof value !== 'object' || value === null) return [[path, String(value)]]
   if (depth === depthMax) return [[path, '…']]
-  return Object.entries(value).flatMap(([name, inner]) =>
-    leaves(Array.isArray(value) ? `${path}[${name}]` : `${path}.${name}`, inner, depth + 1),
+  return Object.entries(value).flatMap(([name, child]) =>
+    listLeaves(Array.isArray(value) ? `${path}[${name}]` : `${path}.${name}`, child, depth + 1),
   )
 }
 
 const listFields = (record: ShownRecord): [string, string][] =>
-  (['key', 'value'] as const).flatMap(part => (record[part] === null ? [] : leaves(part, parseKeepingDigits(record[part]))))
+  (['key', 'value'] as const).flatMap(part => (record[part] === null ? [] : listLeaves(part, parseKeepingDigits(record[part]))))
 
-/** Compares a record with its copy, field by field. A field counts as unchanged only if the copy has exactly the same text. */
+/**
+ * Compares a record with its masked copy, which is null if nothing is masked. In the result, `after` is null for a field whose text is
+ * exactly the same in the copy, and `…` for a field that the copy lacks.
+ */
 export function compareWithCopy({ before, after }: Pick<RecentRecord, 'before' | 'after'>): PreviewedField[] {
-  const copied = new Map(listFields(after ?? before))
+  const maskedTexts = new Map(listFields(after ?? before))
   return listFields(before).map(([field, text]) => ({
     field,
     before: text,
-    after: copied.get(field) === text ? null : (copied.get(field) ?? '…'),
+    after: maskedTexts.get(field) === text ? null : (maskedTexts.get(field) ?? '…'),
   }))
 }
 
 /** Selects at most `count` fields, preferring masked ones, and keeps their order. */
 export function selectFields(fields: readonly PreviewedField[], count: number): readonly PreviewedField[] {
-  const shown = new Set([...fields.filter(it => it.after !== null), ...fields.filter(it => it.after === null)].slice(0, count))
-  return fields.filter(it => shown.has(it))
+  const selected = new Set([...fields.filter(it => it.after !== null), ...fields.filter(it => it.after === null)].slice(0, count))
+  return fields.filter(it => selected.has(it))
 }

@@ -16,14 +16,16 @@ import { findLagGrowth, type LagPoints } from './lag-points.ts'
 import { texts } from './texts.ts'
 import styles from './timeline.module.css'
 
-const words = texts.event
-const partsMax = 200
+const eventTexts = texts.event
+const listedEventsMax = 200
 
 interface EventCardProps {
   readonly connection: string
-  /** One event, or several that are drawn as one mark. */
+  /** One event, or several that are drawn as one mark on the timeline's axis. */
   readonly selected: readonly [TimelineEvent, ...TimelineEvent[]]
+  /** All loaded events. */
   readonly events: readonly TimelineEvent[]
+  /** The lag over time, to tell whether it grew after the event. */
   readonly lag: LagPoints
   readonly onSelect: (events: readonly TimelineEvent[]) => void
   /** Scrolls the axis to the events. */
@@ -31,18 +33,18 @@ interface EventCardProps {
   readonly onClose: () => void
 }
 
-/** Shows what happened and why, links to the affected resources, and lists other events within a few seconds. */
+/** The details of a selected event: what happened and why, links to the affected resources, and other events within a few seconds. */
 export function EventCard({ connection, selected, events, lag, onSelect, onShow, onClose }: EventCardProps) {
   const [first] = selected
   return (
-    <section className={styles.card} aria-label={words.name}>
+    <section className={styles.card} aria-label={eventTexts.name}>
       <div className={styles.cardHead}>
         {selected.every(it => shownKind(it) === shownKind(first)) && <KindLabel kind={shownKind(first)} level={first.level} />}
         <span className="grow" />
-        <IconButton label={words.show} onClick={onShow}>
+        <IconButton label={eventTexts.show} onClick={onShow}>
           <Crosshair aria-hidden />
         </IconButton>
-        <IconButton label={words.close} onClick={onClose}>
+        <IconButton label={eventTexts.close} onClick={onClose}>
           <X aria-hidden />
         </IconButton>
       </div>
@@ -51,7 +53,7 @@ export function EventCard({ connection, selected, events, lag, onSelect, onShow,
         {selected.length === 1 ? (
           <EventDetails connection={connection} event={first} />
         ) : (
-          <Parts events={selected} onSelect={onSelect} />
+          <MergedEventList events={selected} onSelect={onSelect} />
         )}
         <NearbyEventList selected={selected} events={events} lag={lag} onSelect={onSelect} />
       </div>
@@ -64,23 +66,24 @@ function EventDetails({ connection, event }: { readonly connection: string; read
   const links = subjectLinks(connection, event)
   return (
     <>
-      {event.reason !== null && <p>{words.because(event.reason)}</p>}
+      {event.reason !== null && <p>{eventTexts.because(event.reason)}</p>}
       <p className="muted">
+        {/* An event that was detected by polling has no exact time. It happened between `sinceMs` and `atMs`. */}
         {event.sinceMs === null ? (
           <span className="mono">{formatTime(event.atMs, timeZone)}</span>
         ) : (
           <>
-            {words.between} <span className="mono">{formatTime(event.sinceMs, timeZone)}</span> {words.and}{' '}
+            {eventTexts.between} <span className="mono">{formatTime(event.sinceMs, timeZone)}</span> {eventTexts.and}{' '}
             <span className="mono">{formatTime(event.atMs, timeZone, 'time')}</span>
           </>
         )}
-        {durationText(event)}
+        {formatDurationSuffix(event)}
       </p>
       {links.length > 0 && (
         <p className={styles.links}>
           {links.map(({ kind, name, route }) => (
             <PageLink key={`${kind} ${name}`} route={route}>
-              {words.subjects[kind]} {name}
+              {eventTexts.subjects[kind]} {name}
             </PageLink>
           ))}
         </p>
@@ -89,24 +92,26 @@ function EventDetails({ connection, event }: { readonly connection: string; read
   )
 }
 
-function durationText({ atMs, untilMs, isOpen }: TimelineEvent): string {
+function formatDurationSuffix({ atMs, untilMs, isOpen }: TimelineEvent): string {
   if (isOpen) return ` · ${axisTexts.goesOn}`
-  return untilMs === null || untilMs === atMs ? '' : ` · ${words.lasted(formatDuration(untilMs - atMs))}`
+  return untilMs === null || untilMs === atMs ? '' : ` · ${eventTexts.lasted(formatDuration(untilMs - atMs))}`
 }
 
-type PartsProps = Pick<EventCardProps, 'onSelect'> & { readonly events: readonly TimelineEvent[] }
+type MergedEventListProps = Pick<EventCardProps, 'onSelect'> & { readonly events: readonly TimelineEvent[] }
 
 /** Lists the individual events of a mark. */
-function Parts({ events, onSelect }: PartsProps) {
+function MergedEventList({ events, onSelect }: MergedEventListProps) {
   const timeZone = useTimeZone()
   return (
     <>
       <ol className={styles.parts}>
-        {events.slice(0, partsMax).map(event => (
+        {events.slice(0, listedEventsMax).map(event => (
           <EventLine key={event.id} events={[event]} time={formatTime(event.atMs, timeZone, 'time')} onSelect={onSelect} />
         ))}
       </ol>
-      {events.length > partsMax && <p className="faint">{words.more(plural(events.length - partsMax, 'event'))}</p>}
+      {events.length > listedEventsMax && (
+        <p className="faint">{eventTexts.more(plural(events.length - listedEventsMax, 'event'))}</p>
+      )}
     </>
   )
 }
@@ -120,39 +125,42 @@ type NearbyEventListProps = Pick<EventCardProps, 'selected' | 'events' | 'lag' |
 function NearbyEventList({ selected, events, lag, onSelect }: NearbyEventListProps) {
   const [first] = selected
   const nearby = useMemo(() => findNearbyEvents(events, selected), [events, selected])
-  const growth = useMemo(() => findLagGrowth(lag, { atMs: first.atMs, withinMs: nearbyWindowMs }), [lag, first])
+  const lagGrowth = useMemo(() => findLagGrowth(lag, { atMs: first.atMs, withinMs: nearbyWindowMs }), [lag, first])
+  // The id of the event for which the user has expanded the list, so that it collapses when another is selected.
   const [expandedId, setExpandedId] = useState<number | null>(null)
+  // `afterMs` is the time since the selected event, and is negative for an earlier one.
   const earlier = nearby.filter(({ afterMs }) => afterMs < 0)
-  const hidden = expandedId === first.id ? 0 : Math.max(0, earlier.length - earlierMax)
-  if (nearby.length === 0 && growth === null) return <p className="faint">{words.alone}</p>
-  const lineOf = ({ events: own, afterMs }: NearbyEvents) => (
-    <EventLine key={own[0].id} events={own} time={words.after(afterMs)} onSelect={onSelect} />
+  const hiddenCount = expandedId === first.id ? 0 : Math.max(0, earlier.length - earlierMax)
+  if (nearby.length === 0 && lagGrowth === null) return <p className="faint">{eventTexts.alone}</p>
+  const renderLine = ({ events: lineEvents, afterMs }: NearbyEvents) => (
+    <EventLine key={lineEvents[0].id} events={lineEvents} time={eventTexts.after(afterMs)} onSelect={onSelect} />
   )
+  // Each line has three cells: time, colour swatch and text. An empty span skips a cell.
   return (
     <>
-      <h3 className={styles.aroundHead}>{words.around}</h3>
+      <h3 className={styles.aroundHead}>{eventTexts.around}</h3>
       <ol className={styles.around}>
-        {hidden > 0 && (
+        {hiddenCount > 0 && (
           <li>
             <span />
             <span />
             <button type="button" className={styles.line} onClick={() => setExpandedId(first.id)}>
-              {words.earlier(hidden)}
+              {eventTexts.earlier(hiddenCount)}
             </button>
           </li>
         )}
-        {earlier.slice(hidden).map(lineOf)}
+        {earlier.slice(hiddenCount).map(renderLine)}
         <li className={styles.own} aria-current>
           <span />
           <Swatch event={first} />
           <span className="cut">{eventsText(selected)}</span>
         </li>
-        {nearby.filter(({ afterMs }) => afterMs >= 0).map(lineOf)}
-        {growth !== null && (
+        {nearby.filter(({ afterMs }) => afterMs >= 0).map(renderLine)}
+        {lagGrowth !== null && (
           <li>
             <span />
             <span />
-            <span>{words.lagGrew(growth.before, growth.highest)}</span>
+            <span>{eventTexts.lagGrew(lagGrowth.before, lagGrowth.highest)}</span>
           </li>
         )}
       </ol>

@@ -10,10 +10,11 @@ import { useTimelineEvents, type TimelineEvents } from '../../timeline/use-timel
 import { useNow } from '../../widgets/display/states.tsx'
 import { periodToLoad } from './lag-points.ts'
 
-/** Events are stored for 14 days. Some may lie in the future if the clock was set back. */
-const storedDays = { before: 15, after: 7 } as const
-const sizes = { max: 5_000, steps: 1_000 } as const
-const shortestWholeMs = 60_000
+/** The days to search before and after now. Events are stored for 14 days, and lie in the future if the clock was set back. */
+const searchedDays = { before: 15, after: 7 } as const
+/** A response has at most `max` events. It also counts all events of its period, in a histogram with `steps` buckets. */
+const windowSizes = { max: 5_000, steps: 1_000 } as const
+const wholePeriodMinMs = 60_000
 const refreshMs = 2_000
 
 export interface StoredEvents extends TimelineEvents {
@@ -21,41 +22,57 @@ export interface StoredEvents extends TimelineEvents {
   readonly items: readonly AxisItem[]
   /** The period from the first stored event until now. */
   readonly whole: TimeRange
+  /** The time of the oldest stored event, or null if there is none. */
   readonly oldestMs: number | null
 }
 
-/** Loads the newest 5,000 events. Earlier ones are only counted until they become visible. */
+/**
+ * Loads the newest 5,000 events for the timeline. Earlier ones are only counted until they come into `range`, the visible period.
+ * `isPast` is true for an opened log directory, whose timeline ends with its last event instead of now.
+ */
 export function useStoredEvents(
   connection: string,
   filter: TimelineFilter,
   { range, isPast }: { readonly range: TimeRange; readonly isPast: boolean },
 ): StoredEvents {
-  const [all] = useState(() => storedPeriod(isPast))
+  const [searchPeriod] = useState(() => chooseSearchPeriod(isPast))
   const input = { connection, ...filter, ...kindsFilter(filter.kinds) }
-  const newest = useTimelineEvents(input, all, sizes)
+  const newest = useTimelineEvents(input, searchPeriod, windowSizes)
   const { period, events } = newest
-  const isEarlier = period !== undefined && range.fromMs < completeFromMs(period) && completeFromMs(period) > period.fromMs
+  const needsEarlierEvents = period !== undefined && showsUnloadedEvents(range, period)
   const earlierPeriod = periodToLoad(range)
-  const earlier = useCall('timeline.window', isEarlier ? { ...input, ...earlierPeriod, ...sizes } : null)
-  const [part, setPart] = useState<LoadedPeriod | undefined>(undefined)
-  if (earlier.data !== undefined && earlier.data !== part?.response) setPart({ ...earlierPeriod, response: earlier.data })
+  const earlier = useCall('timeline.window', needsEarlierEvents ? { ...input, ...earlierPeriod, ...windowSizes } : null)
+  // Keep the previous response on screen until the next one has loaded.
+  const [loadedEarlier, setLoadedEarlier] = useState<LoadedPeriod | undefined>(undefined)
+  if (earlier.data !== undefined && earlier.data !== loadedEarlier?.response)
+    setLoadedEarlier({ ...earlierPeriod, response: earlier.data })
   const items = useMemo(
-    () => (period === undefined ? [] : axisItems(events, period, isEarlier ? part : undefined)),
-    [events, period, part, isEarlier],
+    () => (period === undefined ? [] : axisItems(events, period, needsEarlierEvents ? loadedEarlier : undefined)),
+    [events, period, loadedEarlier, needsEarlierEvents],
   )
   const oldestMs = period?.response.oldestMs ?? events[0]?.atMs ?? null
   const nowMs = useNow(refreshMs)
   const lastMs = Math.max(isPast ? 0 : nowMs, events.at(-1)?.atMs ?? 0)
-  // Round to steps, so that the minimap isn't redrawn every second.
+  // Round the end up to a thousandth of the whole period, so that the minimap of that period isn't redrawn every second.
   const stepMs = Math.max(1_000, (lastMs - (oldestMs ?? lastMs)) / 1_000)
   const toMs = Math.ceil(lastMs / stepMs) * stepMs
-  const fromMs = Math.min(oldestMs ?? toMs, toMs - shortestWholeMs)
+  const fromMs = Math.min(oldestMs ?? toMs, toMs - wholePeriodMinMs)
   const whole = useMemo(() => ({ fromMs, toMs }), [fromMs, toMs])
   return { ...newest, items, whole, oldestMs }
 }
 
-/** An opened log directory can be arbitrarily old. */
-function storedPeriod(isPast: boolean): TimeRange {
-  const hour = Math.floor(Date.now() / hourMs) * hourMs
-  return { fromMs: isPast ? 0 : Math.max(0, hour - storedDays.before * dayMs), toMs: hour + storedDays.after * dayMs }
+/** Whether the visible range begins before the oldest loaded event, and there are older ones. */
+function showsUnloadedEvents(range: TimeRange, loaded: LoadedPeriod): boolean {
+  const allLoadedFromMs = completeFromMs(loaded)
+  const hasUnloadedEvents = allLoadedFromMs > loaded.fromMs
+  return hasUnloadedEvents && range.fromMs < allLoadedFromMs
+}
+
+/** Returns a period that contains all stored events. It starts at time 0 for an opened log directory, which can be arbitrarily old. */
+function chooseSearchPeriod(isPast: boolean): TimeRange {
+  const currentHourMs = Math.floor(Date.now() / hourMs) * hourMs
+  return {
+    fromMs: isPast ? 0 : Math.max(0, currentHourMs - searchedDays.before * dayMs),
+    toMs: currentHourMs + searchedDays.after * dayMs,
+  }
 }

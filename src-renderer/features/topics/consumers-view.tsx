@@ -16,14 +16,14 @@ import { texts } from './texts.ts'
 import { updatedColumn } from './list/updated-column.tsx'
 import { useListChanges, type WatchedList } from './list/use-list-changes.ts'
 
-const words = texts.consumers
+const consumerTexts = texts.consumers
 
 /** Lists the groups with committed offsets for this topic, highest lag first. */
 export function ConsumersView({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const { data, failure } = useListChanges('topics.watchConsumers', { connection, topic }, row => row.group)
   const placeholder = failure === undefined ? <Skeleton lines={8} /> : <FailureState failure={failure} />
   return (
-    <Page label={words.title}>
+    <Page label={consumerTexts.title}>
       {data === undefined ? (
         placeholder
       ) : (
@@ -42,6 +42,7 @@ interface ConsumersTableProps {
 }
 
 function ConsumersTable({ connection, list }: ConsumersTableProps) {
+  // `incompleteReason` says why groups may be missing from the list, for example because not all have been polled yet.
   const { asOfMs, incomplete: incompleteReason } = list.latestPoll
   // This user's ACLs may hide some groups.
   const mayHaveHiddenGroups = useMayBeLimited(connection)
@@ -63,15 +64,15 @@ function ConsumersTable({ connection, list }: ConsumersTableProps) {
   )
   const openGroup = (row: ConsumerRow) => openPage({ kind: 'group', connection, group: row.group })
   const noGroupsState = (
-    <EmptyState title={mayHaveHiddenGroups ? words.noneVisible : words.none}>
-      {mayHaveHiddenGroups ? words.noneVisibleDetail : words.noneDetail}
+    <EmptyState title={mayHaveHiddenGroups ? consumerTexts.noneVisible : consumerTexts.none}>
+      {mayHaveHiddenGroups ? consumerTexts.noneVisibleDetail : consumerTexts.noneDetail}
     </EmptyState>
   )
   return (
     <>
       {incompleteReason !== undefined && rows.length > 0 && <Banner tone="info">{texts.groupsMissing(incompleteReason)}</Banner>}
       <DataTable
-        {...words.table}
+        {...consumerTexts.table}
         rows={rows}
         columns={columns}
         rowKey={row => row.group}
@@ -79,9 +80,13 @@ function ConsumersTable({ connection, list }: ConsumersTableProps) {
         initialSorting={byLag}
         onOpen={openGroup}
         onVisibleRows={reportVisible}
-        rowMenu={row => [{ label: words.open, hint: 'Enter', run: () => openGroup(row) }]}
+        rowMenu={row => [{ label: consumerTexts.open, hint: 'Enter', run: () => openGroup(row) }]}
         empty={
-          incompleteReason === undefined ? noGroupsState : <EmptyState title={words.noneFound}>{incompleteReason}</EmptyState>
+          incompleteReason === undefined ? (
+            noGroupsState
+          ) : (
+            <EmptyState title={consumerTexts.noneFound}>{incompleteReason}</EmptyState>
+          )
         }
       />
     </>
@@ -90,13 +95,13 @@ function ConsumersTable({ connection, list }: ConsumersTableProps) {
 
 const byLag = { column: 'lag', descending: true } as const
 
-const formatGroupName = ({ group }: ConsumerRow): string => (group === '' ? words.noId : group)
+const formatGroupName = ({ group }: ConsumerRow): string => (group === '' ? consumerTexts.noId : group)
 
 /** A narrow table drops the columns that have a `spare` number, lowest first. */
 const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
   {
     id: 'group',
-    title: words.columns.group,
+    title: consumerTexts.columns.group,
     widthPx: 220,
     grows: true,
     mono: true,
@@ -105,30 +110,31 @@ const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
   },
   {
     id: 'state',
-    title: words.columns.state,
+    title: consumerTexts.columns.state,
     widthPx: 150,
     value: row => row.state,
   },
-  { id: 'type', title: words.columns.type, widthPx: 100, spare: 1, value: row => row.type },
+  { id: 'type', title: consumerTexts.columns.type, widthPx: 100, spare: 1, value: row => row.type },
   {
     id: 'partitions',
-    title: words.columns.partitions,
+    title: consumerTexts.columns.partitions,
     widthPx: 90,
     spare: 2,
     align: 'end',
     mono: true,
     value: row => row.partitionCount,
-    hint: words.partitionsHint,
+    hint: consumerTexts.partitionsHint,
   },
   {
     id: 'lag',
-    title: words.columns.lag,
+    title: consumerTexts.columns.lag,
     widthPx: 110,
     align: 'end',
     mono: true,
     value: row => knownRecords(row.lag),
-    hint: words.lagHint,
+    hint: consumerTexts.lagHint,
     render: row => (
+      // This colours the lag if the diagnosis has found a problem with the group.
       <GroupTone connection={connection} group={row.group}>
         {formatLag(row.lag)}
       </GroupTone>
@@ -136,7 +142,7 @@ const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
   },
   {
     id: 'worst',
-    title: words.columns.worst,
+    title: consumerTexts.columns.worst,
     widthPx: 190,
     spare: 3,
     align: 'end',
@@ -146,15 +152,15 @@ const buildColumns = (connection: string): readonly Column<ConsumerRow>[] => [
   },
   {
     id: 'age',
-    title: words.columns.age,
+    title: consumerTexts.columns.age,
     widthPx: 110,
     align: 'end',
     mono: true,
     value: row => row.lagMs,
-    hint: words.ageHint,
+    hint: consumerTexts.ageHint,
     render: row => formatDuration(row.lagMs),
   },
 ]
 
 const describeWorstPartition = ({ worstLag, worstPartition }: ConsumerRow): string =>
-  worstPartition === null || worstLag === 0 ? formatCount(worstLag) : words.worst(formatCount(worstLag), worstPartition)
+  worstPartition === null || worstLag === 0 ? formatCount(worstLag) : consumerTexts.worst(formatCount(worstLag), worstPartition)

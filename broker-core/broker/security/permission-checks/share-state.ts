@@ -9,21 +9,21 @@ interface StateRequest {
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly { readonly partition: number }[] }[]
 }
 
-/** What the results of any of the five APIs hold beside an error. */
+/** Placeholders for the other fields of a failed partition's result, for all five APIs below. */
 const noState = { stateEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: -1, stateBatches: [] }
 
-const refused = ({ topics }: StateRequest) => ({
+const buildDeniedResponse = ({ topics }: StateRequest) => ({
   results: topics.map(({ partitions, topicId }) => ({
     topicId,
     partitions: partitions.map(({ partition }) => ({ partition, ...errorFields(clusterAuthorizationFailed), ...noState })),
   })),
 })
 
-/** Only brokers talk to share coordinators. */
+/** The APIs of the share coordinator are only meant for brokers, so each needs the ClusterAction permission on the cluster. */
 export const shareStateChecks: readonly PermissionCheck[] = [
-  onCluster(initializeShareGroupState, 'clusterAction', refused),
-  onCluster(readShareGroupState, 'clusterAction', refused),
-  onCluster(writeShareGroupState, 'clusterAction', refused),
-  onCluster(deleteShareGroupState, 'clusterAction', refused),
-  onCluster(readShareGroupStateSummary, 'clusterAction', refused),
+  onCluster(initializeShareGroupState, 'clusterAction', buildDeniedResponse),
+  onCluster(readShareGroupState, 'clusterAction', buildDeniedResponse),
+  onCluster(writeShareGroupState, 'clusterAction', buildDeniedResponse),
+  onCluster(deleteShareGroupState, 'clusterAction', buildDeniedResponse),
+  onCluster(readShareGroupStateSummary, 'clusterAction', buildDeniedResponse),
 ]

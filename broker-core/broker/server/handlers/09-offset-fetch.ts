@@ -12,62 +12,69 @@ type Response = ResponseOf<typeof offsetFetch>
 type GroupRequest = Request['groups'][number]
 type GroupResponse = Response['groups'][number]
 
-const groupsSince = 8
-const groupErrorSince = 2
-const topicIdsSince = 10
+// The first version of the API that has each feature.
+const multipleGroupsVersion = 8
+const groupErrorVersion = 2
+const topicIdsVersion = 10
 
 interface Deps {
   readonly groups: Pick<GroupCoordinator, 'fetchOffsets'>
   readonly topics: TopicFinder
 }
 
-/** OffsetFetch v1-10: OFF-03, OFF-04, OFF-07, OFF-08. */
+/** Handles OffsetFetch v1-10 (OFF-03, OFF-04, OFF-07, OFF-08). `response.zero` supplies the fields that a version does not use. */
 export function offsetFetchHandler(deps: Deps): Handler<typeof offsetFetch> {
   return handler(offsetFetch, async (request, { apiVersion }) => {
     const { requireStable } = request
-    if (apiVersion >= groupsSince) {
-      const options = { requireStable, byId: apiVersion >= topicIdsSince }
+    if (apiVersion >= multipleGroupsVersion) {
+      const options = { requireStable, byId: apiVersion >= topicIdsVersion }
       const groups = await Promise.all(request.groups.map(group => fetchGroup(deps, group, options)))
       return { ...offsetFetch.response.zero, groups }
     }
+    // Older requests are about one group, and are converted to the newer form.
     const topics = request.topics?.map(topic => ({ ...topic, topicId: zeroUuid })) ?? null
     const requested: GroupRequest = { groupId: request.groupId, memberId: null, memberEpoch: -1, topics }
-    return singleGroup(requested, await fetchGroup(deps, requested, { requireStable, byId: false }), apiVersion)
+    return toSingleGroupResponse(requested, await fetchGroup(deps, requested, { requireStable, byId: false }), apiVersion)
   })
 }
 
 interface FetchOptions {
   readonly requireStable: boolean
+  /** Whether the request identifies topics by id instead of by name. */
   readonly byId: boolean
 }
 
+/** If `group.topics` is null, all committed offsets of the group are returned. */
 async function fetchGroup(deps: Deps, group: GroupRequest, { requireStable, byId }: FetchOptions): Promise<GroupResponse> {
-  const known = new Map<string, TopicAddress>()
-  const unknown: GroupResponse['topics'][number][] = []
+  const requestedTopics = new Map<string, RequestedTopic>()
+  const unknownTopicResponses: GroupResponse['topics'][number][] = []
   for (const { name, topicId, partitionIndexes } of group.topics ?? []) {
-    const topic = byId ? findTopic(deps.topics, { name, topicId }, true) : { name, topicId }
-    if (typeof topic !== 'string') known.set(topic.name, { name: topic.name, topicId, partitions: partitionIndexes })
-    else unknown.push({ name, topicId, partitions: partitionIndexes.map(index => toWire(noOffset(index, topic))) })
+    const topicOrError = byId ? findTopic(deps.topics, { name, topicId }, byId) : { name, topicId }
+    if (typeof topicOrError === 'string') {
+      const partitions = partitionIndexes.map(index => toWire(noOffset(index, topicOrError)))
+      unknownTopicResponses.push({ name, topicId, partitions })
+    } else requestedTopics.set(topicOrError.name, { name: topicOrError.name, topicId, partitions: partitionIndexes })
   }
-  const wanted: OffsetsToFetch = {
+  const offsetsToFetch: OffsetsToFetch = {
     groupId: group.groupId,
     memberId: group.memberId,
     memberEpoch: group.memberEpoch,
-    topics: group.topics && [...known.values()].map(({ name, partitions }) => ({ topic: name, partitions })),
+    topics: group.topics && [...requestedTopics.values()].map(({ name, partitions }) => ({ topic: name, partitions })),
     requireStable,
-    topicIdOf: name => (byId ? known.get(name)?.topicId : undefined) ?? deps.topics.topic(name)?.topicId,
+    // The coordinator ignores offsets that were committed for an earlier topic with the same name, but another id.
+    topicIdOf: name => (byId ? requestedTopics.get(name)?.topicId : undefined) ?? deps.topics.topic(name)?.topicId,
   }
-  const fetched = await deps.groups.fetchOffsets(wanted)
+  const fetched = await deps.groups.fetchOffsets(offsetsToFetch)
   const topics = fetched.topics.flatMap(({ topic, partitions }) => {
-    const topicId = known.get(topic)?.topicId ?? deps.topics.topic(topic)?.topicId
-    // When all offsets are requested by id, deleted topics are left out because they have none.
+    const topicId = requestedTopics.get(topic)?.topicId ?? deps.topics.topic(topic)?.topicId
+    // A deleted topic has no id any more, so a response that identifies topics by id leaves it out.
     if (byId && topicId === undefined) return []
     return [{ name: topic, topicId: topicId ?? zeroUuid, partitions: partitions.map(toWire) }]
   })
-  return { groupId: group.groupId, topics: [...topics, ...unknown], errorCode: errorCode(fetched.error) }
+  return { groupId: group.groupId, topics: [...topics, ...unknownTopicResponses], errorCode: errorCode(fetched.error) }
 }
 
-interface TopicAddress {
+interface RequestedTopic {
   readonly name: string
   readonly topicId: string
   readonly partitions: readonly number[]
@@ -82,12 +89,15 @@ const toWire = ({ partition, offset, leaderEpoch, metadata, error }: FetchedOffs
 })
 
 /** Before version 8 there is one group, and before version 2 its error is repeated in every partition. */
-function singleGroup(requested: GroupRequest, group: GroupResponse, apiVersion: number): Response {
+function toSingleGroupResponse(requested: GroupRequest, group: GroupResponse, apiVersion: number): Response {
   const isFailed = group.errorCode !== errorCode('NONE')
-  const failed = (index: number) => ({ ...toWire(noOffset(index, 'NONE')), errorCode: group.errorCode })
+  const toFailedPartition = (index: number) => ({ ...toWire(noOffset(index, 'NONE')), errorCode: group.errorCode })
   const topics =
-    isFailed && apiVersion < groupErrorSince
-      ? (requested.topics ?? []).map(({ name, partitionIndexes }) => ({ name, partitions: partitionIndexes.map(failed) }))
+    isFailed && apiVersion < groupErrorVersion
+      ? (requested.topics ?? []).map(({ name, partitionIndexes }) => ({
+          name,
+          partitions: partitionIndexes.map(toFailedPartition),
+        }))
       : group.topics.map(({ name, partitions }) => ({ name, partitions }))
   return { ...offsetFetch.response.zero, topics, errorCode: group.errorCode }
 }

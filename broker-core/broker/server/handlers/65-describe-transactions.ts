@@ -5,9 +5,9 @@ import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { describeTransactions } from '../../../kafka/protocol/messages/65-describe-transactions.ts'
 import { handler, type Handler } from '../handler.ts'
 
-type Described = ResponseOf<typeof describeTransactions>['transactionStates'][number]
+type TransactionState = ResponseOf<typeof describeTransactions>['transactionStates'][number]
 
-/** DescribeTransactions v0: TXN-16. */
+/** Handles DescribeTransactions v0 (TXN-16). */
 export function describeTransactionsHandler(deps: {
   readonly transactions: Pick<TransactionCoordinator, 'describeTransaction'>
 }): Handler<typeof describeTransactions> {
@@ -21,10 +21,11 @@ export function describeTransactionsHandler(deps: {
   }))
 }
 
-function toWire(transactionalId: string, described: DescribedTransaction | KafkaErrorName | undefined): Described {
-  if (described === undefined || typeof described === 'string') {
+/** The coordinator's result is the transaction, the name of an error, or undefined for an unknown transactional id. */
+function toWire(transactionalId: string, result: DescribedTransaction | KafkaErrorName | undefined): TransactionState {
+  if (result === undefined || typeof result === 'string') {
     return {
-      errorCode: errorCode(described ?? 'TRANSACTIONAL_ID_NOT_FOUND'),
+      errorCode: errorCode(result ?? 'TRANSACTIONAL_ID_NOT_FOUND'),
       transactionalId,
       transactionState: '',
       transactionTimeoutMs: 0,
@@ -37,11 +38,11 @@ function toWire(transactionalId: string, described: DescribedTransaction | Kafka
   return {
     errorCode: 0,
     transactionalId,
-    transactionState: described.status,
-    transactionTimeoutMs: described.timeoutMs,
-    transactionStartTimeMs: described.startMs,
-    producerId: described.producerId,
-    producerEpoch: described.producerEpoch,
-    topics: described.topics,
+    transactionState: result.status,
+    transactionTimeoutMs: result.timeoutMs,
+    transactionStartTimeMs: result.startMs,
+    producerId: result.producerId,
+    producerEpoch: result.producerEpoch,
+    topics: result.topics,
   }
 }

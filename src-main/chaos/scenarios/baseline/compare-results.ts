@@ -19,6 +19,7 @@ export interface Difference {
 const hasUniqueKeys = (entries: Entries): boolean =>
   entries.every(it => it.key !== undefined) && keepLastPerKey(entries).length === entries.length
 
+/** Compares the entries of one part. Only the expected part's `fields` are compared. */
 export function comparePart(expected: ExpectedPart, actualEntries: Entries): Difference {
   const { entries, fields, canDecrease } = expected
   const isAggregate = expected.isAggregate || revealsAggregate(expected, actualEntries)
@@ -29,7 +30,7 @@ export function comparePart(expected: ExpectedPart, actualEntries: Entries): Dif
     unmatched: unmatchedEntries,
   } = matchByContent(entries, isAggregate ? keepLastPerKey(actualEntries) : actualEntries, fields)
 
-  // An absent entry may be there with other values, which only a unique key can show.
+  // An absent entry may be in the result with other values. It can be recognized by its key, but only if the expected keys are unique.
   const unmatchedByKey = new Map(hasUniqueKeys(entries) ? unmatchedEntries.map(it => [it.key, it]) : [])
   const unexpected = new Set(unmatchedEntries)
   const difference = { missing: [] as ResultEntry[], duplicated, unclear }
@@ -46,10 +47,11 @@ export function comparePart(expected: ExpectedPart, actualEntries: Entries): Dif
 }
 
 /**
- * Whether the run shows that a part is an aggregate after all, because a key has several different values. An application that caches its
- * updates may have emitted only the final ones in both fault-free runs, but more under a fault.
+ * Whether the run shows that a part is an aggregate after all, because a key has several different values. The expected result comes from
+ * runs without faults, in which an application that caches its updates may have emitted only the final ones.
  */
 function revealsAggregate({ name, entries, fields, link }: ExpectedPart, actualEntries: Entries): boolean {
+  // `link` is set if each entry repeats the id of one input record. Such a part is not an aggregate, nor is the command's output.
   const canBeAggregate = name !== commandPart && link === undefined && hasUniqueKeys(entries)
   return canBeAggregate && findUpdates(actualEntries, fields).length > 0
 }
@@ -73,7 +75,7 @@ function matchByContent(expected: Entries, actual: Entries, fields: readonly str
     for (const surplusEntry of equalEntries.slice(expectedCount)) {
       if (expectedCount === 0) unmatchedEntries.push(surplusEntry)
       else if (expectedCount === 1) duplicated.push(surplusEntry)
-      // Among several equal entries, duplicates may make up for a loss.
+      // If several equal entries are expected, duplicates of one may hide the loss of another.
       else unclear.push(surplusEntry)
     }
   }
@@ -85,8 +87,8 @@ function matchByContent(expected: Entries, actual: Entries, fields: readonly str
 }
 
 /**
- * Counting a record twice raises a count or a sum, and losing one lowers it. `canDecrease` means that the numbers also fall without a fault,
- * so the direction proves nothing.
+ * Counting a record twice raises a count or a sum, and losing one lowers it. `canDecrease` means that the numbers also fall without a
+ * fault, so the direction proves nothing.
  */
 function classifyChanges(
   changes: readonly ChangeDirection[],

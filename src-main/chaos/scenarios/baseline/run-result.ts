@@ -1,3 +1,4 @@
+// A scenario runs an application with and without faults, and compares the results.
 // The result of a run consists of parts: the records of each output topic, or the lines that the --result command prints.
 // Each record or line becomes an *entry* with named fields. The line `42 | paid` has the fields `column 1` and `column 2`, and a record
 // with the JSON value {"id": 42} has the fields `key` and `value.id`.
@@ -7,12 +8,12 @@ import { addPart, type ScenarioFields } from '../record-fields.ts'
 
 /** A record of an output topic, or a line of the result command. */
 export interface ResultEntry {
-  /** For a line, its first column if it has several. */
+  /** The record's key. For a line, it is the first field, or the empty string if the line has only one. */
   readonly key: string | undefined
   readonly fields: ScenarioFields
   /** The fields that are strings in JSON. */
   readonly strings?: ReadonlySet<string>
-  /** Undefined for a line. */
+  /** The record with its location. Undefined for a line. */
   readonly located?: LocatedRecord
 }
 
@@ -48,6 +49,7 @@ export function parseLine(line: string): ResultEntry {
 
 function parseJsonLine(line: string): ScenarioFields {
   const fields = new Map<string, string>()
+  // This adds the whole text as the field `line`, and each of its JSON fields, such as `line.id`.
   addPart(fields, 'line', line)
   return fields
 }
@@ -60,10 +62,10 @@ function parseColumns(line: string): ScenarioFields {
   return new Map(columns.map((column, index) => [`column ${index + 1}`, column.trim()]))
 }
 
-/** Returns the names of the fields that are JSON strings in these texts of a record or line. */
+/** Returns the names of the fields that are JSON strings. `textNames` names the fields with whole JSON texts, such as `value`. */
 function findStrings(fields: ScenarioFields, textNames: readonly string[]): Set<string> {
   const stringFieldNames = new Set<string>()
-  // `addPart` parses a JSON text into fields. Only the names that it adds to the set are needed here.
+  // `addPart` writes the fields to the map, which is not needed here, and the names of the strings to the set.
   for (const textName of textNames) addPart(new Map(), textName, fields.get(textName), stringFieldNames)
   return stringFieldNames
 }
@@ -98,7 +100,7 @@ export function collectOutputs(logs: readonly TopicLog[], linkedField: string | 
   return new Map([...groupedBy(outputs, it => it.log.topic)].map(([topic, records]) => [topic, records.map(toEntry)]))
 }
 
-/** Notes when a result last changed. */
+/** Adds the time of the last change to a result. If the result command has failed, the previous parts are kept. */
 export function trackChanges(
   previous: ObservedResult | undefined,
   current: Omit<ObservedResult, 'changedMs'>,

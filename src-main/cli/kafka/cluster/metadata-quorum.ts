@@ -1,3 +1,4 @@
+// The equivalent of Kafka's kafka-metadata-quorum.sh. In a command's context, `given` has the options from the command line.
 import { unregisterController } from '../../../../broker-core/client/admin/cluster.ts'
 import { throwOnError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -40,11 +41,15 @@ export const metadataQuorum = command({
 type Partition = ResponseOf<typeof describeQuorum>['topics'][number]['partitions'][number]
 type Replica = Partition['currentVoters'][number]
 
-async function quorumOf(client: KafkaClient) {
+/** Kafka's tool prints this for a time that is not known. */
+const unknownTime = -1
+
+async function fetchQuorum(client: KafkaClient) {
   const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
   const reply = await client.retry(() => client.send(describeQuorum, body, { to: 'controller' }))
   throwOnError(reply.errorCode, { api: describeQuorum.name }, reply.errorMessage)
   const quorum = reply.topics[0]?.partitions[0]
+  // A response without the partition counts as UNKNOWN_SERVER_ERROR (-1).
   throwOnError(quorum?.errorCode ?? -1, { api: describeQuorum.name }, quorum?.errorMessage)
   return { quorum: quorum as Partition, nodes: reply.nodes }
 }
@@ -54,9 +59,9 @@ async function describe(context: Context): Promise<void> {
   if (!given.status && !given.replication)
     throw new UsageFailure('One of --status or --replication must be specified with describe sub-command')
   const client = await context.connect()
-  const { quorum, nodes } = await quorumOf(client)
+  const { quorum, nodes } = await fetchQuorum(client)
   if (given.json) return io.write(`${JSON.stringify({ clusterId: client.cluster().clusterId, ...quorum, nodes }, null, 2)}\n`)
-  if (given.replication) return io.write(replicationTable(quorum, given['human-readable'] ? Date.now() : undefined))
+  if (given.replication) return io.write(formatReplicationTable(quorum, given['human-readable'] ? Date.now() : undefined))
   const endpoints = (id: number) =>
     nodes.find(it => it.nodeId === id)?.listeners.map(it => `"${it.name}://${it.host}:${it.port}"`) ?? []
   const voters = quorum.currentVoters.map(
@@ -64,7 +69,7 @@ async function describe(context: Context): Promise<void> {
       `{"id": ${it.replicaId}, "directoryId": "${it.replicaDirectoryId}", "endpoints": [${endpoints(it.replicaId).join(', ')}]}`,
   )
   const observers = quorum.observers.map(it => `{"id": ${it.replicaId}, "directoryId": "${it.replicaDirectoryId}"}`)
-  const lag = followerLag(quorum)
+  const lag = findMaxFollowerLag(quorum)
   const lines: (readonly [string, string | number | null])[] = [
     ['ClusterId', client.cluster().clusterId],
     ['LeaderId', quorum.leaderId],
@@ -78,36 +83,40 @@ async function describe(context: Context): Promise<void> {
   await io.write(lines.map(([name, value]) => `${`${name}:`.padEnd(23)} ${value}\n`).join(''))
 }
 
-function followerLag({ currentVoters, leaderId }: Partition): { readonly records: number; readonly timeMs: number } {
+function findMaxFollowerLag({ currentVoters, leaderId }: Partition): { readonly records: number; readonly timeMs: number } {
   const leader = currentVoters.find(it => it.replicaId === leaderId)
   const slowest = [...currentVoters].sort((a, b) => a.logEndOffset - b.logEndOffset)[0]
   if (leader === undefined || slowest === undefined || slowest === leader) return { records: 0, timeMs: 0 }
   const isKnown = leader.lastCaughtUpTimestamp > 0 && slowest.lastCaughtUpTimestamp > 0
   return {
     records: leader.logEndOffset - slowest.logEndOffset,
-    timeMs: isKnown ? leader.lastCaughtUpTimestamp - slowest.lastCaughtUpTimestamp : -1,
+    timeMs: isKnown ? leader.lastCaughtUpTimestamp - slowest.lastCaughtUpTimestamp : unknownTime,
   }
 }
 
-function replicationTable({ currentVoters, observers, leaderId }: Partition, nowMs: number | undefined): string {
+/** If `nowMs` is given, times are shown relative to it. */
+function formatReplicationTable({ currentVoters, observers, leaderId }: Partition, nowMs: number | undefined): string {
   const leader = currentVoters.find(it => it.replicaId === leaderId)
-  const time = (atMs: number) => (atMs < 0 ? -1 : nowMs === undefined ? atMs : `${Math.max(0, nowMs - atMs)} ms ago`)
-  const line = (status: string) => (it: Replica) => [
-    it.replicaId,
-    it.replicaDirectoryId,
-    it.logEndOffset,
-    (leader?.logEndOffset ?? it.logEndOffset) - it.logEndOffset,
-    time(it.lastFetchTimestamp),
-    time(it.lastCaughtUpTimestamp),
+  const formatTime = (atMs: number) => {
+    if (atMs < 0) return unknownTime
+    return nowMs === undefined ? atMs : `${Math.max(0, nowMs - atMs)} ms ago`
+  }
+  const toRow = (replica: Replica, status: string) => [
+    replica.replicaId,
+    replica.replicaDirectoryId,
+    replica.logEndOffset,
+    (leader?.logEndOffset ?? replica.logEndOffset) - replica.logEndOffset,
+    formatTime(replica.lastFetchTimestamp),
+    formatTime(replica.lastCaughtUpTimestamp),
     status,
   ]
-  const head = ['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag', 'LastFetchTimestamp', 'LastCaughtUpTimestamp', 'Status']
-  const followers = currentVoters.filter(it => it !== leader).map(line('Follower'))
+  const header = ['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag', 'LastFetchTimestamp', 'LastCaughtUpTimestamp', 'Status']
+  const followers = currentVoters.filter(it => it !== leader).map(it => toRow(it, 'Follower'))
   return tabbedTable([
-    head,
-    ...(leader === undefined ? [] : [line('Leader')(leader)]),
+    header,
+    ...(leader === undefined ? [] : [toRow(leader, 'Leader')]),
     ...followers,
-    ...observers.map(line('Observer')),
+    ...observers.map(it => toRow(it, 'Observer')),
   ])
 }
 
@@ -116,10 +125,10 @@ async function removeController(context: Context): Promise<void> {
   const { 'controller-id': voterId, 'controller-directory-id': voterDirectoryId } = given
   if (voterId === undefined || voterDirectoryId === undefined)
     throw new UsageFailure('remove-controller needs --controller-id and --controller-directory-id')
-  const what = `KRaft controller ${voterId} with directory id ${voterDirectoryId}`
+  const controllerText = `KRaft controller ${voterId} with directory id ${voterDirectoryId}`
   const client = await context.connect()
   if (given['dry-run']) {
-    await io.write(`DRY RUN of removing ${what}.\n`)
+    await io.write(`DRY RUN of removing ${controllerText}.\n`)
     if (given.unregister) await io.write(`DRY RUN of unregistering KRaft controller ${voterId}\n`)
     return
   }
@@ -129,7 +138,7 @@ async function removeController(context: Context): Promise<void> {
     { to: 'controller' },
   )
   throwOnError(reply.errorCode, { api: removeRaftVoter.name }, reply.errorMessage)
-  await io.write(`Removed ${what}.\n`)
+  await io.write(`Removed ${controllerText}.\n`)
   if (given.unregister) await unregister(client, voterId, context)
 }
 
@@ -154,12 +163,12 @@ async function addController(context: Context): Promise<void> {
   const { directoryId } = parseMetaProperties(decodeText(io.readFile(metaFile)).text)
   if (directoryId === undefined) throw new CommandFailure(`No directory id found in ${metaFile}`)
   const { host, name, port, advertisedPort = port } = controllerListener
-  const what = `controller ${nodeId} with directory id ${directoryId} and endpoints: ${name}://${host}:${advertisedPort}`
-  if (given['dry-run']) return io.write(`DRY RUN of adding ${what}\n`)
+  const controllerText = `controller ${nodeId} with directory id ${directoryId} and endpoints: ${name}://${host}:${advertisedPort}`
+  if (given['dry-run']) return io.write(`DRY RUN of adding ${controllerText}\n`)
   const client = await context.connect()
   const voter = { voterId: nodeId, voterDirectoryId: directoryId, listeners: [{ name, host, port: advertisedPort }] }
   const body = { clusterId: client.cluster().clusterId, timeoutMs: 30_000, ackWhenCommitted: true, ...voter }
   const reply = await client.send(addRaftVoter, body, { to: 'controller' })
   throwOnError(reply.errorCode, { api: addRaftVoter.name }, reply.errorMessage)
-  await io.write(`Added ${what}\n`)
+  await io.write(`Added ${controllerText}\n`)
 }

@@ -1,7 +1,8 @@
+// The equivalent of Kafka's kafka-topics.sh. In a command's context, `given` has the options from the command line.
 import { createPartitions, createTopics, deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { TopicMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
-import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
+import { command, type CommandContext, chosenAction, withAllTopics } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
 import { flag, text, texts, integer } from '../../shell/options.ts'
 import { topicMatcher } from '../../shell/topic-pattern.ts'
@@ -54,22 +55,22 @@ export const topics = command({
 export function selectTopics(all: Iterable<TopicMetadata>, { given }: TopicsContext): readonly TopicMetadata[] {
   const isSelected = given.topic === undefined ? () => true : topicMatcher(given.topic)
   const isHidden = ({ name }: TopicMetadata) => given['exclude-internal'] && isInternalTopic(name)
-  const found = [...all].filter(topic => isSelected(topic.name) && !isHidden(topic))
-  return found.sort((a, b) => (a.name < b.name ? -1 : 1))
+  const selectedTopics = [...all].filter(topic => isSelected(topic.name) && !isHidden(topic))
+  return selectedTopics.sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 
 /** Throws if `--topic` matches nothing, unless `--if-exists` is set. */
-export function requireMatch(found: readonly unknown[], { given }: TopicsContext): void {
-  if (found.length === 0 && given.topic !== undefined && !given['if-exists'])
+export function requireMatch(selectedTopics: readonly unknown[], { given }: TopicsContext): void {
+  if (selectedTopics.length === 0 && given.topic !== undefined && !given['if-exists'])
     throw new CommandFailure(`Topic '${given.topic}' does not exist as expected`)
 }
 
 async function list(context: TopicsContext): Promise<void> {
-  const client = await context.connect({ topics: null })
-  const found = selectTopics(client.cluster().topics.values(), context)
-  const names = found.map(it => it.name)
+  const client = await context.connect(withAllTopics)
+  const selectedTopics = selectTopics(client.cluster().topics.values(), context)
+  const names = selectedTopics.map(it => it.name)
   if (!context.given.json) return context.io.write(`${names.join('\n')}\n`)
-  const rows = found.map(it => ({
+  const rows = selectedTopics.map(it => ({
     name: it.name,
     topicId: it.topicId,
     partitions: it.partitions.length,
@@ -88,14 +89,14 @@ async function create(context: TopicsContext): Promise<void> {
   const { given, io } = context
   const { topic: name = '', partitions, 'replication-factor': replicationFactor } = given
   const assignments = given['replica-assignment'] === undefined ? undefined : parseAssignment(given['replica-assignment'])
-  if (assignments !== undefined && (partitions ?? replicationFactor) !== undefined)
+  if (assignments !== undefined && (partitions !== undefined || replicationFactor !== undefined))
     throw new UsageFailure('Option "[replica-assignment]" can\'t be used with option "[partitions]" or "[replication-factor]"')
   if (partitions !== undefined && partitions < 1) throw new CommandFailure('The partitions must be greater than 0')
   if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > 32_767))
     throw new CommandFailure('The replication factor must be between 1 and 32767 inclusive')
   const requested = {
     name,
-    configs: configsOf(given.config),
+    configs: parseConfigs(given.config),
     ...(partitions === undefined ? {} : { partitions }),
     ...(replicationFactor === undefined ? {} : { replicationFactor }),
     ...(assignments === undefined ? {} : { assignments }),
@@ -111,13 +112,15 @@ async function create(context: TopicsContext): Promise<void> {
 const collisionWarning =
   "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both."
 
-function configsOf(pairs: readonly string[]): Readonly<Record<string, string>> {
+/** Splits each `name=value` at its first `=`, and trims both sides. */
+function parseConfigs(pairs: readonly string[]): Readonly<Record<string, string>> {
   const configs = pairs.map(pair => /^\s*([^=]+?)\s*=([^]*)$/.exec(pair))
   if (configs.includes(null))
     throw new CommandFailure('Invalid topic config: all configs to be added must be in the format "key=val".')
   return Object.fromEntries(configs.map(match => [match?.[1], match?.[2]?.trim()]))
 }
 
+/** Parses `1:2,2:3` into the broker ids of each partition: `[[1, 2], [2, 3]]`. */
 function parseAssignment(input: string): readonly (readonly number[])[] {
   const assignments = input.split(',').map(part => part.split(':').map(id => (/^\s*\d+\s*$/.test(id) ? Number(id) : Number.NaN)))
   if (assignments.flat().some(Number.isNaN))
@@ -135,25 +138,23 @@ function parseAssignment(input: string): readonly (readonly number[])[] {
 async function alter(context: TopicsContext): Promise<void> {
   const { given } = context
   if (given.partitions === undefined) throw new UsageFailure('Missing required argument "[partitions]"')
-  const client = await context.connect({ topics: null })
-  const found = selectTopics(client.cluster().topics.values(), context)
-  requireMatch(found, context)
+  const client = await context.connect(withAllTopics)
+  const selectedTopics = selectTopics(client.cluster().topics.values(), context)
+  requireMatch(selectedTopics, context)
   const assignments = given['replica-assignment'] === undefined ? undefined : parseAssignment(given['replica-assignment'])
-  for (const { name, partitions } of found) {
-    const added = assignments?.slice(partitions.length)
-    const outcome = await createPartitions(client, name, given.partitions, added === undefined ? {} : { assignments: added })
+  for (const { name, partitions } of selectedTopics) {
+    // As in Kafka's tool, the assignment lists the existing partitions too. Only the new ones are sent.
+    const partitionOptions = assignments === undefined ? {} : { assignments: assignments.slice(partitions.length) }
+    const outcome = await createPartitions(client, name, given.partitions, partitionOptions)
     expectDone(outcome, { api: 'CreatePartitions', topic: name })
   }
 }
 
 async function remove(context: TopicsContext): Promise<void> {
-  const client = await context.connect({ topics: null })
-  const found = selectTopics(client.cluster().topics.values(), context)
-  requireMatch(found, context)
-  if (found.length === 0) return
-  for (const outcome of await deleteTopics(
-    client,
-    found.map(it => it.name),
-  ))
-    expectDone(outcome, { api: 'DeleteTopics', topic: outcome.name })
+  const client = await context.connect(withAllTopics)
+  const selectedTopics = selectTopics(client.cluster().topics.values(), context)
+  requireMatch(selectedTopics, context)
+  if (selectedTopics.length === 0) return
+  const names = selectedTopics.map(it => it.name)
+  for (const outcome of await deleteTopics(client, names)) expectDone(outcome, { api: 'DeleteTopics', topic: outcome.name })
 }

@@ -6,19 +6,25 @@ import { splitScript, type Word } from './shell-words.ts'
 
 /** The options that pass a setting to kcat, Kafka's tools, Spring Boot or Docker. */
 const settingOptions = [
-  /-X\s*\$?['"]?[\w.]+=/,
-  /-b\s*\S+/,
+  /-X\s*\$?['"]?[\w.]+=/, // -X sasl.username=alice
+  /-b\s*\S+/, // -b a:9092
   /--(?:bootstrap-servers?|brokers|broker-list|command-config)[ =]/,
-  /--[\w-]+\.[\w.-]+=/,
-  /(?:-e|--env)[ =]+['"]?[A-Za-z_][\w.]*=/,
+  /--[\w-]+\.[\w.-]+=/, // --spring.kafka.client-id=billing
+  /(?:-e|--env)[ =]+['"]?[A-Za-z_][\w.]*=/, // -e KAFKA_USER=alice
 ]
+/** Any of those options, at the start of a word. */
 const knownOption = new RegExp(String.raw`(?:^|\s|\()(?:${settingOptions.map(it => it.source).join('|')})`)
 /** A line that starts with a variable, such as `export KAFKA_USER=alice`. */
 const variableLine = /^\s*(?:export\s+)?[A-Z_][A-Z0-9_]*=/
 /** A program on the same line as a variable, as in `KAFKA_OPTS=… kafka-topics.sh --list`. */
 const programAfterVariable = /[\s;](?:[\w./-]*\/)?(?:kcat|kafkacat|rpk|docker|podman|kafka-[a-z.-]+) +[-a-z]/
-/** An `export` with syntax that a `.env` file does not have: `$'…'`, joined quotes, or a further command. */
-const shellExport = /^\s*export\s+\w+=(?:\$'|'[^']*'["'\\]|(?:'[^']*'|"[^"]*"|[^\s'"])*\s*(?:;\s|&&\s)\s*[^\s#])/
+/** The values of an `export` that only a shell accepts, and a `.env` file does not. */
+const shellOnlyValues = [
+  /\$'/, // ANSI-C quoting: $'a\tb'
+  /'[^']*'["'\\]/, // joined quotes: 'a'"b"
+  /(?:'[^']*'|"[^"]*"|[^\s'"])*\s*(?:;\s|&&\s)\s*[^\s#]/, // any value and then a further command: alice && kcat -L
+]
+const shellExport = new RegExp(String.raw`^\s*export\s+\w+=(?:${shellOnlyValues.map(it => it.source).join('|')})`)
 /** `name=value` or `name: value`, but not a Windows path such as `C:\kafka`. */
 const propertyLine = /^\s*[\w.]+\s*(?:=|:(?!\\))/
 
@@ -56,7 +62,7 @@ export function readCommands(text: string): SettingsText {
   const { commands, warnings } = splitScript(text)
   const settingsByCommand = commands.map(findSettings)
   const hasSeveralAddresses = settingsByCommand.filter(hasAddress).length > 1
-  // Commands with their own addresses must not share settings, and neither must containers.
+  // A section keeps settings apart from the rest of the text. Each command with its own address needs one, and so does each container.
   const needsSection = (setting: Setting): boolean => hasSeveralAddresses || setting.isContainer === true
   const settings = settingsByCommand.flatMap((commandSettings, index) =>
     commandSettings.map(setting => (needsSection(setting) ? { ...setting, section: `command ${index + 1}` } : setting)),
@@ -137,5 +143,6 @@ function findUnsupportedLogin(word: string, option: Option, runsContainer: boole
   // Docker's `--user` is the user of the operating system.
   if (runsContainer && option.name === '--user') return undefined
   const setting = option.name.startsWith('--') ? { name: option.name, value: option.argument } : parseAssignment(word)
-  return setting !== undefined && findLoginPart(setting.name) !== undefined ? { ...setting, isUnsupported: true } : undefined
+  const namesCredential = setting !== undefined && findLoginPart(setting.name) !== undefined
+  return namesCredential ? { ...setting, isUnsupported: true } : undefined
 }

@@ -1,3 +1,5 @@
+// Converts JSON that a user has typed to Avro scalars. In `ExactJson`, a
+// number that JavaScript would alter, such as one with too many digits, is a `LongNumber` that keeps its text.
 import { bytesOfHexLiteral } from '../../../base/hex.ts'
 import { LongNumber, type ExactJson } from '../../json/exact-json.ts'
 import type { AvroType } from './avro-type.ts'
@@ -5,9 +7,9 @@ import type { AvroType } from './avro-type.ts'
 /** A scalar as Avro encodes it. An enum is the index of its symbol. */
 export type AvroScalar = null | boolean | number | bigint | string | Buffer
 
-const longMax = 2n ** 63n
+const longLimit = 2n ** 63n
 
-/** Reads JSON in the plain form: numbers as numbers, bytes as `"0x…"`. Undefined for JSON of another type. */
+/** Converts JSON without regard to a logical type. Bytes are written as `"0x…"`. Returns undefined if the JSON does not fit the type. */
 export function parsePlainScalar(type: AvroType, json: ExactJson): AvroScalar | undefined {
   switch (type.kind) {
     case 'null':
@@ -18,11 +20,12 @@ export function parsePlainScalar(type: AvroType, json: ExactJson): AvroScalar | 
       return typeof json === 'string' ? json : undefined
     case 'int': {
       const number = toInteger(json)
-      return number !== undefined && BigInt.asIntN(32, number) === number ? Number(number) : undefined
+      const fitsInt32 = number !== undefined && BigInt.asIntN(32, number) === number
+      return fitsInt32 ? Number(number) : undefined
     }
     case 'long': {
       const number = toInteger(json)
-      return number !== undefined && number >= -longMax && number < longMax ? number : undefined
+      return number !== undefined && number >= -longLimit && number < longLimit ? number : undefined
     }
     case 'float':
     case 'double':
@@ -42,14 +45,14 @@ export function parsePlainScalar(type: AvroType, json: ExactJson): AvroScalar | 
   }
 }
 
-/** Parses JSON in the notation of the logical type. Error messages are phrased to follow the value. */
+/** Converts JSON in the notation of a logical type, such as a date as text. The caller puts the value before any error's message. */
 export function parseLogicalScalar(type: AvroType, json: ExactJson): AvroScalar | undefined {
   const value = 'logical' in type ? type.logical?.parse(json) : undefined
   if (typeof value === 'bigint' && BigInt.asIntN(64, value) !== value) throw new Error('is out of range')
   return value
 }
 
-/** Accepts `5.0` and `1e3` too. */
+/** Returns undefined unless the JSON is a whole number, which may be written like `5.0` or `1e3`. */
 function toInteger(json: ExactJson): bigint | undefined {
   if (typeof json === 'number') return Number.isInteger(json) ? BigInt(json) : undefined
   if (!(json instanceof LongNumber)) return undefined
@@ -62,5 +65,6 @@ function toFloat(json: ExactJson, kind: 'float' | 'double'): number | undefined 
   if (json === 'NaN' || json === 'Infinity' || json === '-Infinity') return Number(json)
   const number = json instanceof LongNumber ? Number(json.text) : json
   if (typeof number !== 'number') return undefined
-  return Number.isFinite(kind === 'float' ? Math.fround(number) : number) ? number : undefined
+  const isInRange = Number.isFinite(kind === 'float' ? Math.fround(number) : number)
+  return isInRange ? number : undefined
 }

@@ -1,6 +1,7 @@
+// The syntax tree of a .proto file, which keeps its declarations as they are written.
 import type { ProtoRange, ProtoTokens } from './proto-tokens.ts'
 
-/** An option's value as written: a string, an identifier or number, a message literal, or a list. */
+/** An option's value: a string (`text`), an identifier or number (`plain`), a message literal (`members`), or a list. */
 export type OptionValue =
   | { readonly kind: 'text'; readonly text: string }
   | { readonly kind: 'plain'; readonly text: string }
@@ -16,6 +17,7 @@ export interface ProtoOption {
 /** A field number, an inclusive range of numbers, or a field name. */
 export type Reserved = number | readonly [from: number, to: number] | string
 
+/** A declaration with its position in the file's text. */
 interface Ranged {
   readonly range: ProtoRange
 }
@@ -46,11 +48,13 @@ export interface DocumentEnum extends Ranged {
   readonly name: string
   readonly visibility?: Visibility | undefined
   readonly options: readonly ProtoOption[]
+  /** One list for each `reserved` statement. */
   readonly reserved: readonly (readonly Reserved[])[]
   readonly values: readonly Pick<DocumentField, 'name' | 'number' | 'options'>[]
 }
 
 export interface DocumentExtend {
+  /** The name of the message that is extended. */
   readonly of: string
   readonly fields: readonly DocumentField[]
 }
@@ -92,7 +96,7 @@ export interface ProtoDocument extends Definitions {
   readonly services: readonly DocumentService[]
 }
 
-/** The words that may follow `import`, in the order in which a file lists them. */
+/** The words that may follow `import`, in the order in which a file lists them. The empty string stands for a plain import. */
 export const importKinds = ['', 'public', 'weak', 'option'] as const
 
 /** The highest number that a field can have. */
@@ -100,16 +104,17 @@ export const numberMax = 536_870_911
 
 /** Formats a field's type as declared: `repeated string`, `map<string, Item>`. */
 export function declaredType({ label, type, keyType }: DocumentField): string {
-  return `${label === undefined ? '' : `${label} `}${keyType === undefined ? type : `map<${keyType}, ${type}>`}`
+  const typeText = keyType === undefined ? type : `map<${keyType}, ${type}>`
+  return label === undefined ? typeText : `${label} ${typeText}`
 }
 
 export const inFileOrder = <T extends Ranged>(parts: readonly T[]): readonly T[] =>
   parts.toSorted((a, b) => a.range.from - b.range.from)
 
-/** Parses a dotted name, which may have spaces around its dots. */
-export function parseDottedName(tokens: ProtoTokens, what: string): string {
+/** Parses a name such as `.shop.Order`, which may have spaces around its dots. `expected` describes it in the error if it is missing. */
+export function parseDottedName(tokens: ProtoTokens, expected: string): string {
   let name = tokens.skip('.') ? '.' : ''
-  name += tokens.word(what)
-  while (tokens.skip('.')) name += `.${tokens.word(what)}`
+  name += tokens.word(expected)
+  while (tokens.skip('.')) name += `.${tokens.word(expected)}`
   return name
 }

@@ -16,7 +16,7 @@ export const isSpringSchemaHeader = (header: LogHeader): boolean => matchHeader(
 
 const isContentType = ({ name }: LogHeader): boolean => name === springHeaderName
 
-/** Only values have a content type. */
+/** Reads which schema the headers name (the "framing"). Returns undefined for a key, because the content type describes the value. */
 export function readSpringFraming(part: 'key' | 'value', headers: readonly LogHeader[]): Framing | undefined {
   const header = part === 'value' ? headers.findLast(isContentType) : undefined
   const match = header === undefined ? null : matchHeader(header)
@@ -28,6 +28,7 @@ export function readSpringFraming(part: 'key' | 'value', headers: readonly LogHe
     schema: versionKey(subject, Number(version)),
     name: `schema ${subject}.v${version}`,
     isInHeaders: true,
+    // The value has no prefix, so its data starts at the first byte.
     start: 0,
   }
 }

@@ -2,7 +2,7 @@
 // 1. Read the activity of the clients. It is only known for the local cluster (`host`), or behind Brokerbench's proxy.
 // 2. Collect the state of the cluster, and run the checks of clients.
 // 3. Run the checks of groups, on the offsets that the sampler polls in the background.
-// 4. Rank the drafts that all checks have returned, and turn them into findings.
+// 4. Merge and rank the drafts (preliminary findings) that all checks have returned, and turn them into findings.
 // The UI evaluates the recent activity (scope `recent`), and tests evaluate everything since the last reset (scope `all`).
 import { isDeepStrictEqual } from 'node:util'
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
@@ -92,9 +92,10 @@ export class ConnectionFindings {
     return (await this.#evaluateRecent()).diagnosis
   }
 
-  /** The verdict is null for a topic that is not known yet. */
+  /** Diagnoses one topic. The result is empty, with no verdict, for a topic that is not known yet. */
   async ofTopic(name: string): Promise<Diagnosis> {
     const { sampler } = this.#sources.monitor
+    // Tell the sampler that the topic is on screen, so that it is sampled first.
     sampler.show({ topics: [name] })
     const evaluation = await this.#evaluateRecent()
     const { cluster } = evaluation
@@ -127,7 +128,9 @@ export class ConnectionFindings {
   #chooseEvaluationIntervalMs(availability: Availability): number {
     const hasAvailabilityChanged = !isDeepStrictEqual(availability, this.#lastEvaluation?.availability)
     if (hasAvailabilityChanged) return freshMs
-    return Math.max(freshMs, 1.5 * this.#sources.monitor.sampler.surveyIntervalMs())
+    // This is how often the sampler recomputes its cluster-wide totals. It is 0 in a small cluster, where every poll does that.
+    const totalsIntervalMs = this.#sources.monitor.sampler.surveyIntervalMs()
+    return Math.max(freshMs, 1.5 * totalsIntervalMs)
   }
 
   /** The findings from a fresh sample and from all client activity since the last reset. */
@@ -135,12 +138,14 @@ export class ConnectionFindings {
     const { host, monitor } = this.#sources
     const areAllRunning = host?.view.value.brokers.every(it => it.state === 'running') ?? true
     await waitForFreshSample(monitor, areAllRunning ? sampleTimeoutMs : sampleTimeoutWhileDownMs)
+    // Drop the cached client activity, so that it is read again.
     host?.traffic.expire()
     this.#proxyTraffic()?.expire()
     return (await this.#evaluate('all')).diagnosis.findings
   }
 
   async ofGroup(group: string): Promise<GroupDiagnosis | null> {
+    // The checks of groups run as part of an evaluation, so `of` calls `refresh` to bring them up to date.
     const refresh = (isForced: boolean) => this.#evaluateRecent(isForced ? 0 : openGroupFreshMs)
     return await this.#groupFindings.of(group, refresh)
   }
@@ -154,7 +159,7 @@ export class ConnectionFindings {
     return this.#groupFindings.isChecked(group)
   }
 
-  /** Null if the clients of this connection cannot be observed. */
+  /** Summarizes which client activity has been observed. Null if the clients of this connection cannot be observed. */
   async coverage(): Promise<DiagnosisScope | null> {
     const activity = await this.#findTraffic()?.activity('all')
     return activity === undefined ? null : summarizeScope(activity)
@@ -206,7 +211,10 @@ export class ConnectionFindings {
     })
   }
 
-  /** Resetting the client activity also clears the held hints. */
+  /**
+   * Keeps reporting hints, the findings of the lowest level, for a while after they were last detected, so that they don't flap.
+   * Resetting the client activity changes `sinceMs`, and clears them.
+   */
   #holdHints(drafts: readonly Draft[], { asOfMs, sinceMs }: ClientActivity): Draft[] {
     if (sinceMs !== this.#hintState.sinceMs) this.#hintState = { sinceMs, steady: new SteadyHints() }
     return this.#hintState.steady.update(drafts, asOfMs)
@@ -216,12 +224,13 @@ export class ConnectionFindings {
     if (activity === undefined) return []
     const topics = await this.#describeTopics(activity)
     const { host, nowMs } = this.#sources
+    // An "odd" record has an unexpected format. The inspector knows those among the records that it has read.
     const oddRecords = this.#recordInspector ?? noOddRecords
     const context = createClientContext(activity, { topics, seesAllClients: host !== undefined, oddRecords })
     // The positions at which consumers keep retrying or have disconnected. Their records are read, in case one is malformed.
-    const stops = [...findRetryLoops(context), ...findExits(context)]
-    await this.#recordInspector?.inspect(stops, inspectionTimeoutMs[scope])
-    const oddRecordsAtStops = stops.flatMap(it => oddRecords.at(it) ?? [])
+    const stopPositions = [...findRetryLoops(context), ...findExits(context)]
+    await this.#recordInspector?.inspect(stopPositions, inspectionTimeoutMs[scope])
+    const oddRecordsAtStops = stopPositions.flatMap(it => oddRecords.at(it) ?? [])
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
     const draftLists = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, oddRecordsAtStops)]
     const cumulative = scope === 'recent' ? await this.#loadCumulative(context) : undefined

@@ -1,27 +1,30 @@
 // Masks messages of HL7 v2. A message has one segment per line, which is a name followed by fields, as in
 // `PID|1||4711||Doe^Jane`. A field is named after its segment and position, so `Doe^Jane` is `PID-5`. Its components, `Doe` and
-// `Jane`, are masked separately, and all separators stay. `node.member` returns the node of a field, which decides whether its values are masked.
+// `Jane`, are masked separately, and all separators stay.
+// A `FieldNode` stands for one field path, and replaces its values if a rule says so. `node.member(name)` returns the node of a child.
 import type { FieldNode } from '../survey/field-node.ts'
 import { maskText } from './mask-json.ts'
 
-/** Matches the standard escape sequences, which stay, and captures the text between the encoding characters. */
+/** Matches either an escape sequence such as `\F\`, which stays, or the text between the separators `^`, `~`, `\` and `&`. */
 const textPattern = /\\(?:[EFHNRST]|\.br)\\|(?<text>[^^~\\&]+)/g
-/** A header segment with the standard encoding characters. */
+/** The start of a header segment that declares the standard separators: `MSH|^~\&|`. `\uFEFF` is a byte order mark. */
 const messageStart = /^\uFEFF?(?:MSH|FHS|BHS)\|\^~\\&#?\|/
 const segmentNameChars = 3
-/** The `depth` of a field below the record's value. */
+/** How deeply a field is nested in the record's value. `maskText` needs this for JSON that a field may contain. */
 const fieldDepth = 1
+/** A segment's name and first separator, such as `PID|`. */
 const segmentStart = /^\uFEFF?[A-Z][A-Z\d]{2}\|/
 
 const date = String.raw`(?<year>(?:19|20)\d\d)(?<month>\d\d)(?<day>\d\d)`
 const clock = String.raw`(?<hour>\d\d)(?<minute>\d\d)(?<second>\d\d(?:\.\d{1,4})?)?(?<zone>[+-][01]\d(?:00|30|45))?`
+/** A date with an optional time and zone, such as `19800131` or `19800131235900+0100`. */
 const timePattern = new RegExp(`^${date}(?:${clock})?$`)
 
 /** Masks a message of HL7 v2 by its fields, such as `PID-5`. Returns undefined for other text. */
 export function maskHl7(hl7Text: string, node: FieldNode): string | undefined {
   if (!messageStart.test(hl7Text)) return undefined
-  // The kind of the first line break is taken to end all segments. Any other kind is part of a text. Splitting there could make
-  // a private word look like the name of a segment, which is not masked.
+  // The first line break (CR, LF or CRLF) determines how all segments end. Other line breaks belong to a field's text: splitting there
+  // could make a private word look like the name of a segment, and such names are not masked.
   const terminator = /\r\n?|\n/.exec(hl7Text)?.[0] ?? '\r'
   const maskLine = (line: string) => (segmentStart.test(line) ? maskSegment(line, node) : maskWrappedLine(line, node))
   return hl7Text.split(terminator).map(maskLine).join(terminator)
@@ -51,14 +54,14 @@ function maskField(field: string, node: FieldNode, name: string): string {
 
 /** Returns undefined to keep the component. */
 function maskComponent(text: string, node: FieldNode): string | undefined {
-  // Even a time is first masked as it is written, so that other fields are searched for copies with that spelling.
+  // Masking also remembers the value, to find copies of it in other fields. So even a time is first masked in its original spelling.
   const masked = maskText(text, node, fieldDepth)
   const time = timePattern.exec(text)?.groups
   if (masked === undefined || time === undefined) return masked
   return maskTime(time, node) ?? masked
 }
 
-/** Masks a time such as `19800131` in its ISO 8601 form, so that the pseudonym is a valid time. Returns undefined if it is not. */
+/** Masks a time such as `19800131` in its ISO 8601 form, so that the pseudonym is a valid time. Returns undefined if that fails. */
 function maskTime(time: Partial<Record<string, string>>, node: FieldNode): string | undefined {
   const maskedIsoTime = node.visitValue(formatIsoTime(time), 'text')
   if (maskedIsoTime === undefined) return undefined

@@ -58,6 +58,7 @@ const nameRules: readonly { readonly pattern: RegExp; readonly sign: PrivacySign
   },
   { pattern: endingIn('user ?name|login'), sign: signCoveringNested('id', 'a person') },
   {
+    // A plain `name` counts only at the top of the value, or in the `before` or `after` row of a Debezium event.
     pattern: endingIn(
       `(?:first|last|middle|given|family|full|maiden|nick|sur|display|${personWords}) ?name|^value (?:before |after )?name`,
     ),
@@ -81,6 +82,7 @@ const nameRules: readonly { readonly pattern: RegExp; readonly sign: PrivacySign
 /** Converts `value.billingAddress.zip_code` to `value billing address zip code`. */
 export const toWords = (field: string): string =>
   field
+    // Insert a space where a capital or a digit follows a lower-case letter.
     .replace(/(?<=[a-z])(?=[A-Z\d])/g, ' ')
     .toLowerCase()
     .replace(/[^a-z\d]+/g, ' ')
@@ -111,7 +113,7 @@ const idNamePattern = endingIn(`u?u?ids?|keys?|ref|reference|code|number|no|nr|s
 /** Fields that get a date as their pseudonym. */
 const dateNamePattern = endingIn('at|time|timestamp|ts(?: [mun]s)?|date')
 
-/** Fields whose times are shifted, if times are. */
+/** Fields that hold the time of an event, such as `createdAt` or `ts_ms`. Masking can shift all such times by the same amount. */
 const eventTimeNamePattern = endingIn(
   'at|on|(?:time|timestamp|date|ts|epoch)(?: unix)?(?: [mun]s| millis| micros| nanos?| seconds| utc)?|created|updated|modified|expires|start|end|since|until',
 )
@@ -144,7 +146,7 @@ const rangesByName: readonly { readonly pattern: RegExp; readonly range: readonl
   { pattern: /\.(?:lon|lng|longitude)$/i, range: [-179, 179] },
 ]
 
-/** Returns the valid integers for a part of a date or a location. */
+/** Returns the integers from which a pseudonym is chosen for a part of a date or a location, so that it stays valid. */
 export const findValidRange = (field: string): readonly [low: number, high: number] | undefined =>
   rangesByName.find(({ pattern }) => pattern.test(field))?.range
 

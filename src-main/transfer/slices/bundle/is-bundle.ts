@@ -1,18 +1,24 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 
-/** Detects a bundle by its extension or, since ticket systems rename attachments, by the magic bytes of zip and gzip. */
+const zipMagic = 'PK\u0003\u0004'
+const gzipMagic = '\u001f\u008b'
+
+/**
+ * Whether a file is a bundle: an archive with records that Brokerbench has exported. Issue trackers rename attachments, so any zip or gzip
+ * file counts, whatever its extension. A path that cannot be read is judged by its name.
+ */
 export function isBundle(path: string): boolean {
   try {
     if (!statSync(path).isFile()) return false
     if (/\.(bundle|tar)$/.test(path)) return true
-    const beginning = beginningOf(path)
-    return beginning === 'PK\u0003\u0004' || beginning.startsWith('\u001f\u008b')
+    const firstBytes = readFirstBytes(path)
+    return firstBytes === zipMagic || firstBytes.startsWith(gzipMagic)
   } catch {
     return path.endsWith('.bundle')
   }
 }
 
-function beginningOf(path: string): string {
+function readFirstBytes(path: string): string {
   const file = openSync(path, 'r')
   try {
     const bytes = Buffer.alloc(4)

@@ -8,7 +8,7 @@ import { partitionName } from '../../../common/topics/partition-name.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import { usePaged } from '../../../widgets/layout/use-paged.tsx'
-import { type StripCell, buildCells, comesBack, countByStatus, type RecordStatus } from './flight.ts'
+import { type StripCell, buildCells, comesBack as keepsBeingRedelivered, countByStatus, type RecordStatus } from './flight.ts'
 import { texts } from './texts.ts'
 import styles from './share.module.css'
 
@@ -25,23 +25,25 @@ type OpenRecord = (record: PartitionPosition) => void
 const tallStripsMax = 3
 /** Until the user expands the list, only this many of the busiest partitions are shown. */
 const collapsedStripsMax = 6
-/** In Kafka's terms: acquired, acknowledged, available and archived. */
+/** The states that a summary counts. In Kafka's terms, they are acquired, acknowledged, available and archived. */
 export const countedStatuses = ['held', 'done', 'waiting', 'dropped'] as const
-/** Ensures that no state is conveyed by color alone. Available records are outlined, and acquired ones are filled. */
+/** The sign in a cell, so that no state is conveyed by colour alone. Available and acquired records differ by outline and fill. */
 export const signs: Readonly<Record<RecordStatus, string>> = { held: '', waiting: '', done: '✓', dropped: '×', empty: '·' }
 
 const activityRanks = { unknown: 0, idle: 1, hasRecords: 2, hasRedeliveries: 3 }
+/** The width of a cell, in percent of its strip. */
 const cellWidthPercent = 2
 
 /** Ranks how busy a partition is. The ranks are coarse, so that the set of visible partitions doesn't change with every poll. */
 function rankActivity({ flight }: PartitionStrip): number {
   if (flight === undefined) return activityRanks.unknown
-  const hasRepeatedDeliveries = flight.runs.some(comesBack)
-  if (hasRepeatedDeliveries) return activityRanks.hasRedeliveries
-  return flight.readableEndOffset > flight.startOffset ? activityRanks.hasRecords : activityRanks.idle
+  // A run is a range of offsets in the same state.
+  if (flight.runs.some(keepsBeingRedelivered)) return activityRanks.hasRedeliveries
+  const hasUnfinishedRecords = flight.readableEndOffset > flight.startOffset
+  return hasUnfinishedRecords ? activityRanks.hasRecords : activityRanks.idle
 }
 
-/** Draws a strip of records for each partition. The table below offers the same records to keyboard users. */
+/** Draws a strip of records for each partition. The table below it on the page offers the same records to keyboard users. */
 export function Strips({ strips, onOpen }: { readonly strips: readonly PartitionStrip[]; readonly onOpen: OpenRecord }) {
   const [showsAll, setShowsAll] = useState(false)
   const busiestStrips = new Set(strips.toSorted((a, b) => rankActivity(b) - rankActivity(a)).slice(0, collapsedStripsMax))

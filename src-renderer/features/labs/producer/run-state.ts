@@ -1,3 +1,5 @@
+// The state of the producer lab, in which the user changes the settings of a running producer and watches the effect. The lab streams
+// about ten items per second, each with the current measurements (`figures`), such as the latency.
 import { create } from 'zustand'
 import type { ProducerFigures, ProducerLabItem } from '../../../../src-main/contract/views/lab-producer.ts'
 import type { ChartPoint, TimeRange } from '../../../charts/series.ts'
@@ -15,7 +17,9 @@ export interface RunState {
   /** Why the run ended. */
   readonly reason: string
   readonly settings: ProducerLabInput
+  /** The latest item. */
   readonly item: ProducerLabItem | undefined
+  /** The figures of the last `historyMs`, for the charts. */
   readonly history: readonly FiguresPoint[]
   /** The times at which settings changed, for the chart markers. */
   readonly changes: readonly number[]
@@ -26,7 +30,7 @@ export interface RunState {
 const historyMs = 30_000
 const pointEveryMs = 500
 /** For this long after a settings change, the figures still include records from before it. */
-const settledMs = 4_000
+const settlingMs = 4_000
 
 export const runAgain = (): void => useRunState.setState(({ run }) => ({ run: run + 1 }))
 
@@ -35,11 +39,12 @@ export const initialRunState = { phase: 'starting', reason: '', item: undefined,
 
 export const useRunState = create<RunState>(() => ({ run: 1, settings: slowSettings, tried: {}, ...initialRunState }))
 
+/** Returns the changes to the state for a new item. At most every `pointEveryMs`, its figures are also recorded. */
 export function applyLabItem(state: RunState, item: ProducerLabItem, nowMs: number): Partial<RunState> {
-  const last = state.history.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY
-  if (nowMs - last < pointEveryMs) return { phase: 'running', item }
+  const lastPointMs = state.history.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY
+  if (nowMs - lastPointMs < pointEveryMs) return { phase: 'running', item }
   const isKept = (atMs: number) => atMs > nowMs - historyMs
-  const isSettled = item.figures.latencyMs !== null && nowMs - (state.changes.at(-1) ?? 0) >= settledMs
+  const isSettled = item.figures.latencyMs !== null && nowMs - (state.changes.at(-1) ?? 0) >= settlingMs
   return {
     phase: 'running',
     item,

@@ -6,7 +6,7 @@ import type { SelectHow } from './use-row-selection.ts'
 import table from '../../../widgets/table/table.module.css'
 import styles from './grid.module.css'
 
-/** The cell under the pointer. */
+/** The part of a row that the user has right-clicked. */
 export interface RowPart {
   readonly column: string
   /** The position of the pointer in the text of the value, or null if the browser does not know it. */
@@ -20,8 +20,10 @@ export interface MessageRowProps {
   readonly px: number
   readonly from: 'top' | 'bottom'
   readonly columns: readonly Column<RecordRow>[]
+  /** The CSS `grid-template-columns`. */
   readonly template: string
   readonly isSelected: boolean
+  /** Whether the user has marked the record for a comparison. */
   readonly isMarked: boolean
   /** A stable ref, so that a row re-renders only when its own data changes. */
   readonly actions: RefObject<{
@@ -30,11 +32,15 @@ export interface MessageRowProps {
   }>
 }
 
+/** One record in the table of a topic's messages. */
 export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const { row, columns, actions } = props
+  // `poison` is set for a key or value that does not have the topic's format.
+  const isPoison = (row.value?.poison ?? row.key?.poison) !== undefined
   return (
     <div
       role="row"
+      // ARIA counts from 1, and the header is the first row.
       aria-rowindex={props.index + 2}
       aria-selected={props.isSelected}
       className={classes(
@@ -42,12 +48,12 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         styles.row,
         row.transaction === 'aborted' && styles.aborted,
         row.damage !== undefined && styles.damaged,
-        (row.value?.poison ?? row.key?.poison) !== undefined && styles.poison,
+        isPoison && styles.poison,
         props.isMarked && styles.marked,
       )}
       style={{ [props.from]: props.px, gridTemplateColumns: props.template }}
-      onClick={event => actions.current.select(row, event.shiftKey ? 'run' : event.ctrlKey || event.metaKey ? 'toggle' : 'only')}
-      onContextMenu={event => actions.current.menu(row, partUnder(event))}
+      onClick={event => actions.current.select(row, chooseSelectMode(event))}
+      onContextMenu={event => actions.current.menu(row, findClickedPart(event))}
     >
       <Cells row={row} columns={columns} />
     </div>
@@ -68,23 +74,33 @@ const Cells = memo(function Cells({ row, columns }: Pick<MessageRowProps, 'row' 
   ))
 })
 
-function partUnder(event: MouseEvent): RowPart | null {
+/** Shift selects a range of rows (`run`), and Ctrl or Cmd adds or removes one. */
+function chooseSelectMode(event: MouseEvent): SelectHow {
+  if (event.shiftKey) return 'run'
+  return event.ctrlKey || event.metaKey ? 'toggle' : 'only'
+}
+
+function findClickedPart(event: MouseEvent): RowPart | null {
   const cell = (event.target as Element).closest('[data-column]')
   const column = cell?.getAttribute('data-column')
   if (cell === null || column === null || column === undefined) return null
+  // If the cell shows the value field by field, `data-at` is the position of each field in the value's text.
   const field = (event.target as Element).closest('[data-at]')
-  return { column, at: field === null ? textBefore(cell, event.clientX, event.clientY) : Number(field.getAttribute('data-at')) }
+  return {
+    column,
+    at: field === null ? findTextPosition(cell, event.clientX, event.clientY) : Number(field.getAttribute('data-at')),
+  }
 }
 
-/** The text of a cell can consist of several elements, since matches are highlighted. */
-function textBefore(cell: Element, x: number, y: number): number | null {
+/** Converts a point to a position in the value's text. It measures a DOM range, because highlights split that text into elements. */
+function findTextPosition(cell: Element, x: number, y: number): number | null {
   const caret = document.caretPositionFromPoint?.(x, y)
   const text = cell.querySelector('[data-text]')
   if (caret === null || caret === undefined || text === null || !text.contains(caret.offsetNode)) return null
   const range = document.createRange()
   range.setStart(text, 0)
   range.setEnd(caret.offsetNode, caret.offset)
-  // A cell whose match is far in starts mid-text, after an ellipsis.
-  const cut = Number((text as HTMLElement).dataset['text'])
-  return range.toString().length + (cut > 0 ? cut - 1 : 0)
+  // To show a late search match, a cell replaces the start of the text with one ellipsis. `data-text` says how much it has omitted.
+  const omittedChars = Number((text as HTMLElement).dataset['text'])
+  return range.toString().length + (omittedChars > 0 ? omittedChars - 1 : 0)
 }

@@ -24,7 +24,7 @@ export interface RemainingFields {
 
 /**
  * Returns the fields of a row's value that have no column of their own. During a search, they start at the first field that matches
- * `highlight`. `redundantFields` are left out too, unless they match.
+ * `highlight`. `redundantFields`, which are empty or repeat a column, are left out too, unless they match.
  * Returns null if the raw text is more useful: if no field has a column, or if the match spans several fields.
  */
 export function remainingFields(
@@ -34,13 +34,14 @@ export function remainingFields(
   redundantFields: readonly string[] = [],
 ): RemainingFields | null {
   if (row.value === null || fieldsWithColumns.length === 0 || readTopLevelFields(row) === null) return null
+  // The text that a field's own column would show: null if the value lacks the field, `unknownCellText` if it may have been cut off.
   const cellText = (name: string) => firstFieldText(row, name)
   const matches = (text: string | null | undefined) => highlight !== null && (text ?? '').search(highlight) >= 0
   const filledColumns = fieldsWithColumns.filter(name => cellText(name) !== null && cellText(name) !== unknownCellText)
   const fieldMatches = (name: string) => matches(name) || matches(cellText(name))
-  const omittedFields = redundantFields.filter(name => cellText(name) !== null && !fieldMatches(name))
+  const unmatchedRedundantFields = redundantFields.filter(name => cellText(name) !== null && !fieldMatches(name))
   const repeatsKey = (name: string) => cellText(name) === row.key?.text
-  const isLeftOut = (name: string) => filledColumns.includes(name) || omittedFields.includes(name) || repeatsKey(name)
+  const isLeftOut = (name: string) => filledColumns.includes(name) || unmatchedRedundantFields.includes(name) || repeatsKey(name)
   const fields = flattenFields(row.value.text, isLeftOut)
 
   const firstMatchIndex = fields.findIndex(({ label, text }) => matches(label) || matches(text))

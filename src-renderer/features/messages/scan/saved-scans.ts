@@ -1,3 +1,4 @@
+// Keeps scans (searches through a topic's records) across a page reload, by converting them to and from text for session storage.
 import { totals, type ScanState, type ScanRequest, type ScanRun } from './scan-state.ts'
 
 /** The most matches per scan that survive a reload. */
@@ -12,21 +13,22 @@ interface SavedScan {
 
 /** Serializes the scans before a page reload. A running scan is saved as interrupted, and can be resumed. */
 export function scansToText(runs: ReadonlyMap<string, ScanRun>): string {
-  let left = charsMax
-  const kept: [string, SavedScan][] = []
+  let charsLeft = charsMax
+  const savedEntries: [string, SavedScan][] = []
+  // If not all scans fit, the last ones in the map take priority.
   for (const [key, run] of [...runs].reverse()) {
-    const entry: [string, SavedScan] = [key, interrupted(run)]
+    const entry: [string, SavedScan] = [key, toSavedScan(run)]
     const chars = JSON.stringify(entry).length
-    if (chars > left) continue
-    left -= chars
-    kept.unshift(entry)
+    if (chars > charsLeft) continue
+    charsLeft -= chars
+    savedEntries.unshift(entry)
   }
-  return JSON.stringify(kept)
+  return JSON.stringify(savedEntries)
 }
 
-function interrupted({ request, state }: ScanRun): SavedScan {
+function toSavedScan({ request, state }: ScanRun): SavedScan {
   const isRunning = state.phase.kind === 'running'
-  // Rows are in the order of time, whatever the direction of the search.
+  // Keep the matches that were found first. Rows are always sorted oldest first, so a search from the newest record has them at the end.
   const rows = request.start.kind === 'newest' ? state.rows.slice(-rowsSavedMax) : state.rows.slice(0, rowsSavedMax)
   return {
     request,
@@ -35,13 +37,14 @@ function interrupted({ request, state }: ScanRun): SavedScan {
       rows,
       lostRows: state.lostRows + state.rows.length - rows.length,
       ...(isRunning ? { phase: { kind: 'ended', reason: 'reloaded', message: null } } : {}),
+      // `before` has the counts of a scan's earlier runs, and `now` those of the current run. After the reload, all runs are earlier ones.
       before: totals(state),
       now: { ...totals(state), offsetsDone: 0, scanned: 0, bytes: 0, tookMs: 0 },
     },
   }
 }
 
-/** Restores scans from their text. Other text is ignored. */
+/** Restores the result of `scansToText`. Returns no scans if the text has any other shape. */
 export function scansFromText(text: string | null): Map<string, ScanRun> {
   try {
     const parsed = JSON.parse(text ?? '[]') as [string, SavedScan][]

@@ -1,3 +1,4 @@
+// Chooses the fields for the statistics panel of the Messages view. A field is named by a path, such as `value.total` or `headers.source`.
 import { formatPath, tryParsePath } from '../../../../src-main/shared/fields/field-path.ts'
 import { listFieldPaths } from '../../../../src-main/shared/fields/field-sample.ts'
 import { formatField, parseField, resolveField } from '../../../../src-main/shared/fields/record-field.ts'
@@ -5,34 +6,45 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { FieldHint } from '../../../../src-main/contract/views/search.ts'
 import { headerField, payloadField, type StatsTarget } from '../../../common/records/stats-target.ts'
 
-const fieldsOfColumns = new Map([
+const fieldsByBuiltInColumn = new Map([
   ['time', 'timestamp'],
   ['producer', 'producerId'],
   ...['partition', 'offset', 'key', 'value', 'headers', 'size', 'leaderEpoch', 'compression'].map(id => [id, id] as const),
 ])
 
-/** Returns the field behind a column of the message list, if it has statistics. */
+/**
+ * Returns the field behind a column of the message list, if it has statistics. Apart from the built-in ones, a column's id is one of:
+ * - `first NAME`: an automatic column for a top-level field of the value.
+ * - `field PATH` or `query PATH`: a column that the user has added, or that the query names. PATH may start with `header:` or `key:`.
+ */
 export function fieldOfColumn(id: string): string | undefined {
   const [, kind, name = ''] = /^(first|field|query) (.*)$/s.exec(id) ?? []
-  if (kind === undefined) return fieldsOfColumns.get(id)
+  if (kind === undefined) return fieldsByBuiltInColumn.get(id)
   if (kind === 'first') return formatPath(['value', name])
   if (name.startsWith('header:')) return headerField(name.slice('header:'.length))
   return name.startsWith('key:') ? payloadField('key', name.slice('key:'.length)) : payloadField('value', name)
 }
 
-/** Gives every spelling of a field the one that the panel suggests. An invalid path stays, so that the scan reports its error. */
+/** Normalizes a path, such as `total` to `value.total`. An invalid path stays as it is, so that the scan reports its error. */
 export function toFullPath(text: string): string {
   const path = tryParsePath(text)
+  // For invalid text, the result is the position of the error.
   if (typeof path === 'number' || path.length === 0) return text
   const field = resolveField(path)
   if (field.root === 'header') return formatPath(['headers', field.name])
+  // Keys and values have `steps` that lead into them. Metadata, such as `partition`, has none.
   return 'steps' in field ? formatPath([field.root, ...field.steps]) : formatField(field)
 }
 
-/** Returns the target with the suggested field, or undefined if the hint has none or is about the search. */
+/**
+ * A hint suggests a replacement for a field, for example a misspelled one. This applies it to the field that the panel summarizes
+ * (`field`) or groups by (`by`). Returns undefined if the hint has no suggestion, or is about neither of the two.
+ */
 export function applyHint(target: StatsTarget, { field, suggestion }: FieldHint): StatsTarget | undefined {
-  const role = (['field', 'by'] as const).find(it => target[it] !== undefined && formatField(parseField(target[it])) === field)
-  return role === undefined || suggestion === null ? undefined : { ...target, [role]: toFullPath(suggestion) }
+  const hintedProperty = (['field', 'by'] as const).find(
+    it => target[it] !== undefined && formatField(parseField(target[it])) === field,
+  )
+  return hintedProperty === undefined || suggestion === null ? undefined : { ...target, [hintedProperty]: toFullPath(suggestion) }
 }
 
 const sampleRows = 50
@@ -40,8 +52,8 @@ const sampleRows = 50
 /** The fields that the panel suggests: those of every record, and those that occur in the newest loaded rows. */
 export function suggestFields(rows: readonly RecordRow[]): string[] {
   const sample = rows.slice(-sampleRows).toReversed()
-  const pathsIn = (part: 'key' | 'value') =>
+  const listPaths = (part: 'key' | 'value') =>
     sample.flatMap(row => listFieldPaths(row[part]?.text ?? '').map(({ steps }) => formatPath([part, ...steps])))
   const headers = sample.flatMap(row => row.headers.map(({ name }) => headerField(name)))
-  return [...new Set(['key', 'partition', 'size', ...pathsIn('value'), ...pathsIn('key'), ...headers, 'headers', 'value'])]
+  return [...new Set(['key', 'partition', 'size', ...listPaths('value'), ...listPaths('key'), ...headers, 'headers', 'value'])]
 }

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
-/** Writes at most `capacity` bytes to `output`, and returns their number or an error code. */
-type ZstdFunction = (output: number, capacity: number, input: number, inputBytes: number, level: number) => number
+/** Writes at most `capacity` bytes, and returns their number or an error code. The addresses refer to the WebAssembly heap. */
+type ZstdFunction = (outputAddress: number, capacity: number, inputAddress: number, inputBytes: number, level: number) => number
 
 interface EmscriptenModule {
   readonly calledRun?: boolean
@@ -17,41 +17,43 @@ interface EmscriptenModule {
   readonly _ZSTD_decompress: ZstdFunction
 }
 
-/** Missing in the types for Node. */
+/** Node's type declarations lack this global. */
 declare const WebAssembly: Record<'Module' | 'Instance', new (...values: object[]) => object>
 
 /**
- * The reference zstd library as WebAssembly. This bypasses the package's wrappers, which initialize asynchronously and allocate whatever
- * size a frame claims.
+ * Loads the reference zstd library as WebAssembly. This bypasses the package's wrappers, which initialize asynchronously and allocate
+ * whatever size a frame claims.
  */
-export function loadWasmZstd(load: NodeJS.Require) {
-  const folder = dirname(load.resolve('@bokuweb/zstd-wasm'))
-  const { Module: zstd } = load(join(folder, 'zstd.js')) as { Module: EmscriptenModule }
-  // The program that uses our client may use this package too, so there must never be a second instance.
+export function loadWasmZstd(requireModule: NodeJS.Require) {
+  const folder = dirname(requireModule.resolve('@bokuweb/zstd-wasm'))
+  const { Module: zstd } = requireModule(join(folder, 'zstd.js')) as { Module: EmscriptenModule }
+  // The program that uses our client may have started this module already (`calledRun`), or may do so later. It must not get a second
+  // WebAssembly instance, so the hook that Emscripten calls to create one always returns the same, and does so synchronously.
   if (zstd.calledRun !== true) {
-    const code = new WebAssembly.Module(readFileSync(join(folder, 'zstd.wasm')))
+    const wasmModule = new WebAssembly.Module(readFileSync(join(folder, 'zstd.wasm')))
     let instance: object | undefined
-    zstd.instantiateWasm = (imports, receive) => receive((instance ??= new WebAssembly.Instance(code, imports)))
+    zstd.instantiateWasm = (imports, receive) => receive((instance ??= new WebAssembly.Instance(wasmModule, imports)))
     zstd.init()
   }
 
-  function run(operation: ZstdFunction, bytes: Uint8Array, capacity: number, level = 0): Uint8Array {
-    const input = zstd._malloc(bytes.length + capacity)
-    if (input === 0) throw new Error('out of memory')
+  function callZstd(operation: ZstdFunction, bytes: Uint8Array, capacity: number, level = 0): Uint8Array {
+    // One allocation holds the input, followed by the output.
+    const inputAddress = zstd._malloc(bytes.length + capacity)
+    if (inputAddress === 0) throw new Error('out of memory')
     try {
-      zstd.HEAPU8.set(bytes, input)
-      const output = input + bytes.length
-      const result = operation(output, capacity, input, bytes.length, level)
+      zstd.HEAPU8.set(bytes, inputAddress)
+      const outputAddress = inputAddress + bytes.length
+      const result = operation(outputAddress, capacity, inputAddress, bytes.length, level)
       if (zstd._ZSTD_isError(result)) throw new Error(`error ${-result} of the zstd library`)
-      return zstd.HEAPU8.slice(output, output + result)
+      return zstd.HEAPU8.slice(outputAddress, outputAddress + result)
     } finally {
-      zstd._free(input)
+      zstd._free(inputAddress)
     }
   }
 
   return {
     compress: (bytes: Uint8Array, level: number) =>
-      run(zstd._ZSTD_compress, bytes, zstd._ZSTD_compressBound(bytes.length), level),
-    decompress: (bytes: Uint8Array, boundBytes: number) => run(zstd._ZSTD_decompress, bytes, boundBytes),
+      callZstd(zstd._ZSTD_compress, bytes, zstd._ZSTD_compressBound(bytes.length), level),
+    decompress: (bytes: Uint8Array, outputBytesMax: number) => callZstd(zstd._ZSTD_decompress, bytes, outputBytesMax),
   }
 }

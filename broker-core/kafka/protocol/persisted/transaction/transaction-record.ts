@@ -1,19 +1,19 @@
 import { decodeCoordinatorRecord, type DecodedRecord } from '../coordinator-record.ts'
 import { transactionLogRecord } from './transaction-log.ts'
 
-/** Every record of `__transaction_state`. */
+/** The record types of `__transaction_state`, by the number that starts a record's key. There is only one. */
 export const transactionRecordsByKey: ReadonlyMap<number, typeof transactionLogRecord> = new Map([
   [transactionLogRecord.key, transactionLogRecord],
 ])
 
 export type TransactionRecord = DecodedRecord<typeof transactionLogRecord>
 
-/** Undefined for an unknown type. Throws WireFormatError for bytes that are not such a record. */
+/** Returns undefined for an unknown type. Throws WireFormatError for bytes that are not such a record. */
 export function decodeTransactionRecord(key: Uint8Array, value: Uint8Array | null): TransactionRecord | undefined {
   return decodeCoordinatorRecord(transactionRecordsByKey, key, value)
 }
 
-/** States of a transaction as TransactionLog stores them (`transactionStatus`). */
+/** The states of a transaction. A record's `transactionStatus` is an index into this list. */
 export const transactionStatuses = [
   'Empty',
   'Ongoing',
