@@ -87,6 +87,7 @@ export interface PositionRow {
   isInSession: boolean
   /** The connection that sent the most recent request. */
   connection: Connection
+  /** What the batch headers of the responses have shown: codecs, the end offset, and open transactions, to count aborted records. */
   readonly batches: DeliveredBatches
   /** All records before this offset are known to have been delivered. -1 if none were. */
   deliveredUpTo: number
@@ -115,7 +116,7 @@ type ConnectionProgress = Pick<
 interface TopicRow {
   readonly isReadCommitted: boolean
   codecsRead: CodecBits
-  /** `offsets` counts consumed offsets, `aborted` records of aborted transactions, and `rewinds` requests for a lower offset. */
+  /** Counters over time: of consumed `offsets`, of `aborted` records, of `rewinds` to a lower offset, and of `Repeat`s and `Jump`s. */
   readonly tallies: Tallies<'offsets' | 'aborted' | 'rewinds' | 'repeats' | 'jumps'>
   readonly positions: ReadonlyMap<number, PositionRow>
 }
@@ -135,6 +136,7 @@ export function movePosition(topicRow: TopicRow, position: PositionRow, to: numb
     position.deliveredUpTo = Math.max(position.deliveredUpTo, to)
   }
   if (to < from) topicRow.tallies.rewinds.add(atMs)
+  // After a seek, the markers of the open transactions may never be delivered.
   if (!hasConsumed) position.batches.forgetTransactions()
   position.wasReading = hasConsumed && pendingReset === null
   position.pendingReset = null
@@ -194,9 +196,10 @@ export function recordDelivery(
   if (mustSwitch) switchConsumer(position, lastRequester)
 }
 
+/** Updates the position for a response with records, and counts a repeat if they have been delivered before. */
 function deliver(topicRow: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
   const { batches, offset } = position
-  // The same batches are delivered again, and their records must not be counted twice.
+  // If the same batches are delivered again, their aborted records must not be counted twice.
   if (position.deliveries > 0) batches.forgetTransactions()
   const abortedCount = batches.inspect(records, topicRow.isReadCommitted)
   if (abortedCount > 0) topicRow.tallies.aborted.add(nowMs, abortedCount)

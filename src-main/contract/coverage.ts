@@ -19,7 +19,7 @@ type GapReason =
   | 'schema'
   | 'undecodable'
   | 'filter-failed'
-  /** Reading stopped early, or a list was cut. `detail` is the whole message. */
+  /** Reading stopped early, or a list was truncated. `detail` is the whole message. */
   | 'limit'
 
 export interface Gap {
@@ -82,7 +82,8 @@ export function formatPartitions(partitions: readonly number[]): string {
 export function toCoverage(...lists: (readonly Gap[])[]): Coverage {
   const byCause = new Map<string, Gap>()
   for (const gap of lists.flat()) {
-    const cause = gap.reason === 'unreachable' || gap.reason === 'limit' ? `${gap.reason} ${gap.detail}` : gap.reason
+    const isDetailPartOfCause = gap.reason === 'unreachable' || gap.reason === 'limit'
+    const cause = isDetailPartOfCause ? `${gap.reason} ${gap.detail}` : gap.reason
     const earlier = byCause.get(cause)
     byCause.set(cause, earlier === undefined ? gap : combineGaps(earlier, gap))
   }
@@ -96,12 +97,16 @@ const combineGaps = (first: Gap, second: Gap): Gap =>
     detail: first.detail,
   })
 
-/** Returns the gaps of a stopped search that will remain after it has resumed in these partitions. */
+/**
+ * Returns the gaps of a stopped search that will remain after it has resumed in these partitions. Resuming can only close gaps that
+ * come from a failed read or from a limit.
+ */
 export function findLastingGaps({ gaps }: Coverage, resumed: readonly { readonly partition: number }[]): Gap[] {
   const retried = new Set(resumed.map(it => it.partition))
   return gaps.flatMap(gap => {
     if (!isFailedRead(gap) && gap.reason !== 'limit') return [gap]
-    // Reading resumes where it stopped, but it still ends with the range. Such a limit names no partitions.
+    // A failed read of the whole topic is retried. A limit that names no partitions remains, because it has shortened the search's
+    // range, and resuming does not extend that range.
     if (gap.partitions.length === 0) return gap.reason === 'limit' ? [gap] : []
     const partitions = gap.partitions.filter(partition => !retried.has(partition))
     return partitions.length === 0 ? [] : [createGap(gap.reason, { ...gap, partitions })]

@@ -1,3 +1,4 @@
+// Supports items of the desktop app's Help menu: Licences, Report an Issue, and installing the `brokerbench` command.
 import { execFile } from 'node:child_process'
 import { mkdirSync, writeFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -47,8 +48,9 @@ Help › Show Logs has the file to attach, if it says something about this. Plea
 }
 
 /**
- * A wrapper script, because an executable that is started through a symlink does not find the rest of its bundle. It tells commands from
- * the window as `packaging/linux-command.sh` does.
+ * Returns the shell script that is installed as `brokerbench`. A symlink would not do, because the executable would not find its bundle.
+ * The script passes its arguments on unchanged if there are none, or if the first is an option, `open`, a path, a URL or a directory.
+ * Anything else is a CLI command, which gets the Electron switches for running without a window (see `packaging/linux-command.sh`).
  */
 export const commandScript = (program: string, platform: string): string => `#!/bin/sh
 program=${shellQuoted(program)}
@@ -77,7 +79,10 @@ export async function installCommand(program: string, platform: string): Promise
 
 /** Returns an AppleScript that writes the wrapper with administrator privileges. */
 export function asRoot(path: string, program: string): string {
-  const command = `mkdir -p ${shellQuoted(dirname(path))} && printf %s ${shellQuoted(commandScript(program, 'darwin'))} > ${shellQuoted(path)} && chmod 755 ${shellQuoted(path)}`
-  const text = command.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
-  return `do shell script "${text}" with administrator privileges`
+  const folder = shellQuoted(dirname(path))
+  const script = shellQuoted(commandScript(program, 'darwin'))
+  const file = shellQuoted(path)
+  const command = `mkdir -p ${folder} && printf %s ${script} > ${file} && chmod 755 ${file}`
+  const escapedCommand = command.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
+  return `do shell script "${escapedCommand}" with administrator privileges`
 }

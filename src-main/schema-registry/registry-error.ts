@@ -2,7 +2,7 @@
 export class RegistryError extends Error {
   override readonly name = 'Refusal'
   readonly code: number
-  /** The reason alone, for a message that also quotes a schema. */
+  /** The message without the schema that it may quote. */
   readonly summary: string
 
   constructor(code: number, message: string, summary = message) {
@@ -11,6 +11,7 @@ export class RegistryError extends Error {
     this.summary = summary
   }
 
+  /** For example, 404 for both 404 and 40401. */
   get status(): number {
     return this.code < 1_000 ? this.code : Math.floor(this.code / 100)
   }

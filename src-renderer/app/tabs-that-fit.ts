@@ -4,8 +4,8 @@ import type { Tab } from '../navigation/tabs.ts'
 const tabMaxPx = 260
 const characterPx = 6.8
 /** Icon, padding and the gap to the next tab. */
-const framePx = 42
-/** The active tab has a button that closes it. */
+const tabOverheadPx = 42
+/** The close button, which only the active tab has. */
 const closePx = 20
 /** The menu that lists the other tabs. */
 const menuPx = 90
@@ -15,14 +15,16 @@ const menuPx = 90
  * `textOf` returns a tab's full label.
  */
 export function tabsThatFit(tabs: readonly Tab[], activeId: string | null, barPx: number, textOf: (tab: Tab) => string): Tab[] {
-  const widthPx = (tab: Tab) => Math.min(tabMaxPx, framePx + textOf(tab).length * characterPx)
-  if (tabs.reduce((sum, tab) => sum + widthPx(tab), closePx) <= barPx) return [...tabs]
+  const estimateWidthPx = (tab: Tab) => Math.min(tabMaxPx, tabOverheadPx + textOf(tab).length * characterPx)
+  const totalPx = tabs.reduce((sum, tab) => sum + estimateWidthPx(tab), closePx)
+  if (totalPx <= barPx) return [...tabs]
   const lastUse = (tab: Tab) => (tab.id === activeId ? Number.MAX_SAFE_INTEGER : tab.usedAt)
   const shown = new Set<Tab>()
-  let leftPx = barPx - menuPx - closePx
+  let remainingPx = barPx - menuPx - closePx
   for (const tab of tabs.toSorted((a, b) => lastUse(b) - lastUse(a))) {
-    leftPx -= widthPx(tab)
-    if (leftPx < 0 && shown.size > 0) break
+    remainingPx -= estimateWidthPx(tab)
+    // The first tab is shown even if it does not fit.
+    if (remainingPx < 0 && shown.size > 0) break
     shown.add(tab)
   }
   return tabs.filter(tab => shown.has(tab))

@@ -10,7 +10,7 @@ import { useLatestValue } from './use-latest-value.ts'
 export interface CallState<Out> {
   readonly data: Out | undefined
   readonly failure: Failure | undefined
-  /** In milliseconds since 1970, or 0 without data. */
+  /** When `data` was received, in milliseconds since 1970. It is 0 without data. */
   readonly asOfMs: number
   /** Repeats the call. Resolves when the new response has arrived. */
   readonly reload: () => Promise<void>
@@ -33,20 +33,23 @@ export function useCall<N extends CallName>(
   input: InputOf<N> | null,
   options: { readonly refreshMs?: number } = {},
 ): CallState<OutputOf<N>> {
+  // Identifies the call and its input by value. It is empty if there is nothing to call.
   const key = input === null ? '' : `${name} ${JSON.stringify(input)}`
+  // Changes after each reconnect. It is 0 until the main process is first connected.
   const generation = useGeneration(input)
   const [cached, setCached] = useState<CachedResult<OutputOf<N>>>({ key, data: undefined, failure: undefined, asOfMs: 0 })
   const latest = useLatestValue({ name, input, key })
-  const inFlight = useRef(0)
+  const inFlightCount = useRef(0)
   /** Aborts when the input changes or the component unmounts. */
   const inputSignal = useRef<AbortSignal | undefined>(undefined)
+  /** After an authorization error, the periodic refresh of this key is suspended until `untilMs`. */
   const paused = useRef({ key, untilMs: 0 })
 
   const load = useCallback(
     async (signal?: AbortSignal) => {
       const request = latest.current
       if (request.input === null) return
-      inFlight.current += 1
+      inFlightCount.current += 1
       paused.current = { key: request.key, untilMs: 0 }
       try {
         const data = await withRetries(() => bridge.call(request.name, request.input as InputOf<N>, signal), signal)
@@ -59,7 +62,7 @@ export function useCall<N extends CallName>(
           before.key === request.key ? { ...before, failure } : { key: request.key, data: undefined, failure, asOfMs: 0 },
         )
       } finally {
-        inFlight.current -= 1
+        inFlightCount.current -= 1
       }
     },
     [latest],
@@ -79,7 +82,9 @@ export function useCall<N extends CallName>(
     if (key === '' || generation === 0 || refreshMs === undefined || !isActive) return undefined
     const abort = new AbortController()
     const isPaused = () => paused.current.key === key && performance.now() < paused.current.untilMs
-    const refresh = () => inFlight.current === 0 && !isPaused() && void load(abort.signal)
+    const refresh = () => {
+      if (inFlightCount.current === 0 && !isPaused()) void load(abort.signal)
+    }
     refresh()
     const timer = setInterval(refresh, refreshMs)
     return () => {

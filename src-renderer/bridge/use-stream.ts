@@ -30,22 +30,27 @@ export function useStream<N extends StreamName>(
   options: { readonly whileHidden?: boolean } = {},
 ): StreamState {
   const isVisible = useIsVisible()
-  const key = input === null || (!isVisible && options.whileHidden !== true) ? '' : JSON.stringify(input ?? {})
+  const isSuspended = !isVisible && options.whileHidden !== true
+  // Identifies the input by value. It is empty while the stream is to be closed.
+  const key = input === null || isSuspended ? '' : JSON.stringify(input ?? {})
+  // Changes after each reconnect. It is 0 until the main process is first connected.
   const generation = useGeneration(input)
   const [state, setState] = useState<StreamState>(healthy)
+  // Incrementing this reopens the stream.
   const [attempt, setAttempt] = useState(0)
   const latest = useLatestValue({ input, onItem, onStart })
-  const failing = useRef<{ sinceMs: number; isRetry: boolean } | undefined>(undefined)
+  // Set from the first failure until an item arrives. `isRetry` is true if the retry timer is what reopens the stream.
+  const ongoingOutage = useRef<{ sinceMs: number; isRetry: boolean } | undefined>(undefined)
 
   useEffect(() => {
     if (key === '' || generation === 0) return undefined
     const abort = new AbortController()
     let timer: ReturnType<typeof setTimeout> | undefined
-    const isRetry = failing.current?.isRetry === true
-    if (!isRetry) failing.current = undefined
-    const succeeded = () => {
-      if (failing.current !== undefined) setState(healthy)
-      failing.current = undefined
+    const isRetry = ongoingOutage.current?.isRetry === true
+    if (!isRetry) ongoingOutage.current = undefined
+    const clearFailure = () => {
+      if (ongoingOutage.current !== undefined) setState(healthy)
+      ongoingOutage.current = undefined
     }
     const run = async () => {
       const { input: request, onStart: start } = latest.current
@@ -54,19 +59,20 @@ export function useStream<N extends StreamName>(
       try {
         for await (const item of bridge.stream(name, request as InputOf<N>, abort.signal)) {
           if (abort.signal.aborted) return
-          succeeded()
+          clearFailure()
           latest.current.onItem(item)
         }
         if (!abort.signal.aborted) setState({ failure: undefined, isEnded: true })
       } catch (error) {
         if (abort.signal.aborted) return
         const failure = failureOf(error)
-        const now = { sinceMs: failing.current?.sinceMs ?? performance.now(), isRetry: false }
-        failing.current = now
-        if (!isTransient(failure) || performance.now() - now.sinceMs >= retryForMs) setState({ failure, isEnded: true })
+        const outage = { sinceMs: ongoingOutage.current?.sinceMs ?? performance.now(), isRetry: false }
+        ongoingOutage.current = outage
+        const hasPersisted = performance.now() - outage.sinceMs >= retryForMs
+        if (!isTransient(failure) || hasPersisted) setState({ failure, isEnded: true })
         if (failure.code === 'UNREACHABLE' || failure.retriable === true)
           timer = setTimeout(() => {
-            now.isRetry = true
+            outage.isRetry = true
             setAttempt(count => count + 1)
           }, retryAfterMs)
       }
@@ -85,9 +91,9 @@ const healthy: StreamState = { failure: undefined, isEnded: false }
 /** Whether the tab is active, or was until a moment ago. */
 function useIsVisible(): boolean {
   const isActive = useIsActiveTab()
-  const [wasActive, setCached] = useState(isActive)
+  const [wasActive, setWasActive] = useState(isActive)
   useEffect(() => {
-    const timer = setTimeout(() => setCached(isActive), isActive ? 0 : hiddenGraceMs)
+    const timer = setTimeout(() => setWasActive(isActive), isActive ? 0 : hiddenGraceMs)
     return () => clearTimeout(timer)
   }, [isActive])
   return isActive || wasActive
@@ -115,6 +121,7 @@ export function useNewest<N extends StreamName>(
     name,
     input,
     item => setItems(before => [item, ...before].slice(0, max)),
+    // Starts over each time the stream is opened.
     () => setItems([]),
   )
   return { items, failure }

@@ -18,46 +18,60 @@ interface FormatOptions {
    * cluster and learns the voters from its log.
    */
   readonly initialControllers: readonly Voter[]
-  /** For a new cluster; undefined means the newest of everything. */
+  /** The feature levels of a new cluster. Undefined selects the defaults of the newest release. */
   readonly features?: RequestedFeatures | undefined
-  /** Further first records of a new cluster, such as passwords. */
+  /** Additional metadata records that a new cluster starts with, such as SCRAM credentials. */
   readonly records?: readonly MetadataRecord[]
-  /** True: leaves directories that are formatted as they are, and formats the others. */
+  /** If true, directories that are already formatted are skipped instead of causing an error. */
   readonly ignoreFormatted?: boolean
 }
 
 /**
- * Does what `kafka-storage format` does, with `--initial-controllers` or without. It writes `meta.properties` into every log
- * directory, for a first voter also the snapshot at offset 0 that names the voters, and `bootstrap.checkpoint` when feature
- * levels or records were requested. Returns the directories that it formatted. Throws ConfigError for a directory that is already
- * formatted, and for unknown levels, and LogDirectoryRefused for a directory with someone else's files.
+ * Does what `kafka-storage format` does, and returns the directories that it has formatted. It writes:
+ * - `meta.properties` into every log directory;
+ * - the snapshot at offset 0 that lists the voters, if this node is one of the initial controllers;
+ * - `bootstrap.checkpoint`, if feature levels or records were requested.
+ *
+ * Throws ConfigError for a directory that is already formatted, or for an unknown feature level. Throws LogDirectoryRefused for a
+ * directory with someone else's files.
  */
 export function formatDirectories(config: BrokerConfig, options: FormatOptions, env: Env): readonly string[] {
   const { disk } = env
   const { clusterId, initialControllers } = options
   const isFormatted = (path: string) => disk.exists(`${path}/meta.properties`)
-  const formatted = config.logDirectories.find(isFormatted)
-  if (formatted !== undefined && options.ignoreFormatted !== true) throw new ConfigError(`${formatted} is already formatted`)
-  const own = initialControllers.find(voter => voter.id === config.nodeId)
-  if (initialControllers.length > 0 && own === undefined)
+  const alreadyFormatted = config.logDirectories.find(isFormatted)
+  if (alreadyFormatted !== undefined && options.ignoreFormatted !== true)
+    throw new ConfigError(`${alreadyFormatted} is already formatted`)
+
+  const ownVoter = initialControllers.find(voter => voter.id === config.nodeId)
+  if (initialControllers.length > 0 && ownVoter === undefined)
     throw new ConfigError(`node ${config.nodeId} is not among the initial controllers`)
   const { features, records = [] } = options
-  const levels = features === undefined && records.length === 0 ? undefined : levelsOf(features ?? {})
-  const [first, ...others] = config.logDirectories
-  if (first === undefined) throw new ConfigError('log.dirs is empty')
-  const newId = () => uuidFromRandom(env.random.bytes(16))
-  // The directory with the metadata comes last, so that an interrupted format can be repeated.
-  const missing = others.filter(path => !isFormatted(path))
+  const needsBootstrapFile = features !== undefined || records.length > 0
+  const levels = needsBootstrapFile ? resolveFeatureLevels(features ?? {}) : undefined
+  const [metadataDirectory, ...otherDirectories] = config.logDirectories
+  if (metadataDirectory === undefined) throw new ConfigError('log.dirs is empty')
+
+  const createDirectoryId = () => uuidFromRandom(env.random.bytes(16))
+  const unformatted = otherDirectories.filter(path => !isFormatted(path))
+  // Creates the directories that don't exist, and checks that none has someone else's files.
   for (const path of config.logDirectories) claimDirectory(path, disk)
-  for (const path of missing) writeProperties(path, { clusterId, nodeId: config.nodeId, directoryId: newId() }, env)
-  if (isFormatted(first)) return missing
-  if (own !== undefined) writeVoters(`${first}/__cluster_metadata-0`, initialControllers, env)
-  if (levels !== undefined) writeBootstrapFile(first, [...featureRecords(levels), ...records], env)
-  writeProperties(first, { clusterId, nodeId: config.nodeId, directoryId: own?.directoryId ?? newId() }, env)
-  return [first, ...missing]
+  for (const path of unformatted)
+    writeProperties(path, { clusterId, nodeId: config.nodeId, directoryId: createDirectoryId() }, env)
+
+  // The metadata directory is formatted last, so that an interrupted format can be repeated.
+  if (isFormatted(metadataDirectory)) return unformatted
+  if (ownVoter !== undefined) writeVoters(`${metadataDirectory}/__cluster_metadata-0`, initialControllers, env)
+  if (levels !== undefined) writeBootstrapFile(metadataDirectory, [...featureRecords(levels), ...records], env)
+  writeProperties(
+    metadataDirectory,
+    { clusterId, nodeId: config.nodeId, directoryId: ownVoter?.directoryId ?? createDirectoryId() },
+    env,
+  )
+  return [metadataDirectory, ...unformatted]
 }
 
-function levelsOf(requested: RequestedFeatures): Map<string, number> {
+function resolveFeatureLevels(requested: RequestedFeatures): Map<string, number> {
   try {
     return newClusterLevels(requested)
   } catch (error) {
@@ -75,21 +89,26 @@ function writeVoters(directory: string, voters: readonly Voter[], env: Env): voi
   snapshotFiles(directory, env.disk, env).write({ endOffset: 0, epoch: 0 }, content)
 }
 
-function writeProperties(path: string, of: { clusterId: string; nodeId: number; directoryId: string }, { disk }: Env): void {
-  replaceWhole(path, 'meta.properties', [new TextEncoder().encode(formatMetaProperties(of))], disk)
+function writeProperties(
+  path: string,
+  properties: { clusterId: string; nodeId: number; directoryId: string },
+  { disk }: Env,
+): void {
+  replaceWhole(path, 'meta.properties', [new TextEncoder().encode(formatMetaProperties(properties))], disk)
 }
 
-/** `1@host:port:directoryId,…`, as `kafka-storage format --initial-controllers` takes it. Throws ConfigError. */
+/** Parses `1@host:port:directoryId,…`, as `kafka-storage format --initial-controllers` takes it. Throws ConfigError. */
 export function parseInitialControllers(text: string, listenerName: string): Voter[] {
   return text.split(',').map(part => {
     const match = /^\s*(\d+)@(.+):(\d+):([A-Za-z0-9_-]{22})\s*$/.exec(part)
     const [, id, host, port, directoryId] = match ?? []
     if (host === undefined || directoryId === undefined)
       throw new ConfigError(`initial controllers are a list of ID@HOST:PORT:DIRECTORY-ID: ${part.trim()}`)
+    const hostWithoutIpv6Brackets = host.replace(/^\[|\]$/g, '')
     return {
       id: Number(id),
       directoryId,
-      listeners: [{ name: listenerName, host: host.replace(/^\[|\]$/g, ''), port: Number(port) }],
+      listeners: [{ name: listenerName, host: hostWithoutIpv6Brackets, port: Number(port) }],
       kraftVersions: supportedKRaftVersions,
     }
   })

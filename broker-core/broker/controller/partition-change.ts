@@ -1,7 +1,7 @@
 // Computes the PartitionChangeRecord for one partition, like Kafka's PartitionChangeBuilder. The ELR is the set of eligible
 // leader replicas (KIP-966): replicas that left the ISR when it fell below min.insync.replicas, and still have all committed records.
 // Example: leader 1, ISR [1, 2], min.insync.replicas 2. Broker 1 is fenced, so the caller requests the ISR [2]. The record then
-// has leader 2, ISR [2] and ELR [1]. Ids such as LEAD-04 refer to docs/rules.
+// has leader 2, ISR [2] and ELR [1].
 
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { PartitionImage } from './image.ts'

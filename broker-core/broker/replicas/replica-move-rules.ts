@@ -1,5 +1,5 @@
 // The rules for moving a replica between the log directories of one broker. The broker copies the log to a future log in the target
-// directory, and swaps the two once the copy has caught up. Ids such as REPL-18 refer to docs/rules.
+// directory, and swaps the two once the copy has caught up.
 
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 

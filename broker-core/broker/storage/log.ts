@@ -1,6 +1,5 @@
 // One partition's log. This class ties together the segments, the leader epoch cache, the producer state and an in-memory cache of the
 // newest batches. Most methods pass `#state` to a function in another file. partition-log.ts documents the methods that it declares.
-// Ids such as DISK-39 refer to docs/rules.
 
 import { batchBaseOffset, batchLeaderEpoch } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
@@ -84,7 +83,7 @@ export class Log implements PartitionLog {
   get highWatermark(): number {
     return this.#state.highWatermark
   }
-  /** Everything below survives a loss of power. */
+  /** All records below this offset have been flushed, and survive a power failure. */
   get recoveryPoint(): number {
     return this.#state.durability.recoveryPoint
   }
@@ -111,7 +110,10 @@ export class Log implements PartitionLog {
     return this.#state.isClosed
   }
 
-  /** The offset ranges that were found to be lost at startup, and that have been neither fetched again nor reported as lost. */
+  /**
+   * The offset ranges that were found to be lost at startup, and that have been neither fetched again nor reported as lost. A range is
+   * either a gap, which has records after it, or the lost end of the log.
+   */
   get missing(): readonly MissingRange[] {
     const ranges = this.#state.context.missingRecords.get(this)
     if (ranges.length === 0) return ranges
@@ -129,6 +131,7 @@ export class Log implements PartitionLog {
   appendAsLeader(batches: Uint8Array, options: LeaderAppend): AppendResult {
     assertOpen(this.#state)
     const { config, context } = this.#state
+    // Validates the batches, and checks their sequence numbers for a retry of a batch that is already in the log.
     const verdict = judgeLeaderAppend(batches, options, config, this.#rules, this, context.env)
     if (verdict.kind === 'rejected') return { ok: false, rejection: verdict.rejection }
     if (verdict.kind === 'duplicate') {
@@ -138,6 +141,7 @@ export class Log implements PartitionLog {
     }
     const { bytes, logAppendTimeMs } = verdict
     const firstOffset = this.#state.logEndOffset
+    // Writes the offsets and the leader epoch into `bytes`.
     const lastOffset = stampBatches(bytes, firstOffset, options.leaderEpoch)
     this.epochs.assign(options.leaderEpoch, firstOffset)
     appendBatches(this.#state, bytes, 'leader')
@@ -172,6 +176,7 @@ export class Log implements PartitionLog {
     if (query.fromOffset >= query.belowOffset || query.fromOffset >= this.#state.logEndOffset) return emptyRead(query.fromOffset)
     const isInMemory = query.fromOffset >= this.#state.tail.startOffset
     if (isInMemory) return this.#state.tail.read(query)
+    // With `toleratingLocks`, a file that another program has locked fails only this call, and does not take the log directory offline.
     return this.#state.context.files.toleratingLocks(() => readSegments(this.segments, query))
   }
 
@@ -230,7 +235,10 @@ export class Log implements PartitionLog {
     truncateFullyAndStartAt(this.#state, offset)
   }
 
-  /** REPL-18: advances the end of a future log to `offset` without records, because its source log has none up to there. */
+  /**
+   * REPL-18: advances the end of a future log to `offset` without records, because its source log has none up to there. A future log is
+   * the copy that is being built while a replica moves to another log directory.
+   */
   skipTo(offset: number): void {
     assertOpen(this.#state)
     roll(this.#state, offset)
@@ -314,7 +322,7 @@ export class Log implements PartitionLog {
     this.#topicId = topicId
   }
 
-  /** Throws DiskError `busy` if a file is locked; it can be repeated then. */
+  /** Throws DiskError `busy` if a file is locked. The call can then be repeated. */
   flush(): void {
     this.#state.context.files.toleratingLocks(() => this.#state.durability.flush(this.#state.logEndOffset))
   }

@@ -22,38 +22,44 @@ export interface ClusterDescription {
  * metadata.
  */
 export async function describeCluster(client: KafkaClient, options: RetryOptions = {}): Promise<ClusterDescription> {
-  if ((await client.retry(() => client.versionsOf(describeClusterApi, { to: 'any' }), options)) === undefined)
-    return fromMetadata(client, options)
+  const supportedVersions = await client.retry(() => client.versionsOf(describeClusterApi, { to: 'any' }), options)
+  if (supportedVersions === undefined) return describeFromMetadata(client, options)
   return client.retry(async () => {
     const body = (version: number) => ({ ...describeClusterApi.request.zero, includeFencedBrokers: version >= 2 })
     const reply = await client.send(describeClusterApi, body, { to: 'any' }, signalOf(options))
     throwOnError(reply.errorCode, { api: describeClusterApi.name }, reply.errorMessage)
     const brokers = reply.brokers.map(({ brokerId, ...rest }) => ({ nodeId: brokerId, ...rest }))
-    return { clusterId: reply.clusterId, controllerId: reply.controllerId, brokers: byId(brokers) }
+    return { clusterId: reply.clusterId, controllerId: reply.controllerId, brokers: sortById(brokers) }
   }, options)
 }
 
 const loopback = /^(?:localhost|127(?:\.\d+){3}|::1)$/i
 
 /**
- * For callers that need only the answer of the bootstrap address, and so would not notice that the cluster advertises the address of
- * another one. Rejects with INCONSISTENT_CLUSTER_ID. Tries only addresses of this computer: they are the usual mistake, and they
- * answer or refuse at once.
+ * Rejects with INCONSISTENT_CLUSTER_ID if an advertised broker address leads to another cluster. A caller that only ever talks to the
+ * bootstrap address would not notice that. Only loopback addresses are checked: they are the usual mistake, and respond or fail at once.
  */
 export async function checkLocalBrokers(client: KafkaClient): Promise<void> {
-  const local = [...client.cluster().brokers.values()].filter(({ host }) => loopback.test(host))
-  const bootstrap = client.identity()?.givenBy ?? []
-  if (local.some(broker => bootstrap.some(({ host, port }) => port === broker.port && loopback.test(host)))) return
-  const results = await Promise.allSettled(local.map(endpoint => client.versionsOf(apiVersions, { to: 'address', endpoint })))
+  const localBrokers = [...client.cluster().brokers.values()].filter(({ host }) => loopback.test(host))
+  const bootstrapAddresses = client.identity()?.givenBy ?? []
+  const isBootstrapAddress = (broker: BrokerNode) =>
+    bootstrapAddresses.some(({ host, port }) => port === broker.port && loopback.test(host))
+  // One of these addresses is already known to lead to this cluster.
+  if (localBrokers.some(isBootstrapAddress)) return
+  // Opening a connection verifies the cluster id.
+  const results = await Promise.allSettled(
+    localBrokers.map(endpoint => client.versionsOf(apiVersions, { to: 'address', endpoint })),
+  )
   for (const result of results) if (result.status === 'rejected' && isOtherCluster(result.reason)) throw result.reason
 }
 
-async function fromMetadata(client: KafkaClient, options: RetryOptions): Promise<ClusterDescription> {
+async function describeFromMetadata(client: KafkaClient, options: RetryOptions): Promise<ClusterDescription> {
+  // The empty list requests only the brokers, and no topics.
   const { clusterId, controllerId, brokers } = await client.refresh([], options)
-  return { clusterId, controllerId, brokers: byId([...brokers.values()].map(it => ({ ...it, isFenced: false }))) }
+  return { clusterId, controllerId, brokers: sortById([...brokers.values()].map(it => ({ ...it, isFenced: false }))) }
 }
 
-const byId = <T extends { readonly nodeId: number }>(nodes: readonly T[]): readonly T[] =>
+const sortById = <T extends { readonly nodeId: number }>(nodes: readonly T[]): readonly T[] =>
   [...nodes].sort((a, b) => a.nodeId - b.nodeId)
 
 /** Removes a permanently stopped broker from the cluster. BROKER_ID_NOT_REGISTERED means that this has already happened. */
@@ -86,7 +92,8 @@ export interface QuorumDescription {
 /** The metadata quorum (KIP-595). Throws UNSUPPORTED_VERSION on clusters without one. */
 export async function describeQuorum(client: KafkaClient, options: RetryOptions = {}): Promise<QuorumDescription> {
   const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
-  // The broker passes it on. While the controller stands still, it would hold up all that follows on the shared connection.
+  // The request gets a connection of its own. The broker forwards it to the controller, and if that is stalled, it would block all
+  // later requests on a shared connection.
   const sendOptions = { connectionName: 'quorum', ...signalOf(options) }
   return client.retry(async () => {
     const reply = await client.send(describeQuorumApi, body, { to: 'controller' }, sendOptions)
@@ -95,13 +102,19 @@ export async function describeQuorum(client: KafkaClient, options: RetryOptions 
     const quorum = reply.topics[0]?.partitions[0]
     throwOnError(quorum?.errorCode ?? -1, context, quorum?.errorMessage)
     const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = quorum as NonNullable<typeof quorum>
-    return { leaderId, leaderEpoch, highWatermark, voters: currentVoters.map(replicaOf), observers: observers.map(replicaOf) }
+    return {
+      leaderId,
+      leaderEpoch,
+      highWatermark,
+      voters: currentVoters.map(toQuorumReplica),
+      observers: observers.map(toQuorumReplica),
+    }
   }, options)
 }
 
 type Replica = ResponseOf<typeof describeQuorumApi>['topics'][number]['partitions'][number]['observers'][number]
 
-const replicaOf = (replica: Replica): QuorumReplica => ({
+const toQuorumReplica = (replica: Replica): QuorumReplica => ({
   nodeId: replica.replicaId,
   logEndOffset: replica.logEndOffset,
   lastFetchTimestampMs: replica.lastFetchTimestamp,

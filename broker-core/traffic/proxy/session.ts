@@ -1,3 +1,8 @@
+// One client connection through the Kafka proxy. `serve` handles each request frame in these steps:
+// 1. Injected faults may delay, change or fail the request.
+// 2. `#admit` decodes it, and may reject it, for example a write on a read-only connection.
+// 3. `#exchange` forwards it to the broker. In the response, `#rewriteResponse` replaces broker addresses by those of the proxy's ports.
+// `traffic` records the requests and responses for monitoring.
 import { unlessMalformed } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Socket } from '../../kafka/env/network.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -30,30 +35,39 @@ import { anyBroker, OtherClusterError, type ProxyEnv, type Upstream } from './up
 /** Shared by all connections of a proxy. */
 export interface SessionParts {
   readonly env: ProxyEnv
+  /** Opens connections to the real cluster. */
   readonly upstream: Upstream
+  /** The local port that stands for each broker. */
   readonly ports: LocalPorts
+  /** Detects when the proxy has connected to itself. */
   readonly ownPorts: OwnPorts
+  /** The names of topic ids, learned from Metadata responses. */
   readonly topics: KnownTopics
   readonly faults: RequestFaults
+  /** Limits the memory for large requests. */
   readonly requestBudget: FrameBudget
+  /** Whether the proxy authenticates to the brokers on behalf of its clients. */
   readonly signsIn: boolean
   isReadOnly(): boolean
+  /** Shows a message to the user. */
   notice(sentence: string): void
   ended(session: Session): void
 }
 
-interface Arrival {
+interface NewConnection {
   readonly socket: Socket
   readonly connectionId: number
+  /** The broker that the client's port stands for, or `anyBroker`. */
   readonly nodeId: number
   readonly traffic: Traffic
 }
 
 type KnownRequest = Extract<DecodedRequest, { kind: 'request' }>
-type Keep = (reservation: Reservation) => void
+/** Holds the memory that is reserved for a response until the response has been sent to the client. */
+type KeepReservation = (reservation: Reservation) => void
 
-/** `response` is undefined if there is none, or if it could not be decoded. */
-interface Answered {
+/** `reply` is the bytes for the client. `response` is their decoded body, or undefined if there is none or it was not decoded. */
+interface RequestResult {
   readonly reply: ReplyChunks
   readonly response?: unknown
 }
@@ -74,12 +88,13 @@ export class Session implements ClientServer, Peer {
   /** Opened for the first request, so that nothing but Kafka's protocol reaches the cluster. */
   #opening: Promise<BrokerLink> | undefined
   #broker: BrokerLink | undefined
-  #tokensLeft = 0
+  /** How many raw SASL tokens the client will still send. After SaslHandshake version 0, they come without a request header. */
+  #saslTokensLeft = 0
   #isInHandshake = false
   #end: ConnectionEnd | undefined
   #onClosed: ((end: ConnectionEnd) => void) | undefined
 
-  constructor({ socket, connectionId, nodeId, traffic }: Arrival, parts: SessionParts) {
+  constructor({ socket, connectionId, nodeId, traffic }: NewConnection, parts: SessionParts) {
     this.connectionId = connectionId
     this.remoteAddress = socket.remoteAddress
     this.#parts = parts
@@ -100,84 +115,99 @@ export class Session implements ClientServer, Peer {
     this.#client.close('the proxy has ended')
   }
 
-  serve(frame: Uint8Array, keep: Keep): ReplyChunks | Promise<ReplyChunks> {
+  serve(frame: Uint8Array, keepReservation: KeepReservation): ReplyChunks | Promise<ReplyChunks> {
     if (this.#opening === undefined && this.#parts.ownPorts.intercept(frame)) throw new Error('the proxy has reached itself')
     const handle = (): ReplyChunks | Promise<ReplyChunks> => {
       const { faults, topics } = this.#parts
-      if (this.#tokensLeft > 0) return this.#passToken(frame, keep)
-      if (!faults.isOn) return this.#passOn(frame, keep)
+      if (this.#saslTokensLeft > 0) return this.#forwardToken(frame, keepReservation)
+      if (!faults.isOn) return this.#handleRequest(frame, keepReservation)
       const faultContext = {
         brokerId: this.#nodeId === anyBroker ? undefined : this.#nodeId,
         topicNames: topics.nameOf,
         traffic: this.#traffic,
       }
-      return faults.handle(frame, this, faultContext, given => this.#passOn(given, keep))
+      return faults.handle(frame, this, faultContext, frameAfterFaults => this.#handleRequest(frameAfterFaults, keepReservation))
     }
-    return this.#traffic.recording.handle({ apis: apisByKey, awaitsBareToken: () => this.#tokensLeft > 0, handle }, frame, this)
+    return this.#traffic.recording.handle(
+      { apis: apisByKey, awaitsBareToken: () => this.#saslTokensLeft > 0, handle },
+      frame,
+      this,
+    )
   }
 
-  /** The response to a handshake decides whether the next frame has a header. */
+  /** No further request is started during a SaslHandshake, because its response decides whether the next frame has a header. */
   isOneAtATime(): boolean {
     return this.#isInHandshake
   }
 
+  /** Stops reading from the broker while the client is not reading its responses. */
   reading(isReading: boolean): void {
     this.#broker?.want(isReading)
   }
 
+  /** Tells the user why the proxy is closing this connection. */
   refused(reason: string): void {
     this.#parts.notice(`closed a connection: ${reason}`)
   }
 
-  ended(end: ConnectionEnd, broken: Error | undefined): void {
+  /** Called once the client has disconnected. Closes the broker's connection too, and aborts it if the client's close was unclean. */
+  ended(end: ConnectionEnd, closeError: Error | undefined): void {
     this.#end = end
     this.#onClosed?.(end)
     this.#parts.ended(this)
     this.#opening?.then(
-      broker => (broken === undefined ? broker.end() : broker.giveUp(broken)),
+      broker => (closeError === undefined ? broker.end() : broker.giveUp(closeError)),
       () => undefined,
     )
   }
 
-  async #passToken(frame: Uint8Array, keep: Keep): Promise<ReplyChunks> {
-    this.#tokensLeft -= 1
-    return withSizePrefix((await this.#forward({ chunks: withSizePrefix(frame), expects: 'token' }, keep, true)) as Uint8Array)
+  async #forwardToken(frame: Uint8Array, keepReservation: KeepReservation): Promise<ReplyChunks> {
+    this.#saslTokensLeft -= 1
+    const isHandshake = true
+    const brokerToken = await this.#forward({ chunks: withSizePrefix(frame), expects: 'token' }, keepReservation, isHandshake)
+    return withSizePrefix(brokerToken as Uint8Array)
   }
 
   /** Throws synchronously if the request must close the connection, so that no later request is started. */
-  #passOn(frame: Uint8Array, keep: Keep): Promise<ReplyChunks> {
+  #handleRequest(frame: Uint8Array, keepReservation: KeepReservation): Promise<ReplyChunks> {
     const { decoded, expects, refusal } = this.#admit(frame)
-    const seen = this.#traffic.requested(frame, decoded, this)
-    return (refusal === undefined ? this.#exchange(frame, decoded, expects, keep) : Promise.resolve(refusal)).then(
+    const recordedRequest = this.#traffic.requested(frame, decoded, this)
+    const result = refusal === undefined ? this.#exchange(frame, decoded, expects, keepReservation) : Promise.resolve(refusal)
+    return result.then(
       ({ reply, response }) => {
-        if (seen !== undefined) this.#traffic.answered(seen, response, reply, reply !== undefined && response === undefined)
+        // A reply that was not decoded is recorded in the same way as a connection that closes without a response.
+        const isUndecoded = reply !== undefined && response === undefined
+        if (recordedRequest !== undefined) this.#traffic.answered(recordedRequest, response, reply, isUndecoded)
         return reply
       },
       (error: unknown) => {
-        if (seen !== undefined) this.#traffic.answered(seen, undefined, undefined, true)
+        const closesConnection = true
+        if (recordedRequest !== undefined) this.#traffic.answered(recordedRequest, undefined, undefined, closesConnection)
         if (!(error instanceof ConnectionLost)) this.refused(messageOf(error))
         throw error
       },
     )
   }
 
+  /** Decodes a request. `expects` is the correlation id of its response, and `refusal` is set if the proxy itself rejects it. */
   #admit(frame: Uint8Array) {
     try {
       const decoded = readRequest(frame)
       const expects = hasResponse(frame, decoded) ? decoded.header.correlationId : ('nothing' as const)
-      return { decoded, expects, refusal: this.#refusal(decoded, expects !== 'nothing') }
+      return { decoded, expects, refusal: this.#findRejection(decoded, expects !== 'nothing') }
     } catch (error) {
       this.refused(messageOf(error))
       throw error
     }
   }
 
-  #refusal(decoded: DecodedRequest, isAnswered: boolean): Answered | undefined {
+  /** Returns the error response to a request that must not be forwarded. Throws if the connection has to be closed instead. */
+  #findRejection(decoded: DecodedRequest, expectsResponse: boolean): RequestResult | undefined {
     const { signsIn, notice } = this.#parts
     const isReadOnly = this.#parts.isReadOnly()
     if (isReadOnly && !onlyReads(decoded)) {
       const name = decoded.kind === 'unknown-api' ? `API ${decoded.header.apiKey}` : decoded.api.name
-      const response = isAnswered ? authorizationError(decoded) : undefined
+      const response = expectsResponse ? authorizationError(decoded) : undefined
       if (response === undefined) throw new Error(`the connection is read-only, and the client has sent ${name}`)
       notice(`refused ${name}: the connection is read-only`)
       return encodeResult(decoded as KnownRequest, response)
@@ -192,75 +222,88 @@ export class Session implements ClientServer, Peer {
     return refusal && encodeResult(decoded, refusal.response)
   }
 
-  async #exchange(frame: Uint8Array, decoded: DecodedRequest, expects: Outgoing['expects'], keep: Keep): Promise<Answered> {
+  async #exchange(
+    frame: Uint8Array,
+    decoded: DecodedRequest,
+    expects: Outgoing['expects'],
+    keepReservation: KeepReservation,
+  ): Promise<RequestResult> {
     const { header } = decoded
     const isReadOnly = this.#parts.isReadOnly()
-    const changed =
+    // On a read-only connection, a Metadata request must not create topics. Turning that off may change the request's version.
+    const rewrittenRequest =
       isReadOnly && decoded.kind === 'request' && decoded.api === metadata
         ? withoutAutoCreation(header, decoded.body as RequestOf<typeof metadata>)
         : undefined
     this.#isInHandshake = header.apiKey === saslHandshake.key
     const reply = await this.#forward(
-      { chunks: changed?.chunks ?? withSizePrefix(frame), expects },
-      keep,
+      { chunks: rewrittenRequest?.chunks ?? withSizePrefix(frame), expects },
+      keepReservation,
       handshakeKeys.has(header.apiKey),
     )
     if (reply === undefined) return { reply: undefined }
     if (header.apiKey === apiVersions.key) return { reply: rewriteApiVersions(header, reply, isReadOnly) }
     if (decoded.kind !== 'request') return { reply: withSizePrefix(reply) }
-    return await this.#passBack(decoded, changed?.version ?? header.apiVersion, reply)
+    return await this.#rewriteResponse(decoded, rewrittenRequest?.version ?? header.apiVersion, reply)
   }
 
   /** Only responses that contain broker addresses are re-encoded, and their records are not copied. */
-  #passBack(request: KnownRequest, version: number, frame: Uint8Array): Answered | Promise<Answered> {
+  #rewriteResponse(request: KnownRequest, version: number, frame: Uint8Array): RequestResult | Promise<RequestResult> {
     const { upstream, ports, topics } = this.#parts
-    const read = (): unknown => decodeResponse(request.api, version, frame).body
-    const fields = addressFields.get(request.api.key)
-    const response = fields !== undefined && version >= fields.since ? read() : unlessMalformed(read)
-    if (request.api === saslHandshake) this.#handshakeEnded(request, response as ResponseOf<typeof saslHandshake> | undefined)
+    const decodeBody = (): unknown => decodeResponse(request.api, version, frame).body
+    const brokerFields = addressFields.get(request.api.key)
+    // A malformed response is passed on as it is, unless it may contain addresses. Decoding then throws, which closes the connection.
+    const mayHaveAddresses = brokerFields !== undefined && version >= brokerFields.since
+    const response = mayHaveAddresses ? decodeBody() : unlessMalformed(decodeBody)
+    if (request.api === saslHandshake) this.#finishHandshake(request, response as ResponseOf<typeof saslHandshake> | undefined)
     if (request.api === metadata) topics.learn(response as ResponseOf<typeof metadata>)
-    const brokers = response === undefined ? [] : (fields?.brokersIn(response) ?? [])
-    if (fields === undefined || (brokers.length === 0 && request.api !== metadata))
+    const brokers = response === undefined ? [] : (brokerFields?.brokersIn(response) ?? [])
+    if (brokerFields === undefined || (brokers.length === 0 && request.api !== metadata))
       return { reply: withSizePrefix(frame), response }
     upstream.learn(brokers)
-    const rewritten = () => encodeResult(request, fields.replaced(response, ports.addressOf))
-    return brokers.every(it => ports.has(it.nodeId)) ? rewritten() : ports.open(brokers.map(it => it.nodeId)).then(rewritten)
+    const encodeWithProxyAddresses = () => encodeResult(request, brokerFields.replaced(response, ports.addressOf))
+    // A broker that the proxy has not seen before needs a local port first.
+    return brokers.every(it => ports.has(it.nodeId))
+      ? encodeWithProxyAddresses()
+      : ports.open(brokers.map(it => it.nodeId)).then(encodeWithProxyAddresses)
   }
 
-  #handshakeEnded({ header, body }: KnownRequest, response: ResponseOf<typeof saslHandshake> | undefined): void {
+  #finishHandshake({ header, body }: KnownRequest, response: ResponseOf<typeof saslHandshake> | undefined): void {
     this.#isInHandshake = false
     if (header.apiVersion === 0 && response?.errorCode === 0)
-      this.#tokensLeft = bareTokens.get((body as RequestOf<typeof saslHandshake>).mechanism) ?? 0
+      this.#saslTokensLeft = bareTokens.get((body as RequestOf<typeof saslHandshake>).mechanism) ?? 0
   }
 
-  async #forward(outgoing: Outgoing, keep: Keep, isHandshake: boolean): Promise<Uint8Array | undefined> {
+  async #forward(outgoing: Outgoing, keepReservation: KeepReservation, isHandshake: boolean): Promise<Uint8Array | undefined> {
     const send = (broker: BrokerLink) => {
+      // Any request other than those of the handshake shows that the client has finished authenticating.
       if (!isHandshake) broker.authenticated()
       return broker.send(outgoing)
     }
     const reply = await (this.#broker === undefined ? (this.#opening ??= this.#open()).then(send) : send(this.#broker))
-    if (reply?.reservation !== undefined) keep(reply.reservation)
+    if (reply?.reservation !== undefined) keepReservation(reply.reservation)
     return reply?.frame
   }
 
   #open(): Promise<BrokerLink> {
     const opening = this.#parts.upstream.open(this.#nodeId).catch((error: unknown) => {
-      const who = this.#nodeId === anyBroker ? 'the cluster' : `broker ${this.#nodeId}`
-      this.#parts.notice(error instanceof ClusterReplacedError ? error.message : `cannot reach ${who}: ${messageOf(error)}`)
-      throw new ConnectionLost(`the proxy cannot reach ${who}`)
+      const target = this.#nodeId === anyBroker ? 'the cluster' : `broker ${this.#nodeId}`
+      this.#parts.notice(error instanceof ClusterReplacedError ? error.message : `cannot reach ${target}: ${messageOf(error)}`)
+      throw new ConnectionLost(`the proxy cannot reach ${target}`)
     })
-    // This runs in the same batch of callbacks as the waiting requests, so no later request can overtake them.
+    // Once `#broker` is set, requests are sent at once. It is set in the same batch of promise callbacks that sends the waiting
+    // requests, so no later request can overtake them.
     opening.then(
       broker => {
         this.#broker = broker
-        void broker.closed.then(cause => this.#brokerClosed(cause))
+        void broker.closed.then(cause => this.#onBrokerClosed(cause))
       },
       () => undefined,
     )
     return opening
   }
 
-  #brokerClosed(cause: Error | undefined): void {
+  #onBrokerClosed(cause: Error | undefined): void {
     if (cause instanceof ClusterReplacedError || cause instanceof OtherClusterError) this.#parts.notice(cause.message)
     if (!(cause instanceof SlowClientEvicted))
       return this.#client.finish(new ConnectionLost('the broker has closed it', { cause }))
@@ -269,7 +312,7 @@ export class Session implements ClientServer, Peer {
   }
 }
 
-const encodeResult = ({ api, header }: KnownRequest, response: unknown): Answered => ({
+const encodeResult = ({ api, header }: KnownRequest, response: unknown): RequestResult => ({
   response,
   reply: encodeResponse(api, header.apiVersion, header.correlationId, response),
 })

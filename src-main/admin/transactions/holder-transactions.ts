@@ -1,5 +1,6 @@
 // A partition leader only reports which producer holds back its last stable offset. This file finds that producer's transaction at the
 // coordinators, and determines whether the transaction is hanging, has been idle or open for too long, or is simply still in progress.
+// A `Holder` is such a producer, together with the partition and its offsets (`ends`).
 import { longestTransactionMs } from '../../../broker-core/client/admin/hanging-transactions.ts'
 import { pause } from '../../../broker-core/client/cancel.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'

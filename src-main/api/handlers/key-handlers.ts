@@ -4,7 +4,7 @@ import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { deferred } from '../../base/scheduling/async.ts'
 import { cancelled, notFound, refused } from '../../base/failures.ts'
 import type { OutputOf, ParsedOf } from '../../contract/contract.ts'
-import { valueOf } from '../../contract/encoded-json.ts'
+import { valueOf as decodeIfEncoded } from '../../contract/encoded-json.ts'
 import { checkExpression } from '../../records/search/javascript-filter.ts'
 import { toFilterError } from '../workers/dedicated-worker.ts'
 import type { WorkerPort } from '../workers/worker-link.ts'
@@ -16,8 +16,8 @@ import { getWorkerPool } from '../worker-pool.ts'
 const tablesMax = 4
 
 /**
- * Handlers for *key tables*, which list the keys of a topic. The stream `keys.read` builds a table in its own worker process and reports the
- * table's id. For as long as that stream is open, `keys.page` returns rows of the table.
+ * Handlers for *key tables*, which list the keys of a topic. The stream `keys.read` builds a table in its own worker process and reports
+ * the table's id. For as long as that stream is open, `keys.page` returns rows of the table.
  */
 export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
   const { dedicatedWorkers, scanOptions } = getWorkerPool(workbench)
@@ -38,7 +38,7 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
       }
       try {
         for await (const progress of dedicatedWorkers.stream('keys.read', () => request, options)) {
-          // A replacement worker builds the table under a new id of its own, so the caller gets an id that never changes.
+          // The worker's id for the table changes if the worker crashes and is replaced. So the caller gets `id`, which never changes.
           table.markReady(progress.table)
           yield { ...progress, table: id }
         }
@@ -99,7 +99,7 @@ function openTable(): OpenTable {
         const awaitedWorker = readyWorker
         const { worker: port, idInWorker } = await Promise.race([awaitedWorker.promise, whenClosed])
         try {
-          return valueOf(await port.call('keys.page', { ...request, table: idInWorker }, signal))
+          return decodeIfEncoded(await port.call('keys.page', { ...request, table: idInWorker }, signal))
         } catch (error) {
           if (!(error instanceof WorkerLost)) throw error
           // The next attempt must wait for a new worker, instead of calling the crashed one again.

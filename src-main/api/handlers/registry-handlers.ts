@@ -15,10 +15,15 @@ import {
 import type { Workbench } from '../workbench.ts'
 import { findRegistryAddress, getRegistries, getWorkerPool } from '../worker-pool.ts'
 
+/**
+ * Handles the app's calls to the schema registry of a connection. `orFailure` turns an HTTP error into a failure for the user, whose
+ * message begins with "cannot" and the given action.
+ */
 export function registryHandlers(workbench: Workbench): HandlersOf<'registry'> {
   const registries = getRegistries(workbench)
-  const clientOf = (connection: string) => registries.get(connection).client
+  const getClient = (connection: string) => registries.get(connection).client
   return {
+    // These calls run in a worker process instead.
     ...getWorkerPool(workbench).forwardToSharedWorker([
       'registry.fit',
       'registry.uses',
@@ -36,27 +41,27 @@ export function registryHandlers(workbench: Workbench): HandlersOf<'registry'> {
       const { url, client } = registry
       return { url, ...(await orFailure('list the subjects', () => subjectList(client, { withDeleted, signal }))) }
     },
-    'registry.facts': ({ connection, subjects }, { signal }) => summarizeSubjects(clientOf(connection), subjects, signal),
+    'registry.facts': ({ connection, subjects }, { signal }) => summarizeSubjects(getClient(connection), subjects, signal),
     'registry.messages': ({ connection, subject }, { signal }) =>
-      orFailure(`read ${subject}`, () => subjectMessages(clientOf(connection), subject, signal)),
+      orFailure(`read ${subject}`, () => subjectMessages(getClient(connection), subject, signal)),
     'registry.subject': ({ connection, subject }, { signal }) =>
-      orFailure(`read ${subject}`, () => subjectDetail(clientOf(connection), subject, signal)),
+      orFailure(`read ${subject}`, () => subjectDetail(getClient(connection), subject, signal)),
     'registry.version': (request, { signal }) =>
-      orFailure(`read ${request.subject}`, () => schemaVersion(clientOf(request.connection), request, signal)),
+      orFailure(`read ${request.subject}`, () => schemaVersion(getClient(request.connection), request, signal)),
     'registry.referrers': (request, { signal }) =>
-      orFailure(`find what refers to ${request.subject}`, () => findReferrers(clientOf(request.connection), request, signal)),
+      orFailure(`find what refers to ${request.subject}`, () => findReferrers(getClient(request.connection), request, signal)),
     async 'registry.judge'(request, { signal }) {
       const { checkSchema } = await import('../../records/schema-check/check-schema.ts')
-      return await orFailure('compare the schema', () => checkSchema(clientOf(request.connection), request, signal))
+      return await orFailure('compare the schema', () => checkSchema(getClient(request.connection), request, signal))
     },
     'registry.register': (request, { signal }) =>
-      orFailure('register the schema', () => registerSchema(clientOf(request.connection), request, signal)),
+      orFailure('register the schema', () => registerSchema(getClient(request.connection), request, signal)),
     async 'registry.setLevel'(request, { signal }) {
-      await orFailure('set the compatibility', () => setLevel(clientOf(request.connection), request, signal))
+      await orFailure('set the compatibility', () => setLevel(getClient(request.connection), request, signal))
       return null
     },
     async 'registry.delete'(request, { signal }) {
-      await orFailure(`delete ${request.subject}`, () => deleteSchemas(clientOf(request.connection), request, signal))
+      await orFailure(`delete ${request.subject}`, () => deleteSchemas(getClient(request.connection), request, signal))
       return null
     },
   }

@@ -28,9 +28,12 @@ export class FileLockedError extends FailureError {
 
 type FileError = NodeJS.ErrnoException & { readonly dest?: string }
 
+/** Whether an error may mean that another program has the file open, so that a retry can succeed. */
 function isLocked({ code, path = '', syscall }: FileError): boolean {
-  // A deleted file stays in its folder until the last program has closed it.
+  // On Windows, a deleted file stays in its folder until the last program has closed it, so the folder cannot be removed yet.
+  // For a rename, this error means that the target folder really has content.
   if (code === 'ENOTEMPTY') return syscall !== 'rename'
+  // If opening fails, or the folder is not writable, permissions are really lacking.
   if (code === 'EACCES') return syscall !== 'open' && isWritable(dirname(path))
   return code === 'EPERM' || code === 'EBUSY'
 }
@@ -74,6 +77,7 @@ export function retryWhileLockedSync<T>(operation: () => T, waitMs = shortTimeou
   }
 }
 
+/** Blocks the thread, by waiting for a notification that never comes. */
 export const sleepSync = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 
 /** Renames a file or a folder. An existing file at `to` is replaced. */

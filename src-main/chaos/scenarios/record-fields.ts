@@ -1,3 +1,4 @@
+// Flattens records into fields that the checks of a test scenario can refer to by path, such as `value.order.id`.
 import type { RecordView } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
@@ -6,11 +7,11 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { type Decoding, newDecoding } from '../../formats/decoders/decoding.ts'
 import { type ExactJson, LongNumber, parseExactJson } from '../../formats/json/exact-json.ts'
 
-type Content = Pick<RecordView, 'key' | 'value' | 'headers'>
+type RecordContent = Pick<RecordView, 'key' | 'value' | 'headers'>
 
 /** The text of each scalar field of a record by its path, such as `value.id`. The number 7 and the string "7" are the same. */
 export type ScenarioFields = ReadonlyMap<string, string>
-export type ScenarioFieldReader = (records: readonly Content[]) => Promise<ScenarioFields[]>
+export type ScenarioFieldReader = (records: readonly RecordContent[]) => Promise<ScenarioFields[]>
 
 const fieldsMax = 1_000
 
@@ -18,6 +19,7 @@ const fieldsMax = 1_000
 export function createScenarioFieldReader(topic: string, registry: HttpAddress | undefined): ScenarioFieldReader {
   const decoding = newDecoding({ topic, key: 'auto', value: 'auto', schemas: registry && registrySchemas(registry) })
   return async records => {
+    // Loads the schemas that the records refer to.
     await decoding.prepare(records.map(it => ({ ...it, headers: it.headers.map(({ key, value }) => ({ name: key, value })) })))
     return records.map(({ key, value, headers }) => {
       const fields = new Map<string, string>()
@@ -39,21 +41,25 @@ function decodePart(decoding: Decoding, part: 'key' | 'value' | 'header', bytes:
   }
 }
 
-/** Adds the text of a key, value or header, and its scalar fields if it is JSON. `strings` collects the paths of JSON strings. */
-export function addPart(fields: Map<string, string>, path: string, text: string | undefined, strings?: Set<string>): void {
+/**
+ * Adds the text of a key, value or header to `fields`, under `path`. If the text is JSON, its scalar fields are added too, and the
+ * paths of those that are strings are added to `stringPaths`.
+ */
+export function addPart(fields: Map<string, string>, path: string, text: string | undefined, stringPaths?: Set<string>): void {
   if (text === undefined) return
   fields.set(path, text)
   try {
-    addScalars(fields, path, parseExactJson(text), strings)
+    addScalars(fields, path, parseExactJson(text), stringPaths)
   } catch {
     // Plain text has no fields.
   }
 }
 
-function addScalars(fields: Map<string, string>, path: string, json: ExactJson, strings: Set<string> | undefined): void {
+function addScalars(fields: Map<string, string>, path: string, json: ExactJson, stringPaths: Set<string> | undefined): void {
   if (json === null || fields.size >= fieldsMax) return
-  if (typeof json === 'string') strings?.add(path)
+  if (typeof json === 'string') stringPaths?.add(path)
+  // A LongNumber keeps the text of a number that JavaScript would alter, such as one with too many digits.
   if (json instanceof LongNumber) fields.set(path, json.text)
   else if (typeof json !== 'object') fields.set(path, String(json))
-  else for (const [step, child] of json.entries()) addScalars(fields, appendStep(path, step), child, strings)
+  else for (const [step, child] of json.entries()) addScalars(fields, appendStep(path, step), child, stringPaths)
 }

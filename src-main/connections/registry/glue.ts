@@ -14,7 +14,7 @@ import { parseResponse } from './schema-reader.ts'
 export interface GlueAddress {
   readonly url: string
   readonly region: string
-  /** Null if the brokers' keys are selected, but the brokers don't use AWS IAM. */
+  /** The AWS credentials. Null if the user has chosen to reuse those for the brokers, but the brokers don't use AWS IAM. */
   readonly signIn: AwsCredentials | null
 }
 
@@ -27,7 +27,7 @@ export function glueAddress({ region, endpoint, credentials, profile }: GlueSett
 
 /** The schemas of AWS Glue. A version never changes, so each is fetched once. */
 export function glueSchemas(address: GlueAddress, nowMs = (): number => performance.now()): Schemas {
-  const read = versionReader(address)
+  const read = createVersionReader(address)
   return schemaStore(key => read(glueVersionIn(key)), nowMs)
 }
 
@@ -36,11 +36,12 @@ const unknownVersion = '00000000-0000-4000-8000-000000000000'
 /** Requests a version that does not exist. A policy may allow only certain schemas, so "access denied" does not fail the test. */
 export async function testGlue(address: GlueAddress, signal: AbortSignal): Promise<ConnectionTestStep> {
   const startMs = performance.now()
-  const error: unknown = await versionReader(address, signal)(unknownVersion).catch((thrown: unknown) => thrown)
+  const error: unknown = await createVersionReader(address, signal)(unknownVersion).catch((thrown: unknown) => thrown)
   const step = { step: 'glue', durationMs: Math.round(performance.now() - startMs) } as const
   if (error instanceof GlueError && error.type === 'AccessDeniedException')
     return { ...step, state: 'ok', detail: 'the keys are valid, but may lack the permission glue:GetSchemaVersion' }
-  const hasFailed = error instanceof Error && !(error instanceof GlueError && error.kind === 'missing')
+  const isExpectedError = error instanceof GlueError && error.kind === 'missing'
+  const hasFailed = error instanceof Error && !isExpectedError
   return hasFailed ? { ...step, state: 'failed', detail: error.message } : { ...step, state: 'ok', detail: 'the keys are valid' }
 }
 
@@ -56,20 +57,27 @@ const contentType = 'application/x-amz-json-1.1'
 /** The backoff before each retry of a throttled request. */
 const throttledPausesMs = [200, 800]
 
-function versionReader({ url, region, signIn }: GlueAddress, signal?: AbortSignal): (id: string) => Promise<RegisteredSchema> {
-  const client = httpClient({ url, username: null, password: null }, { contentType, responseBytesMax: 4_194_304, problemOf })
-  const keys = cacheUntilExpiry(() => keysOf(signIn), Date.now)
-  const request = async (body: string, pausesMs: readonly number[]): Promise<string> => {
+/** Returns a function that fetches a schema version by its id, and retries if AWS throttles it. */
+function createVersionReader(
+  { url, region, signIn }: GlueAddress,
+  signal?: AbortSignal,
+): (id: string) => Promise<RegisteredSchema> {
+  const client = httpClient(
+    { url, username: null, password: null },
+    { contentType, responseBytesMax: 4_194_304, problemOf: toHttpError },
+  )
+  const getKeys = cacheUntilExpiry(() => loadKeys(signIn), Date.now)
+  const request = async (body: string, remainingPausesMs: readonly number[]): Promise<string> => {
     const { signPost } = await import('../authentication/aws-msk.ts')
-    const unsigned = { 'content-type': contentType, 'x-amz-target': 'AWSGlue.GetSchemaVersion' }
-    const headers = await signPost({ service: 'glue', region, url, headers: unsigned, body }, await keys(), new Date())
+    const unsignedHeaders = { 'content-type': contentType, 'x-amz-target': 'AWSGlue.GetSchemaVersion' }
+    const headers = await signPost({ service: 'glue', region, url, headers: unsignedHeaders, body }, await getKeys(), new Date())
     try {
       return await client.request('/', { method: 'POST', headers, body, ...(signal === undefined ? {} : { signal }) })
     } catch (error) {
       if (!(error instanceof GlueError) || error.type !== 'ThrottlingException') throw error
-      if (pausesMs[0] === undefined) throw new HttpError('outage', error.message)
-      await pause(pausesMs[0])
-      return await request(body, pausesMs.slice(1))
+      if (remainingPausesMs[0] === undefined) throw new HttpError('outage', error.message)
+      await pause(remainingPausesMs[0])
+      return await request(body, remainingPausesMs.slice(1))
     }
   }
   return async id => {
@@ -81,8 +89,8 @@ function versionReader({ url, region, signIn }: GlueAddress, signal?: AbortSigna
   }
 }
 
-/** Without keys, no request can succeed. */
-async function keysOf(signIn: AwsCredentials | null) {
+/** Fails with the kind `outage`, which means that no request can succeed, as opposed to `refused`, which concerns a single one. */
+async function loadKeys(signIn: AwsCredentials | null) {
   if (signIn === null)
     throw new HttpError('outage', 'the brokers do not use AWS IAM: choose other keys for AWS Glue in the connection')
   return await loadAwsKeys(signIn).catch((error: Error) =>
@@ -110,19 +118,21 @@ const authenticationErrors: Readonly<Record<string, string>> = {
   ExpiredTokenException: 'the AWS session has expired: renew the keys',
 }
 
-function problemOf({ status, text }: HttpResponse): HttpError | undefined {
+/** Returns undefined for a successful response. */
+function toHttpError({ status, text }: HttpResponse): HttpError | undefined {
   if (status === 200) return undefined
   const { type, message } = parseErrorBody(text)
-  const said = message === '' ? '' : ` (${message})`
+  const messageSuffix = message === '' ? '' : ` (${message})`
   if (type === 'EntityNotFoundException') return new GlueError('missing', type, 'there is no such schema version')
   if (type === 'AccessDeniedException')
-    return new GlueError('refused', type, `the AWS keys lack the permission glue:GetSchemaVersion${said}`)
+    return new GlueError('refused', type, `the AWS keys lack the permission glue:GetSchemaVersion${messageSuffix}`)
   if (type === 'ThrottlingException' || status === 429)
     return new GlueError('refused', 'ThrottlingException', 'AWS Glue is throttling requests: try again in a moment')
   if (Object.hasOwn(authenticationErrors, type)) return new HttpError('outage', authenticationErrors[type] as string)
   if (type === '')
     return new HttpError('outage', `it responded with status ${status}, and not as AWS Glue does: check the endpoint`)
-  return new HttpError(status >= 500 ? 'outage' : 'refused', `${type}${/Signature|Token/.test(type) ? '' : said}`)
+  const mayQuoteSessionToken = /Signature|Token/.test(type)
+  return new HttpError(status >= 500 ? 'outage' : 'refused', `${type}${mayQuoteSessionToken ? '' : messageSuffix}`)
 }
 
 /** A type may have a namespace prefix and a URL suffix: `com.amazonaws.glue#AccessDeniedException:http://…`. */

@@ -1,3 +1,6 @@
+// The calls for slices. A slice is a copy of selected records from a cluster, optionally with the offsets of groups and with private
+// values masked. It is either imported into the local cluster, or written to a file, which is called a bundle. In each call, `writes`
+// says whether it changes a cluster, or names the connection that it changes.
 import { z } from 'zod'
 import { snapshotNameMax } from '../limits.ts'
 import { masking } from '../masking.ts'
@@ -8,21 +11,21 @@ import { filter } from './search.ts'
 
 const path = z.string().min(1).max(4_096)
 
-/** Which records of each topic are taken. A null end is open. */
+/** Which records of each topic are taken. A null bound means that there is no limit on that side. */
 const span = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('all') }),
-  /** For each topic, shared among its partitions by time. Counts offsets, so markers and gaps make it fewer records. */
+  /** The newest records of each topic by timestamp, across its partitions. Offsets are counted, so markers and gaps reduce the number. */
   z.object({ kind: z.literal('newest'), records: z.number().int().min(1).max(Number.MAX_SAFE_INTEGER) }),
-  /** From the first record at or after `fromMs`, up to and without the first at or after `untilMs`. */
+  /** Starts with the first record at or after `fromMs`, and ends before the first record at or after `untilMs`. */
   z.object({ kind: z.literal('times'), fromMs: timestampMs.nullable(), untilMs: timestampMs.nullable() }),
-  /** Both ends are included. The same in each partition. */
+  /** The same range of offsets in each partition, including both ends. */
   z.object({ kind: z.literal('offsets'), first: offset.nullable(), last: offset.nullable() }),
   /** The records whose key has exactly these bytes. */
   z.object({ kind: z.literal('key'), key: z.string().max(65_536), encoding: z.enum(['text', 'hex']).default('text') }),
 ])
 
 const chosenRecords = z.object({
-  /** The source: a cluster or an opened directory. With `snapshot`, the local connection. */
+  /** The source: a cluster or an opened directory. If `snapshot` is set, this is the local cluster's connection. */
   connection,
   /** Reads this snapshot of the local cluster instead. A slice of all its topics also has all its schemas. */
   snapshot: z.string().min(1).max(snapshotNameMax).nullable().default(null),
@@ -31,7 +34,7 @@ const chosenRecords = z.object({
   span: span.default({ kind: 'all' }),
   /** Applies in addition to `span`. */
   filter: filter.nullable().optional(),
-  /** The other partitions exist in the slice, but are empty. Null means all. */
+  /** The partitions to read; null means all. The other partitions exist in the slice, but are empty. */
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
 })
 
@@ -46,7 +49,7 @@ const takeSlice = chosenRecords.extend({
   bytesPerSecond: z.number().int().min(1_024).max(Number.MAX_SAFE_INTEGER).nullable().default(null),
   target: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('local'), names }),
-    /** A name without a path is in the exports folder, from where `transfer.download` gets it. */
+    /** If `path` is only a file name, the bundle is written to the exports folder, from where `transfer.download` serves it. */
     z.object({ kind: z.literal('bundle'), path, overwrite: z.boolean().default(false) }),
   ]),
   /** Where a slice for the local cluster is staged before the import. The main process always overrides it for its worker. */
@@ -73,7 +76,7 @@ const preview = onTopic.extend({
 })
 
 export const maskingCalls = {
-  /** All fields of the newest records of a topic and of some in `span`, and which of them look private. */
+  /** Lists the fields of a topic, and says which look private. It samples the newest records, and some records in `span`. */
   'masking.propose': call<MaskProposal>()(onTopic.extend({ span: span.default({ kind: 'all' }) }), { writes: false }),
   /** The newest records of a topic, field by field, before and after masking. */
   'masking.preview': call<MaskPreview>()(preview, { writes: false }),

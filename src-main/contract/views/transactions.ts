@@ -6,7 +6,7 @@ export interface TransactionRow {
   readonly state: TransactionState
   readonly producerId: number
   readonly coordinatorId: number
-  /** This and the following values are null if there are too many ids to describe them all. */
+  /** The epoch, the timeout and the start time are null if there are too many transactional ids to describe them all. */
   readonly producerEpoch: number | null
   readonly timeoutMs: number | null
   /** When the open transaction began, or the last one if none is open. Null if there was none. */
@@ -48,6 +48,7 @@ export interface HeldPartition {
 export interface TransactionList {
   readonly asOfMs: number
   readonly transactions: readonly TransactionRow[]
+  /** The partitions whose last stable offset is held back by an open transaction. */
   readonly held: readonly HeldPartition[]
   /** What could not be read, as sentences. */
   readonly missing: readonly string[]
@@ -63,7 +64,7 @@ export interface TransactionStep {
   readonly timeoutMs: number
   readonly startedAtMs: number | null
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
-  /** With version 2, clients get a new epoch for every transaction. */
+  /** The client's transaction protocol version. With version 2 (KIP-890), it gets a new epoch for every transaction. */
   readonly clientVersion: number
 }
 

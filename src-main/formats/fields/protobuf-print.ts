@@ -33,7 +33,10 @@ const fieldNumberMax = 2 ** 29 - 1
 /** Null for a type that only the full decoder can print. */
 const fieldsByType = new WeakMap<MessageType, readonly PrintedField[] | null>()
 
-/** Prints messages whose fields are known, unpacked and in order, and leaves the others to the full decoder. Throws for a damaged value. */
+/**
+ * Returns a function that prints the message at position `from` to `output`, and throws for a damaged value. It always returns true,
+ * which means "printed", because it falls back to the full decoder by itself.
+ */
 export function compileProtobufPrinter(type: MessageType): (output: JsonOutput, bytes: Uint8Array, from: number) => boolean {
   return (output, bytes, from) => {
     const reader = new ProtobufReader(bytes)

@@ -11,10 +11,14 @@ import { localSaslCredentials } from './secured-properties.ts'
 
 const timeoutMs = 10_000
 
-/** How the schema registry authenticates to the local cluster, and checks its own clients. Both follow the cluster's current settings. */
+/**
+ * Authentication for the local schema registry. `signIn` returns its own SASL properties for the local cluster, and `users` checks the
+ * passwords of its HTTP clients. Both read `cluster.shape`, the cluster's current configuration, on every call.
+ */
 export const registryAccess = (cluster: { readonly shape: ClusterShape }) => ({
   signIn: () => saslProperties(cluster.shape.security),
   users: {
+    // The registry requires authentication whenever the brokers' plaintext listener does.
     isSignInRequired: () => cluster.shape.security?.isPlainClosed === true,
     hasPassword: (user: ClusterUser) => hasPassword(cluster.shape, user),
   },
@@ -35,8 +39,9 @@ function saslProperties(security: ClusterSecurity | undefined): Readonly<Record<
 /** Only the brokers know the passwords, so this authenticates at the first broker that responds. Rejects if none does. */
 async function hasPassword({ host, security }: ClusterShape, user: ClusterUser): Promise<boolean> {
   if (security === undefined) return false
-  if (user.name === security.own.name && timingSafeEqual(hashOf(user.password), hashOf(security.own.password))) return true
-  let failure: unknown
+  // Brokerbench's own user needs no broker. The passwords are hashed, because `timingSafeEqual` needs inputs of equal length.
+  if (user.name === security.own.name && timingSafeEqual(sha256(user.password), sha256(security.own.password))) return true
+  let lastError: unknown
   for (const port of Object.values(security.ports))
     try {
       const login = { username: user.name, password: user.password }
@@ -44,14 +49,17 @@ async function hasPassword({ host, security }: ClusterShape, user: ClusterUser):
         if (await canAuthenticate({ host, port }, security, { mechanism, ...login })) return true
       return false
     } catch (error) {
-      failure = error
+      lastError = error
     }
-  throw failure
+  throw lastError
 }
 
-const hashOf = (text: string): Buffer => createHash('sha256').update(text).digest()
+const sha256 = (text: string): Buffer => createHash('sha256').update(text).digest()
 
-/** The certificate is not verified, because a fault may have made it invalid. With SCRAM, the broker proves that it knows the user. */
+/**
+ * The broker's certificate is not verified, because the user may have injected an invalid one as a fault. SCRAM authenticates the
+ * broker anyway, which has to prove that it knows the user's credentials.
+ */
 async function canAuthenticate(endpoint: Endpoint, { listener }: ClusterSecurity, sasl: PasswordCredentials): Promise<boolean> {
   const encryption = listener.protocol === 'SASL_SSL' ? { tls: { rejectUnauthorized: false } } : {}
   const options = { clientId: 'schema-registry', requestTimeoutMs: timeoutMs, ...encryption, sasl }

@@ -1,6 +1,7 @@
-// Kafka cannot list the groups that consume a topic, so a history has to query the offsets of every group. That search is a survey.
-// An open history is refreshed every few seconds. In a large cluster, the refreshes reuse the first survey, and query only the groups that
-// turned out to consume the topic or could not be checked.
+// A record's history shows, among other things, which groups have consumed the record. Kafka cannot list the groups that consume a
+// topic, so the offsets of every group have to be queried. That search is called a survey. While a history is on screen, it is refreshed
+// every few seconds. In a large cluster, the refreshes reuse the first survey, and query only the groups that turned out to consume the
+// topic or could not be checked. The sampler, which polls the cluster's groups in the background, saves further queries.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import type { LocatedGroup } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -35,7 +36,7 @@ export class GroupSurvey {
   readonly consumers = new Set<string>()
   /** Why the last query failed, by group id. */
   readonly errors = new Map<string, KafkaClientError>()
-  /** True if groups were queried for a single partition, so that one with offsets only in other partitions was not noticed. */
+  /** The caller sets this if it has queried only one partition. `consumers` may then lack groups with offsets only in other partitions. */
   mayLackOtherPartitions = false
   /** The ids of the groups for which it is still unknown whether they consume the topic. */
   readonly #unchecked: Set<string>
@@ -69,7 +70,7 @@ export class GroupSurvey {
     if (!error.retriable && !hasMissedDeadline) this.#unchecked.delete(groupId)
   }
 
-  /** Saves the query for each group that, by a recent sample and by the previous survey, consumes only other topics. */
+  /** Marks a group as checked without a query, if both a recent sample and the previous survey say that it consumes only other topics. */
   skipUnrelatedGroups(previous: GroupSurvey, sampler: ClusterSampler, topic: string, nowMs: number): void {
     for (const id of this.#unchecked) {
       const sample = sampler.group(id)?.now
@@ -80,7 +81,7 @@ export class GroupSurvey {
     }
   }
 
-  /** For a reused survey, whose list is older than the sampler's: adds the new groups, and updates the state of the others. */
+  /** Updates a reused survey from the sampler's newer list of groups: adds the new groups, and updates the state of the others. */
   updateGroups(sampler: ClusterSampler): void {
     for (const { group: groupId, type, state, coordinatorId } of sampler.now.value.groups) {
       if (!this.groups.has(groupId)) this.#unchecked.add(groupId)
@@ -88,7 +89,7 @@ export class GroupSurvey {
     }
   }
 
-  /** The sampler also knows the groups that have offsets only in other partitions, or that are assigned the topic without any. */
+  /** Adds the consumers that the sampler knows of: groups that have offsets in any partition of the topic, or are assigned one. */
   addSampledConsumers(sampler: ClusterSampler, topic: string): void {
     const isOfTopic = (assigned: TopicPartition) => assigned.topic === topic
     const isAssigned = (groupId: string) =>

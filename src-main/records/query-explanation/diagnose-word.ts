@@ -6,10 +6,12 @@ import type { WatchedQuery } from './query-watch.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 import type { WatchedTerm } from './watched-term.ts'
 
+/** A word of the query, with everything that is needed to diagnose it. */
 export interface WordCase {
   readonly word: string
+  /** Whether another plain word stands next to it in the query. */
   readonly hasNeighbourWord: boolean
-  /** What the scan has observed about the word. */
+  /** What the search has observed: `hasMatched` if any record contained the word, and `hasMismatched` if any did not. */
   readonly watched: WatchedTerm
   readonly query: WatchedQuery
   /** The fields of the records, each with the JSON of one value. */
@@ -27,6 +29,7 @@ export function diagnoseWord(wordCase: WordCase): TermDiagnosis | undefined {
   return wordCase.watched.hasMismatched ? undefined : diagnoseAllMatch(wordCase)
 }
 
+/** Returns the correction that replaces the word in the query text by `text`. */
 function replaceWord({ word, query: { text: query } }: WordCase, text: string): Correction | undefined {
   const token = parseQuery(query).tokens.find(({ kind, from, to }) => kind === 'word' && query.slice(from, to) === word)
   return token && { from: token.from, to: token.to, text, label: text }
@@ -50,6 +53,7 @@ const wordWithInnerWildcard = /^[^*/]+\*[^*/]+$/
 /** Returns the word itself if there is no better guess. */
 function guessIntendedTerm(wordCase: WordCase): string {
   const { word } = wordCase
+  // `is:poison` is a keyword of the query language.
   if (word === 'poison') return 'is:poison'
   const truthTest = toTruthTest(wordCase)
   if (truthTest !== undefined) return truthTest

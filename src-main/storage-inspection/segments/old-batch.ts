@@ -1,3 +1,5 @@
+// Lets the segment inspector show messages in the formats from before Kafka 0.11 (magic 0 and 1) as if they were record batches.
+// A span is a byte range of a segment file. Here it holds one or more such messages, which are shown as one batch.
 import { getInt32, getInt64, getUint32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { crc32, crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
@@ -9,13 +11,14 @@ import { batchSpans, type BatchSpan, type SegmentFile } from '../../log-files/ba
 import { bytesAt } from './stored-batch.ts'
 
 const codecs = { crc32c, compression: nodeCompression }
-const recordsMax = 200
+const recordsPerPage = 200
 const shownBytesMax = 4_096
-/** The checksum covers everything from this byte on. */
-const checkedFrom = 16
+/** A message's CRC follows its offset and size, and covers everything after itself. */
+const crcAt = 12
+const crcCoversFrom = 16
 
-/** Kafka's names of the fields before key and value. Format 0 has no time. */
-const fieldsOf = (magic: 0 | 1): readonly (readonly [name: string, length: number])[] => [
+/** Returns the names and lengths of the fields that precede the key and the value. Magic 0 has no timestamp. */
+const listHeaderFields = (magic: 0 | 1): readonly (readonly [name: string, length: number])[] => [
   ...([
     ['offset', 8],
     ['messageSize', 4],
@@ -26,19 +29,20 @@ const fieldsOf = (magic: 0 | 1): readonly (readonly [name: string, length: numbe
   ...(magic === 0 ? [] : ([['timestamp', 8]] as const)),
 ]
 
-/** The messages in a format from before Kafka 0.11 that begin at this position; undefined if anything else is there. */
+/** Returns the span of old messages that begins at this position, or undefined if anything else is there. */
 export function oldSpanAt(segment: SegmentFile, position: number): BatchSpan | undefined {
   const [span] = batchSpans(segment, position)
   return span?.old === undefined || span.position !== position ? undefined : span
 }
 
-const opened = ({ path }: SegmentFile, { position, sizeBytes }: BatchSpan) =>
+/** Reads and decompresses the messages of a span, up to the first that cannot be read. `problem` says why it cannot. */
+const readMessages = ({ path }: SegmentFile, { position, sizeBytes }: BatchSpan) =>
   openOldMessages(bytesAt(path, position, sizeBytes), codecs)
 
 /** Presents old messages as a batch. A compressed message has no record count, so it has to be decompressed. */
 export function oldBatchView(segment: SegmentFile, span: BatchSpan): BatchView {
   const { position, sizeBytes, firstOffset, lastOffset, old } = span
-  const { messages, problem } = opened(segment, span)
+  const { messages, problem } = readMessages(segment, span)
   return {
     position,
     sizeBytes,
@@ -61,11 +65,15 @@ export function oldRecords(
   segment: SegmentFile,
   span: BatchSpan,
 ): { readonly records: readonly StoredRecord[]; readonly problem: string | null } {
-  const { messages, problem } = opened(segment, span)
-  return { records: messages.map((message, index) => recordOf(message, index, messages[0] as OldMessage)), problem }
+  const { messages, problem } = readMessages(segment, span)
+  return { records: messages.map((message, index) => toStoredRecord(message, index, messages[0] as OldMessage)), problem }
 }
 
-const recordOf = ({ offset, timestampMs, bytes, key, value }: OldMessage, index: number, first: OldMessage): StoredRecord => ({
+const toStoredRecord = (
+  { offset, timestampMs, bytes, key, value }: OldMessage,
+  index: number,
+  first: OldMessage,
+): StoredRecord => ({
   index,
   offset,
   timestampMs,
@@ -76,18 +84,15 @@ const recordOf = ({ offset, timestampMs, bytes, key, value }: OldMessage, index:
   headerCount: 0,
 })
 
-/** The header of the first message, and the records of all. */
+/** Returns the header fields of the span's first message, and one page of its records, starting at index `fromRecord`. */
 export function oldBatchDetail(segment: SegmentFile, span: BatchSpan, fromRecord: number): BatchDetail {
   const { position, sizeBytes, old } = span
   const { records, problem } = oldRecords(segment, span)
   const bytes = bytesAt(segment.path, position, sizeBytes)
   const first = oldMessageHeader(bytes, 0)
   if (first === undefined || old === undefined) throw notFound(`no batch begins at byte ${position}`)
-  const fields = numbersIn(bytes, fieldsOf(first.magic))
-  const header = bytes.subarray(
-    0,
-    fields.reduce((sum, { length }) => sum + length, 0),
-  )
+  const fields = readIntegerFields(bytes, listHeaderFields(first.magic))
+  const header = bytes.subarray(0, sumLengths(fields))
   return {
     position,
     sizeBytes,
@@ -97,21 +102,22 @@ export function oldBatchDetail(segment: SegmentFile, span: BatchSpan, fromRecord
     lastSequence: -1,
     fields,
     header: hexOf(header),
-    crc: { stored: getUint32(bytes, 12), computed: crc32(bytes.subarray(checkedFrom, first.sizeBytes)) },
+    crc: { stored: getUint32(bytes, crcAt), computed: crc32(bytes.subarray(crcCoversFrom, first.sizeBytes)) },
     flags: first.isAppendTime ? ['log-append-time'] : [],
     uncompressedBytes: records.reduce((sum, record) => sum + record.sizeBytes, 0),
-    records: records.slice(fromRecord, fromRecord + recordsMax),
+    records: records.slice(fromRecord, fromRecord + recordsPerPage),
   }
 }
 
-/** Throws NOT_FOUND if there is no such record. */
+/** Returns a record's bytes in hexadecimal, with the position of each field. Throws NOT_FOUND if there is no such record. */
 export function oldRecordBytes(segment: SegmentFile, span: BatchSpan, index: number): RecordBytes {
-  const { messages, problem } = opened(segment, span)
+  const { messages, problem } = readMessages(segment, span)
   const message = messages[index]
   if (message === undefined) throw notFound(problem ?? `the messages at byte ${span.position} have no record ${index}`)
   const { offset, bytes, magic, key, value } = message
-  const fields = numbersIn(bytes, fieldsOf(magic))
-  let at = fields.reduce((sum, { length }) => sum + length, 0)
+  const fields = readIntegerFields(bytes, listHeaderFields(magic))
+  // The key and the value follow the header. Each is preceded by its length, in four bytes.
+  let at = sumLengths(fields)
   for (const [name, content] of [
     ['key', key],
     ['value', value],
@@ -124,11 +130,14 @@ export function oldRecordBytes(segment: SegmentFile, span: BatchSpan, index: num
   return { offset, sizeBytes: bytes.length, bytes: hexOf(bytes.subarray(0, shownBytesMax)), fields }
 }
 
-function numbersIn(bytes: Uint8Array, fields: readonly (readonly [name: string, length: number])[]): BytesField[] {
-  let next = 0
+const sumLengths = (fields: readonly BytesField[]): number => fields.reduce((sum, { length }) => sum + length, 0)
+
+/** Reads consecutive integer fields of 8, 4 or 1 bytes from the start of `bytes`. */
+function readIntegerFields(bytes: Uint8Array, fields: readonly (readonly [name: string, length: number])[]): BytesField[] {
+  let nextAt = 0
   return fields.map(([name, length]) => {
-    const at = next
-    next += length
+    const at = nextAt
+    nextAt += length
     const value = length === 8 ? getInt64(bytes, at) : length === 4 ? getUint32(bytes, at) : (bytes[at] ?? 0)
     return { name, at, length, value }
   })

@@ -1,12 +1,19 @@
+// Parses the headers that frameworks such as Spring or Kafka Connect add to a record when they move it to a dead-letter topic.
+// A record can fail several times, for example in `orders` and then in `orders-retry`. Each failure is called a hop, and adds its own
+// topic, partition and offset headers. The origin is the hop to whose topic the record is replayed: `orders` in this example.
 import { topicName } from '../../contract/calls/common.ts'
 import type { DeadLetterOrigin, DeadLetterFormat } from '../../contract/views/dead-letters.ts'
 import type { LogHeader } from '../../formats/log-record.ts'
 
 /** The parsed error headers of a dead-letter record. They are untrusted input. */
 export interface DeadLetter {
+  /** The framework that added the headers. */
   readonly writer: DeadLetterFormat
   readonly origin: DeadLetterOrigin
-  /** Spring's retry topics add no origin to a record that has one, even if an application passed it on from another record. */
+  /**
+   * True for Spring's retry topics, where `origin` may describe another record. They keep origin headers that a record already has,
+   * even those that an application has copied from a record it consumed.
+   */
   readonly mayInheritOrigin: boolean
   /** The consumer group or connector. */
   readonly reader: string | null
@@ -21,6 +28,7 @@ export interface DeadLetter {
 
 /** Added to a replayed record. Its value identifies the dead-letter record. */
 export const replayHeader = 'brokerbench.dead-letter'
+const replayHeaderBytesLimit = 300
 
 /** The value of `replayHeader`. */
 export const replayHeaderValue = (topic: string, id: string): string => `${topic}:${id}`
@@ -28,7 +36,8 @@ export const replayHeaderValue = (topic: string, id: string): string => `${topic
 /** Returns the dead-letter record that a record was replayed from, if it was. */
 export function parseReplayHeader(headers: readonly LogHeader[]): { readonly topic: string; readonly id: string } | undefined {
   const header = headers.findLast(({ name }) => name === replayHeader)
-  const [, topic, id] = ((header?.value?.length ?? 0) < 300 && /^([^:]+):(.+)$/.exec(textOf(header) ?? '')) || []
+  if ((header?.value?.length ?? 0) >= replayHeaderBytesLimit) return undefined
+  const [, topic, id] = /^([^:]+):(.+)$/.exec(readText(header) ?? '') ?? []
   return topic === undefined || id === undefined ? undefined : { topic, id }
 }
 
@@ -40,30 +49,34 @@ interface HeaderFormat extends OriginHeaders {
   readonly exception: readonly string[]
   readonly message: readonly string[]
   readonly trace: readonly string[]
+  /** Further headers to display, by their title. */
   readonly facts: Readonly<Record<string, string>>
+  /** Matches the names of all headers that the framework adds. */
   readonly errorHeaders: RegExp
 }
 
-/** `prefix` is `kafka_dlt-` for the recoverer, and `kafka_` for retry topics. Key deserialization errors have their own headers. */
-function spring(prefix: string): HeaderFormat {
-  const named = (...ends: string[]) => ends.flatMap(end => [`${prefix}exception-${end}`, `${prefix}key-exception-${end}`])
+/** `prefix` is `kafka_dlt-` for Spring's DeadLetterPublishingRecoverer, and `kafka_` for its retry topics. */
+function createSpringFormat(prefix: string): HeaderFormat {
+  // Errors in deserializing the key have their own headers.
+  const listExceptionHeaders = (...suffixes: string[]) =>
+    suffixes.flatMap(suffix => [`${prefix}exception-${suffix}`, `${prefix}key-exception-${suffix}`])
   return {
     writer: 'Spring',
     origin: `${prefix}original-`,
     isBinary: true,
     reader: [`${prefix}original-consumer-group`, 'kafka_dlt-original-consumer-group'],
-    exception: named('cause-fqcn', 'fqcn'),
-    message: named('message'),
-    trace: named('stacktrace'),
+    exception: listExceptionHeaders('cause-fqcn', 'fqcn'),
+    message: listExceptionHeaders('message'),
+    trace: listExceptionHeaders('stacktrace'),
     facts: {},
     errorHeaders: /^(kafka_(dlt-|original-|exception-|key-exception-|deliveryAttempt$)|retry_topic-|springDeserializerException)/,
   }
 }
 
-const springRetryTopics = spring('kafka_')
+const springRetryTopics = createSpringFormat('kafka_')
 
 const headerFormats: readonly HeaderFormat[] = [
-  spring('kafka_dlt-'),
+  createSpringFormat('kafka_dlt-'),
   springRetryTopics,
   {
     writer: 'Spring Cloud Stream',
@@ -111,6 +124,7 @@ const headerFormats: readonly HeaderFormat[] = [
   },
 ]
 
+/** A format is recognized by the name of its topic header, such as `kafka_dlt-original-topic`. */
 const byTopicHeader = new Map(headerFormats.map(format => [`${format.origin}topic`, format]))
 const nameCharsMax = 300
 
@@ -120,36 +134,43 @@ export function parseDeadLetter(headers: readonly LogHeader[]): DeadLetter | und
   const hops = findHops(headers, byTopicHeader)
   const format = (hops.at(-1) as Hop<HeaderFormat>).names
   const hasRetryHeaders = headers.some(({ name }) => name === 'retry_topic-attempts')
-  const originAt = format.writer === 'Spring' ? findOriginHop(hops, hasRetryHeaders) : hops.length - 1
-  const originHop = hops[originAt] as Hop<HeaderFormat>
-  const last = (names: readonly string[]) =>
-    textOf(names.map(name => headers.findLast(header => header.name === name)).find(header => header !== undefined))
+  const originIndex = format.writer === 'Spring' ? findOriginHop(hops, hasRetryHeaders) : hops.length - 1
+  const originHop = hops[originIndex] as Hop<HeaderFormat>
+  // Reads the last header with the first of these names that is present.
+  const readLastHeader = (names: readonly string[]) =>
+    readText(names.map(name => headers.findLast(header => header.name === name)).find(header => header !== undefined))
   return {
     writer: format.writer,
-    origin: originOf(originHop),
+    origin: parseOrigin(originHop),
     mayInheritOrigin: format === springRetryTopics,
-    reader: textOf(originHop.reader)?.slice(0, nameCharsMax) ?? null,
-    exception: last(format.exception) ?? '',
-    message: last(format.message) ?? '',
-    trace: last(format.trace),
-    facts: () => listDetails(headers, format, hops, originAt),
+    reader: readText(originHop.reader)?.slice(0, nameCharsMax) ?? null,
+    exception: readLastHeader(format.exception) ?? '',
+    message: readLastHeader(format.message) ?? '',
+    trace: readLastHeader(format.trace),
+    facts: () => listDetails(headers, format, hops, originIndex),
     isErrorHeader: name => name === replayHeader || format.errorHeaders.test(name),
   }
 }
 
-function originOf({ names, topic, partition, offset }: Hop<HeaderFormat>): DeadLetterOrigin {
-  const number = (header: LogHeader | undefined, bytes: number) => (names.isBinary ? bigEndian(header, bytes) : digits(header))
-  return { topic: topicName.safeParse(textOf(topic)).data ?? null, partition: number(partition, 4), offset: number(offset, 8) }
+function parseOrigin({ names, topic, partition, offset }: Hop<HeaderFormat>): DeadLetterOrigin {
+  const parseNumber = (header: LogHeader | undefined, bytes: number) =>
+    names.isBinary ? parseBigEndian(header, bytes) : parseDigits(header)
+  return {
+    topic: topicName.safeParse(readText(topic)).data ?? null,
+    partition: parseNumber(partition, 4),
+    offset: parseNumber(offset, 8),
+  }
 }
 
-function bigEndian(header: LogHeader | undefined, bytes: number): number | null {
+/** Returns null unless the header is a non-negative integer of exactly this many bytes. */
+function parseBigEndian(header: LogHeader | undefined, bytes: number): number | null {
   if (header?.value?.length !== bytes || (header.value[0] ?? 0) > 127) return null
   const number = header.value.reduce((sum, byte) => sum * 256 + byte, 0)
   return Number.isSafeInteger(number) ? number : null
 }
 
-function digits(header: LogHeader | undefined): number | null {
-  const text = textOf(header) ?? ''
+function parseDigits(header: LogHeader | undefined): number | null {
+  const text = readText(header) ?? ''
   return /^\d{1,15}$/.test(text) ? Number(text) : null
 }
 
@@ -157,15 +178,15 @@ function listDetails(
   headers: readonly LogHeader[],
   format: HeaderFormat,
   hops: readonly Hop<HeaderFormat>[],
-  originAt: number,
+  originIndex: number,
 ): [string, string][] {
-  const topics = hops.map(hop => textOf(hop.topic) ?? '')
-  const all = (name: string) => headers.filter(header => header.name === name).map(header => textOf(header) ?? '')
+  const topics = hops.map(hop => readText(hop.topic) ?? '')
+  const readAll = (name: string) => headers.filter(header => header.name === name).map(header => readText(header) ?? '')
   const facts: [string, string][] = [
-    ['Earlier failures', topics.slice(0, originAt).join(', ')],
-    ['Then failed in', topics.slice(originAt + 1).join(', ')],
+    ['Earlier failures', topics.slice(0, originIndex).join(', ')],
+    ['Then failed in', topics.slice(originIndex + 1).join(', ')],
     ['Failed part', headers.some(({ name }) => /^kafka_(dlt-)?key-exception-/.test(name)) ? 'The key' : ''],
-    ...Object.entries(format.facts).map(([title, name]): [string, string] => [title, all(name).at(-1) ?? '']),
+    ...Object.entries(format.facts).map(([title, name]): [string, string] => [title, readAll(name).at(-1) ?? '']),
   ]
   return facts.filter(([, text]) => text !== '').map(([name, text]) => [name, text.slice(0, nameCharsMax)])
 }
@@ -180,6 +201,7 @@ interface OriginHeaders {
 
 /** One failure of a record. Each failure adds its headers to those that the record already has. */
 interface Hop<Names> {
+  /** The header names of the framework that recorded this failure. */
   readonly names: Names
   readonly topic: LogHeader
   readonly partition: LogHeader | undefined
@@ -192,23 +214,25 @@ function findHops<Names extends OriginHeaders>(
   headers: readonly LogHeader[],
   byTopicHeader: ReadonlyMap<string, Names>,
 ): Hop<Names>[] {
+  // Each topic header starts a section, which becomes one hop.
   const sections: Section<Names>[] = []
   for (const header of headers) {
     const names = byTopicHeader.get(header.name)
     if (names !== undefined) sections.push({ names, topic: header, following: [] })
     else sections.at(-1)?.following.push(header)
   }
-  const byName = new Map<string, ReadonlyMap<Section<Names>, LogHeader | undefined>>()
-  const headerOf = (section: Section<Names>, name: string) => {
-    if (!byName.has(name)) byName.set(name, assignHeaders(headers, sections, name))
-    return byName.get(name)?.get(section)
+  // Caches the result of `assignHeaders` for each header name.
+  const assignmentsByName = new Map<string, ReadonlyMap<Section<Names>, LogHeader | undefined>>()
+  const findHeader = (section: Section<Names>, name: string) => {
+    if (!assignmentsByName.has(name)) assignmentsByName.set(name, assignHeaders(headers, sections, name))
+    return assignmentsByName.get(name)?.get(section)
   }
   return sections.map(section => ({
     names: section.names,
     topic: section.topic,
-    partition: headerOf(section, `${section.names.origin}partition`),
-    offset: headerOf(section, `${section.names.origin}offset`),
-    reader: section.names.reader.map(name => headerOf(section, name)).find(header => header !== undefined),
+    partition: findHeader(section, `${section.names.origin}partition`),
+    offset: findHeader(section, `${section.names.origin}offset`),
+    reader: section.names.reader.map(name => findHeader(section, name)).find(header => header !== undefined),
   }))
 }
 
@@ -220,8 +244,9 @@ interface Section<Names> {
 }
 
 /**
- * Some clients group headers by name, so the nth header belongs to the nth failure regardless of its position. If the counts differ, for
- * example because Spring didn't know the group, headers are assigned by position.
+ * Decides which header called `name` belongs to which section. If there are as many such headers as sections that use the name, the
+ * nth header goes to the nth section, because some clients reorder headers by name. Otherwise, for example if Spring didn't know the
+ * group of one failure, each section gets the last such header that it contains.
  */
 function assignHeaders<Names extends OriginHeaders>(
   headers: readonly LogHeader[],
@@ -229,24 +254,24 @@ function assignHeaders<Names extends OriginHeaders>(
   name: string,
 ) {
   const isNamed = (header: LogHeader) => header.name === name
-  const named = headers.filter(isNamed)
+  const namedHeaders = headers.filter(isNamed)
   const owners = sections.filter(({ names }) => name.startsWith(names.origin) || names.reader.includes(name))
-  const isPaired = named.length === owners.length
-  return new Map(owners.map((section, index) => [section, isPaired ? named[index] : section.following.findLast(isNamed)]))
+  const isPaired = namedHeaders.length === owners.length
+  return new Map(owners.map((section, index) => [section, isPaired ? namedHeaders[index] : section.following.findLast(isNamed)]))
 }
 
 const utf8 = new TextDecoder()
-const textOf = (header: LogHeader | undefined): string | null => (header?.value ? utf8.decode(header.value) : null)
+const readText = (header: LogHeader | undefined): string | null => (header?.value ? utf8.decode(header.value) : null)
 
 /**
- * Returns the index of the hop to which a record is replayed: the last, unless that was in a retry topic of an earlier one. Other
+ * Returns the index of the origin: the first hop after which the record failed only in that hop's retry topics, if at all. Earlier
  * hops may be about another record, because applications pass headers on from the records they consume to those they produce.
  */
 function findOriginHop(hops: readonly Hop<OriginHeaders>[], hasRetryHeaders: boolean): number {
-  const named = hops.map(hop => ({ topic: textOf(hop.topic) ?? '', group: textOf(hop.reader) }))
-  return named.findIndex((main, index) => {
-    for (let later = index + 1; later < named.length; later++)
-      if (!isRetryOf(named[later] as NamedHop, main, hasRetryHeaders)) return false
+  const namedHops = hops.map(hop => ({ topic: readText(hop.topic) ?? '', group: readText(hop.reader) }))
+  return namedHops.findIndex((main, index) => {
+    for (let later = index + 1; later < namedHops.length; later++)
+      if (!isRetryOf(namedHops[later] as NamedHop, main, hasRetryHeaders)) return false
     return true
   })
 }
@@ -256,9 +281,12 @@ interface NamedHop {
   readonly group: string | null
 }
 
-/** Spring appends the same suffix to the topic and to the group. It is `-retry…` or `-dlt`, unless another is configured. */
+/** Matches suffixes such as `-retry`, `-retry-1000`, `.DLT` and `_dlq`. */
+const usualRetrySuffix = /^[-._](retry|dlt|dlq)([-._\d]|$)/i
+
+/** Whether `hop` was in a retry topic of `main`. A custom suffix is recognized because Spring appends it to both topic and group. */
 function isRetryOf(hop: NamedHop, main: NamedHop, hasRetryHeaders: boolean): boolean {
   const suffix = main.topic !== '' && hop.topic.startsWith(main.topic) ? hop.topic.slice(main.topic.length) : ''
-  if (/^[-._](retry|dlt|dlq)([-._\d]|$)/i.test(suffix)) return true
+  if (usualRetrySuffix.test(suffix)) return true
   return hasRetryHeaders && suffix !== '' && main.group !== null && hop.group === main.group + suffix
 }

@@ -61,12 +61,14 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   const startMs = performance.now()
   const needsDecoding = request.format !== 'raw' || request.order !== undefined
   const decodedParts = needsDecoding ? keyAndValue : []
+  // The search applies the request's filter and time range to each record. The selection is the offset ranges to fetch.
   const search = createSearch(request, context, decodedParts)
   const lines = createExportLines(request, context.decoding)
   const sorter = createSorter(context)
   const selection = await resolveSelection(request, context)
-  const { unreadable } = selection
-  if (unreadable !== null) throw refused(unreadable, 'Wait until the partition has a leader, or export the other partitions.')
+  const { unreadable: unreadablePartitionsNote } = selection
+  if (unreadablePartitionsNote !== null)
+    throw refused(unreadablePartitionsNote, 'Wait until the partition has a leader, or export the other partitions.')
 
   const file = openExportFile(path)
   const counts: ExportCounts = { records: 0, bytes: 0, reportedAtMs: startMs, uncommitted: new UncommittedRecords() }
@@ -82,6 +84,7 @@ export async function exportRecords(context: ExportContext): Promise<void> {
     await file.close()
     // A cancellation is normally noticed by the next fetch, but no fetches are sent while the sorted lines are written.
     if (sorter !== undefined) context.signal.throwIfAborted()
+    // Until now, the file had a temporary name.
     await renamePath(toPartPath(path), path)
     reporter.reportCompletion()
   } catch (error) {
@@ -99,6 +102,7 @@ interface ProgressSources {
   readonly startMs: number
 }
 
+/** Emits progress. `coverage` says which records could not be read, and `explanation` how the query was understood. */
 function createReporter(context: ExportContext, { search, selection, counts, startMs }: ProgressSources) {
   const { path, emit } = context
   const { recordsAbout: estimatedRecords } = selection
@@ -165,7 +169,7 @@ interface ExportCounts {
   /** The number of sorted lines that have been written. Only set once all records have been read. */
   sorted?: number
   reportedAtMs: number
-  /** ExportCounts the exported records whose transaction is not committed, for a warning. */
+  /** Counts the exported records whose transaction is not committed, for a warning. */
   readonly uncommitted: UncommittedRecords
 }
 
@@ -205,6 +209,7 @@ function createChunkWriter(
         counts.records += 1
         counts.uncommitted.add(chunk.partition, record)
       },
+      // Called after each group of records. Returning true continues the search.
       async flush() {
         await (sorter === undefined ? writeIfFull() : sorter.spillIfFull())
         return true
@@ -223,6 +228,7 @@ function createChunkWriter(
     }
   }
   return {
+    /** Resolves to true, which tells the reader to keep fetching. */
     async write(chunk: FetchedChunk): Promise<boolean> {
       const thisWrite = lastWrite.then(() => writeChunk(chunk))
       lastWrite = thisWrite

@@ -5,16 +5,23 @@ import { toStoredLagPoints } from '../../charts/lag-points.ts'
 import type { ChartPoint, TimeRange } from '../../charts/series.ts'
 import { useLast } from '../../widgets/use-debounced.ts'
 
-/** Loads the stored total lag. The period is rounded to minutes, so that it isn't reloaded with every sample. */
+const pointsMax = 600
+
+/**
+ * Loads the recorded history of the lag of all groups together. The period is widened to whole minutes, so that a period that moves with
+ * every sample is not reloaded each time.
+ */
 export function useStoredTotalLag(connection: string, period: TimeRange | null): readonly ChartPoint[] {
-  const rounded = (round: (value: number) => number, atMs: number) => Math.max(0, round(atMs / minuteMs) * minuteMs)
+  const roundToMinute = (round: (value: number) => number, atMs: number) => Math.max(0, round(atMs / minuteMs) * minuteMs)
   const input = period && {
     connection,
+    // Null selects the total of all groups.
     group: null,
-    fromMs: rounded(Math.floor, period.fromMs),
-    toMs: rounded(Math.ceil, period.toMs),
-    max: 600,
+    fromMs: roundToMinute(Math.floor, period.fromMs),
+    toMs: roundToMinute(Math.ceil, period.toMs),
+    max: pointsMax,
   }
+  // `useLast` keeps the previous response while the next one is loading.
   const samples = useLast(useCall('timeline.lag', input).data)?.samples
   return useMemo(() => toStoredLagPoints(samples ?? []), [samples])
 }

@@ -26,6 +26,7 @@ interface StatusProps {
   /** The connector that the headline refers to. `trace` is the failure to explain. */
   readonly detail: ConnectorDetail | undefined
   readonly trace: Trace | undefined
+  /** The Kafka cluster that the Connect workers use. `isSame` says whether it is the cluster of `connection`. */
   readonly kafka: WorkersKafkaCluster
   readonly actions: ConnectorActions
 }
@@ -45,14 +46,17 @@ function FailureNote(props: StatusProps & { readonly detail: ConnectorDetail; re
   const { connection, sentence, detail, trace, kafka, actions } = props
   const { name: connector } = detail
   const failedOnRecord = isRecordError(trace.trace)
+  // Searches the sink's topic for the record that it fails on. Null turns the search off. `extent` is `some` if only some records
+  // fail, so that skipping them helps. Otherwise the connector's settings are the more likely cause.
   const { record, extent, suggestedConfig } = useStuckSink(
     kafka.isSame === true && failedOnRecord ? connection : null,
     detail,
     trace.trace,
   )
   const maySkip = failedOnRecord && (extent === 'some' || extent === 'unknown')
-  const skipping = buildDeadLetterConfig(connector, detail.config, kafka.brokers)
-  const editButton = (label: string, preset: ConnectorConfig, isAdvised: boolean) => (
+  const skippingConfig = buildDeadLetterConfig(connector, detail.config, kafka.brokers)
+  // The button opens the connector's settings, with `preset` already applied.
+  const renderEditButton = (label: string, preset: ConnectorConfig, { isAdvised }: { readonly isAdvised: boolean }) => (
     <Button
       {...(isAdvised ? { tone: 'primary' } : {})}
       disabledReason={actions.readOnly}
@@ -69,10 +73,10 @@ function FailureNote(props: StatusProps & { readonly detail: ConnectorDetail; re
           <Button disabledReason={actions.readOnly} onClick={() => actions.control(connector, 'restart-failed')}>
             {texts.actions['restart-failed']}
           </Button>
-          {maySkip && editButton(words.skip, skipping, extent === 'some')}
+          {maySkip && renderEditButton(words.skip, skippingConfig, { isAdvised: extent === 'some' })}
           {failedOnRecord &&
             extent !== 'some' &&
-            editButton(suggestedConfig ? words.plainJson : words.checkSettings, suggestedConfig ?? {}, true)}
+            renderEditButton(suggestedConfig ? words.plainJson : words.checkSettings, suggestedConfig ?? {}, { isAdvised: true })}
         </div>
       </div>
       <div className={styles.columns}>
@@ -81,7 +85,7 @@ function FailureNote(props: StatusProps & { readonly detail: ConnectorDetail; re
           <StackTrace {...trace} />
         </div>
         {failedOnRecord && extent === 'some' && (
-          <RecoveryOptions connection={connection} connector={connector} preset={skipping} />
+          <RecoveryOptions connection={connection} connector={connector} preset={skippingConfig} />
         )}
         {failedOnRecord && extent !== 'some' && <ConfigAdvice reason={words.extents[extent]} suggestedConfig={suggestedConfig} />}
       </div>
@@ -109,14 +113,14 @@ function StuckRecord({ connection, record }: { readonly connection: string; read
 }
 
 function StackTrace({ task, trace }: Trace) {
-  const [isComplete, setExpanded] = useState(false)
+  const [isExpanded, setExpanded] = useState(false)
   const causes = extractCauses(trace)
   return (
     <div>
       <div className={styles.row}>
         <h3 className="grow">{words.said}</h3>
-        <Button tone="quiet" onClick={() => setExpanded(!isComplete)}>
-          {isComplete ? words.causesOnly : words.allLines(trace.trimEnd().split('\n').length)}
+        <Button tone="quiet" onClick={() => setExpanded(!isExpanded)}>
+          {isExpanded ? words.causesOnly : words.allLines(trace.trimEnd().split('\n').length)}
         </Button>
         <IconButton label={words.copy} onClick={() => void copyText(trace)}>
           <Copy aria-hidden />
@@ -124,8 +128,8 @@ function StackTrace({ task, trace }: Trace) {
       </div>
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- it scrolls, so the keyboard must reach it */}
       <pre className={styles.trace} tabIndex={0} role="group" aria-label={words.saidAbout(task)}>
-        {isComplete ? trace : causes.slice(0, -1).map(line => `${line}\n`)}
-        {!isComplete && <strong>{causes.at(-1)}</strong>}
+        {isExpanded ? trace : causes.slice(0, -1).map(line => `${line}\n`)}
+        {!isExpanded && <strong>{causes.at(-1)}</strong>}
       </pre>
     </div>
   )
@@ -140,11 +144,13 @@ function RecoveryOptions({
   readonly connector: string
   readonly preset: ConnectorConfig
 }) {
+  // The first two settings are the essential ones: `errors.tolerance` and the name of the dead-letter topic.
+  const mainSettings = toPropertyLines(preset).slice(0, 2)
   return (
     <div className={styles.ways}>
       <h3>{words.skipTitle}</h3>
       <p className="muted">{words.skipDetail}</p>
-      <CodeBlock label={words.skipSettings} language="properties" code={linesOf(preset).slice(0, 2).join('\n')} />
+      <CodeBlock label={words.skipSettings} language="properties" code={mainSettings.join('\n')} />
       <h3>{words.moveTitle}</h3>
       <p className="muted">
         {words.moveDetail}{' '}
@@ -156,7 +162,8 @@ function RecoveryOptions({
   )
 }
 
-const linesOf = (settings: ConnectorConfig): string[] => Object.entries(settings).map(([name, value]) => `${name}=${value}`)
+const toPropertyLines = (settings: ConnectorConfig): string[] =>
+  Object.entries(settings).map(([name, value]) => `${name}=${value}`)
 
 const ConfigAdvice = ({
   reason,
@@ -169,7 +176,7 @@ const ConfigAdvice = ({
     <h3>{words.settingsTitle}</h3>
     <p className="muted">{reason}</p>
     {suggestedConfig !== undefined && (
-      <CodeBlock label={words.plainJsonSettings} language="properties" code={linesOf(suggestedConfig).join('\n')} />
+      <CodeBlock label={words.plainJsonSettings} language="properties" code={toPropertyLines(suggestedConfig).join('\n')} />
     )}
   </div>
 )

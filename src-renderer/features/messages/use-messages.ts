@@ -21,6 +21,9 @@ import { type OnInspect, useInspectorReset, useSelectedMatch, useSelection } fro
 /**
  * The state of the Messages view. It loads rows, narrows them down by the query text that is typed but not submitted yet, tracks
  * the selected record, and saves the user's choices in the URL and for the tab.
+ *
+ * Rows come from one of three sources: `scan` is a submitted search, `live` streams new records, and `pager` reads the topic page by
+ * page. `scan` and `live` are null while they are not in use. `searching` is the state of the query box.
  */
 
 export interface SidePane {
@@ -46,8 +49,10 @@ export function useMessages(props: MessagesViewProps, initialState: TabState) {
   const narrowed = useNarrowedRows(source)
   useCodeNotice(props.shown)
   const canFollowNewRecords = isPaging && context.start.kind === 'newest' && unsubmittedText.trim() === ''
+  // Following keeps the list at the newest record, until the user scrolls away.
   const following = useFollowing(pager, canFollowNewRecords)
   const formats = useFormats(loadedRows)
+  // The inspector shows the selected record. It is closed if a new filter excludes that record.
   const { selected, select } = useSelection(props.onInspect, initialState, source)
   const { addTerm, isSelectedMatch } = useSelectedMatch(searching, selected, narrowed.rows)
   const listFilter = combineFilters([scan?.request.filter ?? null, narrowed.typedFilter])
@@ -93,15 +98,15 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
   }
 }
 
-/** Tells the user if the link contained JavaScript, which is never run. */
+/** Tells the user if the query in the link that opened the view contained JavaScript. Code from a link is never run. */
 function useCodeNotice(shown: MessagesShown | undefined): void {
-  const [hasDroppedCode] = useState(() => hasCode(shown?.query) || hasCode(shown?.draft))
+  const [hasIgnoredCode] = useState(() => hasCode(shown?.query) || hasCode(shown?.draft))
   useEffect(() => {
-    if (hasDroppedCode) toast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })
-  }, [hasDroppedCode])
+    if (hasIgnoredCode) toast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })
+  }, [hasIgnoredCode])
 }
 
-/** Returns a stable object while the formats are unchanged. */
+/** Detects the formats of the rows. The round trip through JSON keeps the object's identity while the formats are unchanged. */
 function useFormats(rows: readonly RecordRow[]): RowFormats {
   const text = useMemo(() => JSON.stringify(detectFormats(rows)), [rows])
   return useMemo(() => JSON.parse(text) as RowFormats, [text])

@@ -41,7 +41,7 @@ interface ProducePageProps {
 export function ProducePage({ connection, topic }: ProducePageProps) {
   const { isLoading, ...formState } = useProduceForm(connection, topic)
   const [mode, setMode] = useState<ProduceMode>('one')
-  // The editor loads at the same time as the record.
+  // Starts loading the Monaco editor now, while the form's initial record is still loading.
   useMonaco()
   return (
     <Page label={texts.page(topic)}>
@@ -65,6 +65,8 @@ type ComposerProps = ProducePageProps & Omit<ReturnType<typeof useProduceForm>, 
 /** The loaded form: its status and buttons, the record's fields, and beside them the delivery options. */
 function Composer({ connection, topic, mode, form, setForm, clear, isRestored, isTooLarge }: ComposerProps) {
   const sending = useSending({ connection, topic, mode, form })
+  // `sends` lists the single records that were sent, and `run` is the bulk send. The verdict is the result of checking the record
+  // before it is sent, for example against the topic's schema.
   const { readOnlyReason, fieldProblems, disabledReason, keyPartition, status, sends, run, submit, forgetVerdict } = sending
   const { mismatch, fix, hasWarning } = status
   useScreenKeys([{ key: 'Enter', mod: true, label: texts.sendKey, run: submit, inFields: true }])
@@ -206,9 +208,13 @@ interface RecordFieldsProps {
   readonly connection: string
   readonly topic: string
   readonly form: ProduceForm
-  /** Takes a function, because samples for key and value can arrive at the same time. */
+  /**
+   * Accepts an updater function, because the key and the value may both fill in a sample at the same time. `isAutomatic` marks such a
+   * change, which the user did not make.
+   */
   readonly onChange: (change: SetStateAction<ProduceForm>, isAutomatic?: boolean) => void
   readonly fieldProblems: ReturnType<typeof validateForm>
+  /** A field of the value whose type differs from the usual one in this topic. */
   readonly mismatch: TypeMismatch | undefined
   readonly onSubmit: () => void
   /** Shown below the value. */

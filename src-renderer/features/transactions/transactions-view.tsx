@@ -1,3 +1,6 @@
+// The timeline of the Transactions page. A *span* is one transaction, from its start to its end. A *lane* is a row of the chart with the
+// spans of one transactional id. A *blocker* is an open transaction that holds back the last stable offset of some partitions, and
+// thereby blocks read_committed consumers. One blocker at a time is featured at the top.
 import { useMemo, useState, type ReactNode } from 'react'
 import { Pause, Play } from 'lucide-react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
@@ -26,8 +29,12 @@ import styles from './transactions.module.css'
 const words = texts.timeline
 type Seconds = keyof typeof words.spans
 
-const stepMs = 500
+/** How often the timeline advances. */
+const tickMs = 500
+/** If the view opens on a transaction that is older than this, it is paused at that time instead of showing the present. */
 const pastAfterMs = 60_000
+/** A paused view ends this long after the transaction that it shows. */
+const marginMs = 30_000
 
 /** Selects a transaction by its key, or as a transactional id's latest one at some time. */
 export type TransactionSelection = { readonly key: string } | { readonly transactionalId: string; readonly atMs: number }
@@ -36,7 +43,7 @@ interface TransactionsViewProps {
   readonly connection: string
   readonly list: TransactionList
   readonly blockers: readonly BlockingTransaction[]
-  /** Undefined until the user selects something. Until then, the blocking transaction is shown. */
+  /** The selected transaction, or null for none. Until the user has made a choice, it is undefined, and the featured blocker is shown. */
   readonly choice: TransactionSelection | null | undefined
   readonly onChoose: (choice: TransactionSelection | null) => void
   readonly onAbort: (blocker: BlockingTransaction) => void
@@ -51,14 +58,14 @@ export function TransactionsView({ connection, list, blockers, choice, onChoose,
   const blocker = blockers.find(it => it.key === blockerKey) ?? blockers[0]
   const period = usePeriod(connection, transactions, choice ?? null, blocker?.row?.startedAtMs ?? null)
   const { range } = period
-  const read = useTransactionSpans(connection, period.readFromMs)
-  const spans = useMemo(() => addListedTransactions(read.spans, transactions), [read.spans, transactions])
+  const streamed = useTransactionSpans(connection, period.readFromMs)
+  const spans = useMemo(() => addListedTransactions(streamed.spans, transactions), [streamed.spans, transactions])
   const isBlocker = (span: TransactionSpan | undefined) =>
     span?.endedAtMs === null && span.transactionalId === blocker?.transactionalId
   // Look it up on every render, because an open transaction keeps changing.
-  const selected = choice === undefined ? spans.findLast(isBlocker) : choice === null ? undefined : chosenSpan(spans, choice)
+  const selected = choice === undefined ? spans.findLast(isBlocker) : findChosenSpan(spans, choice)
   const { lanes, hidden } = buildLanes(spans, range, selected?.transactionalId ?? blocker?.transactionalId ?? null)
-  const laneOf = (lane: Lane) => (
+  const renderLane = (lane: Lane) => (
     <TransactionLane
       key={lane.id}
       lane={lane}
@@ -83,12 +90,12 @@ export function TransactionsView({ connection, list, blockers, choice, onChoose,
           <section className={styles.picture} aria-label={words.title}>
             <PeriodTools {...period} />
             <div>
-              {lanes.filter(lane => lane.id === blocker?.transactionalId).map(laneOf)}
+              {lanes.filter(lane => lane.id === blocker?.transactionalId).map(renderLane)}
               {blocker !== undefined && <HeldLanes connection={connection} blocker={blocker} range={range} asOfMs={asOfMs} />}
-              {lanes.filter(lane => lane.id !== blocker?.transactionalId).map(laneOf)}
+              {lanes.filter(lane => lane.id !== blocker?.transactionalId).map(renderLane)}
               <LaneAxis range={range} isPaused={period.isPaused} />
             </div>
-            <LaneNotes {...read} hidden={hidden} range={range} isEmpty={lanes.length === 0 && blocker === undefined} />
+            <LaneNotes {...streamed} hidden={hidden} range={range} isEmpty={lanes.length === 0 && blocker === undefined} />
             {blocker !== undefined && blocker.held.length > 0 && <HeldPartitionList connection={connection} blocker={blocker} />}
             <OtherBlockers
               connection={connection}
@@ -142,27 +149,30 @@ function NothingBlockedHead({
   )
 }
 
-/** Manages the visible period. Until the user picks a length, it reaches back to `sinceMs`. */
+/** Manages the visible period. Until the user picks a length, it is the shortest one that reaches back to `sinceMs`. */
 function usePeriod(
   connection: string,
   listed: readonly TransactionRow[],
   choice: TransactionSelection | null,
   sinceMs: number | null,
 ) {
-  const isPast = useConnection(connection)?.kind === 'directory'
-  const [pastMs] = useState(() => pastOf(choice) ?? (isPast ? afterLatest(listed) : null))
-  const [openedAtMs] = useState(() => pastMs ?? Date.now())
-  const [pausedAtMs, setPausedAtMs] = useState<number | null>(pastMs)
-  const [chosen, setSeconds] = useState<Seconds | null>(null)
-  const nowMs = useNow(stepMs)
+  const isLogDirectory = useConnection(connection)?.kind === 'directory'
+  // Null if the view opens on the present.
+  const [initialEndMs] = useState(() => findEndForChoice(choice) ?? (isLogDirectory ? findEndAfterLatest(listed) : null))
+  const [openedAtMs] = useState(() => initialEndMs ?? Date.now())
+  const [pausedAtMs, setPausedAtMs] = useState<number | null>(initialEndMs)
+  const [chosenSeconds, setSeconds] = useState<Seconds | null>(null)
+  const nowMs = useNow(tickMs)
   const toMs = pausedAtMs ?? nowMs
-  const seconds = chosen ?? (['120', '600'] as const).find(it => Number(it) * 1_000 > toMs - (sinceMs ?? toMs)) ?? '3600'
-  const spanMs = Number(seconds) * 1_000
+  const neededMs = toMs - (sinceMs ?? toMs)
+  const fittingSeconds = (['120', '600'] as const).find(it => Number(it) * 1_000 > neededMs) ?? '3600'
+  const seconds = chosenSeconds ?? fittingSeconds
+  const lengthMs = Number(seconds) * 1_000
   return {
     seconds,
     setSeconds,
-    range: { fromMs: toMs - spanMs, toMs },
-    readFromMs: openedAtMs - spanMs,
+    range: { fromMs: toMs - lengthMs, toMs },
+    readFromMs: openedAtMs - lengthMs,
     isPaused: pausedAtMs !== null,
     togglePause: () => setPausedAtMs(pausedAtMs === null ? nowMs : null),
   }
@@ -172,14 +182,14 @@ const PeriodTools = ({ seconds, setSeconds, isPaused, togglePause }: ReturnType<
   <div className={styles.tools}>
     <Legend />
     <Grow />
-    <Segmented label={words.span} value={seconds} onChange={setSeconds} options={spanOptions} />
+    <Segmented label={words.span} value={seconds} onChange={setSeconds} options={lengthOptions} />
     <IconButton label={isPaused ? words.resume : words.pause} onClick={togglePause}>
       {isPaused ? <Play aria-hidden /> : <Pause aria-hidden />}
     </IconButton>
   </div>
 )
 
-/** Explains what the lanes omit, and why. */
+/** Explains what the lanes omit, and why. `hidden` is the number of lanes that don't fit. */
 function LaneNotes(props: SpansState & { readonly hidden: number; readonly range: TimeRange; readonly isEmpty: boolean }) {
   const { failure, isLoaded, droppedUntilMs, hidden, range, isEmpty } = props
   const timeZone = useTimeZone()
@@ -201,13 +211,13 @@ function LaneNotes(props: SpansState & { readonly hidden: number; readonly range
 }
 
 /** Returns the end of the period that shows a past transaction, such as a linked one, or null to show the present. */
-const pastOf = (choice: TransactionSelection | null): number | null =>
-  choice !== null && 'atMs' in choice && Date.now() - choice.atMs > pastAfterMs ? choice.atMs + pastAfterMs / 2 : null
+const findEndForChoice = (choice: TransactionSelection | null): number | null =>
+  choice !== null && 'atMs' in choice && Date.now() - choice.atMs > pastAfterMs ? choice.atMs + marginMs : null
 
 /** Returns a time shortly after the latest transaction began, because an opened log directory has no current activity. */
-function afterLatest(listed: readonly TransactionRow[]): number | null {
+function findEndAfterLatest(listed: readonly TransactionRow[]): number | null {
   const latestMs = listed.reduce((latest, { startedAtMs }) => Math.max(latest, startedAtMs ?? 0), 0)
-  return latestMs === 0 ? null : latestMs + pastAfterMs / 2
+  return latestMs === 0 ? null : latestMs + marginMs
 }
 
 const Legend = () => (
@@ -221,18 +231,20 @@ const Legend = () => (
   </ul>
 )
 
-const chosenSpan = (spans: readonly TransactionSpan[], choice: TransactionSelection): TransactionSpan | undefined =>
-  'key' in choice
-    ? spans.find(span => span.key === choice.key)
-    : spans.findLast(span => span.transactionalId === choice.transactionalId && span.startedAtMs <= choice.atMs)
+function findChosenSpan(spans: readonly TransactionSpan[], choice: TransactionSelection | null): TransactionSpan | undefined {
+  if (choice === null) return undefined
+  if ('key' in choice) return spans.find(span => span.key === choice.key)
+  return spans.findLast(span => span.transactionalId === choice.transactionalId && span.startedAtMs <= choice.atMs)
+}
 
-const spanOptions = (Object.keys(words.spans) as Seconds[])
+const lengthOptions = (Object.keys(words.spans) as Seconds[])
   .sort((a, b) => Number(a) - Number(b))
   .map(value => ({ value, label: words.spans[value] }))
 
 interface SpansState {
   /** Ordered by start time. */
   readonly spans: readonly TransactionSpan[]
+  /** Transactions up to this time were dropped to save memory. Null if none was. */
   readonly droppedUntilMs: number | null
   readonly isLoaded: boolean
   readonly failure: Failure | undefined
@@ -244,7 +256,7 @@ function useTransactionSpans(connection: string, fromMs: number): SpansState {
   const { failure } = useStream(
     'transactions.steps',
     { connection, fromMs },
-    more => setCached((before = noSpans) => (more.length === 0 ? before : appendSteps(before, more))),
+    steps => setCached((before = noSpans) => (steps.length === 0 ? before : appendSteps(before, steps))),
     () => setCached(undefined),
   )
   const { byKey, droppedUntilMs } = cached ?? noSpans

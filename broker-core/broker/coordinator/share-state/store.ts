@@ -14,13 +14,15 @@ export const deliveryStates = { available: 0, acquired: 1, acknowledged: 2, arch
 export interface StateBatch {
   readonly firstOffset: number
   readonly lastOffset: number
+  /** One of `deliveryStates`. */
   readonly deliveryState: number
   readonly deliveryCount: number
 }
 
+/** What a share coordinator stores about a share-partition (KIP-932). */
 export interface StoredShareState {
   readonly stateEpoch: number
-  /** -1 until a leader has chosen it by `share.auto.offset.reset`. */
+  /** The share-partition start offset. It is -1 until the partition's leader has chosen it by `share.auto.offset.reset`. */
   readonly startOffset: number
   /** In the order of their offsets, without overlaps. */
   readonly stateBatches: readonly StateBatch[]
@@ -45,16 +47,16 @@ export type StoreAnswer<Value = object> =
   | { readonly error: Exclude<KafkaErrorName, 'NONE'>; readonly message?: string }
 
 /**
- * The share coordinators, wherever they are, as leaders of partitions and group coordinators use them. A call follows its
- * coordinator when that moves or loads, gives up after some seconds with the last error, and never rejects. NONE means that the
- * change is replicated; after another error it may or may not have been made.
+ * The interface through which partition leaders and group coordinators reach a share coordinator, on this broker or another. A call is
+ * retried while the coordinator is moving or loading. After some seconds it resolves with the last error; it never rejects. NONE means
+ * that the change is replicated. After any other result, the change may or may not have been made.
  */
 export interface ShareStateStore {
-  /** Also fences leaders with an older epoch. */
+  /** Returns the stored state, and fences partition leaders with an older epoch. */
   read(id: SharePartitionId, leaderEpoch: number): Promise<StoreAnswer<StoredShareState>>
   /**
    * Where a batch overlaps what is stored, the higher delivery count wins, and then the higher state, as in Kafka. The start offset
-   * never goes back. Like `read`, it gets INVALID_REQUEST before `initialize`.
+   * never decreases. Until `initialize` has been called, both `write` and `read` fail with INVALID_REQUEST.
    */
   write(id: SharePartitionId, change: ShareStateChange): Promise<StoreAnswer>
   /** Forgets all batches, and fences writes with an older state epoch. */

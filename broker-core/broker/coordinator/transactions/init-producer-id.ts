@@ -1,3 +1,6 @@
+// Decides how the transaction coordinator handles InitProducerId for a transactional id. A decision lists the state to store (`facts`)
+// and the responses to send; `answer` builds one that only responds. In the command, `ticket` identifies the waiting request, and
+// `expected` is the producer id and epoch of a client that wants to recover (KIP-360). It is undefined for a newly started producer.
 import { unreachable } from '../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import { answer, replyTo } from '../runtime/machine.ts'
@@ -8,7 +11,7 @@ import {
   isEpochExhausted,
   isEpochSpent,
   isPrepared,
-  next,
+  next as applyChange,
   noEpoch,
   noPartitions,
   noProducerId,
@@ -17,20 +20,21 @@ import {
 
 export const refusedInit = (error: KafkaErrorName): InitReply => ({ error, producerId: noProducerId, producerEpoch: noEpoch })
 
-/** InitProducerId with a transactional id: TXN-01 to TXN-05. */
+/** TXN-01 to TXN-05. `transaction` is the current state of the transactional id, or undefined if the id is new. */
 export function decideInit(transaction: Transaction | undefined, command: InitCommand, nowMs: number): TransactionDecision {
-  if (transaction === undefined) return createId(command, nowMs)
+  if (transaction === undefined) return createTransactionalId(command, nowMs)
   const { ticket, expected } = command
-  // Not while markers are being written: the request may use the producer id that the end of the transaction assigned (TXN-23).
-  const isUnknown = expected !== undefined && !isPrepared(transaction) && !isKnownProducer(transaction, expected)
-  if (isUnknown) return answer(ticket, refusedInit('PRODUCER_FENCED'))
+  // A client with an unknown producer id is fenced, except while markers are being written: ending the transaction may have given it a
+  // new producer id that is not yet the current one (TXN-23).
+  const isUnknownProducer = expected !== undefined && !isPrepared(transaction) && !isKnownProducer(transaction, expected)
+  if (isUnknownProducer) return answer(ticket, refusedInit('PRODUCER_FENCED'))
   switch (transaction.status) {
     case 'PrepareCommit':
     case 'PrepareAbort':
     case 'PrepareEpochFence':
       return answer(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))
     case 'Ongoing':
-      return fence(transaction, command, nowMs)
+      return abortAndFence(transaction, command, nowMs)
     case 'Empty':
     case 'CompleteCommit':
     case 'CompleteAbort':
@@ -44,10 +48,10 @@ export function decideInit(transaction: Transaction | undefined, command: InitCo
   }
 }
 
-function createId(command: InitCommand, nowMs: number): TransactionDecision {
+function createTransactionalId(command: InitCommand, nowMs: number): TransactionDecision {
   const { transactionalId, timeoutMs, freshProducerId } = command
-  if (freshProducerId === undefined) return needsProducerId(command)
-  return initialized(command, {
+  if (freshProducerId === undefined) return requestProducerId(command)
+  return storeAndRespond(command, {
     transactionalId,
     status: 'Empty',
     producerId: freshProducerId,
@@ -63,35 +67,36 @@ function createId(command: InitCommand, nowMs: number): TransactionDecision {
   })
 }
 
-/** TXN-03. The previous producer id counts too, if the client may not know that its epochs were used up. */
+/** TXN-03: accepts the current producer id, and also the previous one from a client that had reached its last epoch. */
 function isKnownProducer(transaction: Transaction, expected: ProducerIdAndEpoch): boolean {
   if (expected.producerId === transaction.producerId) return true
   return expected.producerId === transaction.previousProducerId && expected.producerEpoch >= epochMax
 }
 
-/** TXN-02: the open transaction is aborted first. The client then asks again and gets the epoch after the fencing one. */
-function fence(transaction: Transaction, { ticket, expected }: InitCommand, nowMs: number): TransactionDecision {
+/** TXN-02: aborts the open transaction, which bumps the epoch. The client is told to retry, and is initialized after the abort. */
+function abortAndFence(transaction: Transaction, { ticket, expected }: InitCommand, nowMs: number): TransactionDecision {
   const isZombie = expected !== undefined && expected.producerEpoch !== transaction.producerEpoch
   if (isZombie) return answer(ticket, refusedInit('PRODUCER_FENCED'))
-  // The present producer may continue with its epoch, and then gets the one of the abort.
-  const aborting = prepareFencedAbort(transaction, nowMs, expected?.producerEpoch ?? noEpoch)
-  return { ...aborting, replies: [replyTo(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))] }
+  // If the current producer has sent the request, its epoch is remembered as the previous one, so that its retry is not fenced.
+  const abortDecision = prepareFencedAbort(transaction, nowMs, expected?.producerEpoch ?? noEpoch)
+  return { ...abortDecision, replies: [replyTo(ticket, refusedInit('CONCURRENT_TRANSACTIONS'))] }
 }
 
-/** TXN-04. Also for a client that returns after an abort with the last possible epoch. */
+/** TXN-04: whether the client needs a new producer id, because the 16-bit epoch cannot be bumped any further. */
 function mustRotate(transaction: Transaction, expected: ProducerIdAndEpoch | undefined): boolean {
   if (!isEpochExhausted(transaction)) return false
   if (expected === undefined || expected.producerEpoch === transaction.producerEpoch) return true
+  // An abort has used the very last epoch, which no client may get, and the client is retrying with the epoch that it had before.
   return isEpochSpent(transaction) && expected.producerEpoch === transaction.previousEpoch
 }
 
 function rotateProducerId(transaction: Transaction, command: InitCommand, nowMs: number): TransactionDecision {
   const { freshProducerId, timeoutMs, expected } = command
-  if (freshProducerId === undefined) return needsProducerId(command)
-  return initialized(
+  if (freshProducerId === undefined) return requestProducerId(command)
+  return storeAndRespond(
     command,
-    next(transaction, {
-      ...empty(timeoutMs, nowMs),
+    applyChange(transaction, {
+      ...buildEmptyState(timeoutMs, nowMs),
       producerId: freshProducerId,
       producerEpoch: 0,
       previousProducerId: transaction.producerId,
@@ -102,17 +107,21 @@ function rotateProducerId(transaction: Transaction, command: InitCommand, nowMs:
 
 function bumpEpoch(transaction: Transaction, command: InitCommand, nowMs: number): TransactionDecision {
   const { expected, timeoutMs } = command
-  const change = empty(timeoutMs, nowMs)
+  const change = buildEmptyState(timeoutMs, nowMs)
   if (expected !== undefined && expected.producerEpoch !== transaction.producerEpoch) {
+    // A retry of a request that has already bumped the epoch gets the same epoch again.
     const isRetry = transaction.previousEpoch !== noEpoch && expected.producerEpoch === transaction.previousEpoch
     if (!isRetry) return answer(command.ticket, refusedInit('PRODUCER_FENCED'))
-    return initialized(command, next(transaction, change))
+    return storeAndRespond(command, applyChange(transaction, change))
   }
   const previousEpoch = expected === undefined ? noEpoch : transaction.producerEpoch
-  return initialized(command, next(transaction, { ...change, producerEpoch: transaction.producerEpoch + 1, previousEpoch }))
+  return storeAndRespond(
+    command,
+    applyChange(transaction, { ...change, producerEpoch: transaction.producerEpoch + 1, previousEpoch }),
+  )
 }
 
-const empty = (timeoutMs: number, nowMs: number) =>
+const buildEmptyState = (timeoutMs: number, nowMs: number) =>
   ({
     status: 'Empty',
     timeoutMs,
@@ -122,7 +131,8 @@ const empty = (timeoutMs: number, nowMs: number) =>
     nextProducerId: noProducerId,
   }) as const
 
-function initialized({ ticket, transactionalId }: InitCommand, transaction: Transaction): TransactionDecision {
+/** Stores the new state, and responds with its producer id and epoch. */
+function storeAndRespond({ ticket, transactionalId }: InitCommand, transaction: Transaction): TransactionDecision {
   const { producerId, producerEpoch } = transaction
   return {
     facts: [{ transactionalId, transaction }],
@@ -132,5 +142,6 @@ function initialized({ ticket, transactionalId }: InitCommand, transaction: Tran
   }
 }
 
-const needsProducerId = ({ ticket }: InitCommand): TransactionDecision =>
+/** Changes nothing. The caller then allocates a producer id, and repeats the command with it as `freshProducerId`. */
+const requestProducerId = ({ ticket }: InitCommand): TransactionDecision =>
   answer(ticket, { ...refusedInit('COORDINATOR_LOAD_IN_PROGRESS'), needsProducerId: true })

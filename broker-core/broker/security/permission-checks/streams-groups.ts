@@ -1,3 +1,5 @@
+// The ACL checks for the APIs of streams groups (KIP-1071). A check runs in front of its API's handler: it calls the handler (`next`) with
+// the part of the request that the user is authorized for, and responds to the rest with authorization errors.
 import { aclOperation, aclResource } from '../../../kafka/model/acls.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { streamsGroupHeartbeat } from '../../../kafka/protocol/messages/88-streams-group-heartbeat.ts'
@@ -17,16 +19,16 @@ import {
 
 type DescribedGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number]
 
-/** Only the description names the output topics, and those of global stores. */
-function topicsInTopology({ topology, topologyDescription }: DescribedGroup): readonly string[] {
+/** Lists all topics of a group. Output topics and the topics of global stores appear only in `topologyDescription`, not in `topology`. */
+function listGroupTopics({ topology, topologyDescription }: DescribedGroup): readonly string[] {
   const nodes = [
     ...(topologyDescription?.subtopologies.flatMap(it => it.nodes) ?? []),
     ...(topologyDescription?.globalStores.flatMap(it => [it.source, it.processor]) ?? []),
   ]
-  const described = nodes.flatMap(({ sourceTopics, sinkTopic }) =>
+  const nodeTopics = nodes.flatMap(({ sourceTopics, sinkTopic }) =>
     sinkTopic === null ? sourceTopics : [...sourceTopics, sinkTopic],
   )
-  return [...listTopologyTopics(topology?.subtopologies ?? []), ...described]
+  return [...listTopologyTopics(topology?.subtopologies ?? []), ...nodeTopics]
 }
 
 const heartbeatCheck = permissionCheck(streamsGroupHeartbeat, ({ access, next, request }) => {
@@ -45,14 +47,15 @@ const descriptionUpdateCheck = permissionCheck(streamsGroupTopologyDescriptionUp
 export const streamsGroupDescribeCheck = permissionCheck(streamsGroupDescribe, ({ access, next, request }) => {
   const { describe } = aclOperation
   const { allowed, refused } = splitByPermission(request.groupIds, groupId => access.may(describe, aclResource.group, groupId))
-  const visible = (group: DescribedGroup): DescribedGroup =>
-    topicsInTopology(group).every(topic => access.may(describe, aclResource.topic, topic))
+  // A group is described only if the user may describe all of its topics. `withOperations` fills in `authorizedOperations`.
+  const hideIfUnauthorized = (group: DescribedGroup): DescribedGroup =>
+    listGroupTopics(group).every(topic => access.may(describe, aclResource.topic, topic))
       ? withOperations(access, group)
       : { ...undescribedStreamsGroup(group.groupId, topicAuthorizationFailed), errorMessage: hiddenTopicsMessage }
   return mapResponse(next({ ...request, groupIds: allowed }), response => ({
     ...response,
     groups: [
-      ...response.groups.map(visible),
+      ...response.groups.map(hideIfUnauthorized),
       ...refused.map(groupId => undescribedStreamsGroup(groupId, groupAuthorizationFailed)),
     ],
   }))

@@ -1,15 +1,17 @@
-/** A client that has proved who it is. */
+/** A client that has authenticated. */
 export interface SignedInUser {
-  /** Without `User:`. */
+  /** The principal's name, without the prefix `User:`. */
   readonly name: string
   /** When its credentials expire, by the wall clock; undefined when they do not. */
   readonly expiresAtMs?: number
+  /** True if it has authenticated with a delegation token. */
   readonly isByToken?: boolean
 }
 
 interface ExchangeStep {
+  /** The bytes to send back to the client. */
   readonly answer: Uint8Array
-  /** Set with the last step. */
+  /** Set in the last step, when authentication has succeeded. */
   readonly user?: SignedInUser
 }
 
@@ -18,7 +20,10 @@ export interface ServerExchange {
   next(message: Uint8Array): ExchangeStep | Promise<ExchangeStep>
 }
 
-/** SEC-03: the client learns only `message`, which does not tell whether the user exists. Events have the `reason` too. */
+/**
+ * A failed authentication. The client is sent only `message`, which does not reveal whether the user exists (SEC-03). The exact
+ * `reason` appears in the broker's own events.
+ */
 export class SignInRefused extends Error {
   override readonly name = 'SignInRefused'
   /** The name that the client gave; empty when it gave none. */
@@ -31,4 +36,5 @@ export class SignInRefused extends Error {
   }
 }
 
+/** The `answer` of a step in which the server has nothing to send. */
 export const noChallenge = new Uint8Array(0)

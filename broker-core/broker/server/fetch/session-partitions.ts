@@ -2,7 +2,7 @@ import { ByPartition } from '../../../kafka/model/by-partition.ts'
 import { WatchList } from '../../replication/delayed/watch-list.ts'
 import type { PartitionAddress } from '../partition-access.ts'
 
-/** What a client wants of one partition. Sessions remember it (KIP-227). */
+/** The fetch parameters of one partition. An incremental fetch session caches them between requests (KIP-227). */
 export interface FetchTarget extends PartitionAddress {
   readonly currentLeaderEpoch: number
   readonly fetchOffset: number
@@ -19,7 +19,7 @@ export interface FetchedState {
   readonly logStartOffset: number
 }
 
-/** One partition of a fetch, and the state that was last sent to its reader; -1 when nothing was sent yet. */
+/** One partition of a fetch, and the state that was last sent to the client. The offsets are -1 until something is sent. */
 export interface FetchEntry {
   target: FetchTarget
   highWatermark: number
@@ -28,8 +28,9 @@ export interface FetchEntry {
   hadError: boolean
   /** FETCH-08: the name that the topic id had when the session first served it. */
   topicName: string | undefined
-  /** Its rank in the order in which responses are filled (FS-07). */
+  /** Responses are filled in ascending order of rank (FS-07). */
   rank: number
+  /** Set while the partition is watched: the listener lists of its replica, and the listener that was added to them. */
   watching: { readonly lists: readonly WatchList[]; readonly changed: () => void } | undefined
 }
 
@@ -45,19 +46,21 @@ export const unsentEntry = (target: FetchTarget, rank = 0): FetchEntry => ({
 })
 
 /**
- * The partitions of one fetch session. A partition in which nothing happens sleeps until its replica reports a change or its reader
- * names it again, so a fetch costs the same whether the session has ten partitions or ten thousand.
+ * The partitions of one fetch session. A fetch reads only those that are "awake". An idle partition "sleeps" until its replica reports a
+ * change or the client lists it in a request again, so a fetch costs the same whether the session has ten partitions or ten thousand.
+ * Changes are reported through a `WatchList`, which is a list of listeners that can be joined, left and notified.
  */
 export class SessionPartitions {
   /** Notified when the replica of a watched partition changes. A waiting fetch joins this list only. */
   readonly changed = new WatchList()
   /** During that notification, the partition that changed. */
   changedEntry: FetchEntry | undefined
+  /** Whether the client identifies topics by id rather than by name. */
   readonly #byId: boolean
   readonly #all = new ByPartition<FetchEntry>()
   readonly #awake = new Set<FetchEntry>()
-  /** The same in order; undefined after a change. */
-  #inOrder: readonly FetchEntry[] | undefined
+  /** Caches the awake partitions, sorted by rank. Undefined after a change. */
+  #sortedAwake: readonly FetchEntry[] | undefined
   #lastRank = 0
   #isClosed = false
 
@@ -69,44 +72,50 @@ export class SessionPartitions {
     return this.#all.size
   }
 
+  /** Adds a partition or updates its fetch parameters, and wakes it. */
   put(target: FetchTarget): void {
-    const known = this.#all.get(this.#topicOf(target), target.partition)
-    const entry = known ?? unsentEntry(target, ++this.#lastRank)
-    if (known === undefined) this.#all.set(this.#topicOf(target), target.partition, entry)
+    const existing = this.#all.get(this.#getTopicKey(target), target.partition)
+    const entry = existing ?? unsentEntry(target, ++this.#lastRank)
+    if (existing === undefined) this.#all.set(this.#getTopicKey(target), target.partition, entry)
     entry.target = target
     this.#wake(entry)
   }
 
   delete(at: Omit<PartitionAddress, 'byId'>): void {
-    const entry = this.#all.get(this.#topicOf(at), at.partition)
+    const entry = this.#all.get(this.#getTopicKey(at), at.partition)
     if (entry === undefined) return
-    this.#all.delete(this.#topicOf(at), at.partition)
+    this.#all.delete(this.#getTopicKey(at), at.partition)
     this.sleep(entry)
     unwatch(entry)
   }
 
   /** The partitions that do not sleep, in the order in which the response is filled (FS-07). */
   awake(): readonly FetchEntry[] {
-    return (this.#inOrder ??= [...this.#awake].sort((one, other) => one.rank - other.rank))
+    return (this.#sortedAwake ??= [...this.#awake].sort((one, other) => one.rank - other.rank))
   }
 
   wakeAll(): void {
     for (const entry of this.#all.values()) this.#wake(entry)
   }
 
-  /** Call `watch` first, or nothing but `wakeAll` and `put` wakes it again. */
+  /** Call `watch` first. Otherwise, only `wakeAll` and `put` can wake the partition again. */
   sleep(entry: FetchEntry): void {
-    if (this.#awake.delete(entry)) this.#inOrder = undefined
+    if (this.#awake.delete(entry)) this.#sortedAwake = undefined
   }
 
-  /** `lists` belong to the partition's replica. While no fetch waits, their first notification ends the watch: the client may be gone. */
+  /**
+   * Wakes the partition whenever one of `lists`, which belong to its replica, is notified. If no fetch is waiting at that moment, the
+   * watch ends, because the client may be gone.
+   */
   watch(entry: FetchEntry, lists: readonly WatchList[]): void {
-    if (this.#isClosed || entry.watching?.lists[0] === lists[0]) return
+    const isAlreadyWatched = entry.watching?.lists[0] === lists[0]
+    if (this.#isClosed || isAlreadyWatched) return
     unwatch(entry)
     const changed = (): void => {
       if (entry.watching === undefined) return
       this.#wake(entry)
-      if (this.changed.size === 0) return unwatch(entry)
+      const isFetchWaiting = this.changed.size > 0
+      if (!isFetchWaiting) return unwatch(entry)
       this.changedEntry = entry
       this.changed.notify()
       this.changedEntry = undefined
@@ -115,25 +124,29 @@ export class SessionPartitions {
     entry.watching = { lists, changed }
   }
 
-  /** FS-03: whether the partition belongs into an incremental response. Remembers the state that is sent. */
+  /**
+   * FS-03: returns whether the partition belongs in an incremental response, and if so, stores `state` in `entry`. `hasNews` is true
+   * if the response has records, a diverging epoch or a preferred read replica for it.
+   */
   noteSent(entry: FetchEntry, state: FetchedState, hasNews: boolean): boolean {
-    const isSame =
+    const hasSameOffsets =
       state.highWatermark === entry.highWatermark &&
       state.lastStableOffset === entry.lastStableOffset &&
       state.logStartOffset === entry.logStartOffset
-    if (isSame && !hasNews && state.errorCode === 0 && !entry.hadError) return false
+    if (hasSameOffsets && !hasNews && state.errorCode === 0 && !entry.hadError) return false
     entry.highWatermark = state.highWatermark
     entry.lastStableOffset = state.lastStableOffset
     entry.logStartOffset = state.logStartOffset
     entry.hadError = state.errorCode !== 0
+    // A partition that has been served moves to the end of the order, so that it cannot starve the others.
     if (hasNews && entry.rank < this.#lastRank) {
       entry.rank = ++this.#lastRank
-      this.#inOrder = undefined
+      this.#sortedAwake = undefined
     }
     return true
   }
 
-  /** A fetch that still waits ends at its deadline. */
+  /** Stops watching all partitions. A fetch that is still waiting is not notified, and ends at its deadline. */
   close(): void {
     this.#isClosed = true
     for (const entry of this.#all.values()) unwatch(entry)
@@ -142,10 +155,10 @@ export class SessionPartitions {
   #wake(entry: FetchEntry): void {
     if (this.#awake.has(entry)) return
     this.#awake.add(entry)
-    this.#inOrder = undefined
+    this.#sortedAwake = undefined
   }
 
-  #topicOf(at: Omit<PartitionAddress, 'byId'>): string {
+  #getTopicKey(at: Omit<PartitionAddress, 'byId'>): string {
     return this.#byId ? at.topicId : at.topic
   }
 }

@@ -1,3 +1,5 @@
+// The periodic work of a log directory: checkpoints, flushing, retention, producer expiration and compaction. It shares the broker's
+// thread, so each run of a task (a "round") is a generator. Every `yield` ends a step, after which the scheduler may pause the round.
 import type { CancelTimer } from '../../../kafka/env/clock.ts'
 import { isDiskFull, unlessBusy } from '../../../kafka/env/disk.ts'
 import type { Cleaner } from '../compaction/cleaner.ts'
@@ -10,7 +12,7 @@ import { StorageFailure } from '../partition-log.ts'
 import { deleteExpired } from '../retention-run.ts'
 import { continueWork, stepMs } from '../work-in-steps.ts'
 
-const defaults: MaintenanceIntervals = {
+const defaultIntervals: MaintenanceIntervals = {
   highWatermarkCheckpointMs: 5_000,
   recoveryPointCheckpointMs: 60_000,
   logStartCheckpointMs: 60_000,
@@ -38,48 +40,54 @@ export function startMaintenance(
   cleaner: Cleaner,
   files: DirectoryFiles,
 ): () => void {
-  const every = { ...defaults, ...intervals }
-  const rounds = new Rounds(env)
-  rounds.every(every.highWatermarkCheckpointMs, function* () {
-    yield* eachLog(directory, log => files.toleratingFullDisk(() => writeCollected(log)), hasCollected)()
+  const intervalsMs = { ...defaultIntervals, ...intervals }
+  const scheduler = new RoundScheduler(env)
+  scheduler.every(intervalsMs.highWatermarkCheckpointMs, function* () {
+    const writeAllEntries = forEachLog(directory, log => files.toleratingFullDisk(() => writeEntries(log)), hasUnwrittenEntries)
+    yield* writeAllEntries()
     directory.checkpoints.writeHighWatermarks('background')
   })
-  rounds.every(
-    every.recoveryPointCheckpointMs,
-    once(() => directory.checkpoints.writeRecoveryPoints('background')),
+  scheduler.every(
+    intervalsMs.recoveryPointCheckpointMs,
+    inOneStep(() => directory.checkpoints.writeRecoveryPoints('background')),
   )
-  rounds.every(
-    every.logStartCheckpointMs,
-    once(() => directory.checkpoints.writeLogStartOffsets('background')),
+  scheduler.every(
+    intervalsMs.logStartCheckpointMs,
+    inOneStep(() => directory.checkpoints.writeLogStartOffsets('background')),
   )
-  rounds.every(
+  scheduler.every(
     flushCheckMs,
-    eachLog(
+    forEachLog(
       directory,
       log => log.flush(),
       log => log.isFlushDue,
     ),
   )
-  rounds.every(
-    every.retentionCheckMs,
-    eachLog(directory, log => deleteExpired(log, env)),
+  scheduler.every(
+    intervalsMs.retentionCheckMs,
+    forEachLog(directory, log => deleteExpired(log, env)),
   )
-  rounds.every(
-    every.producerExpirationCheckMs,
-    eachLog(directory, log => void log.expireProducers()),
+  scheduler.every(
+    intervalsMs.producerExpirationCheckMs,
+    forEachLog(directory, log => void log.expireProducers()),
   )
-  rounds.every(every.cleanerBackoffMs, () => cleaner.cleanAll('beside'))
-  return () => rounds.stop()
+  // With `beside`, cleaned segments are synced in the background.
+  scheduler.every(intervalsMs.cleanerBackoffMs, () => cleaner.cleanAll('beside'))
+  return () => scheduler.stop()
 }
 
-const once = (work: () => void) =>
+/** Returns a round that has a single step. */
+const inOneStep = (work: () => void) =>
   function* (): Generator<Pause, void> {
     work()
     yield undefined
   }
 
-/** Logs without work cost no step, so that a round over thousands of idle ones is short. A log with a locked file waits for the next round. */
-const eachLog = (directory: MaintainedDirectory, work: (log: Log) => void, hasWork: (log: Log) => boolean = () => true) =>
+/**
+ * Returns a round with one step for each log that has work, so that thousands of idle logs cost little. A log with a locked file is
+ * skipped until the next round.
+ */
+const forEachLog = (directory: MaintainedDirectory, work: (log: Log) => void, hasWork: (log: Log) => boolean = () => true) =>
   function* (): Generator<Pause, void> {
     for (const log of [...directory.logs()].filter(hasWork)) {
       if (!log.isClosed) unlessBusy(() => work(log))
@@ -87,49 +95,53 @@ const eachLog = (directory: MaintainedDirectory, work: (log: Log) => void, hasWo
     }
   }
 
-const hasCollected = ({ epochs, logEndOffset, segments }: Log): boolean =>
+/** Whether the log has leader epochs or index entries that are still only in memory. */
+const hasUnwrittenEntries = ({ epochs, logEndOffset, segments }: Log): boolean =>
   epochs.changedFromOffset < logEndOffset || segments.active.hasUnwrittenIndexes
 
-function writeCollected(log: Log): void {
+function writeEntries(log: Log): void {
   log.writeEpochs()
   log.segments.active.writeIndexes()
 }
 
-/** Repeats each kind of work: a round in steps, with pauses as long as the steps took, and then the interval. */
-class Rounds {
+/** Runs the rounds of each task. A round alternates between working and pausing for `stepMs`. The task's interval starts when it ends. */
+class RoundScheduler {
   readonly #env: StorageEnv
-  readonly #cancels = new Map<number, CancelTimer>()
+  /** The current timer of each task, by the task's id. */
+  readonly #timers = new Map<number, CancelTimer>()
   #isStopped = false
 
   constructor(env: StorageEnv) {
     this.#env = env
   }
 
-  every(pauseMs: number, begin: () => Generator<Pause, void>): void {
-    const id = this.#cancels.size
-    const rest = () => this.#after(id, pauseMs, () => this.#step(id, begin(), rest))
-    rest()
+  every(intervalMs: number, startRound: () => Generator<Pause, void>): void {
+    const taskId = this.#timers.size
+    const scheduleNextRound = () =>
+      this.#setTimer(taskId, intervalMs, () => this.#continueRound(taskId, startRound(), scheduleNextRound))
+    scheduleNextRound()
   }
 
   stop(): void {
     this.#isStopped = true
-    for (const cancel of this.#cancels.values()) cancel()
+    for (const cancel of this.#timers.values()) cancel()
   }
 
-  #step(id: number, steps: Generator<Pause, void>, rest: () => void): void {
+  #continueRound(taskId: number, steps: Generator<Pause, void>, scheduleNextRound: () => void): void {
     try {
-      if (continueWork(steps, this.#env.clock) !== undefined) return rest()
+      const isRoundFinished = continueWork(steps, this.#env.clock) !== undefined
+      if (isRoundFinished) return scheduleNextRound()
     } catch (error) {
       // DISK-38: the next round tries again.
-      if (isDiskFull(error)) return rest()
-      // The directory has already reported its failure.
+      if (isDiskFull(error)) return scheduleNextRound()
       if (!(error instanceof StorageFailure)) throw error
+      // The directory has gone offline, and has already reported that.
       return this.stop()
     }
-    this.#after(id, stepMs, () => this.#step(id, steps, rest))
+    this.#setTimer(taskId, stepMs, () => this.#continueRound(taskId, steps, scheduleNextRound))
   }
 
-  #after(id: number, delayMs: number, work: () => void): void {
-    if (!this.#isStopped) this.#cancels.set(id, this.#env.timers.after(delayMs, work))
+  #setTimer(taskId: number, delayMs: number, work: () => void): void {
+    if (!this.#isStopped) this.#timers.set(taskId, this.#env.timers.after(delayMs, work))
   }
 }

@@ -8,6 +8,7 @@ import type { CommandIo } from '../../shell/io.ts'
 import { serverConfig } from './server-properties.ts'
 
 interface ConfigContext {
+  /** The command's options. `config` is the path of `server.properties`. */
   readonly given: { readonly config: string | undefined }
   readonly io: Pick<CommandIo, 'readFile' | 'printError' | 'environment'>
 }
@@ -23,31 +24,36 @@ export function readServerConfig({ given, io }: ConfigContext): BrokerConfig {
   }
 }
 
-/** `storage info`: exits with 1 if a directory is missing, not formatted, or belongs to another node. */
+/** Implements `kafka-storage info`. Returns the exit code 1 if a directory has a problem. */
 export async function storageInfo(context: ConfigContext & { readonly io: CommandIo }): Promise<number> {
   const directories = [...readServerConfig(context).logDirectories].sort()
-  const found = directories.filter(path => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
-  const files = found.map(path => join(path, 'meta.properties')).filter(path => existsSync(path))
-  const contents = files.map(path => readFileSync(path, 'utf8'))
-  const [first, ...others] = contents.map(parseMetaProperties)
+  const existingDirectories = directories.filter(path => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
+  const metaFiles = existingDirectories.map(path => join(path, 'meta.properties')).filter(path => existsSync(path))
+  const metaTexts = metaFiles.map(path => readFileSync(path, 'utf8'))
+  const [firstMeta, ...otherMetas] = metaTexts.map(parseMetaProperties)
   const problems = [
     ...directories.filter(path => !existsSync(path)).map(path => `${path} does not exist`),
-    ...directories.filter(path => existsSync(path) && !found.includes(path)).map(path => `${path} is not a directory`),
-    ...found.filter(path => !files.includes(join(path, 'meta.properties'))).map(path => `${path} is not formatted.`),
-    ...others.flatMap(({ clusterId, nodeId }) => {
-      if (clusterId !== first?.clusterId) return ['Mismatched cluster IDs between storage directories.']
-      return nodeId === first?.nodeId ? [] : ['Mismatched node IDs between storage directories.']
+    ...directories
+      .filter(path => existsSync(path) && !existingDirectories.includes(path))
+      .map(path => `${path} is not a directory`),
+    ...existingDirectories
+      .filter(path => !metaFiles.includes(join(path, 'meta.properties')))
+      .map(path => `${path} is not formatted.`),
+    ...otherMetas.flatMap(({ clusterId, nodeId }) => {
+      if (clusterId !== firstMeta?.clusterId) return ['Mismatched cluster IDs between storage directories.']
+      return nodeId === firstMeta?.nodeId ? [] : ['Mismatched node IDs between storage directories.']
     }),
   ]
-  const listed = (title: string, lines: readonly string[]) =>
+  const formatSection = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? '' : `${title}:\n${lines.map(line => `  ${line}\n`).join('')}\n`
-  const values = [...parseJavaProperties(contents[0] ?? '')].sort(([a], [b]) => (a < b ? -1 : 1))
-  const metadata = values.map(([name, value]) => `${name}=${value}`).join(', ')
+  // The metadata that is printed is that of the first formatted directory.
+  const properties = [...parseJavaProperties(metaTexts[0] ?? '')].sort(([a], [b]) => (a < b ? -1 : 1))
+  const metadata = properties.map(([name, value]) => `${name}=${value}`).join(', ')
   await context.io.write(
     [
-      listed(found.length === 1 ? 'Found log directory' : 'Found log directories', found),
+      formatSection(existingDirectories.length === 1 ? 'Found log directory' : 'Found log directories', existingDirectories),
       metadata === '' ? '' : `Found metadata: {${metadata}}\n\n`,
-      listed(problems.length === 1 ? 'Found problem' : 'Found problems', problems),
+      formatSection(problems.length === 1 ? 'Found problem' : 'Found problems', problems),
     ].join(''),
   )
   return problems.length === 0 ? 0 : 1

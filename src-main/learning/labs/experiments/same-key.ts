@@ -1,14 +1,19 @@
+// An interactive lab about partitioning by key. Three customers each place two orders, the topic may get more partitions, and each
+// places a third order. The learner predicts whether customers change partition. `run` plays this out on real brokers, and
+// `stage.report` shows each step in the lab's sequence diagram.
 import type { Picture } from '../../../contract/views/labs.ts'
 import { waitForMetadataSync } from '../../../local-cluster/metadata-sync.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { kafkaClient } from './on-brokers.ts'
 
 const topic = 'orders'
+const initialPartitions = 2
 /** With three or four partitions, the hash sends two of these keys to another partition, but not Ben's. */
 const customers = ['Ada', 'Ben', 'Cleo'] as const
 
 interface Order {
   readonly customer: string
+  /** Counts the customer's orders, from 1. */
   readonly number: number
   readonly partition: number
 }
@@ -45,60 +50,66 @@ export const sameKey = experiment({
     },
   ],
   why: 'The producer divides a hash of the key by the number of partitions, and the remainder is the partition. If the order of a key matters, create enough partitions at the start, or copy the records to a new topic. Clients that use another hash, as librdkafka does by default, choose other partitions for the same keys.',
+  // The sources for these texts: rules in docs/rules, and the Javadoc of a Kafka class.
   basis: ['INT-04', 'META-07', 'BuiltInPartitioner'],
 
   async run(stage: Stage, { partitions }: { readonly partitions: number }): Promise<readonly Order[]> {
-    await stage.admin.createTopics([{ name: topic, numPartitions: 2, replicationFactor: 1 }])
+    await stage.admin.createTopics([{ name: topic, numPartitions: initialPartitions, replicationFactor: 1 }])
     const orders: Order[] = []
-    for (const number of [1, 2]) await orderOnce(stage, 2, orders, number)
-    if (partitions > 2) {
+    for (const number of [1, 2]) await produceOrders(stage, initialPartitions, orders, number)
+    if (partitions > initialPartitions) {
       await stage.admin.createPartitions(topic, partitions)
       // The next producer may get its metadata from any broker, and would cache the old partition count from a lagging one.
+      // So this refreshes the list of brokers (`[]` requests no topics), and waits until all of them have the new metadata.
       await kafkaClient(stage).refresh([])
       await waitForMetadataSync(kafkaClient(stage))
       stage.report({
         actor: 'Producer',
         text: `The topic has ${partitions} partitions now`,
         tone: 'warn',
-        picture: picture(orders, partitions),
+        picture: drawPartitions(orders, partitions),
       })
     }
-    await orderOnce(stage, partitions, orders, 3)
+    const lastOrderNumber = 3
+    await produceOrders(stage, partitions, orders, lastOrderNumber)
     return orders
   },
 
   conclude(orders) {
-    const moved = customers.filter(customer => new Set(partitionsOf(orders, customer)).size > 1)
+    const moved = customers.filter(customer => new Set(listPartitions(orders, customer)).size > 1)
     if (moved.length === 0) return { choice: 'stay', text: 'All orders of a customer are in one partition.' }
     return { choice: 'move', text: `${moved.join(' and ')} now ${moved.length === 1 ? 'has' : 'have'} orders in two partitions.` }
   },
 })
 
-const partitionsOf = (orders: readonly Order[], customer: string): readonly number[] =>
-  orders.filter(request => request.customer === customer).map(({ partition }) => partition)
+const listPartitions = (orders: readonly Order[], customer: string): readonly number[] =>
+  orders.filter(order => order.customer === customer).map(({ partition }) => partition)
 
-/** Uses a new producer each time, since a running one only discovers new partitions every `metadata.max.age.ms`. */
-async function orderOnce(stage: Stage, partitions: number, orders: Order[], number: number): Promise<void> {
+/**
+ * Produces one order for each customer, and appends these to `orders`. It uses a new producer each time, since a running one only
+ * discovers new partitions every `metadata.max.age.ms`.
+ */
+async function produceOrders(stage: Stage, partitions: number, orders: Order[], number: number): Promise<void> {
   const producer = stage.producer({ 'linger.ms': 0 })
   for (const customer of customers) {
     const { partition } = await producer.send({ topic, key: customer, value: `order ${number}` })
-    const isMoved = partitionsOf(orders, customer).some(earlier => earlier !== partition)
+    const isMoved = listPartitions(orders, customer).some(earlier => earlier !== partition)
     orders.push({ customer, number, partition })
     stage.report({
       actor: 'Producer',
       to: `Partition ${partition}`,
       text: `${customer}’s order ${number} goes to partition ${partition}`,
-      picture: picture(orders, partitions),
+      picture: drawPartitions(orders, partitions),
       ...(isMoved ? { tone: 'warn' } : {}),
     })
   }
 }
 
-const picture = (orders: readonly Order[], partitions: number): Picture =>
+const drawPartitions = (orders: readonly Order[], partitions: number): Picture =>
   Array.from({ length: partitions }, (_, partition) => ({
     label: `Partition ${partition}`,
     tiles: orders
-      .filter(request => request.partition === partition)
+      .filter(order => order.partition === partition)
       .map(({ customer, number }, offset) => ({
         text: `${customer} ${number}`,
         colour: customers.findIndex(name => name === customer),

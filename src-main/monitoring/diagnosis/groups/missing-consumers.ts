@@ -1,5 +1,7 @@
 // Reports records that nobody is consuming: in a group without members, or in partitions that no member is assigned.
 // A group without members is not necessarily stopped. A standalone consumer commits without joining it, as after `assign()`.
+// Each check returns drafts of findings for the user. `context.unassigned` has the partitions that no member owns (in an empty group, all
+// of them) and their commit interval. A partition's `stalledMs` is how long its records have been waiting for a commit.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { isNotReady, isRebalancing } from './progress.ts'
 import type { PartitionState } from './partition-state.ts'
@@ -47,7 +49,7 @@ export function mayBeBetweenCommits(context: GroupContext): boolean {
   return areClientsUnobserved && mayBeStandalone && !isShareGroup(detail.summary) && !isCommitOverdue(context)
 }
 
-/** Clusters are full of abandoned groups, so a group is only reported if its topics still receive records. */
+/** Reports a group whose consumers have stopped, but only if its topics still receive records: clusters are full of abandoned groups. */
 export function checkStopped(context: ContextWithTrend): Draft[] {
   const { partitions, members, unassigned } = context
   if (members.length > 0 || commitsWithoutMembers(context) || mayBeBetweenCommits(context)) return []
@@ -84,7 +86,7 @@ function findUnassignedInShareGroup({ detail, partitions }: GroupContext): Parti
   return partitions.filter(it => assigned.get(it.topic)?.has(it.partition) !== true)
 }
 
-/** Records must have waited for `minMs`, since partitions are without a member for a moment whenever they move. */
+/** Reports partitions without a member. Their records must have waited for `minMs`, since a moving partition briefly has none. */
 export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs): Draft[] {
   const { detail, members } = context
   if (members.length === 0 || isRebalancing(detail.summary.state) || isNotReady(detail.summary.state)) return []

@@ -1,3 +1,5 @@
+// Looks for a poison pill: a record that explains why a consumer is stuck or has exited, because its format is odd. For example, it is
+// plain text among JSON records, or names a schema id that the registry does not have. Only the formats of the records are examined.
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import { unknownSchemaIdFix } from '../error-table.ts'
@@ -5,7 +7,10 @@ import { unknownSchemaIdFix } from '../error-table.ts'
 /** The format of a key or value, without any of its content. */
 export type Format =
   | { readonly kind: 'null' | 'empty' | 'JSON' | 'malformed JSON' | 'text' | 'binary data' }
-  /** In the wire format of a schema registry. `other` is a format without a registered schema to check it against. */
+  /**
+   * In the wire format of a schema registry: a magic byte and a schema id precede the data. `state` is `avro` for valid Avro, `unknown`
+   * if the registry lacks the schema, `mismatch` if the data does not fit it, and `other` in all remaining cases.
+   */
   | { readonly kind: 'framed'; readonly schema: string; readonly state: 'avro' | 'other' | 'unknown' | 'mismatch' }
 
 export interface RecordFormats {
@@ -20,17 +25,21 @@ export interface Stop extends PartitionPosition {
   readonly exit?: {
     /** The offset after the last record that it received. */
     readonly end: number
-    /** `automatic` if the committed offset may be one past the failing record: most libraries commit what they have handed over. */
+    /**
+     * How the consumer has committed. With `automatic`, the committed offset may be one past the failing record, because most libraries
+     * commit what they have handed to the application. With `exact` it is not. With `none`, its group has no committed offset.
+     */
     readonly commit: 'automatic' | 'exact' | 'none' | 'no-group'
-    /** It left its group, as a consumer does that closes normally. */
+    /** True if it has left its group, which suggests that it closed normally. */
     readonly hasLeft: boolean
   }
 }
 
 export interface KnownSchemas {
   readonly subjects: ReadonlySet<string>
+  /** Whether any application has fetched a schema by its id. */
   readonly hasServedIds: boolean
-  /** The schemas that applications have requested in vain, named as in `Format`. */
+  /** The schemas that applications have requested but the registry did not have, named as in `Format`. */
   readonly missedSchemas: ReadonlySet<string>
 }
 
@@ -40,7 +49,7 @@ export interface OddRecord {
   readonly what: string
   readonly sentence: string
   readonly fix: string
-  /** Nothing ties the consumer to this very record. `sentence` and `fix` then say so. */
+  /** True if nothing shows that the consumer fails on exactly this record. `sentence` and `fix` then say so. */
   readonly isCandidate: boolean
   readonly unknownSchema?: string | undefined
 }
@@ -51,9 +60,10 @@ export interface OddRecords {
 
 export const noOddRecords: OddRecords = { at: () => undefined }
 
+/** What is odd about a record. */
 interface Oddity extends Pick<OddRecord, 'what' | 'fix' | 'unknownSchema'> {
   readonly detail: string
-  /** `schema`: it contradicts the registry. `format`: few consumers expect it. `legal`: many consumers handle it. */
+  /** From strongest evidence to weakest. `schema` contradicts the registry, few consumers expect `format`, and many handle `legal`. */
   readonly strength: 'schema' | 'format' | 'legal'
 }
 
@@ -62,35 +72,44 @@ const sameFormatFix = 'Find the producer of this record, and give it the same se
 /** Finds the first record from the stop on that differs from what the consumer has already got past. `records` surround the stop. */
 export function findOddRecord(stop: Stop, records: readonly RecordFormats[], registry: KnownSchemas): OddRecord | undefined {
   const { topic, partition, offset, exit } = stop
-  const from = exit?.commit === 'automatic' ? offset - 1 : offset
-  const passed = records.filter(it => it.offset < from)
-  const usual = findUsualKind(passed.length > 0 ? passed : records)
-  const judge = (record: RecordFormats) =>
+  const firstSuspectOffset = exit?.commit === 'automatic' ? offset - 1 : offset
+  const processed = records.filter(it => it.offset < firstSuspectOffset)
+  const usual = findUsualKind(processed.length > 0 ? processed : records)
+  const findOddity = (record: RecordFormats) =>
     checkSchema(topic, 'value', record, registry) ??
     checkSchema(topic, 'key', record, registry) ??
     checkFormat(record.value, usual)
-  const tolerated = new Set(passed.map(it => judge(it)?.what))
-  const suspects = records.filter(it => it.offset >= from && it.offset < (exit?.end ?? Number.POSITIVE_INFINITY))
-  const judged = suspects.map(record => ({ at: record.offset, oddity: judge(record) }))
-  const [first] = passed.length === 0 ? suspects : []
-  if (first !== undefined) judged.push({ at: first.offset, oddity: checkNeverResolved(first.value, registry) })
-  const { at = 0, oddity } =
-    judged.find(it => it.oddity && !tolerated.has(it.oddity.what) && explainsStop(it.oddity, it.at, stop)) ?? {}
-  if (oddity === undefined) return undefined
+  // An oddity that the consumer has already got past cannot be the cause.
+  const tolerated = new Set(processed.map(it => findOddity(it)?.what))
+  const suspects = records.filter(it => it.offset >= firstSuspectOffset && it.offset < (exit?.end ?? Number.POSITIVE_INFINITY))
+  const checked = suspects.map(record => ({ at: record.offset, oddity: findOddity(record) }))
+  // If the consumer has processed nothing, even an ordinary first record may be the cause: it may be using the wrong deserializer.
+  const [firstSuspect] = suspects
+  if (processed.length === 0 && firstSuspect !== undefined)
+    checked.push({ at: firstSuspect.offset, oddity: checkSchemaNeverFetched(firstSuspect.value, registry) })
+  const culprit = checked.find(it => it.oddity && !tolerated.has(it.oddity.what) && explainsStop(it.oddity, it.at, stop))
+  if (culprit?.oddity === undefined) return undefined
+
+  const { at, oddity } = culprit
   const { what, detail, unknownSchema } = oddity
-  // An exit without any commit does not show how far the consumer got, but its request to the registry does.
-  const isCandidate =
-    exit?.commit === 'none' || exit?.commit === 'no-group' ? !registry.missedSchemas.has(unknownSchema ?? '') : at > offset
+  // Normally the record is certain only if it is not past the stop. After an exit without any commit, the stop does not show how far
+  // the consumer got, so the record is certain only if an application has requested its unknown schema.
+  const exitedWithoutCommit = exit?.commit === 'none' || exit?.commit === 'no-group'
+  const isCandidate = exitedWithoutCommit ? !registry.missedSchemas.has(unknownSchema ?? '') : at > offset
   const doubt = isCandidate ? ' Nothing shows that the consumer fails on this record.' : ''
   const sentence = `The record at offset ${formatCount(at)} of ${topic}-${partition} ${what}${detail}.${doubt}`
   const fix = isCandidate ? `Check the application's log. If it fails on that record: ${oddity.fix}` : oddity.fix
   return { offset: at, what, sentence, fix, isCandidate, unknownSchema }
 }
 
-/** A consumer that exits has often just finished its work, so the evidence must be stronger the less it has left undone. */
+/**
+ * Whether an oddity at offset `at` is a plausible cause. For a stuck consumer, any oddity is. A consumer that has exited may simply have
+ * finished its work, so a weaker oddity counts only if there are also signs of a failure.
+ */
 function explainsStop({ strength }: Oddity, at: number, { offset, exit }: Stop): boolean {
   if (exit === undefined || strength === 'schema') return true
-  if (exit.commit === 'no-group' || offset >= exit.end) return false
+  const hasCommittedEverything = offset >= exit.end
+  if (exit.commit === 'no-group' || hasCommittedEverything) return false
   if (exit.commit === 'none') return strength === 'format' || !exit.hasLeft
   // A consumer that commits and closes has probably only prefetched the later records.
   return at <= offset || (strength === 'format' && !exit.hasLeft)
@@ -137,16 +156,20 @@ function checkFormat({ kind }: Format, usual: Format['kind'] | undefined): Oddit
   if (kind === 'empty') return { strength: 'legal', what: 'has an empty value', detail: '', fix }
   if (kind === 'malformed JSON' && usual !== 'text' && usual !== 'binary data')
     return { strength: 'format', what: 'is malformed JSON', detail: '', fix: sameFormatFix }
-  // Binary formats can look like text by chance.
-  const isOdd = usual === 'JSON' || usual === 'framed' || (usual === 'text' && (kind === 'binary data' || kind === 'framed'))
-  if (!isOdd || kind === usual) return undefined
-  const name = (it: Format['kind']) => (it === 'framed' ? "in a schema registry's wire format" : it)
-  const detail = `: its value is ${name(kind)}, and theirs are ${name(usual)}`
+  // Text among binary values is not odd, because binary formats can look like text by chance.
+  const wouldMismatchMatter =
+    usual === 'JSON' || usual === 'framed' || (usual === 'text' && (kind === 'binary data' || kind === 'framed'))
+  if (!wouldMismatchMatter || kind === usual) return undefined
+  const describeKind = (it: Format['kind']) => (it === 'framed' ? "in a schema registry's wire format" : it)
+  const detail = `: its value is ${describeKind(kind)}, and theirs are ${describeKind(usual)}`
   return { strength: 'format', what: 'has another format than its neighbours', detail, fix: sameFormatFix }
 }
 
-/** An Avro deserializer has to fetch the writer's schema. Those for Protobuf and JSON can do without. */
-function checkNeverResolved(value: Format, { hasServedIds }: KnownSchemas): Oddity | undefined {
+/**
+ * Reports an Avro value if no application has ever fetched a schema by its id, which the registry's Avro deserializer has to do. The
+ * deserializers for Protobuf and JSON can do without.
+ */
+function checkSchemaNeverFetched(value: Format, { hasServedIds }: KnownSchemas): Oddity | undefined {
   if (value.kind !== 'framed' || value.state !== 'avro' || hasServedIds) return undefined
   const detail = `: its value names ${value.schema}, and no application has fetched a schema by its id`
   const fix = "Consume it with the registry's Avro deserializer, and check the registry's URL. Five bytes precede the Avro data."

@@ -1,6 +1,8 @@
-// Masks keys, values and headers that have no schema. Their format is recognized from their bytes: JSON, other text (XML, HL7,
-// CSV or plain), text in another encoding, or a binary integer or UUID. Anything else throws Unmaskable.
+// Masks keys, values and headers that have no schema, which means replacing private values with pseudonyms.
+// Their format is recognized from their bytes: JSON, other text (XML, HL7, CSV or plain), text in another encoding, or a binary
+// integer or UUID. Anything else throws Unmaskable.
 // `node` is the position in the topic's tree of fields, such as `key` or `value`, and knows what is to be masked there.
+// `node.visitValue` returns the pseudonym for a value, or undefined to keep it.
 import { dashedUuid } from '../../../base/hex.ts'
 import { hasGlueHeader } from '../../../contract/decoders.ts'
 import { uuidDecoder } from '../../../formats/decoders/binary.ts'
@@ -42,6 +44,7 @@ export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   }
   // A short cut for keys and headers. A record's value may be CSV or HL7, which has to be masked field by field.
   if (!isRecordValue(node) && isPlainAsciiText(bytes)) {
+    // `maskAscii` adds its replacements to this list of edits.
     const splices = new Splices(bytes)
     const tookFastPath = maskAscii(node, bytes, 0, bytes.length, 'text', splices)
     if (tookFastPath) return splices.result() ?? bytes
@@ -139,6 +142,7 @@ export function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
   }
   const text = String(bytes.length === int32Bytes ? bytes.readInt32BE() : bytes.readBigInt64BE())
   const masked = BigInt(node.visitValue(text, 'number') ?? text)
+  // An int32 is the last four bytes of the same number as an int64.
   const long = Buffer.allocUnsafe(int64Bytes)
   long.writeBigInt64BE(BigInt.asIntN(64, masked))
   return long.subarray(int64Bytes - bytes.length)

@@ -10,24 +10,28 @@ import { orUnmaskable, Unmaskable } from '../unmaskable.ts'
 import type { FieldVisitor } from './field-node.ts'
 import type { TopicSurvey } from './survey.ts'
 
-/** Learns from the surveyed keys of a topic how they are serialized and hashed. */
+/**
+ * Learns how the keys of a topic are serialized and hashed. `survey` is masking's first pass over the topic, which has kept some keys.
+ * A domain is a group of fields in which equal values get equal pseudonyms.
+ */
 export function describeKeys(survey: TopicSurvey, domains: Domains): KeyedTopic {
   const { keys, partitionCount } = survey
   const describedKeys = keys.map(record => describeKey(survey, record, domains))
   const isUsedByMostKeys = (serializerId: string) =>
     describedKeys.filter(key => key.serializerId === serializerId).length > describedKeys.length / 2
+  // Kafka Streams partitions a windowed key without its window.
   const hashedKeys = keys.map(({ key, partition }) => ({ key: withoutWindow(key as Uint8Array), partition }))
+  const typicalKey = describedKeys.find(({ serializerId }) => serializerId !== undefined && isUsedByMostKeys(serializerId))
   return {
     domains: [...new Set(describedKeys.flatMap(key => key.domains))],
-    serializer: describedKeys.find(({ serializerId }) => serializerId !== undefined && isUsedByMostKeys(serializerId))
-      ?.serializer,
+    serializer: typicalKey?.serializer,
     hashes: detectKeyHashes(hashedKeys, partitionCount),
     partitionCount,
   }
 }
 
 interface DescribedKey {
-  /** The domains of its masked values. A domain is a group of fields in which equal values get equal pseudonyms. */
+  /** The domains of its masked values. */
   readonly domains: readonly string[]
   /** Set if the key has exactly one masked value, which is not a time. */
   readonly serializer?: KeySerializer

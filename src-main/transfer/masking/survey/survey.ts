@@ -1,9 +1,11 @@
-// The survey is the first of masking's two passes over a topic. It builds the tree of fields, and collects statistics for each:
+// Masking replaces private values in records with pseudonyms. The survey is the first of its two passes over a topic, and changes
+// nothing. It builds the tree of fields, and collects statistics for each:
 // 1. `add` walks the selected records, which are those that will be masked. The decoders call the `visit…` methods for each value.
 //    In the first records, the fields are also compared with each other, to find for example a key that equals `value.customerId`.
 // 2. If only few records were selected, `addSample` walks other records of the topic. These only help to tell field names from map
 //    keys, and to find the values that are safe to keep, such as enums.
-// 3. `finish` decides which names are map keys, and which fields look private.
+// 3. `finish` decides which fields look private, and which JSON property names are map keys. A map key is data and may be private
+//    itself, such as `ada` in `{"visits": {"ada": 3}}`.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../../contract/masking.ts'
 import type { SchemaSources } from '../../../formats/decoders/decoding.ts'
 import { isSearchable } from '../copies.ts'
@@ -41,8 +43,10 @@ export const appliesTo = (rule: Pick<MaskRule, 'topic'>, topic: string): boolean
 export class TopicSurvey implements FieldVisitor {
   readonly name: string
   readonly partitionCount: number
+  /** Decodes the keys, values and headers, and walks their fields. */
   readonly parts: TopicParts
   readonly tree: FieldTree
+  /** The user's rules that have matched a field so far. */
   readonly matchedRules = new Set<MaskRule | KeepRule>()
   /** Counts the records that could not be decoded, by reason. */
   readonly unread = new ReasonCounts()
@@ -52,6 +56,7 @@ export class TopicSurvey implements FieldVisitor {
   readonly equalCounts = new Map<FieldNode, Map<FieldNode, number>>()
   /** Set if safe values are kept or suggested. */
   readonly safeFields: SafeFields | undefined
+  /** Finds the columns of CSV-like text that look like enums. */
   readonly enumColumns = new EnumColumns()
   /** The number of selected records so far. Unlike `tree.surveyedRecords`, it omits the extra sample. */
   records = 0
@@ -113,7 +118,7 @@ export class TopicSurvey implements FieldVisitor {
     if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
     if (this.records < smallSelectionMax) {
       this.#selectedPositions.add(formatPosition(record))
-      // The walk collects the record's property names in this set, so that they can be compared with its masked values below.
+      // The walk fills this set with the record's property names that the user has not reviewed. They are checked below.
       this.tree.unreviewedNamesInRecord = new Set()
     }
     const failure = this.#walk(record, root)
@@ -128,8 +133,9 @@ export class TopicSurvey implements FieldVisitor {
     const byLowerCase = new Map(Array.from(unreviewedNamesInRecord, name => [name.toLowerCase(), name]))
     for (const { text, node } of this.#maskedTexts) {
       const name = byLowerCase.get(text)
-      if (name !== undefined && isSearchable(name) && !mayRepeatValue(name, node.path))
-        this.tree.namesEqualToMaskedValues.add(detachString(name))
+      // A short name is not searchable, because it may equal a value by chance.
+      const revealsValue = name !== undefined && isSearchable(name) && !mayRepeatValue(name, node.path)
+      if (revealsValue) this.tree.namesEqualToMaskedValues.add(detachString(name))
     }
     this.#maskedTexts = []
     this.tree.unreviewedNamesInRecord = undefined
@@ -166,7 +172,7 @@ export class TopicSurvey implements FieldVisitor {
     tree.isSampling = false
   }
 
-  /** Returns the first failure. A part that cannot be decoded must not hide the fields of the others. */
+  /** Walks the key, the value and the headers, even if one of them cannot be decoded. Returns the first failure. */
   #walk(record: SurveyedRecord, root: FieldNode): Unmaskable | undefined {
     this.tree.surveyedRecords += 1
     const key = orUnmaskable(() => this.parts.walkKey(record, root))
@@ -238,6 +244,7 @@ export class TopicSurvey implements FieldVisitor {
     return true
   }
 
+  /** Only collects statistics. Returning false leaves the value unchanged. */
   visitEnumOrBoolean(node: FieldNode, text: string): boolean {
     node.stats.enumsAndBooleans += 1
     this.safeFields?.countEnumOrBoolean(node, text)
@@ -245,6 +252,7 @@ export class TopicSurvey implements FieldVisitor {
     return false
   }
 
+  /** Bytes that cannot be decoded have no statistics. */
   visitOpaque(): void {}
 
   /** Adds an example, and counts the current record once for the field. Returns true for the field's first value in this record. */
@@ -291,7 +299,7 @@ const formatPosition = ({ partition, offset }: SurveyedRecord): string => `${par
 
 const copyBytes = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes)
 
-/** The bytes of a fetched record are views, which would keep its whole fetch response in memory. */
+/** Makes a deep copy. The bytes of a fetched record are views, which would keep its whole fetch response in memory. */
 export const copyRecord = ({ partition, offset, timestampMs = -1, key, value, headers }: SurveyedRecord): SurveyedRecord => ({
   partition,
   offset,

@@ -1,3 +1,5 @@
+// Opens a bundle: a zip file with records and other data from a cluster, which `brokerbench slice` has written. Its table of contents
+// is the file at `contentsPath`. On its way to the user, a bundle may have been wrapped in further zip or gzip files. Each is a layer.
 import { open, readFile, stat } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
@@ -5,10 +7,10 @@ import { type Entry, fromBufferPromise, openPromise, type ZipFile } from 'yauzl'
 import { crc32 } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { badInput, notFound } from '../../../base/failures.ts'
 import { FailureError } from '../../../contract/failure.ts'
-import { contentsPath, piecesMax, unpackedBytesAlwaysAllowed } from './table-of-contents.ts'
+import { contentsPath, piecesMax as bundleFilesMax, unpackedBytesAlwaysAllowed } from './table-of-contents.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
-/** The zip file that contains a bundle's table of contents. */
+/** The innermost layer: the zip file that contains the table of contents. */
 export interface Archive {
   readonly path: string
   /** The size of the outermost file, so that the decompression limits apply across all layers. */
@@ -24,9 +26,14 @@ export interface Archive {
 const wrappedBytesMax = unpackedBytesAlwaysAllowed
 const wrappersMax = 2
 
+const gzipMagic = '\u001f\u008b'
+const tarMagic = 'ustar'
+const tarMagicAt = 257
+
 interface Layer {
   readonly path: string
   readonly fileBytes: number
+  /** How many layers enclose this one. */
   readonly depth: number
   /** The content of a nested layer; undefined for the outermost file. */
   readonly bytes?: Buffer
@@ -39,29 +46,30 @@ export async function openArchive(path: string): Promise<Archive> {
     if (!file.isFile()) throw badInput(`${path} is not a file`, 'Name a bundle that brokerbench slice has written.')
     return await openLayer({ path, fileBytes: file.size, depth: 0 })
   } catch (error) {
-    throw archiveFailure(path, error)
+    throw toFailure(path, error)
   }
 }
 
+/** Unwraps layers recursively until one has a table of contents. That zip file is returned open. */
 async function openLayer(layer: Layer): Promise<Archive> {
   const { path, fileBytes, depth, bytes } = layer
-  const start = (bytes ?? (await readStart(path))).toString('latin1', 0, 512)
-  if (start.startsWith('\u001f\u008b')) return await openLayer({ ...layer, depth: depth + 1, bytes: await gunzipLayer(layer) })
-  if (start.startsWith('ustar', 257))
+  const firstBytes = (bytes ?? (await readStart(path))).toString('latin1', 0, 512)
+  if (firstBytes.startsWith(gzipMagic)) return await openLayer({ ...layer, depth: depth + 1, bytes: await gunzipLayer(layer) })
+  if (firstBytes.startsWith(tarMagic, tarMagicAt))
     throw badInput(`${path} is a tar archive`, 'Extract it with tar -xf, and open the bundle in it.')
   const zip = await (bytes === undefined ? openPromise(path, { autoClose: false }) : fromBufferPromise(bytes))
-  let inner: Buffer
+  let innerArchive: Buffer
   try {
     const files = await listFiles(path, zip)
-    const entries = entriesBesideContents(path, files)
+    const entries = findBundleEntries(path, files)
     if (entries !== undefined) return { path, fileBytes, isWrapped: depth > 0, zip, entries }
-    inner = await readInnerBundle(layer, zip, files)
+    innerArchive = await readInnerBundle(layer, zip, files)
   } catch (error) {
     zip.close()
     throw error
   }
   zip.close()
-  return await openLayer({ ...layer, depth: depth + 1, bytes: inner })
+  return await openLayer({ ...layer, depth: depth + 1, bytes: innerArchive })
 }
 
 async function readStart(path: string): Promise<Buffer> {
@@ -70,13 +78,13 @@ async function readStart(path: string): Promise<Buffer> {
 }
 
 async function gunzipLayer({ path, fileBytes, depth, bytes }: Layer): Promise<Buffer> {
-  const unpackFirst = badInput(`${path} is compressed with gzip`, 'Unpack it with gunzip, and open the result.')
-  if (depth >= wrappersMax || (bytes?.length ?? fileBytes) > wrappedBytesMax) throw unpackFirst
+  const tooLargeOrDeepError = badInput(`${path} is compressed with gzip`, 'Unpack it with gunzip, and open the result.')
+  if (depth >= wrappersMax || (bytes?.length ?? fileBytes) > wrappedBytesMax) throw tooLargeOrDeepError
   const compressed = bytes ?? (await readFile(path))
   try {
     return await promisify(gunzip)(compressed, { maxOutputLength: wrappedBytesMax })
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw unpackFirst
+    if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLargeOrDeepError
     throw damaged(path, 'its gzip data is cut short or corrupt')
   }
 }
@@ -85,7 +93,7 @@ async function gunzipLayer({ path, fileBytes, depth, bytes }: Layer): Promise<Bu
 const clutterPattern = /\/$|(^|\/)(__MACOSX\/|\._|\.DS_Store$|Thumbs\.db$|desktop\.ini$)/
 
 async function listFiles(path: string, zip: ZipFile): Promise<Entry[]> {
-  if (zip.entryCount > 2 * piecesMax) throw notBundle(path, 'it has too many files')
+  if (zip.entryCount > 2 * bundleFilesMax) throw notBundle(path, 'it has too many files')
   const files: Entry[] = []
   for await (const entry of zip.eachEntry()) files.push(entry)
   return files
@@ -93,33 +101,35 @@ async function listFiles(path: string, zip: ZipFile): Promise<Entry[]> {
 
 const withoutClutter = (files: readonly Entry[]): Entry[] => files.filter(({ fileName }) => !clutterPattern.test(fileName))
 
-function entriesBesideContents(path: string, files: readonly Entry[]): Map<string, Entry> | undefined {
+/** Returns the files in the folder that has the table of contents, by their relative paths. Undefined if no folder has one. */
+function findBundleEntries(path: string, files: readonly Entry[]): Map<string, Entry> | undefined {
   const atRoot = files.find(({ fileName }) => fileName === contentsPath)
-  const tables = atRoot ? [atRoot] : withoutClutter(files).filter(({ fileName }) => fileName.endsWith(`/${contentsPath}`))
-  const folders = tables.map(({ fileName }) => fileName.slice(0, -contentsPath.length))
+  const contentsFiles = atRoot ? [atRoot] : withoutClutter(files).filter(({ fileName }) => fileName.endsWith(`/${contentsPath}`))
+  const folders = contentsFiles.map(({ fileName }) => fileName.slice(0, -contentsPath.length))
   const [folder] = folders
   if (folders.length > 1)
-    throw badInput(`${path} has several bundles: ${listed(folders)}`, 'Extract it, and zip only one of these folders.')
+    throw badInput(`${path} has several bundles: ${formatNames(folders)}`, 'Extract it, and zip only one of these folders.')
   if (folder === undefined) return undefined
   return new Map(files.filter(it => it.fileName.startsWith(folder)).map(it => [it.fileName.slice(folder.length), it]))
 }
 
-/** Ticket systems rename attachments, so any nested archive is accepted if no file is named like a bundle. */
+/** Reads the nested bundle. If no file is named like a bundle, any archive is accepted, because issue trackers rename attachments. */
 async function readInnerBundle({ path, depth }: Layer, zip: ZipFile, files: readonly Entry[]): Promise<Buffer> {
-  const named = (pattern: RegExp) => withoutClutter(files).filter(({ fileName }) => pattern.test(fileName))
-  const candidates = [named(/\.bundle(\.\w+)?$/i), named(/\.(zip|gz)$/i)].find(it => it.length > 0) ?? []
+  const findByName = (pattern: RegExp) => withoutClutter(files).filter(({ fileName }) => pattern.test(fileName))
+  const bundles = findByName(/\.bundle(\.\w+)?$/i)
+  const candidates = bundles.length > 0 ? bundles : findByName(/\.(zip|gz)$/i)
   const [entry] = candidates
   if (entry === undefined) throw notBundle(path, `it has no ${contentsPath}`)
-  const names = listed(candidates.map(it => it.fileName))
+  const names = formatNames(candidates.map(it => it.fileName))
   if (candidates.length > 1) throw badInput(`${path} has several bundles: ${names}`, 'Extract it, and open one of them.')
   if (depth >= wrappersMax || entry.uncompressedSize > wrappedBytesMax || entry.isEncrypted())
     throw badInput(`${path} is an archive with ${names} in it`, 'Extract that file, and open it.')
   return await orDamaged(path, entry.fileName, () => readEntry(zip, entry))
 }
 
-const listed = (names: readonly string[]): string => formatList(names.map(name => JSON.stringify(name.slice(0, 200))))
+const formatNames = (names: readonly string[]): string => formatList(names.map(name => JSON.stringify(name.slice(0, 200))))
 
-function archiveFailure(path: string, error: unknown): FailureError {
+function toFailure(path: string, error: unknown): FailureError {
   if (error instanceof FailureError) return error
   const { code, message } = error as NodeJS.ErrnoException
   if (code === 'ENOENT') return notFound(`${path} does not exist`)
@@ -138,6 +148,7 @@ export async function readEntry(zip: ZipFile, entry: Entry): Promise<Buffer> {
   return bytes
 }
 
+/** Runs `read`, and turns any error into a failure that says that the bundle's file `name` is damaged. */
 export async function orDamaged<T>(path: string, name: string, read: () => Promise<T>): Promise<T> {
   try {
     return await read()

@@ -1,3 +1,4 @@
+// The tables in the topology view of a Kafka Streams group: the processors of a subtopology, and the tasks of the members.
 import { formatLag, knownRecords, sumLags, toPartitionLag, unknownLag, type Lag } from '../../../../src-main/contract/lag.ts'
 import { memberName } from '../../../../src-main/shared/wording/member-name.ts'
 import { unknownText } from '../../../../src-main/shared/text/numbers.ts'
@@ -23,12 +24,12 @@ const TableSection = <Row,>(props: DataTableProps<Row>) => (
   </Section>
 )
 
-const wide = { widthPx: 160, grows: true, mono: true } as const
+const wideColumn = { widthPx: 160, grows: true, mono: true } as const
 
 const processorColumns: readonly Column<Processor>[] = [
-  { ...wide, id: 'name', title: texts.processorColumns.name, value: it => it.name },
-  { ...wide, id: 'uses', title: texts.processorColumns.uses, value: it => [...it.topics, ...it.stores].join(', ') },
-  { ...wide, id: 'successors', title: texts.processorColumns.successors, value: it => it.successors.join(', ') },
+  { ...wideColumn, id: 'name', title: texts.processorColumns.name, value: it => it.name },
+  { ...wideColumn, id: 'uses', title: texts.processorColumns.uses, value: it => [...it.topics, ...it.stores].join(', ') },
+  { ...wideColumn, id: 'successors', title: texts.processorColumns.successors, value: it => it.successors.join(', ') },
 ]
 
 export const ProcessorTable = ({ subtopology }: { readonly subtopology: Subtopology }) => (
@@ -50,23 +51,23 @@ interface TaskRow extends StreamsTask {
   readonly lag: Lag | undefined
 }
 
-/** A standby can report an offset that is newer than its end offset. */
-const countLeft = ({ restore }: StreamsTask): number | null => restore && Math.max(0, restore.endOffset - restore.offset)
+/** Returns how many changelog records are left to restore, or null if unknown. A standby may report an offset beyond the end. */
+const countLeftToRestore = ({ restore }: StreamsTask): number | null => restore && Math.max(0, restore.endOffset - restore.offset)
 
 const formatRestore = (task: StreamsTask): string =>
   task.restore === null
     ? unknownText
-    : texts.restored(Math.floor((100 * task.restore.offset) / task.restore.endOffset), countLeft(task) ?? 0)
+    : texts.restored(Math.floor((100 * task.restore.offset) / task.restore.endOffset), countLeftToRestore(task) ?? 0)
 
-const words = texts.taskColumns
+const columnTitles = texts.taskColumns
 
 const taskColumns: readonly Column<TaskRow>[] = [
-  { ...wide, id: 'member', title: words.member, widthPx: 220, value: it => it.member },
-  { id: 'task', title: words.task, widthPx: 80, mono: true, value: it => it.id },
-  { id: 'role', title: words.role, widthPx: 80, value: it => it.role },
+  { ...wideColumn, id: 'member', title: columnTitles.member, widthPx: 220, value: it => it.member },
+  { id: 'task', title: columnTitles.task, widthPx: 80, mono: true, value: it => it.id },
+  { id: 'role', title: columnTitles.role, widthPx: 80, value: it => it.role },
   {
     id: 'lag',
-    title: words.lag,
+    title: columnTitles.lag,
     widthPx: 90,
     align: 'end',
     value: ({ lag }) => knownRecords(lag ?? unknownLag),
@@ -74,22 +75,23 @@ const taskColumns: readonly Column<TaskRow>[] = [
   },
   {
     id: 'restore',
-    title: words.restore,
+    title: columnTitles.restore,
     hint: texts.restoreHint,
     widthPx: 200,
     align: 'end',
-    value: countLeft,
+    value: countLeftToRestore,
     render: formatRestore,
   },
 ]
 
-/** Streams' default client ids differ only in the middle and at the end: `shop-<UUID>-StreamThread-1-consumer`. */
+/** Shortens a default client id of Kafka Streams: `shop-<UUID>-StreamThread-1-consumer` becomes `<first 8 digits>-StreamThread-1`. */
 const shortenName = (name: string): string =>
   name.replace(/^.*-([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}(-StreamThread-\d+)-consumer$/, '$1$2')
 
 interface TaskTableProps {
   readonly topology: StreamsTopology
   readonly detail: GroupDetail
+  /** The id of the subtopology whose tasks are listed. Undefined lists all tasks. */
   readonly selected: string | undefined
 }
 
@@ -97,9 +99,11 @@ function buildTaskRows({ topology, detail: { members, partitions }, selected }: 
   const sources = new Map(topology.subtopologies.map(it => [it.id, it.sources]))
   const lags = new Map(partitions.map(it => [partitionName(it), toPartitionLag(it)]))
   const names = new Map(members.map(it => [it.memberId, shortenName(memberName(members, it.memberId))]))
-  // A merged topic can have fewer partitions than there are tasks, but a topic that is not listed at all has an unknown lag.
+  const isTopicListed = (topic: string) => lags.has(partitionName({ topic, partition: 0 }))
+  // If a subtopology merges topics with different partition counts, a task's partition may not exist in each of them. Such a topic
+  // adds no lag (the empty list). A topic that the group does not list at all has an unknown lag.
   const findLag = (topic: string, partition: number) =>
-    lags.get(partitionName({ topic, partition })) ?? (lags.has(partitionName({ topic, partition: 0 })) ? [] : unknownLag)
+    lags.get(partitionName({ topic, partition })) ?? (isTopicListed(topic) ? [] : unknownLag)
   return topology.tasks
     .filter(it => selected === undefined || it.subtopology === selected)
     .map(task => ({

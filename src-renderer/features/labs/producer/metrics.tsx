@@ -12,6 +12,7 @@ import { Sparkline } from '../../../charts/sparkline.tsx'
 
 const figureTexts = texts.figures
 
+/** One metric of the producer lab: its current value, a note beside that, and the number that its sparkline plots. */
 interface Tile {
   readonly label: string
   readonly value: (figures: ProducerFigures) => string
@@ -19,7 +20,7 @@ interface Tile {
   readonly line: (figures: ProducerFigures) => number | null
 }
 
-const rateOfBytes = (bytes: number): string => `${formatBytes(bytes)}/s`
+const formatByteRate = (bytes: number): string => `${formatBytes(bytes)}/s`
 
 const tiles: readonly Tile[] = [
   {
@@ -48,13 +49,13 @@ const tiles: readonly Tile[] = [
   },
   {
     label: figureTexts.throughput,
-    value: it => rateOfBytes(it.bytesPerSecond),
+    value: it => formatByteRate(it.bytesPerSecond),
     note: () => figureTexts.beforeCompression,
     line: it => it.bytesPerSecond,
   },
   {
     label: figureTexts.wire,
-    value: it => rateOfBytes(it.wireBytesPerSecond),
+    value: it => formatByteRate(it.wireBytesPerSecond),
     note: it => (it.bytesPerSecond === 0 ? '' : figureTexts.ratio(it.wireBytesPerSecond / it.bytesPerSecond)),
     line: it => it.wireBytesPerSecond,
   },
@@ -83,46 +84,52 @@ export function FiguresRow() {
   )
 }
 
-const words = texts.latency
+const latencyTexts = texts.latency
 const formatLatency = (ms: number): string => (Number.isInteger(ms) ? formatDuration(ms) : formatLabLatency(ms))
 
 /** Charts the produce latency, with a marker for each settings change. */
 export function LatencyChart() {
   const history = useRunState(state => state.history)
   const changes = useRunState(state => state.changes)
-  const [choice, onChoice] = useState(noChoice)
-  const listed = useMemo(
+  // Which lines the user has hidden in the legend.
+  const [legendChoice, setLegendChoice] = useState(noChoice)
+  const lines = useMemo(
     () => [
       {
         id: 'median',
-        name: words.median,
+        name: latencyTexts.median,
         colour: 'var(--behind)',
         isArea: true,
         points: toChartPoints(history, it => it.latencyMs?.median ?? null),
       },
-      { id: 'p99', name: words.p99, colour: 'var(--others)', points: toChartPoints(history, it => it.latencyMs?.p99 ?? null) },
+      {
+        id: 'p99',
+        name: latencyTexts.p99,
+        colour: 'var(--others)',
+        points: toChartPoints(history, it => it.latencyMs?.p99 ?? null),
+      },
     ],
     [history],
   )
   return (
     <Section
-      title={words.title}
+      title={latencyTexts.title}
       aside={
         <ChartLegend
-          listed={listed}
-          choice={choice}
-          onChoice={onChoice}
+          listed={lines}
+          choice={legendChoice}
+          onChoice={setLegendChoice}
           noun="line"
-          all={() => listed}
-          allCount={listed.length}
+          all={() => lines}
+          allCount={lines.length}
         />
       }
     >
       <TimeChart
-        label={words.chart}
-        series={listed.filter(({ id }) => !choice.hidden.has(id))}
+        label={latencyTexts.chart}
+        series={lines.filter(({ id }) => !legendChoice.hidden.has(id))}
         range={shownRange(history)}
-        marks={changes.map(atMs => ({ atMs, text: words.changed, colour: 'var(--accent)' }))}
+        marks={changes.map(atMs => ({ atMs, text: latencyTexts.changed, colour: 'var(--accent)' }))}
         unit="milliseconds"
         formatValue={formatLatency}
         heightPx={140}
@@ -131,13 +138,20 @@ export function LatencyChart() {
   )
 }
 
-const names = [...(Object.keys(presets) as Preset[]), 'own'] as const
+/** `own` stands for custom settings that match no preset. */
+const presetNames = [...(Object.keys(presets) as Preset[]), 'own'] as const
+
+function formatPresetName(name: Preset | 'own'): string {
+  if (name === 'own') return texts.tried.own
+  const [title] = texts.situations[name]
+  return title
+}
 
 /** Compares the figures of all the settings that the user has tried. */
 export function PresetComparison() {
   const tried = useRunState(state => state.tried)
-  const present = useRunState(state => findPreset(state.settings) ?? 'own')
-  const rows = names.flatMap(name => (tried[name] === undefined ? [] : [{ name, ...tried[name] }]))
+  const currentPreset = useRunState(state => findPreset(state.settings) ?? 'own')
+  const rows = presetNames.flatMap(name => (tried[name] === undefined ? [] : [{ name, ...tried[name] }]))
   if (rows.length === 0) return null
   return (
     <table className={styles.tried} aria-label={texts.tried.title}>
@@ -150,8 +164,8 @@ export function PresetComparison() {
       </thead>
       <tbody>
         {rows.map(({ name, requestsPerSecond, latencyMs, batchFill }) => (
-          <tr key={name} data-present={name === present}>
-            <td>{name === 'own' ? texts.tried.own : texts.situations[name][0]}</td>
+          <tr key={name} data-present={name === currentPreset}>
+            <td>{formatPresetName(name)}</td>
             <td>{formatRate(requestsPerSecond)}</td>
             <td>{latencyMs === null ? texts.figures.none : formatLabLatency(latencyMs.median)}</td>
             <td>{batchFill === null ? texts.figures.none : texts.laneFill(batchFill)}</td>

@@ -1,3 +1,4 @@
+// Controls a run of the producer lab: a real producer in the main process, whose settings the user changes while watching its metrics.
 import { useEffect } from 'react'
 import { useIsActiveTab } from '../../../bridge/active.ts'
 import { bridge, failureOf, useLink } from '../../../bridge/bridge.ts'
@@ -13,7 +14,9 @@ const changeMergeMs = 1_000
 
 /** Runs the lab while the component is mounted and visible. */
 export function useRun(): void {
-  const run = useRunState(state => state.run)
+  // Incrementing the run number starts a new run.
+  const runNumber = useRunState(state => state.run)
+  // Changes after each reconnect to the main process. It is 0 until the first connection.
   const generation = useLink(state => state.generation)
   const isActive = useIsActiveTab()
 
@@ -22,7 +25,7 @@ export function useRun(): void {
     const abort = new AbortController()
     void readRun(abort.signal)
     return () => abort.abort()
-  }, [run, generation])
+  }, [runNumber, generation])
 
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined
@@ -39,30 +42,32 @@ export function useRun(): void {
   }, [isActive])
 }
 
-let current: AbortController | undefined
+/** Lets `endRun` stop the current run. */
+let currentRun: AbortController | undefined
 
 function endRun(reason: string): void {
   if (useRunState.getState().phase === 'ended') return
-  current?.abort()
+  currentRun?.abort()
   useRunState.setState({ phase: 'ended', reason })
 }
 
-async function readRun(signal: AbortSignal): Promise<void> {
-  const own = new AbortController()
-  current = own
-  const either = AbortSignal.any([signal, own.signal])
+/** Starts a run, and copies its progress into the run state until it ends. */
+async function readRun(effectSignal: AbortSignal): Promise<void> {
+  const runController = new AbortController()
+  currentRun = runController
+  const stopSignal = AbortSignal.any([effectSignal, runController.signal])
   const { settings } = useRunState.getState()
   useRunState.setState(initialRunState)
   try {
-    for await (const item of bridge.stream('labs.produce', settings, either)) {
-      if (either.aborted) return
+    for await (const item of bridge.stream('labs.produce', settings, stopSignal)) {
+      if (stopSignal.aborted) return
       const { phase, settings: currentSettings } = useRunState.getState()
       useRunState.setState(state => applyLabItem(state, item, Date.now()))
-      // The settings changed while the brokers were starting.
+      // Settings that the user changed while the brokers were starting can only be sent now, with the first item.
       if (phase === 'starting' && currentSettings !== settings) void sendSettings()
     }
   } catch (error) {
-    if (!either.aborted) useRunState.setState({ phase: 'ended', reason: failureOf(error).message })
+    if (!stopSignal.aborted) useRunState.setState({ phase: 'ended', reason: failureOf(error).message })
   }
 }
 
@@ -78,6 +83,7 @@ export function changeSettings(change: Partial<ProducerLabInput>): void {
 
 let isSending = false
 
+/** Sends one request at a time, and repeats until the latest settings have been sent. */
 async function sendSettings(): Promise<void> {
   if (isSending) return
   isSending = true

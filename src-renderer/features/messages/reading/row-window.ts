@@ -1,3 +1,6 @@
+// The rows of the Messages view that are loaded: a window that slides over the topic as the user scrolls. A position in the topic is
+// a `Cut`, which has one offset for each partition of the read session. For partitions 0 and 1, the cut [10, 40] lies just before
+// offset 10 of partition 0 and offset 40 of partition 1.
 import type { Cut, RecordPage, RecordRow, RecordSession } from '../../../../src-main/contract/views/records.ts'
 
 /** The most rows that are held in memory. Excess rows are dropped at the far end, and reloaded when the user scrolls back. */
@@ -6,9 +9,10 @@ export const rowsHeldMax = 5_000
 /** The loaded part of a topic. Its rows are in ascending order. */
 export interface RowWindow {
   readonly rows: readonly RecordRow[]
-  /** The offsets before the first and after the last row, in the order of `partitions`. */
+  /** `start` is the cut before the first row, and `end` the cut after the last. */
   readonly start: Cut
   readonly end: Cut
+  /** Whether there is nothing more to load in that direction. */
   readonly atStart: boolean
   readonly atEnd: boolean
   /**
@@ -27,17 +31,17 @@ export const emptyWindow = (anchor: Cut): RowWindow => ({
   firstIndex: 0,
 })
 
-/** `partitions` are those of the session, in the order of its cuts. */
+/** Returns the window with a page added at one end. `partitions` are the partition numbers that the offsets of a cut belong to. */
 export function withPage(
   window: RowWindow,
   page: RecordPage,
   direction: 'forward' | 'backward',
   partitions: readonly number[],
 ): RowWindow {
-  return direction === 'forward' ? forward(window, page, partitions) : backward(window, page, partitions)
+  return direction === 'forward' ? appendPage(window, page, partitions) : prependPage(window, page, partitions)
 }
 
-function forward(window: RowWindow, page: RecordPage, partitions: readonly number[]): RowWindow {
+function appendPage(window: RowWindow, page: RecordPage, partitions: readonly number[]): RowWindow {
   const rows = page.rows.length === 0 ? window.rows : [...window.rows, ...page.rows]
   const excess = Math.max(0, rows.length - rowsHeldMax)
   const dropped = rows.slice(0, excess)
@@ -51,7 +55,7 @@ function forward(window: RowWindow, page: RecordPage, partitions: readonly numbe
   }
 }
 
-function backward(window: RowWindow, page: RecordPage, partitions: readonly number[]): RowWindow {
+function prependPage(window: RowWindow, page: RecordPage, partitions: readonly number[]): RowWindow {
   const rows = page.rows.length === 0 ? window.rows : [...page.rows, ...window.rows]
   const dropped = rows.slice(rowsHeldMax)
   return {
@@ -64,15 +68,18 @@ function backward(window: RowWindow, page: RecordPage, partitions: readonly numb
   }
 }
 
-/** Records of a partition are in the order of their offsets, so the last dropped one determines the new start. */
+/** Moves a cut forward, past the dropped rows. */
 function cutAfter(cut: Cut, dropped: readonly RecordRow[], partitions: readonly number[]): Cut {
-  const next = new Map(dropped.map(row => [row.partition, (row.damage?.lastOffset ?? row.offset) + 1]))
-  return cut.map((offset, index) => Math.max(offset, next.get(partitions[index] as number) ?? offset))
+  // The map keeps the last row of each partition. A row with `damage` represents a range of unreadable offsets.
+  const nextOffsets = new Map(dropped.map(row => [row.partition, (row.damage?.lastOffset ?? row.offset) + 1]))
+  return cut.map((offset, index) => Math.max(offset, nextOffsets.get(partitions[index] as number) ?? offset))
 }
 
+/** Moves a cut back, to before the dropped rows. */
 function cutBefore(cut: Cut, dropped: readonly RecordRow[], partitions: readonly number[]): Cut {
-  const first = new Map(dropped.toReversed().map(row => [row.partition, row.offset]))
-  return cut.map((offset, index) => Math.min(offset, first.get(partitions[index] as number) ?? offset))
+  // The rows are reversed, so that the map keeps the first row of each partition.
+  const firstOffsets = new Map(dropped.toReversed().map(row => [row.partition, row.offset]))
+  return cut.map((offset, index) => Math.min(offset, firstOffsets.get(partitions[index] as number) ?? offset))
 }
 
 export const rowKey = (row: { readonly partition: number; readonly offset: number }): string => `${row.partition}:${row.offset}`
@@ -104,6 +111,6 @@ export function resumedSession(session: RecordSession, position: ReadingPosition
   const anchor = session.partitions.map(({ partition, startOffset, endOffset }) =>
     Math.max(startOffset, Math.min(endOffset, offsets.get(partition) ?? Number.NaN)),
   )
-  // The position does not cover partitions that were added since.
+  // NaN marks a partition that was added after the position was saved. The position is then ignored.
   return anchor.some(Number.isNaN) ? session : { ...session, anchor, firstDirection: 'forward' }
 }

@@ -7,23 +7,30 @@ import { texts } from './texts.ts'
 import { Bars } from './top-values.tsx'
 import styles from './stats.module.css'
 
-/** One bar for each group, with a figure of the user's choice. */
+/** Turns a formatted figure such as `≥1,200` back into a number without a sign. Returns 0 if it is missing or not a number. */
+const parseMagnitude = (text: string | undefined): number => Math.abs(Number(text?.replaceAll(/[,≥]/g, ''))) || 0
+
+/**
+ * A bar chart of records that are grouped by the value of a field, as with SQL's GROUP BY. Each group has several figures, such as
+ * Records, Distinct or Sum, and the user chooses which of them the bars show.
+ */
 export function Groups({ grouping, searching }: { readonly grouping: Grouping; readonly searching: Searching }) {
-  const { by, groups, otherGroups } = grouping
-  const [chosen, setChosen] = useState('Sum')
-  const figures = groups.map(listGroupFigures)
-  const names = [...new Set(figures.flat().map(({ name }) => name))]
-  const shown = names.includes(chosen) ? chosen : 'Records'
-  const column = figures.map(row => row.find(({ name }) => name === shown))
-  const aligned = alignDecimals(column.map(figure => figure?.text ?? '—'))
+  const { by: groupedField, groups, otherGroups: omittedGroupCount } = grouping
+  const [chosenName, setChosenName] = useState('Sum')
+  const figuresByGroup = groups.map(listGroupFigures)
+  const figureNames = [...new Set(figuresByGroup.flat().map(({ name }) => name))]
+  const shownName = figureNames.includes(chosenName) ? chosenName : 'Records'
+  const shownFigures = figuresByGroup.map(figures => figures.find(({ name }) => name === shownName))
+  const alignedTexts = alignDecimals(shownFigures.map(figure => figure?.text ?? '—'))
   const bars = groups.map((group, index) => {
-    const figure = column[index]
+    const figure = shownFigures[index]
     return {
+      // The field's value in this group. A click on the bar filters by it.
       equals: group.group,
       text: group.group === null ? texts.missing : formatGroup(group, grouping),
-      size: Math.abs(Number(figure?.text.replaceAll(/[,≥]/g, ''))) || 0,
-      figure: `${figure?.isEstimate === true ? '≈ ' : ''}${aligned[index]}`,
-      detail: shown === 'Records' ? '' : texts.bucketCount(group.records),
+      size: parseMagnitude(figure?.text),
+      figure: `${figure?.isEstimate === true ? '≈ ' : ''}${alignedTexts[index]}`,
+      detail: shownName === 'Records' ? '' : texts.bucketCount(group.records),
     }
   })
   return (
@@ -32,13 +39,13 @@ export function Groups({ grouping, searching }: { readonly grouping: Grouping; r
         <h3 className="grow">{texts.groups}</h3>
         <Select
           label={texts.groupFigure}
-          value={shown}
-          options={names.map(name => ({ value: name, label: name }))}
-          onChange={setChosen}
+          value={shownName}
+          options={figureNames.map(name => ({ value: name, label: name }))}
+          onChange={setChosenName}
         />
       </div>
-      <Bars label={texts.groups} field={by} bars={bars} searching={searching} />
-      {otherGroups > 0 && <p className="muted">{texts.otherGroups(otherGroups)}</p>}
+      <Bars label={texts.groups} field={groupedField} bars={bars} searching={searching} />
+      {omittedGroupCount > 0 && <p className="muted">{texts.otherGroups(omittedGroupCount)}</p>}
     </div>
   )
 }

@@ -5,6 +5,7 @@ import { texts } from './texts.ts'
 export interface TopicDiskUsage {
   readonly topic: string
   readonly sizeBytes: number
+  /** The size of the files that the brokers will remove soon: `.deleted`, `.cleaned` and `.swap`. */
   readonly leftoverBytes: number
   readonly segmentCount: number
   readonly replicaCount: number
@@ -19,7 +20,7 @@ export interface PartitionUsage {
   readonly replicas: readonly DirectoryEntry[]
 }
 
-/** Sums the disk usage per topic, largest first. */
+/** Sums the disk usage per topic, largest first. `entries` are the files and folders in the log directories; a replica is one folder. */
 export function computeTopicUsage(entries: readonly DirectoryEntry[]): TopicDiskUsage[] {
   const byTopic = groupedBy(
     entries.filter(({ kind }) => kind === 'partition'),
@@ -30,11 +31,11 @@ export function computeTopicUsage(entries: readonly DirectoryEntry[]): TopicDisk
 
 function sumTopicUsage(topic: string, replicas: readonly DirectoryEntry[]): TopicDiskUsage {
   const partitions = [...groupedBy(replicas, ({ partition }) => partition ?? 0)]
-    .map(([partition, some]) => ({
+    .map(([partition, partitionReplicas]) => ({
       partition,
-      sizeBytes: sumEntries(some, 'sizeBytes'),
-      leftoverBytes: sumEntries(some, 'leftoverBytes'),
-      replicas: some,
+      sizeBytes: sumEntries(partitionReplicas, 'sizeBytes'),
+      leftoverBytes: sumEntries(partitionReplicas, 'leftoverBytes'),
+      replicas: partitionReplicas,
     }))
     .sort((a, b) => a.partition - b.partition)
   return {
@@ -64,11 +65,11 @@ export function buildProblemRows(directories: readonly LogDirectoryView[], entri
     ...directories.flatMap(({ path, problems }) =>
       problems.map(problem => ({ name: path, topic: null, partition: null, problem: texts.directoryProblems[problem] })),
     ),
-    ...entries.flatMap(({ directory, name, kind, problems, ...entry }) =>
+    ...entries.flatMap(({ directory: directoryIndex, name, kind, problems, ...entry }) =>
       problems.map(problem => ({
         topic: kind === 'partition' ? entry.topic : null,
         partition: entry.partition,
-        name: `${directories[directory]?.path ?? ''}/${name}`,
+        name: `${directories[directoryIndex]?.path ?? ''}/${name}`,
         problem: texts.entryProblems[problem],
       })),
     ),

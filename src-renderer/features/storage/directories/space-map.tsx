@@ -16,50 +16,54 @@ const heightPx = 270
 
 export interface SpaceMapProps {
   readonly topics: readonly TopicDiskUsage[]
+  /** The entries of the log directories that are not partitions. */
   readonly others: readonly DirectoryEntry[]
-  /** Returns the display name of a replica's directory. */
+  /** Returns the display name of the log directory with this index. */
   readonly nameOf: (directory: number) => string
   readonly onOpen: (topic: string, partition: number | undefined) => void
 }
 
-/** A treemap of the disk usage of each topic and partition. Removable data is hatched. */
+/**
+ * A treemap of the disk usage of each topic and partition. An area is one of its rectangles: either a group, such as a topic, or a part
+ * inside a group, such as a partition. Leftover files, which the brokers will remove soon, are hatched.
+ */
 export function SpaceMap({ topics, others, nameOf, onOpen }: SpaceMapProps) {
-  const [box, widthPx] = useWidth()
+  const [container, widthPx] = useWidth()
   const canvas = useRef<HTMLCanvasElement>(null)
   const theme = useTheme()
-  const [pointed, setPointed] = useState<{ readonly area: SpaceArea; readonly x: number; readonly y: number } | null>(null)
-  const [chosen, choose] = useState<string | null>(null)
+  const [hovered, setHovered] = useState<{ readonly area: SpaceArea; readonly x: number; readonly y: number } | null>(null)
+  const [selectedId, setSelectedId] = useState<string | null>(null)
   const areas = useMemo(() => layoutTreemap(topics, others, { widthPx, heightPx }), [topics, others, widthPx])
-  /** Looked up by id, because the areas are rebuilt while directories are being read. */
-  const selected = areas.find(area => !area.isGroup && areaId(area) === chosen)
+  /** The area that is selected with the keyboard. It is looked up by id, because the areas are rebuilt while directories are read. */
+  const selected = areas.find(area => !area.isGroup && areaId(area) === selectedId)
   useLayoutEffect(() => {
     const paint = prepareCanvas(canvas.current)
     if (paint === undefined) return
     for (const area of areas) drawArea(paint, area)
-    if (pointed !== null) drawOutline(paint, pointed.area, 'text', 1.5)
+    if (hovered !== null) drawOutline(paint, hovered.area, 'text', 1.5)
     if (selected !== undefined) drawOutline(paint, selected, 'accent', 2.5)
-  }, [areas, pointed, selected, theme])
+  }, [areas, hovered, selected, theme])
   const open = (area: SpaceArea | undefined) => {
     if (area?.topic !== undefined) onOpen(area.topic, area.partition?.partition)
   }
   const onKey = (event: KeyboardEvent) => {
     if (isArrow(event.key)) {
       const next = findAdjacentArea(areas, selected, event.key)
-      choose(next === undefined ? null : areaId(next))
+      setSelectedId(next === undefined ? null : areaId(next))
     } else if (event.key === 'Enter') open(selected)
     else return
     event.preventDefault()
   }
   const parts = areas.filter(area => !area.isGroup)
-  const description = selected && describe(selected, nameOf)
-  const point = (event: MouseEvent) => {
+  const description = selected && describeArea(selected, nameOf)
+  const onMouseMove = (event: MouseEvent) => {
     const { x, y } = pointIn(event)
     const area = areaAt(areas, x, y)
-    setPointed(area === undefined ? null : { area, x, y })
+    setHovered(area === undefined ? null : { area, x, y })
   }
   return (
     <div
-      ref={box}
+      ref={container}
       className={styles.map}
       role="slider"
       tabIndex={0}
@@ -69,21 +73,21 @@ export function SpaceMap({ topics, others, nameOf, onOpen }: SpaceMapProps) {
       aria-valuenow={selected === undefined ? 0 : parts.indexOf(selected) + 1}
       aria-valuetext={description === undefined ? words.hint : [description.title, ...description.lines].join(', ')}
       onKeyDown={onKey}
-      onBlur={() => choose(null)}
+      onBlur={() => setSelectedId(null)}
     >
       <canvas
         ref={canvas}
         aria-hidden
-        style={{ height: heightPx, cursor: pointed?.area.topic === undefined ? undefined : 'pointer' }}
-        onMouseMove={point}
-        onMouseLeave={() => setPointed(null)}
+        style={{ height: heightPx, cursor: hovered?.area.topic === undefined ? undefined : 'pointer' }}
+        onMouseMove={onMouseMove}
+        onMouseLeave={() => setHovered(null)}
         onClick={event => {
           const { x, y } = pointIn(event)
           open(areaAt(areas, x, y))
         }}
       />
       <MapTip
-        tip={pointed === null ? buildTooltip(selected, description) : { ...pointed, ...describe(pointed.area, nameOf) }}
+        tip={hovered === null ? buildTooltip(selected, description) : { ...hovered, ...describeArea(hovered.area, nameOf) }}
         widthPx={widthPx}
       />
       <p className={styles.hint}>
@@ -100,44 +104,48 @@ interface Description {
   readonly lines: readonly string[]
 }
 
+/** Puts the tooltip at the centre of the area. */
 const buildTooltip = (area: SpaceArea | undefined, description: Description | undefined) =>
   area === undefined || description === undefined
     ? null
     : { ...description, x: area.x + area.width / 2, y: area.y + area.height / 2 }
 
-function describe({ topic, partition, name, sizeBytes }: SpaceArea, nameOf: (directory: number) => string): Description {
+function describeArea({ topic, partition, name, sizeBytes }: SpaceArea, nameOf: (directory: number) => string): Description {
   const title = topic === undefined || partition === undefined ? name : words.partition(topic, partition.partition)
   const replicas = partition?.replicas.map(it => words.replica(nameOf(it.directory), it.sizeBytes)) ?? []
   const leftover = partition === undefined || partition.leftoverBytes === 0 ? [] : [words.leftover(partition.leftoverBytes)]
-  return { title, lines: [...(replicas.length === 1 ? replicas : [formatBytes(sizeBytes), ...replicas]), ...leftover] }
+  // The size of a single replica is also the total.
+  const sizeLines = replicas.length === 1 ? replicas : [formatBytes(sizeBytes), ...replicas]
+  return { title, lines: [...sizeLines, ...leftover] }
 }
 
-const labelledMin = { width: 22, height: 14 }
+/** A smaller area gets no label. */
+const labelMinSize = { width: 22, height: 14 }
 
 function drawArea(paint: Paint, area: SpaceArea): void {
   const { x, y, width, height, isGroup, name, sizeBytes, tone } = area
   if (isGroup) {
     paint.context.fillStyle = paint.colour('raised')
     paint.context.fillRect(x, y, width, height)
-    const room = { x: x + 5, y: y + 9, width: width - 10 }
-    if (hasTitle(width, height)) drawText(paint, `${name}  ${formatBytes(sizeBytes)}`, room, { colour: 'text' })
+    const titleBox = { x: x + 5, y: y + 9, width: width - 10 }
+    if (hasTitle(width, height)) drawText(paint, `${name}  ${formatBytes(sizeBytes)}`, titleBox, { colour: 'text' })
     return
   }
   drawBox(paint, area, tone)
   const leftoverPx = height * area.leftoverShare
   if (leftoverPx >= 1) drawBox(paint, { ...area, y: y + height - leftoverPx, height: leftoverPx }, 'deletable')
-  if (width < labelledMin.width || height < labelledMin.height) return
-  const isTall = height > 34 && width > 54
+  if (width < labelMinSize.width || height < labelMinSize.height) return
+  const fitsTwoLines = height > 34 && width > 54
   const isHatched = tone === 'deletable' || area.leftoverShare > 0
   const middle = y + height / 2
-  if (isHatched) drawPlate(paint, area, isTall)
+  if (isHatched) drawLabelBackground(paint, area, fitsTwoLines)
   drawText(
     paint,
     name,
-    { x: x + 4, y: isTall ? middle - 7 : middle, width: width - 8 },
+    { x: x + 4, y: fitsTwoLines ? middle - 7 : middle, width: width - 8 },
     { colour: 'text', align: 'center', mono: true },
   )
-  if (isTall)
+  if (fitsTwoLines)
     drawText(
       paint,
       formatBytes(sizeBytes),
@@ -147,9 +155,9 @@ function drawArea(paint: Paint, area: SpaceArea): void {
 }
 
 /** Draws a solid background, because text on a hatched area would be hard to read. */
-function drawPlate({ context, colour }: Paint, { x, y, width, height }: SpaceArea, isTall: boolean): void {
-  const plateWidth = Math.min(width - 4, 128)
-  const plateHeight = isTall ? 32 : 14
+function drawLabelBackground({ context, colour }: Paint, { x, y, width, height }: SpaceArea, fitsTwoLines: boolean): void {
+  const labelWidth = Math.min(width - 4, 128)
+  const labelHeight = fitsTwoLines ? 32 : 14
   context.fillStyle = colour('raised')
-  context.fillRect(x + (width - plateWidth) / 2, y + (height - plateHeight) / 2, plateWidth, plateHeight)
+  context.fillRect(x + (width - labelWidth) / 2, y + (height - labelHeight) / 2, labelWidth, labelHeight)
 }

@@ -3,16 +3,17 @@ import type { GroupCaller } from '../common/context.ts'
 import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
 import type { TopicIdPartitions } from '../common/members.ts'
 
-/** Which topics the user of a heartbeat may see. */
+/** Says which topics the sender of a heartbeat is authorized to see. A regex subscription matches only those. */
 export interface TopicViewer {
   maySee(topic: string): boolean
-  /** Increases whenever an answer may have changed. */
+  /** Increases whenever the results of `maySee` may have changed. */
   readonly version: number
 }
 
-/** Null and -1 mean "unchanged" (CG-02). */
+/** A ConsumerGroupHeartbeat request (KIP-848) for the coordinator. Null and -1 mean "unchanged since the last heartbeat" (CG-02). */
 export interface ConsumerHeartbeatCommand {
   readonly kind: 'consumer-heartbeat'
+  /** Identifies the waiting request, so that the coordinator can respond to it. */
   readonly ticket: Ticket<GroupHeartbeatReply>
   readonly caller: GroupCaller
   readonly groupId: string
@@ -25,8 +26,8 @@ export interface ConsumerHeartbeatCommand {
   readonly subscribedTopicRegex: string | null
   readonly serverAssignor: string | null
   readonly ownedPartitions: readonly TopicIdPartitions[] | null
-  /** Undefined where everybody may see every topic. */
+  /** Undefined if everybody may see every topic. */
   readonly viewer?: TopicViewer | undefined
-  /** The id for a member that sends none (version 0). */
+  /** A newly generated member id. It is used if the member sends none, as in version 0 of the request. */
   readonly freshId: string
 }

@@ -9,15 +9,22 @@ import {
   type ConsumerFact,
 } from './consumer-group.ts'
 
+/**
+ * A working copy of a consumer group (KIP-848), on which the coordinator handles a request. Each change is a "fact", which usually
+ * corresponds to a record in `__consumer_offsets`. `emit` applies a fact to the copy and collects it, and `timers` collects the timers
+ * to set or cancel. The coordinator carries out both afterwards.
+ */
 export class ConsumerDraft extends MemberDraft<ConsumerMember, ConsumerGroup, ConsumerFact> {
   constructor(group: ConsumerGroup | undefined, groupId: string) {
     super(group ?? emptyConsumerGroup(groupId))
   }
 
+  /** Returns the group with the fact applied. A fact that deletes the group leaves an empty one. */
   protected evolve(fact: ConsumerFact): ConsumerGroup {
     return evolveConsumerGroup(this.group, fact) ?? emptyConsumerGroup(fact.groupId)
   }
 
+  /** Stores a member's metadata. The fields are copied by name, because callers may pass a whole member, which has more. */
   putMember(memberId: string, { instanceId, rackId, clientId, clientHost, ...rest }: MemberMetadata): void {
     const { rebalanceTimeoutMs, subscribedTopics, subscribedRegex, serverAssignor, classic } = rest
     const requested = { rebalanceTimeoutMs, subscribedTopics, subscribedRegex, serverAssignor, classic }
@@ -25,6 +32,7 @@ export class ConsumerDraft extends MemberDraft<ConsumerMember, ConsumerGroup, Co
     this.emit({ kind: 'consumer-member', groupId: this.group.groupId, memberId, member })
   }
 
+  /** Stores a member's epoch and current assignment. */
   putProgress(memberId: string, progress: MemberProgress): void {
     const { epoch, previousEpoch, state, assigned, pendingRevocation } = progress
     const stored = { epoch, previousEpoch, state, assigned, pendingRevocation }
@@ -50,7 +58,10 @@ export class ConsumerDraft extends MemberDraft<ConsumerMember, ConsumerGroup, Co
     this.emit({ kind: 'consumer-epoch', groupId, epoch: epoch + 1, metadataHash })
   }
 
-  /** CG-11: the time for a classic member to join again; undefined after it did. */
+  /**
+   * CG-11: starts the time limit within which a member with the classic protocol must send its next JoinGroup or SyncGroup, or else be
+   * removed. An undefined `delayMs` cancels it.
+   */
   rejoinTimer(memberId: string, delayMs: number | undefined): void {
     const { groupId } = this.group
     const key = rejoinKey(groupId, memberId)

@@ -6,9 +6,9 @@ export interface StoredOffset {
   readonly leaderEpoch: number
   readonly metadata: string
   readonly commitTimestampMs: number
-  /** The expiry time that old requests could set; -1 for the broker's rule (OFF-05). */
+  /** The expiry time that old versions of OffsetCommit could set. With -1, `offsets.retention.minutes` applies (OFF-05). */
   readonly expireTimestampMs: number
-  /** The zero uuid when the client did not know it. */
+  /** The zero UUID if the client did not know the topic id. */
   readonly topicId: string
 }
 

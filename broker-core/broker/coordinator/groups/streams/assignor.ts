@@ -1,5 +1,5 @@
 // Assigns the tasks of a streams group. Each member is a thread, and the threads of one application instance form a process. The
-// `load` of either is the number of tasks that it has been given so far. Ids such as STR-07 refer to docs/rules.
+// `load` of either is the number of tasks that it has been given so far.
 import { groupedBy } from '../../../../kafka/base/grouped-by.ts'
 import type { TargetAssignment } from '../common/members.ts'
 import type { TaskOffsets } from './streams-group.ts'
@@ -26,6 +26,7 @@ interface Process {
 
 interface Thread extends AssignableThread {
   readonly process: Process
+  /** The result so far: the partition numbers of the thread's tasks, by role and subtopology (see `taskKey`). */
   readonly target: Map<string, Set<number>>
   load: number
 }
@@ -39,6 +40,9 @@ interface Task {
   /** The processes that it is assigned to so far, in any role. */
   readonly processes: Set<Process>
 }
+
+/** Each task is active on exactly one thread. */
+const activeCopies = 1
 
 /**
  * STR-07: the `sticky` assignor. The numbers of active tasks per member differ by at most one. Within that limit, a task stays
@@ -55,7 +59,7 @@ export function assignTasks(
     return processMembers.map((member): Thread => ({ ...member, process, target: new Map(), load: 0 }))
   })
   const tasks = collectTasks(subtopologies, threads)
-  assignRole('activeTasks', tasks, threads, 1)
+  assignRole('activeTasks', tasks, threads, activeCopies)
   const statefulTasks = tasks.filter(task => task.isStateful)
   // Each standby needs a process of its own, besides the one with the active task.
   const standbyCount = Math.min(standbyReplicas, membersByProcess.size - 1)
@@ -113,7 +117,7 @@ class Quota {
   }
 }
 
-/** Assigns `copies` instances of each task in this role, each to a process that does not have the task yet. */
+/** Adds `copies` instances of each task in this role to the threads' `target`, each in a process that does not have the task yet. */
 function assignRole(role: TaskRole, tasks: readonly Task[], threads: readonly Thread[], copies: number): void {
   const quota = new Quota(threads, tasks.length * copies)
   // Standbys are assigned second, so `task.processes` already contains the process with the active task.

@@ -7,7 +7,7 @@ import type { StreamsHeartbeat } from './commands.ts'
 import { taskRoles } from './tasks.ts'
 import { subtopologiesMax, type Subtopology, summarize, tasksMax, type Topology } from './topology.ts'
 
-/** STR-01, STR-02: checks what does not depend on the group. */
+/** STR-01, STR-02: validates a StreamsGroupHeartbeat request, as far as that is possible without the state of its group. */
 export function checkHeartbeat(request: StreamsHeartbeat): Rejection | undefined {
   const invalidRequest = findRequestProblem(request)
   if (invalidRequest !== undefined) return { error: 'INVALID_REQUEST', message: invalidRequest }
@@ -17,15 +17,17 @@ export function checkHeartbeat(request: StreamsHeartbeat): Rejection | undefined
 
 function findRequestProblem(request: StreamsHeartbeat): string | undefined {
   const { memberEpoch, topology } = request
-  const blank = (['memberId', 'groupId', 'instanceId', 'rackId'] as const).find(name => request[name]?.trim() === '')
-  if (blank !== undefined) return `${blank} must not be empty.`
+  const blankField = (['memberId', 'groupId', 'instanceId', 'rackId'] as const).find(name => request[name]?.trim() === '')
+  if (blankField !== undefined) return `${blankField} must not be empty.`
   if (memberEpoch < staticLeaveEpoch) return `The member epoch ${memberEpoch} is invalid.`
   if (memberEpoch === staticLeaveEpoch && request.instanceId === null) return 'Only a static member can leave temporarily.'
-  if (new Set(taskRoles.map(role => request[role] === null)).size > 1)
+  const reportedRoles = taskRoles.filter(role => request[role] !== null)
+  if (reportedRoles.length > 0 && reportedRoles.length < taskRoles.length)
     return 'Active, standby and warm-up tasks must be reported together.'
   if (Math.max(request.taskOffsets?.length ?? 0, request.taskEndOffsets?.length ?? 0) > tasksMax)
     return `A member can report the offsets of at most ${tasksMax} tasks.`
   if (memberEpoch !== joinEpoch) return topology === null ? undefined : 'Only a joining member may send a topology.'
+  // The remaining checks apply to a joining member.
   if (request.rebalanceTimeoutMs < 0) return 'A joining member must send its rebalance timeout.'
   if (taskRoles.some(role => request[role]?.length !== 0)) return 'A joining member must send empty lists of tasks.'
   if (topology === null) return 'A joining member must send its topology.'
@@ -39,27 +41,29 @@ function findTopologyProblem({ epoch, subtopologies }: Topology): string | undef
   if (subtopologies.length > subtopologiesMax) return `A topology can have at most ${subtopologiesMax} subtopologies.`
   if (new Set(subtopologies.map(it => it.subtopologyId)).size < subtopologies.length) return 'Two subtopologies have the same id.'
   const topics = [...listTopologyTopics(subtopologies)]
-  const reserved = topics.filter(isInternalTopic)
-  if (reserved.length > 0) return `A topology must not use the brokers' internal topics: ${summarize(reserved)}.`
-  const invalidName = topics.map(topicNameProblem).find(Boolean)
-  return invalidName?.slice(0, messageLengthMax) ?? subtopologies.map(findSubtopologyProblem).find(Boolean)
+  const internalTopics = topics.filter(isInternalTopic)
+  if (internalTopics.length > 0) return `A topology must not use the brokers' internal topics: ${summarize(internalTopics)}.`
+  const nameProblem = topics.map(topicNameProblem).find(Boolean)
+  return nameProblem?.slice(0, messageLengthMax) ?? subtopologies.map(findSubtopologyProblem).find(Boolean)
 }
 
-/** The message quotes the name, which can be as long as a string of the protocol. */
+/** Error messages are truncated, because they quote names from the request, which can be very long. */
 const messageLengthMax = 500
 
 function findSubtopologyProblem(subtopology: Subtopology): string | undefined {
   const { sourceTopics, repartitionSourceTopics } = subtopology
   const subject = `Subtopology ${subtopology.subtopologyId.slice(0, messageLengthMax)}`
   if (listInputTopics(subtopology).length === 0) return `${subject} has no source topic.`
-  const changelog = subtopology.stateChangelogTopics.find(it => it.partitions !== 0)
-  if (changelog !== undefined) return `The changelog topic ${changelog.name} must not have a partition count of its own.`
-  const negative = repartitionSourceTopics.find(it => it.partitions < 0)
-  if (negative !== undefined) return `The repartition topic ${negative.name} has a negative partition count.`
+  const sizedChangelog = subtopology.stateChangelogTopics.find(it => it.partitions !== 0)
+  if (sizedChangelog !== undefined)
+    return `The changelog topic ${sizedChangelog.name} must not have a partition count of its own.`
+  const negativeTopic = repartitionSourceTopics.find(it => it.partitions < 0)
+  if (negativeTopic !== undefined) return `The repartition topic ${negativeTopic.name} has a negative partition count.`
+  // A copartition group refers to topics by their indexes in the subtopology's lists.
   const hasValidIndexes = subtopology.copartitionGroups.every(
     group =>
-      group.sourceTopics.every(at => at in sourceTopics) &&
-      group.repartitionSourceTopics.every(at => at in repartitionSourceTopics),
+      group.sourceTopics.every(index => index in sourceTopics) &&
+      group.repartitionSourceTopics.every(index => index in repartitionSourceTopics),
   )
   return hasValidIndexes ? undefined : `${subject} has a copartition group with a topic that it does not consume.`
 }

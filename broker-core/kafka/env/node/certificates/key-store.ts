@@ -5,7 +5,7 @@ import type Forge from 'node-forge'
 import { KeyStoreProblem, type KeyStores, type StoreContents } from '../../key-stores.ts'
 import { tryHandshake } from '../security/trial-handshake.ts'
 import { pemBlocks } from './pem-text.ts'
-import { openedKey } from './private-key.ts'
+import { openedKey as decryptKey } from './private-key.ts'
 import { subjectText } from './subject.ts'
 
 interface CertificatesAndKeys {
@@ -77,7 +77,7 @@ function detectEncoding([first, second]: Buffer): string {
 async function fromPem(text: string, password: string | null): Promise<CertificatesAndKeys> {
   const blocks = pemBlocks(text)
   const certificates = blocks.filter(it => it.label.endsWith('CERTIFICATE')).map(it => parseCertificate(it.text))
-  const keys = blocks.filter(it => it.label.endsWith('PRIVATE KEY')).map(it => openedKey(it.text, password))
+  const keys = blocks.filter(it => it.label.endsWith('PRIVATE KEY')).map(it => decryptKey(it.text, password))
   for (const block of blocks.filter(it => it.label === 'PKCS7')) {
     const base64 = block.text.replace(/-----.*-----/g, '')
     certificates.push(...pkcs7Certificates(await parseAsn1Sequence(Buffer.from(base64, 'base64'))))
@@ -164,14 +164,15 @@ async function fromJks(bytes: Buffer, password: string | null, keyPassword: stri
     const isWrongPassword = /password|verification|cipher|decrypt|recover/i.test((error as Error).message)
     throw new KeyStoreProblem(isWrongPassword ? 'wrong password for the key store or its key' : 'the key store is damaged')
   }
-  const texts = Object.values(entries).flatMap(({ ca, cert }) => pemBlocks(`${ca ?? ''}\n${cert ?? ''}`))
-  const keys = Object.values(entries).flatMap(({ key }) => (key === undefined ? [] : [openedKey(key, null)]))
-  return { certificates: texts.map(it => parseCertificate(it.text)), keys: await Promise.all(keys) }
+  const certificateBlocks = Object.values(entries).flatMap(({ ca, cert }) => pemBlocks(`${ca ?? ''}\n${cert ?? ''}`))
+  // `toPem` has already decrypted the keys, so they need no password.
+  const keys = Object.values(entries).flatMap(({ key }) => (key === undefined ? [] : [decryptKey(key, null)]))
+  return { certificates: certificateBlocks.map(it => parseCertificate(it.text)), keys: await Promise.all(keys) }
 }
 
 /**
- * Replaces the checksum at the end of a JKS file by the one for an empty password; "Mighty Aphrodite" is the format's fixed salt. The
- * password only protects certificates against changes, and Java too reads trust stores without it.
+ * Replaces the checksum at the end of a JKS file by the one for an empty password; "Mighty Aphrodite" is the format's fixed salt.
+ * That lets a trust store be read without its password, as in Java: certificates are not encrypted, only covered by this checksum.
  */
 function withEmptyPasswordChecksum(bytes: Buffer): Buffer {
   const content = bytes.subarray(0, -sha1Bytes)
@@ -183,7 +184,7 @@ async function fromPkcs12(bytes: Buffer, password: string | null): Promise<Certi
   const { default: forge } = await import('node-forge')
   const { asn1, pki, pkcs12 } = forge
   type Node = ReturnType<typeof asn1.fromDer>
-  const derOf = (node: Node): Buffer => Buffer.from(asn1.toDer(node).getBytes(), 'binary')
+  const encodeDer = (node: Node): Buffer => Buffer.from(asn1.toDer(node).getBytes(), 'binary')
   let store: ReturnType<typeof pkcs12.pkcs12FromAsn1>
   try {
     store = openPkcs12(pkcs12, asn1.fromDer(bytes.toString('binary')), password ?? '')
@@ -197,11 +198,13 @@ async function fromPkcs12(bytes: Buffer, password: string | null): Promise<Certi
   const bags = store.safeContents.flatMap(contents => contents.safeBags)
   const certificates = bags
     .filter(bag => bag.type === pki.oids['certBag'])
-    .map(bag => parseCertificate(derOf(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1)))
+    .map(bag => parseCertificate(encodeDer(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1)))
   const keys = bags
     .filter(bag => bag.type === pki.oids['pkcs8ShroudedKeyBag'] || bag.type === pki.oids['keyBag'])
     .map(bag => (bag.key ? pki.wrapRsaPrivateKey(pki.privateKeyToAsn1(bag.key)) : bag.asn1))
-    .map(node => createPrivateKey({ key: derOf(node), format: 'der', type: 'pkcs8' }).export({ type: 'pkcs8', format: 'pem' }))
+    .map(node =>
+      createPrivateKey({ key: encodeDer(node), format: 'der', type: 'pkcs8' }).export({ type: 'pkcs8', format: 'pem' }),
+    )
   return { certificates, keys: keys.map(String) }
 }
 

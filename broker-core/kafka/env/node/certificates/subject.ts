@@ -1,13 +1,13 @@
 import type { X509Certificate } from 'node:crypto'
 
-/** One value of DER. */
+/** One DER-encoded value: a tag byte, a length, and the content. `whole` is all three. */
 interface Element {
   readonly tag: number
   readonly whole: Buffer
   readonly content: Buffer
 }
 
-/** The attributes that have a name in RFC 2253. Java writes all others as their number, with the value's encoding in hexadecimal. */
+/** The attributes that have a keyword in RFC 2253, by OID. Java writes all others as their OID, with the DER value in hexadecimal. */
 const keywords: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',
@@ -20,73 +20,81 @@ const keywords: Readonly<Record<string, string>> = {
   '0.9.2342.19200300.100.1.25': 'DC',
 }
 
+// ASN.1 tags.
 const utf8String = 0x0c
 const bmpString = 0x1e
 /** PrintableString, TeletexString, IA5String and GeneralString. */
 const oneByteStrings = [0x13, 0x14, 0x16, 0x1b]
+/** The tag of a certificate's optional version field. */
 const versionTag = 0xa0
 
 /**
- * The subject of a certificate as Java writes it (RFC 2253), the most specific name first. It is read from the bytes, because
- * Node's text has lost the encodings.
+ * The subject of a certificate as Java writes it (RFC 2253), the most specific name first. It is parsed from the DER bytes,
+ * because Node's `subject` string lacks the original encoding of each value, which is needed for the hexadecimal form.
  */
 export function subjectText({ raw }: Pick<X509Certificate, 'raw'>): string {
-  const fields = childrenOf(childrenOf(elementsIn(raw)[0])[0]).filter(({ tag }) => tag !== versionTag)
+  const [certificate] = parseElements(raw)
+  const [tbsCertificate] = parseChildren(certificate)
+  const fields = parseChildren(tbsCertificate).filter(({ tag }) => tag !== versionTag)
   const [_serialNumber, _algorithm, _issuer, _validity, subject] = fields
-  return childrenOf(subject)
-    .map(part => childrenOf(part).map(attributeText).join('+'))
+  return parseChildren(subject)
+    .map(relativeName => parseChildren(relativeName).map(formatAttribute).join('+'))
     .reverse()
     .join(',')
 }
 
-const childrenOf = (parent: Element | undefined): Element[] => (parent === undefined ? [] : elementsIn(parent.content))
+const parseChildren = (parent: Element | undefined): Element[] => (parent === undefined ? [] : parseElements(parent.content))
 
-/** OpenSSL has parsed these bytes before. */
-function elementsIn(bytes: Buffer): Element[] {
+/** Splits bytes into consecutive elements. They need no validation, because OpenSSL has already parsed the certificate. */
+function parseElements(bytes: Buffer): Element[] {
   const elements: Element[] = []
   for (let at = 0; at + 1 < bytes.length; ) {
-    const [tag = 0, first = 0] = bytes.subarray(at, at + 2)
-    const start = at + 2 + (first < 0x80 ? 0 : first - 0x80)
-    const length = first < 0x80 ? first : bytes.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0)
+    const [tag = 0, lengthByte = 0] = bytes.subarray(at, at + 2)
+    // A length below 0x80 is stored in this byte. Otherwise, its low bits say in how many further bytes the length is stored.
+    const isShortLength = lengthByte < 0x80
+    const start = at + 2 + (isShortLength ? 0 : lengthByte - 0x80)
+    const length = isShortLength ? lengthByte : bytes.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0)
     elements.push({ tag, whole: bytes.subarray(at, start + length), content: bytes.subarray(start, start + length) })
     at = start + length
   }
   return elements
 }
 
-function attributeText(attribute: Element): string {
-  const [type, value] = childrenOf(attribute)
+function formatAttribute(attribute: Element): string {
+  const [type, value] = parseChildren(attribute)
   if (type === undefined || value === undefined) return ''
-  const number = objectIdText(type.content)
-  const keyword = keywords[number]
-  const text = textOf(value)
+  const oid = formatOid(type.content)
+  const keyword = keywords[oid]
+  const text = decodeString(value)
   return keyword === undefined || text === undefined
-    ? `${keyword ?? number}=#${value.whole.toString('hex')}`
-    : `${keyword}=${escaped(text)}`
+    ? `${keyword ?? oid}=#${value.whole.toString('hex')}`
+    : `${keyword}=${escapeValue(text)}`
 }
 
-function objectIdText(bytes: Buffer): string {
+/** Returns an OID in dotted form. Each number is encoded in base 128, with the high bit set in all but its last byte. */
+function formatOid(bytes: Buffer): string {
   const numbers: bigint[] = []
-  let next = 0n
+  let current = 0n
   for (const byte of bytes) {
-    next = next * 128n + BigInt(byte & 0x7f)
+    current = current * 128n + BigInt(byte & 0x7f)
     if (byte >= 0x80) continue
-    numbers.push(next)
-    next = 0n
+    numbers.push(current)
+    current = 0n
   }
-  // The first number holds two.
-  const [both = 0n, ...rest] = numbers
-  const first = both < 80n ? both / 40n : 2n
-  return [first, both - first * 40n, ...rest].join('.')
+  // The first encoded number combines the first two of the OID, as 40 * first + second. The first is at most 2.
+  const [combined = 0n, ...rest] = numbers
+  const first = combined < 80n ? combined / 40n : 2n
+  return [first, combined - first * 40n, ...rest].join('.')
 }
 
-function textOf({ content, tag }: Element): string | undefined {
+function decodeString({ content, tag }: Element): string | undefined {
   if (tag === utf8String) return content.toString('utf8')
   if (tag === bmpString && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le')
   return oneByteStrings.includes(tag) ? content.toString('latin1') : undefined
 }
 
-const escaped = (text: string): string =>
+/** Escapes special characters, NUL, and leading and trailing spaces and carriage returns with a backslash. */
+const escapeValue = (text: string): string =>
   text
     .replace(/[,=+<>#;"\\]/g, '\\$&')
     .replaceAll('\0', '\\00')
