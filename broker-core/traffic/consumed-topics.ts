@@ -1,3 +1,6 @@
+// Observes the Fetch, ShareFetch and ListOffsets requests that a broker serves, to learn what each client consumes. It keeps one row for
+// each client and topic, with counters (tallies) and a position for each partition: the offset that the client last requested.
+// An exchange is one request, together with its client and connection.
 import { setNewest } from '../kafka/base/newest-entries.ts'
 import type { CompressionName } from '../kafka/env/codec.ts'
 import { errorCode } from '../kafka/model/kafka-errors.ts'
@@ -57,7 +60,7 @@ export interface ConsumedTopic {
   readonly positions: readonly Position[]
 }
 
-interface ReadRow {
+interface ConsumedRow {
   readonly client: Client
   readonly topic: string
   readonly shareGroup?: string
@@ -72,33 +75,36 @@ interface ReadRow {
 
 type Request = RequestOf<typeof fetch>
 
+/** The capacity of the table, counted in positions. */
 const positionsMax = 50_000
 /** A row takes about as much memory as this many positions. */
 const rowWeight = 10
 const outOfRange = errorCode('OFFSET_OUT_OF_RANGE')
 const latestTimestamp = -1
 const listedEndsMax = 5_000
+/** For looking up a topic by its name alone. */
+const noTopicId = ''
 
 export class FetchTracker {
-  readonly table = new ActivityTable<ReadRow>(positionsMax, row => rowWeight + row.positions.size)
+  readonly table = new ActivityTable<ConsumedRow>(positionsMax, row => rowWeight + row.positions.size)
   readonly observers: readonly ApiObserver[] = [
     observe(fetch, {
       requested: exchange => this.#onFetchRequest(exchange),
-      answered: (...seen) => this.#onFetchResponse(...seen),
+      answered: (...args) => this.#onFetchResponse(...args),
     }),
-    observe(shareFetch, { answered: (...seen) => this.#acquired(...seen) }),
-    observe(listOffsets, { answered: (exchange, response) => this.#listed(exchange, response) }),
+    observe(shareFetch, { answered: (...args) => this.#onShareFetchResponse(...args) }),
+    observe(listOffsets, { answered: (exchange, response) => this.#onListOffsetsResponse(exchange, response) }),
   ]
-  readonly #names: TopicNames
+  readonly #findTopicName: TopicNames
   /** The latest offsets that clients have looked up, by client, topic and partition. */
   readonly #listedEnds = new Map<string, number>()
 
   constructor(names: TopicNames) {
-    this.#names = names
+    this.#findTopicName = names
   }
 
   activity(scope: Scope, nowMs: number): ConsumedTopic[] {
-    const isConnected = (row: ReadRow) => [...row.positions.values()].some(it => it.connection.closedMs === null)
+    const isConnected = (row: ConsumedRow) => [...row.positions.values()].some(it => it.connection.closedMs === null)
     return this.table.rows(scope, nowMs, isConnected).map(({ client, tallies, positions, ...row }) => ({
       ...row,
       client: client.identity.key,
@@ -108,12 +114,15 @@ export class FetchTracker {
     }))
   }
 
-  /** See `Position.deliveredEnd`. */
+  /** Returns the offset after the last record that was delivered to the client, or -1 if it is unknown. */
   deliveredEnd(client: Client, topic: string, partition: number): number {
-    return this.#findRow(client, topic, '')?.positions.get(partition)?.batches.endOffset ?? -1
+    return this.#findRow(client, topic, noTopicId)?.positions.get(partition)?.batches.endOffset ?? -1
   }
 
-  /** Call this if the response to a connection's last Fetch did not reach the client, or did so without the records of one topic. */
+  /**
+   * Takes back the deliveries of a connection's last Fetch, because its response did not reach the client. With a `topic`, only that
+   * topic's records were missing from the response.
+   */
   retract(connection: Connection, topic: string | undefined): void {
     for (const row of this.table.rows('all', 0)) {
       if (row.client !== connection.client || row.topic !== (topic ?? row.topic)) continue
@@ -124,32 +133,44 @@ export class FetchTracker {
 
   #onFetchRequest(exchange: Exchange<typeof fetch>): void {
     const { client, connection, request, startedMs } = exchange
+    // Forgotten partitions are those that the client removes from its fetch session.
     for (const { topic, topicId, partitions } of request.forgottenTopicsData) {
       const positions = this.#findRow(client, topic, topicId)?.positions
       for (const partition of partitions) leaveSession(positions?.get(partition), connection)
     }
     connection.lastFetchMs = startedMs
     for (const { topic: name, topicId, partitions } of request.topics) {
-      const topic = resolveTopicName(name, topicId, this.#names)
+      const topic = resolveTopicName(name, topicId, this.#findTopicName)
       if (topic === undefined) continue
-      const row = this.#row(client, topic, request, startedMs)
-      for (const { partition, fetchOffset } of partitions) this.#moved(row, partition, fetchOffset, exchange)
+      const row = this.#upsertRow(client, topic, request, startedMs)
+      for (const { partition, fetchOffset } of partitions) this.#updatePosition(row, partition, fetchOffset, exchange)
     }
   }
 
-  #moved(row: ReadRow, partition: number, offset: number, { connection, request, startedMs }: Exchange<typeof fetch>): void {
+  /**
+   * Records that a connection has requested this offset. Consumers with the same client id share a position, which holds the progress of
+   * the one that fetched last and saves that of the others.
+   */
+  #updatePosition(
+    row: ConsumedRow,
+    partition: number,
+    offset: number,
+    { connection, request, startedMs }: Exchange<typeof fetch>,
+  ): void {
     const isInSession = request.sessionEpoch >= 0
-    const known = row.positions.get(partition)
-    const position = known ?? newPosition(offset, isInSession, connection, startedMs)
-    const isStart = known?.connection !== connection && !hasSavedProgress(position, connection)
-    if (isStart && this.#listedEnds.get(`${row.client.id} ${row.topic} ${partition}`) === offset)
+    const knownPosition = row.positions.get(partition)
+    const position = knownPosition ?? newPosition(offset, isInSession, connection, startedMs)
+    const isNewConsumer = knownPosition?.connection !== connection && !hasSavedProgress(position, connection)
+    // Notice a consumer that starts at the end offset that it has just looked up.
+    if (isNewConsumer && this.#listedEnds.get(`${row.client.id} ${row.topic} ${partition}`) === offset)
       position.startAtEnd = { offset, atMs: startedMs }
-    if (known === undefined) {
+    if (knownPosition === undefined) {
       row.positions.set(partition, position)
+      // The new position counts towards the table's capacity.
       return this.table.grew(1)
     }
     // A new connection that replaces a closed one is taken for the same consumer after a restart.
-    const isRestart = isStart && position.connection.closedMs !== null
+    const isRestart = isNewConsumer && position.connection.closedMs !== null
     if (position.connection !== connection && !isRestart) switchConsumer(position, connection)
     if (offset !== position.offset) movePosition(row, position, offset, connection, startedMs)
     position.requestedMs = startedMs
@@ -183,13 +204,13 @@ export class FetchTracker {
     connection.lastFetchMs = nowMs
   }
 
-  #acquired(
+  #onShareFetchResponse(
     { client, request }: Exchange<typeof shareFetch>,
     response: ResponseOf<typeof shareFetch> | undefined,
     nowMs: number,
   ): void {
     for (const { topicId, partitions } of response?.responses ?? []) {
-      const topic = this.#names(topicId)
+      const topic = this.#findTopicName(topicId)
       const ranges = partitions.flatMap(it => it.acquiredRecords)
       if (topic === undefined || ranges.length === 0) continue
       const shareGroup = truncateText(request.groupId ?? '')
@@ -208,24 +229,32 @@ export class FetchTracker {
     }
   }
 
-  #listed({ client, request }: Exchange<typeof listOffsets>, response: ResponseOf<typeof listOffsets> | undefined): void {
+  /** Remembers the end offsets that a client has looked up. They reveal a consumer that starts at the end, or resets to it. */
+  #onListOffsetsResponse(
+    { client, request }: Exchange<typeof listOffsets>,
+    response: ResponseOf<typeof listOffsets> | undefined,
+  ): void {
     for (const { name, partitions } of request.topics) {
-      const positions = this.#findRow(client, name, '')?.positions
-      const listed = new Map(response?.topics.find(it => it.name === name)?.partitions.map(it => [it.partitionIndex, it.offset]))
+      const positions = this.#findRow(client, name, noTopicId)?.positions
+      const listedOffsets = new Map(
+        response?.topics.find(it => it.name === name)?.partitions.map(it => [it.partitionIndex, it.offset]),
+      )
       for (const { partitionIndex, timestamp } of partitions) {
-        const end = timestamp === latestTimestamp ? (listed.get(partitionIndex) ?? 0) : 0
-        if (end > 0) setNewest(this.#listedEnds, `${client.id} ${name} ${partitionIndex}`, end, listedEndsMax)
-        const reset = positions?.get(partitionIndex)?.pendingReset
-        if (reset) reset.isToEnd = timestamp === latestTimestamp
+        const endOffset = timestamp === latestTimestamp ? (listedOffsets.get(partitionIndex) ?? 0) : 0
+        if (endOffset > 0) setNewest(this.#listedEnds, `${client.id} ${name} ${partitionIndex}`, endOffset, listedEndsMax)
+        // A reset is pending between OFFSET_OUT_OF_RANGE and the consumer's next fetch at another offset.
+        const pendingReset = positions?.get(partitionIndex)?.pendingReset
+        if (pendingReset) pendingReset.isToEnd = timestamp === latestTimestamp
       }
     }
   }
 
-  #findRow(client: Client, name: string, topicId: string): ReadRow | undefined {
-    return this.table.get(`${client.id} ${resolveTopicName(name, topicId, this.#names) ?? ''}`)
+  #findRow(client: Client, name: string, topicId: string): ConsumedRow | undefined {
+    return this.table.get(`${client.id} ${resolveTopicName(name, topicId, this.#findTopicName) ?? ''}`)
   }
 
-  #row(client: Client, topic: string, { isolationLevel, maxWaitMs, minBytes }: Request, nowMs: number): ReadRow {
+  /** Finds or adds the row, and updates it with the settings of the request. */
+  #upsertRow(client: Client, topic: string, { isolationLevel, maxWaitMs, minBytes }: Request, nowMs: number): ConsumedRow {
     const key = `${client.id} ${topic}`
     const row = this.table.get(key) ?? this.table.add(key, newRow(client, topic, nowMs))
     row.isReadCommitted = isolationLevel === 1
@@ -236,7 +265,7 @@ export class FetchTracker {
   }
 }
 
-const newRow = (client: Client, topic: string, lastMs: number): ReadRow => ({
+const newRow = (client: Client, topic: string, lastMs: number): ConsumedRow => ({
   client,
   topic,
   isReadCommitted: false,

@@ -23,6 +23,7 @@ export const codecNames = (codecs: CodecBits): CompressionName[] => compressionN
 // Limits on the batch headers read per partition and response. Transactional data gets a higher limit, to reach its markers.
 const headersMax = 16
 const transactionalHeadersMax = 500
+/** The most open transactions that are tracked at a time. */
 const transactionsMax = 16
 /**
  * The byte of a control batch that says "commit" or "abort". Its record starts with five one-byte fields, and the type is the last

@@ -1,3 +1,5 @@
+// The host runs the brokers of the local cluster, which are its *members*. The *shape* is the cluster's configuration: its brokers, ports
+// and properties. The *view* is the state that the UI shows. A reset, or a restore from a snapshot, *replaces* all members and their files.
 import { FailureError } from '../contract/failure.ts'
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { watched, type Watched } from '../base/scheduling/watch.ts'
@@ -53,7 +55,7 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
   onReplaced(listener: (event: ClusterReplaced) => void): void
   /** Kills all running brokers at once, as a crash would. */
   kill(): Promise<void>
-  /** Calls `RunningBroker.releaseLostClients` on all brokers, and returns the transactional ids of connected producers. */
+  /** Removes group members whose connection has closed, on all brokers. Returns the transactional ids of connected producers. */
   releaseLostClients(): Promise<readonly string[]>
   /** Measures the event loop delay of each broker. Called only while the UI is showing it. */
   measureDelays(): Promise<void>
@@ -73,27 +75,32 @@ export interface HostOptions extends MembersOptions, Pick<SecurityActions, 'crea
 /** The local cluster: one broker per member, started, stopped and killed one by one or together. */
 export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const log = hostEvents(hostOptions.nowMs)
+  // The barrier, the traffic observer and the fault injector each wrap `run`, the function that starts a broker.
+  // The barrier delays client requests until all starting brokers are ready.
   const barrier = startBarrier(hostOptions.run)
   const { run, traffic } = hostTraffic(barrier.run, hostOptions.nowMs)
-  const secured = hostSecurity({ ...hostOptions, members: () => openMembers(), onChange: publish })
-  const injector = hostOptions.createFaultInjector({ members: () => members, security: secured, log, traffic })
+  const security = hostSecurity({ ...hostOptions, members: () => requireMembers(), onChange: publish })
+  const injector = hostOptions.createFaultInjector({ members: () => members, security, log, traffic })
   const options = withEventLog({ ...hostOptions, run: injector.wrapRun(run) }, log, publish)
   let members: ClusterMembers = clusterMembers(options, publish)
+  // `gate.pass()` throws during a replacement, and after one that failed halfway.
   const gate = replacementGate()
   let readyAfterMs: number | null = null
   const view = watched(buildView(members, log, readyAfterMs))
 
   function publish(): void {
     view.set(buildView(members, log, readyAfterMs))
+    // Logs each broker whose state has changed.
     log.compare(view.value)
   }
-  const openMembers = (): ClusterMembers => {
+  /** Returns the members, unless they are being replaced. */
+  const requireMembers = (): ClusterMembers => {
     gate.pass()
     return members
   }
   async function start(): Promise<void> {
     const startMs = options.nowMs()
-    await barrier.during(() => startTogether(members.all()).then(secured.createMissingUsers))
+    await barrier.during(() => startTogether(members.all()).then(security.createMissingUsers))
     readyAfterMs = options.nowMs() - startMs
     publish()
   }
@@ -101,6 +108,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     injector.abandon()
     return stopTogether(members.all())
   }
+  /** Replaces the members with new brokers of this shape. */
   function adopt(shape: ClusterShape): void {
     members = clusterMembers({ ...options, shape }, publish)
     publish()
@@ -118,18 +126,18 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     traffic,
     faults: injector.faults,
     get members() {
-      return openMembers()
+      return requireMembers()
     },
-    broker: brokerId => openMembers().broker(brokerId),
+    broker: brokerId => requireMembers().broker(brokerId),
     async start() {
       gate.pass()
       await start()
     },
     stop,
-    ...resetAndSnapshots(options, { gate, members: () => members, stop, start, adopt, log, traffic }),
-    restartBroker: brokerId => restart(openMembers().broker(brokerId)),
-    ...secured,
-    setProperties: chosen => setChosenProperties(openMembers(), chosen, options),
+    ...createResetAndSnapshots(options, { gate, members: () => members, stop, start, adopt, log, traffic }),
+    restartBroker: brokerId => restart(requireMembers().broker(brokerId)),
+    ...security,
+    setProperties: chosen => setChosenProperties(requireMembers(), chosen, options),
     brokersToRestart: () => members.brokersToRestart(),
     kill() {
       injector.abandon()
@@ -158,6 +166,7 @@ async function startTogether(brokers: readonly LocalBroker[]): Promise<void> {
   await Promise.all(brokers.filter(hasEnded).map(broker => broker.start()))
 }
 
+/** All brokers stop, so none of them hands its leaderships over to another. */
 async function stopTogether(brokers: readonly LocalBroker[]): Promise<void> {
   await Promise.all(brokers.map(broker => broker.stop(stopWithinMs, { handsOver: false })))
 }
@@ -170,13 +179,13 @@ async function killTogether(brokers: readonly LocalBroker[]): Promise<void> {
   await Promise.all(brokers.filter(broker => !hasEnded(broker) || broker.view.restart === 'pending').map(broker => broker.kill()))
 }
 
-/** Wraps the options, so that every event is also added to `log`. */
+/** Wraps the options, so that every event is also added to `log`. Publishes the view when the first outside client has connected. */
 const withEventLog = (options: HostOptions, log: HostEvents, publish: () => void): HostOptions => ({
   ...options,
   onEvent(brokerId, event) {
-    const { hasOtherClients } = log
+    const hadOtherClients = log.hasOtherClients
     log.add(brokerId, event)
-    if (log.hasOtherClients !== hasOtherClients) publish()
+    if (log.hasOtherClients !== hadOtherClients) publish()
     options.onEvent(brokerId, event)
   },
 })
@@ -198,7 +207,10 @@ function buildView(members: ClusterMembers, log: HostEvents, readyAfterMs: numbe
   }
 }
 
-function resetAndSnapshots(options: HostOptions, parts: HostParts): Pick<ClusterHost, 'reset' | 'snapshots' | 'onReplaced'> {
+function createResetAndSnapshots(
+  options: HostOptions,
+  parts: HostParts,
+): Pick<ClusterHost, 'reset' | 'snapshots' | 'onReplaced'> {
   const listeners = new Set<(event: ClusterReplaced) => void>()
   const replace = brokerReplacement(parts, options.prepare, event => {
     for (const listener of listeners) listener(event)
@@ -218,6 +230,7 @@ function resetAndSnapshots(options: HostOptions, parts: HostParts): Pick<Cluster
 }
 
 async function emptyDirectory(host: ReplacementHost, renew: HostOptions['renew']): Promise<ClusterShape> {
+  // This is the point of no return: after a failure from here on, no broker starts until a reset succeeds.
   host.commit()
   try {
     await host.stop()

@@ -1,3 +1,6 @@
+// Reads segment files that no broker has recovered, so they may be damaged. A file is divided into consecutive spans. A span is one record
+// batch, a run of messages in the formats from before Kafka 0.11, or a run of damaged bytes. After damage, reading continues at the next
+// valid batch.
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import {
   batchBaseOffset,
@@ -22,8 +25,8 @@ const readAheadBytes = 1_048_576
 /** Larger batches are skipped. Brokers reject them too. */
 const batchBytesMax = 104_857_600
 
-/** The directory may not have been recovered, and the timestamps of a damaged batch are worthless. */
-const isValid = (batch: Uint8Array): boolean => batchEnd(batch, 0) !== -1 && batchCrcIsValid(batch, 0, crc32c)
+/** Whether the batch is complete and its checksum is correct. */
+const isIntactBatch = (batch: Uint8Array): boolean => batchEnd(batch, 0) !== -1 && batchCrcIsValid(batch, 0, crc32c)
 
 /** The largest timestamp of a span; -1 if it has none. */
 export const newestMsOf = ({ header, old }: BatchSpan): number =>
@@ -31,7 +34,7 @@ export const newestMsOf = ({ header, old }: BatchSpan): number =>
 
 /** Converts the bytes to batches of the current format, skipping damaged ones. */
 export function asBatches(bytes: Uint8Array, { old }: BatchSpan): Uint8Array[] {
-  if (old === undefined) return isValid(bytes) ? [bytes] : []
+  if (old === undefined) return isIntactBatch(bytes) ? [bytes] : []
   return convertOldMessages(bytes, 0, { crc32c, compression: nodeCompression }).batches.filter(it => it instanceof Uint8Array)
 }
 
@@ -59,7 +62,7 @@ export function* readValidBatches(segment: SegmentFile, from: number): Generator
 /** How many bytes are read at a time while walking from header to header. */
 const walkBytes = 262_144
 
-/** A part of a segment: a batch, or damaged bytes. */
+/** A range of a segment file: a batch, old messages, or damaged bytes. */
 export interface BatchSpan {
   readonly position: number
   /** For damaged bytes: up to the next batch. */
@@ -93,30 +96,33 @@ export function fileSizeOf(path: string): number {
 /** Index entries store offsets relative to the segment's base offset, in four bytes. */
 const offsetsPerSegment = 2 ** 31
 
-/**
- * Yields the parts of a segment, starting at a batch. The directory may not have been recovered, so it continues with the next
- * valid batch after damaged bytes.
- */
+/** Yields the spans of a segment from the byte position `from`, which must be the start of a batch. */
 export function* batchSpans({ path, baseOffset, nextOffset }: SegmentFile, from: number): Generator<BatchSpan> {
   const file = openSync(path, 'r')
   const { size, mtimeMs: writtenMs } = fstatSync(file)
-  const open: OpenSegment = {
+  const segment: OpenSegment = {
     file,
     path,
     size,
     writtenMs,
     nextOffset,
     offsetEnd: Math.min(nextOffset ?? Number.POSITIVE_INFINITY, baseOffset + offsetsPerSegment),
+    // Limits the bytes whose checksums are verified during this walk.
     budget: { bytesLeft: checkedBytesMax },
-    headerAt: headerReader(file, size),
+    headerAt: createHeaderReader(file, size),
   }
   try {
-    let next = baseOffset
+    // The lowest offset that the next span may have.
+    let offsetMin = baseOffset
     for (let position = from; position < size; ) {
-      const span = batchAt(open, position, next) ?? oldSpanAt(open, position, next) ?? damageAt(open, position, next)
+      const span =
+        readBatchSpan(segment, position, offsetMin) ??
+        readOldMessagesSpan(segment, position, offsetMin) ??
+        readDamagedSpan(segment, position, offsetMin)
       if (span === undefined) return
+      // A span that covers no offsets is skipped.
       if (span.lastOffset >= span.firstOffset) yield span
-      next = Math.max(next, span.lastOffset + 1)
+      offsetMin = Math.max(offsetMin, span.lastOffset + 1)
       position += span.sizeBytes
     }
   } finally {
@@ -129,79 +135,91 @@ interface OpenSegment extends OpenFile {
   readonly headerAt: (position: number) => Uint8Array
 }
 
-/** Undefined if there is no valid header. */
-function batchAt(open: OpenSegment, position: number, next: number): BatchSpan | undefined {
-  const { offsetEnd, headerAt } = open
+/** Returns the span of the batch at this position, or undefined if there is no plausible batch header. */
+function readBatchSpan(segment: OpenSegment, position: number, offsetMin: number): BatchSpan | undefined {
+  const { offsetEnd, headerAt } = segment
   const header = headerAt(position)
-  if (!isHeader(header, next, offsetEnd)) return undefined
-  if (batchMagic(header, 0) < currentMagic && !hasValidChecksumAt(open, position)) return undefined
+  if (!isPlausibleHeader(header, offsetMin, offsetEnd)) return undefined
+  // A lower magic byte means an old message, unless the checksum shows that this is a batch whose magic byte is damaged.
+  if (batchMagic(header, 0) < currentMagic && !hasValidChecksumAt(segment, position)) return undefined
   const firstOffset = batchBaseOffset(header, 0)
   const lastOffset = batchLastOffset(header, 0)
   const sizeBytes = batchSizeBytes(header, 0)
   const span = { position, sizeBytes, firstOffset, lastOffset, header }
-  const following = headerAt(position + sizeBytes)
-  if (isCurrent(following) && isHeader(following, next + 1, offsetEnd)) {
-    const end = batchBaseOffset(following, 0)
-    if (end > firstOffset) return { ...span, lastOffset: Math.min(lastOffset, end - 1) }
-    // The checksum does not cover the base offset. Trusting a wrong one would lose all following batches.
+  // If another header follows where this batch ends, its length is right, and the costly checksum need not be verified.
+  const followingHeader = headerAt(position + sizeBytes)
+  if (hasCurrentMagic(followingHeader) && isPlausibleHeader(followingHeader, offsetMin + 1, offsetEnd)) {
+    const followingOffset = batchBaseOffset(followingHeader, 0)
+    if (followingOffset > firstOffset) return { ...span, lastOffset: Math.min(lastOffset, followingOffset - 1) }
+    // The base offset is too high, which the checksum cannot detect. Trusting it would lose all following batches, so this batch counts
+    // as damaged.
     const problem = `its offset ${firstOffset} does not fit the next batch`
-    return { ...span, firstOffset: next, lastOffset: end - 1, header: undefined, problem }
+    return { ...span, firstOffset: offsetMin, lastOffset: followingOffset - 1, header: undefined, problem }
   }
-  return hasValidChecksumAt(open, position) ? span : { ...span, ...damagedEnd(open, position, header) }
+  return hasValidChecksumAt(segment, position) ? span : { ...span, ...findEndOfDamagedBatch(segment, position, header) }
 }
 
 /** The length of a damaged batch may be wrong, so it is taken to extend to the next valid batch. */
-function damagedEnd(open: OpenSegment, position: number, header: Uint8Array): Pick<BatchSpan, 'sizeBytes' | 'lastOffset'> {
-  const { size, nextOffset } = open
-  const found = findNextValidBatch(open, position + 1, batchBaseOffset(header, 0) + 1)
+function findEndOfDamagedBatch(
+  segment: OpenSegment,
+  position: number,
+  header: Uint8Array,
+): Pick<BatchSpan, 'sizeBytes' | 'lastOffset'> {
+  const { size, nextOffset } = segment
+  const nextValidBatch = findNextValidBatch(segment, position + 1, batchBaseOffset(header, 0) + 1)
   // The last batch may be incomplete, after a crash or because it is just being written.
-  const endOffset = found?.firstOffset ?? nextOffset ?? lastOffsetByCount(header) + 1
-  return { sizeBytes: (found?.position ?? size) - position, lastOffset: endOffset - 1 }
+  const endOffset = nextValidBatch?.firstOffset ?? nextOffset ?? estimateLastOffset(header) + 1
+  return { sizeBytes: (nextValidBatch?.position ?? size) - position, lastOffset: endOffset - 1 }
 }
 
-function oldSpanAt({ file, headerAt, size, offsetEnd }: OpenSegment, position: number, next: number): BatchSpan | undefined {
-  const old = oldMessagesAt(headerAt, { file, position, size, next, end: offsetEnd })
+function readOldMessagesSpan(
+  { file, headerAt, size, offsetEnd }: OpenSegment,
+  position: number,
+  offsetMin: number,
+): BatchSpan | undefined {
+  const old = oldMessagesAt(headerAt, { file, position, size, next: offsetMin, end: offsetEnd })
   return old && { position, ...old, header: undefined }
 }
 
-/** Returns the bytes up to the next valid batch; undefined if the log ends before them. */
-function damageAt(open: OpenSegment, position: number, next: number): BatchSpan | undefined {
-  const { file, size, nextOffset } = open
-  // Zeros at the end are preallocated space.
+/** Returns the span of damaged bytes up to the next valid batch, or undefined if the log ends at this position. */
+function readDamagedSpan(segment: OpenSegment, position: number, offsetMin: number): BatchSpan | undefined {
+  const { file, size, nextOffset } = segment
+  // In the last segment, zeros at the end are preallocated space.
   if (nextOffset === undefined && isZeroFrom(file, position)) return undefined
-  const found = findNextValidBatch(open, position, next)
-  const endOffset = found?.firstOffset ?? nextOffset ?? next + 1
-  const sizeBytes = (found?.position ?? size) - position
-  return { position, sizeBytes, firstOffset: next, lastOffset: endOffset - 1, header: undefined }
+  const nextValidBatch = findNextValidBatch(segment, position, offsetMin)
+  const endOffset = nextValidBatch?.firstOffset ?? nextOffset ?? offsetMin + 1
+  const sizeBytes = (nextValidBatch?.position ?? size) - position
+  return { position, sizeBytes, firstOffset: offsetMin, lastOffset: endOffset - 1, header: undefined }
 }
 
 /**
  * The last offset of a damaged batch at the end of the log. It is limited by the number of records, so that the log does not seem
  * to be endless.
  */
-const lastOffsetByCount = (header: Uint8Array): number =>
+const estimateLastOffset = (header: Uint8Array): number =>
   batchBaseOffset(header, 0) + Math.min(batchLastOffsetDelta(header, 0), Math.max(0, batchRecordCount(header, 0) - 1))
 
 /** This many zeros count as preallocated space. A page lost by the disk is smaller. */
-const zeroBytes = 1_048_576
+const preallocatedZerosMin = 1_048_576
 
 function isZeroFrom(file: number, position: number): boolean {
-  const bytes = new Uint8Array(zeroBytes)
-  const read = readSync(file, bytes, 0, bytes.length, position)
+  const bytes = new Uint8Array(preallocatedZerosMin)
+  const readBytes = readSync(file, bytes, 0, bytes.length, position)
   // All are zero if the first one is, and each equals the next. This compares at the speed of memory.
-  return bytes[0] === 0 && Buffer.compare(bytes.subarray(0, read - 1), bytes.subarray(1, read)) === 0
+  return bytes[0] === 0 && Buffer.compare(bytes.subarray(0, readBytes - 1), bytes.subarray(1, readBytes)) === 0
 }
 
 /** Checks the magic byte, which rarely matches by chance after a wrong batch length. */
-const isCurrent = (header: Uint8Array): boolean => header.length === batchHeaderBytes && batchMagic(header, 0) === currentMagic
+const hasCurrentMagic = (header: Uint8Array): boolean =>
+  header.length === batchHeaderBytes && batchMagic(header, 0) === currentMagic
 
-function isHeader(header: Uint8Array, next: number, end: number): boolean {
+function isPlausibleHeader(header: Uint8Array, offsetMin: number, offsetEnd: number): boolean {
   if (header.length < batchHeaderBytes || batchSizeBytes(header, 0) < batchHeaderBytes) return false
-  return batchBaseOffset(header, 0) >= next && batchLastOffsetDelta(header, 0) >= 0 && batchLastOffset(header, 0) < end
+  return batchBaseOffset(header, 0) >= offsetMin && batchLastOffsetDelta(header, 0) >= 0 && batchLastOffset(header, 0) < offsetEnd
 }
 
 /** Returns a buffered reader for the batch header at any position. */
-function headerReader(file: number, size: number): (position: number) => Uint8Array {
+function createHeaderReader(file: number, size: number): (position: number) => Uint8Array {
   const window = new Uint8Array(Math.min(walkBytes, size))
   let windowAt = 0
   let windowEnd = 0

@@ -8,8 +8,8 @@ import { createDirectoryHandlers } from './directory-responses.ts'
 import { openDirectoryFiles } from './opened-directory.ts'
 
 /**
- * A simulated network with a single broker, which serves the log directory. The client and all screens work as with any cluster,
- * but no port is opened, so no other program can read the files. Throws LogDirectoryError.
+ * A simulated network with a single broker, which serves the files of a Kafka log directory. The client and all screens work as with any
+ * cluster, but no port is opened, so no other program can read the files. Throws LogDirectoryError.
  */
 export function createDirectoryNetwork(path: string, codecs: { readonly compression: Compression }): Network {
   const handlersByKey = createDirectoryHandlers(openDirectoryFiles(path), codecs.compression)
@@ -30,7 +30,7 @@ export function createDirectoryNetwork(path: string, codecs: { readonly compress
   }
 }
 
-/** The client is in this process. */
+/** Describes the caller to the request handlers. It is always the app's own client, in this process. */
 const localCaller = {
   listener: 'log-directory',
   principal: 'User:ANONYMOUS',
@@ -39,24 +39,27 @@ const localCaller = {
   isClosed: () => false,
 }
 
+/** Each frame starts with its size. */
+const sizeFieldBytes = 4
+
 /** An in-memory socket that splits what is written into frames, and responds to them in order. */
 function createInMemorySocket(respond: (frame: Uint8Array) => Promise<Uint8Array[]>): Socket {
   let handlers: SocketHandlers | undefined
-  let pending: Uint8Array = new Uint8Array(0)
+  let unreadBytes: Uint8Array = new Uint8Array(0)
   let isClosed = false
-  let queue = Promise.resolve()
+  let lastResponse = Promise.resolve()
   const close = (error?: NetworkError) => {
     if (isClosed) return
     isClosed = true
     setImmediate(() => handlers?.closed(error))
   }
   const processFrames = () => {
-    while (pending.length >= 4) {
-      const size = new DataView(pending.buffer, pending.byteOffset).getUint32(0)
-      if (pending.length < 4 + size) return
-      const frame = pending.slice(4, 4 + size)
-      pending = pending.subarray(4 + size)
-      queue = queue.then(() => processFrame(frame))
+    while (unreadBytes.length >= sizeFieldBytes) {
+      const size = new DataView(unreadBytes.buffer, unreadBytes.byteOffset).getUint32(0)
+      if (unreadBytes.length < sizeFieldBytes + size) return
+      const frame = unreadBytes.slice(sizeFieldBytes, sizeFieldBytes + size)
+      unreadBytes = unreadBytes.subarray(sizeFieldBytes + size)
+      lastResponse = lastResponse.then(() => processFrame(frame))
     }
   }
   const processFrame = async (frame: Uint8Array): Promise<void> => {
@@ -75,7 +78,7 @@ function createInMemorySocket(respond: (frame: Uint8Array) => Promise<Uint8Array
       handlers = next
     },
     write(chunks) {
-      pending = joinBytes([pending, ...chunks])
+      unreadBytes = joinBytes([unreadBytes, ...chunks])
       processFrames()
       return true
     },

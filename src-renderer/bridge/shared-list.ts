@@ -161,6 +161,7 @@ function publish<List>(watch: Watch<List>, list: List): void {
   for (const listener of watch.listeners) listener()
 }
 
+/** Resolves once the window is connected to the main process. Each change of that link also checks whether the signal has aborted. */
 function waitUntilConnected(signal: AbortSignal): Promise<void> {
   return new Promise(resolve => {
     const resolveIfDone = () => {

@@ -14,13 +14,13 @@ const sharedGroups = new SharedList({
 export const useGroupsSelector = <T>(connection: string | null, select: (list: WatchedGroups | undefined) => T): T =>
   useSharedList(sharedGroups, connection, select, !useIsActiveTab())
 
-/** Undefined before the first response. Renders after every poll, so prefer one of the narrower hooks. */
+/** Undefined before the first response. The component renders again after every poll, so prefer one of the narrower hooks. */
 export const useGroups = (connection: string | null): WatchedGroups | undefined => useGroupsSelector(connection, list => list)
 
 export const useGroup = (connection: string | null, group: string): WatchedGroup | undefined =>
   useGroupsSelector(connection, list => list?.find(group))
 
-/** Renders only when a group comes or goes. */
+/** The component renders again only when a group is added or removed. */
 export const useGroupNamesAndTypes = (connection: string | null): readonly GroupName[] | undefined =>
   useGroupsSelector(connection, list => list?.names)
 

@@ -1,3 +1,6 @@
+// Ties together the security of one node: TLS and SASL on its listeners and on its connections to other nodes (peers), the authorizer,
+// and delegation tokens. "Stores" are key stores and trust stores, "sign-in" is SASL authentication, and a `Dispatch` handles the
+// requests of a listener. The `layers` are the sources of configs: the properties file, and the dynamic configs in the metadata image.
 import type { Env } from '../../kafka/env/env.ts'
 import type { ListenerTls, Socket } from '../../kafka/env/network.ts'
 import type { ConnectionOptions } from '../../kafka/wire/outbound-connection.ts'
@@ -27,49 +30,54 @@ type PeerSecurity = Pick<ConnectionOptions, 'tls' | 'sasl'>
 /** What a listener needs before its port opens. */
 export interface ListenerSecurity {
   readonly tls: ListenerTls | undefined
-  /** Undefined where nobody signs in. */
+  /** The time that a client has to authenticate. Undefined for a listener without SASL. */
   signInMs(): number | undefined
+  /** The principal from the client's certificate, if it has sent one. */
   principalOf(socket: Socket): string | undefined
-  /** A connection is closed before its client got as far as a sign-in. `isSilent`: it has sent nothing. */
+  /** Reports a connection that was closed before its client began to authenticate. `isSilent` means that the client has sent nothing. */
   refused(client: string, reason: string, isSilent: boolean): void
 }
 
-/** A fault that is injected into a broker for a while. It is never stored. Without either field, it is in the certificate. */
+/** A security fault that is injected for a while, and never stored. With neither field, it means that the certificate is faulty. */
 export interface BrokerFault {
   /** The password of this user counts as wrong. */
   readonly changedPassword?: string
+  /** This permission is denied, whatever the ACLs say. */
   readonly removedPermission?: UsedPermission
 }
 
 export interface BrokerSecurity {
   readonly events: SecurityLog
-  /** Undefined where everybody may do everything. */
+  /** Undefined if no authorizer is configured, so that everything is allowed. */
   readonly authorizer: Authorizer | undefined
   readonly tokens: Tokens
   /** Reads the certificates of a listener. Rejects with ConfigError. */
   listener(name: string): Promise<ListenerSecurity>
-  /** Adds the sign-in to a listener that has one. */
+  /** On a SASL listener, wraps the dispatch so that clients must authenticate first. Otherwise returns it unchanged. */
   dispatch(name: string, dispatch: Dispatch): Dispatch
   readonly stores: Pick<ListenerStores, 'caughtUp' | 'onRenewal' | 'validate' | 'renew'>
   readonly configWarnings: Pick<DynamicConfigWarnings, 'report'>
-  /** Call it for each new connection, because stores and protocols change. */
+  /** The TLS and SASL settings for connecting to other brokers. Call this for each new connection, because they can change. */
   toBrokers(): PeerSecurity
   toControllers(): PeerSecurity
   /**
-   * While the node is starting with dynamic stores: the same with the stores of the properties file. Without it, a node whose stored
-   * configs are outdated or wrong could never fetch the metadata that corrects them.
+   * Like `toControllers`, but with the stores of the properties file. It is defined only while the node is starting with stores from
+   * dynamic configs. If those are outdated or wrong, the node could otherwise never fetch the metadata that corrects them.
    */
   toControllersFallback(): PeerSecurity | undefined
-  /** Follows properties that have changed. An authorizer is switched on, but never off. Rejects with ConfigError. */
+  /** Applies properties that have changed. This can switch an authorizer on, but never off. Rejects with ConfigError. */
   reload(): Promise<void>
-  /** Undefined ends it. */
+  /** Injects a fault, or ends the current one if `fault` is undefined. */
   injectFault(fault: BrokerFault | undefined): void
-  /** See RunningBroker. */
-  permissions(learning?: readonly string[]): PermissionReport | undefined
+  /**
+   * Reports which permissions each user's requests have needed; undefined without an authorizer. From now on, ACLs are not enforced for
+   * `unrestrictedUsers`, so that later reports show everything that those users need.
+   */
+  permissions(unrestrictedUsers?: readonly string[]): PermissionReport | undefined
 }
 
 /** A client that has not signed in after so long is disconnected. */
-const signInMsMax = 30_000
+const authenticationTimeoutMs = 30_000
 
 interface SecurityParts {
   readonly config: BrokerConfig
@@ -80,7 +88,7 @@ interface SecurityParts {
   readStoredConfigs(): DynamicConfigs
 }
 
-/** Everything about TLS and sign-in of one node, from its properties. Rejects with ConfigError. */
+/** Sets up a node's security from its properties. Rejects with ConfigError. */
 export async function brokerSecurity(parts: SecurityParts): Promise<BrokerSecurity> {
   const security = new NodeSecurity(parts)
   await security.reload()
@@ -99,6 +107,7 @@ class NodeSecurity implements BrokerSecurity {
   readonly #controllerListener: string
   /** How this node authenticates to other nodes, by listener. */
   readonly #credentials = new Map<string, Pick<PeerSecurity, 'sasl'>>()
+  /** The user whose password counts as wrong, while that fault is injected. */
   #changedPassword: string | undefined
 
   constructor({ config, env, layers, readStoredConfigs, traffic }: SecurityParts) {
@@ -106,7 +115,7 @@ class NodeSecurity implements BrokerSecurity {
     this.#layers = layers
     this.#env = env
     this.#controllerListener = controllerListenerName(config)
-    this.stores = new ListenerStores({ layers, env, readStoredConfigs, useOf: listener => this.#useOf(listener) })
+    this.stores = new ListenerStores({ layers, env, readStoredConfigs, useOf: listener => this.#describeListenerUse(listener) })
     this.configWarnings = new DynamicConfigWarnings(layers, env.logger)
     this.events = securityLog(env.logger, env.clock, traffic)
     this.tokens = delegationTokens(config, () => layers.image(), env)
@@ -116,16 +125,16 @@ class NodeSecurity implements BrokerSecurity {
     const { given, listener } = this.#config
     const image = () => this.#layers.image()
     this.authorizer ??= authorizerOf({ given, image, events: this.events, clock: this.#env.clock })
-    await this.#preparePeers(listener.name, 'sasl.mechanism.inter.broker.protocol')
-    await this.#preparePeers(this.#controllerListener, 'sasl.mechanism.controller.protocol')
+    await this.#loadPeerSecurity(listener.name, 'sasl.mechanism.inter.broker.protocol')
+    await this.#loadPeerSecurity(this.#controllerListener, 'sasl.mechanism.controller.protocol')
   }
 
   toBrokers(): PeerSecurity {
-    return this.#toPeers(this.#config.listener.name)
+    return this.#getPeerSecurity(this.#config.listener.name)
   }
 
   toControllers(): PeerSecurity {
-    return this.#toPeers(this.#controllerListener)
+    return this.#getPeerSecurity(this.#controllerListener)
   }
 
   toControllersFallback(): PeerSecurity | undefined {
@@ -139,23 +148,27 @@ class NodeSecurity implements BrokerSecurity {
       if (isSilent) this.events.stayedSilent(client, name)
       else this.events.signInRefused({ client, clientId: '', listener: name, mechanism: '', user: '', reason })
     }
-    const identity = hasTls(protocol) ? await named(name, async () => serverIdentity(await this.stores.open(name))) : undefined
-    const userOf = await named(name, () => principalMapping(setting('ssl.principal.mapping.rules') ?? 'DEFAULT'))
-    // Where clients sign in with SASL, their certificates do not name them.
-    const admits = (subject: string) => hasSasl(protocol) || userOf(subject) !== undefined
+    const identity = hasTls(protocol)
+      ? await withListenerInErrors(name, async () => serverIdentity(await this.stores.open(name)))
+      : undefined
+    const mapSubjectToUser = await withListenerInErrors(name, () =>
+      principalMapping(setting('ssl.principal.mapping.rules') ?? 'DEFAULT'),
+    )
+    // A client certificate must map to a user, except on a SASL listener, where the user comes from SASL.
+    const admits = (subject: string) => hasSasl(protocol) || mapSubjectToUser(subject) !== undefined
     return {
       tls: identity && { identity, ...tlsRules(setting), admits, refused },
       refused,
-      signInMs: () => (hasSasl(this.#protocol(name)) ? signInMsMax : undefined),
+      signInMs: () => (hasSasl(this.#findProtocol(name)) ? authenticationTimeoutMs : undefined),
       principalOf({ peerSubject }) {
-        const user = peerSubject === undefined ? undefined : userOf(peerSubject)
+        const user = peerSubject === undefined ? undefined : mapSubjectToUser(peerSubject)
         return user === undefined ? undefined : `User:${user}`
       },
     }
   }
 
   dispatch(name: string, dispatch: Dispatch): Dispatch {
-    if (!hasSasl(this.#protocol(name))) return dispatch
+    if (!hasSasl(this.#findProtocol(name))) return dispatch
     const settings = currentSettings(this.#layers, name)
     if (name !== this.#controllerListener) this.configWarnings.saslListenerStarted(name)
     const mechanisms = mechanismsOf(settings, {
@@ -186,15 +199,16 @@ class NodeSecurity implements BrokerSecurity {
     this.authorizer?.usage.withhold(fault?.removedPermission)
   }
 
-  permissions(learning?: readonly string[]): PermissionReport | undefined {
-    return this.authorizer && { ...this.authorizer.usage.report(learning), ...this.events.clients.activity() }
+  permissions(unrestrictedUsers?: readonly string[]): PermissionReport | undefined {
+    return this.authorizer && { ...this.authorizer.usage.report(unrestrictedUsers), ...this.events.clients.activity() }
   }
 
-  #protocol(listener: string): SecurityProtocol {
+  #findProtocol(listener: string): SecurityProtocol {
     return protocolOf(this.#config.given, listener)
   }
 
-  #useOf(listener: string): ListenerUse {
+  /** Whether this node accepts connections on the listener (`isServed`), and whether it connects to it on other nodes (`isDialed`). */
+  #describeListenerUse(listener: string): ListenerUse {
     const isController = listener === this.#controllerListener
     return {
       isServed: !isController || this.#config.controllerListener !== undefined,
@@ -202,14 +216,14 @@ class NodeSecurity implements BrokerSecurity {
     }
   }
 
-  async #preparePeers(listener: string, mechanismProperty: string): Promise<void> {
+  async #loadPeerSecurity(listener: string, mechanismProperty: string): Promise<void> {
     const settings = currentSettings(this.#layers, listener)
     const mechanism = currentSettings(this.#layers, this.#config.listener.name).value(mechanismProperty) ?? ''
-    if (hasTls(settings.protocol)) await named(listener, () => this.stores.open(listener))
+    if (hasTls(settings.protocol)) await withListenerInErrors(listener, () => this.stores.open(listener))
     this.#credentials.set(listener, hasSasl(settings.protocol) ? { sasl: peerCredentials(mechanism, settings, this.#env) } : {})
   }
 
-  #toPeers(listener: string): PeerSecurity {
+  #getPeerSecurity(listener: string): PeerSecurity {
     const tls = this.stores.outgoing(listener)
     return { ...this.#credentials.get(listener), ...(tls === undefined ? {} : { tls }) }
   }
@@ -218,7 +232,8 @@ class NodeSecurity implements BrokerSecurity {
 export const controllerListenerName = ({ controllerListener, given }: BrokerConfig): string =>
   controllerListener?.name ?? (given.get('controller.listener.names') ?? 'CONTROLLER').split(',')[0]?.trim() ?? ''
 
-async function named<T>(listener: string, read: () => T | Promise<T>): Promise<T> {
+/** Runs `read`, and adds the listener's name to any ConfigError. */
+async function withListenerInErrors<T>(listener: string, read: () => T | Promise<T>): Promise<T> {
   try {
     return await read()
   } catch (error) {
@@ -228,18 +243,21 @@ async function named<T>(listener: string, read: () => T | Promise<T>): Promise<T
 
 type AccessOf = (caller: RequestOrigin, clientId: string | null) => Access | undefined
 
-/** For a dispatch: what each connection may do, decided once for each until something changes. The authorizer may come later. */
+/**
+ * Returns a lookup of what a connection may do. The result is cached until the connection's principal changes. The authorizer is read on
+ * each call, because `reload` may create it later.
+ */
 export function accessChecks(security: Pick<BrokerSecurity, 'authorizer'>): { readonly accessOf: AccessOf } {
-  const known = new WeakMap<RequestOrigin, { readonly principal: string; readonly access: Access }>()
+  const accessByConnection = new WeakMap<RequestOrigin, { readonly principal: string; readonly access: Access }>()
   return {
     accessOf(caller, clientId) {
       const { authorizer } = security
       if (authorizer === undefined) return undefined
       const { principal, remoteAddress } = caller
-      const present = known.get(caller)
-      if (present?.principal === principal) return present.access
+      const cached = accessByConnection.get(caller)
+      if (cached?.principal === principal) return cached.access
       const access = authorizer.accessOf({ principal, remoteAddress, clientId, isInternal: caller.isInternal === true })
-      known.set(caller, { principal, access })
+      accessByConnection.set(caller, { principal, access })
       return access
     },
   }

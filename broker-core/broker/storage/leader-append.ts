@@ -1,3 +1,5 @@
+// Checks the batches that a partition's leader is about to append, and stamps them with timestamps, offsets and the leader epoch. Batches
+// are changed in place.
 import { assert } from '../../kafka/base/assert.ts'
 import {
   batchIsLogAppendTime,
@@ -25,6 +27,7 @@ import { transactionMarkerIn } from './producers/log-producers.ts'
 import type { LeaderAppend } from './partition-log.ts'
 import { judgeSequence, type ProducerStates, type RememberedBatch } from './producers/producer-state.ts'
 
+/** `logAppendTimeMs` is -1 unless the batches were stamped with the append time. */
 type LeaderVerdict =
   | { readonly kind: 'append'; readonly bytes: Uint8Array; readonly logAppendTimeMs: number }
   | { readonly kind: 'duplicate'; readonly batch: RememberedBatch }
@@ -44,97 +47,107 @@ export const batchRulesOf = (config: LogConfig): BatchRules => ({
   timestampAfterMaxMs: config.timestampAfterMaxMs,
 })
 
-interface JudgedLog {
+interface TargetLog {
   readonly producerStates: ProducerStates
+  /** Whether the record at this offset was written before the local cluster was restored from a snapshot. */
   isRestored(offset: number): boolean
 }
 
 /** Checks what a leader was asked to append, without touching the log. Sets the append time if the topic requires it. */
 export function judgeLeaderAppend(
-  given: Uint8Array,
+  receivedBytes: Uint8Array,
   options: LeaderAppend,
   config: LogConfig,
   rules: BatchRules,
-  log: JudgedLog,
+  log: TargetLog,
   env: StorageEnv,
 ): LeaderVerdict {
   const nowMs = env.clock.nowMs()
+  // Batches that the brokers have created themselves are not validated, except for the epochs of a transaction marker.
   if (options.origin !== 'client') {
     const rejection =
       options.origin === 'coordinator'
-        ? markerRejection(given, options.transactionVersion ?? 0, log.producerStates, env)
+        ? checkMarkerEpochs(receivedBytes, options.transactionVersion ?? 0, log.producerStates, env)
         : undefined
-    return rejection === undefined ? withAppendTime(given, options, config, nowMs, env) : { kind: 'rejected', rejection }
+    return rejection === undefined
+      ? acceptWithAppendTime(receivedBytes, options, config, nowMs, env)
+      : { kind: 'rejected', rejection }
   }
-  const summary = validateClientBatch(given, rules, {
+  const summary = validateClientBatch(receivedBytes, rules, {
     nowMs,
     crc32c: env.crc32c,
     compression: env.compression,
     produceVersion: options.produceVersion,
   })
   if ('error' in summary) return { kind: 'rejected', rejection: summary }
-  const sequence = sequenceVerdict(given, options, log)
-  if (sequence !== undefined) return sequence
-  if (config.timestampType === 'CreateTime') correctMaxTimestamp(given, summary.maxTimestampMs, env)
-  const bytes = needsRecompression(given, rules) ? recompress(given, summary, config, env) : given
+  const sequenceVerdict = checkSequence(receivedBytes, options, log)
+  if (sequenceVerdict !== undefined) return sequenceVerdict
+  if (config.timestampType === 'CreateTime') correctMaxTimestamp(receivedBytes, summary.maxTimestampMs, env)
+  const bytes = needsRecompression(receivedBytes, rules) ? recompress(receivedBytes, summary, config, env) : receivedBytes
   const rejection = sizeRejection(bytes.length, rules)
-  return rejection === undefined ? withAppendTime(bytes, options, config, nowMs, env) : { kind: 'rejected', rejection }
+  return rejection === undefined ? acceptWithAppendTime(bytes, options, config, nowMs, env) : { kind: 'rejected', rejection }
 }
 
-/** PROD-15: retention and the time index rely on this field, which some clients leave at -1 or 0. */
+/** Corrects the batch's max timestamp, which some clients leave at -1 or 0. Retention and the time index rely on it (PROD-15). */
 function correctMaxTimestamp(bytes: Uint8Array, maxTimestampMs: number, env: StorageEnv): void {
   if (batchMaxTimestamp(bytes, 0) !== maxTimestampMs || batchIsLogAppendTime(bytes, 0))
     stampMaxTimestamp(bytes, 0, maxTimestampMs, env.crc32c)
 }
 
-function sequenceVerdict(bytes: Uint8Array, options: LeaderAppend, log: JudgedLog): LeaderVerdict | undefined {
+/** Checks the sequence number of an idempotent producer's batch. Returns undefined if the batch may be appended. */
+function checkSequence(bytes: Uint8Array, options: LeaderAppend, log: TargetLog): LeaderVerdict | undefined {
   const producerId = batchProducerId(bytes, 0)
   if (producerId < 0) return undefined
   const mustStartAtZero = batchIsTransactional(bytes, 0) && (options.produceVersion ?? 0) >= transactionsV2ProduceVersion
-  const entry = log.producerStates.get(producerId)
-  const verdict = judgeSequence(entry, bytes, 0, mustStartAtZero)
+  const producerState = log.producerStates.get(producerId)
+  const verdict = judgeSequence(producerState, bytes, 0, mustStartAtZero)
   if (verdict.kind === 'append') return undefined
   if (verdict.kind === 'duplicate') return verdict
-  // A restore has removed the batches in between, and a refusal would end a producer of librdkafka. A transaction must not go on
-  // without them.
-  const last = verdict.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' ? entry?.batches.at(-1) : undefined
-  if (last !== undefined && !batchIsTransactional(bytes, 0) && log.isRestored(last.lastOffset)) return undefined
+  // Restoring the local cluster from a snapshot removes a producer's newer batches, which leaves a gap in its sequence. That gap is
+  // accepted, because the error would be fatal to a librdkafka producer. A transaction, however, must not continue without its batches.
+  const batchBeforeGap = verdict.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' ? producerState?.batches.at(-1) : undefined
+  if (batchBeforeGap !== undefined && !batchIsTransactional(bytes, 0) && log.isRestored(batchBeforeGap.lastOffset))
+    return undefined
   return { kind: 'rejected', rejection: { error: verdict.error, message: verdict.message } }
 }
 
-/** TXN-12, as far as a partition can check it. */
-function markerRejection(
+/** Rejects a transaction marker with an outdated producer epoch or coordinator epoch (TXN-12). */
+function checkMarkerEpochs(
   bytes: Uint8Array,
   transactionVersion: number,
   producers: ProducerStates,
   env: StorageEnv,
 ): BatchRejection | undefined {
   const marker = transactionMarkerIn(bytes, 0, env.compression)
-  const entry = marker === undefined ? undefined : producers.get(marker.producerId)
-  if (marker === undefined || entry === undefined) return undefined
-  const mustBeHigher = transactionVersion >= 2 && entry.currentTransactionFirstOffset >= 0
-  if (marker.producerEpoch < entry.producerEpoch || (mustBeHigher && marker.producerEpoch === entry.producerEpoch)) {
+  const producerState = marker === undefined ? undefined : producers.get(marker.producerId)
+  if (marker === undefined || producerState === undefined) return undefined
+  // With transactions v2, the marker that ends an open transaction must bump the producer epoch.
+  const needsHigherEpoch = transactionVersion >= 2 && producerState.currentTransactionFirstOffset >= 0
+  if (
+    marker.producerEpoch < producerState.producerEpoch ||
+    (needsHigherEpoch && marker.producerEpoch === producerState.producerEpoch)
+  ) {
     return {
       error: 'INVALID_PRODUCER_EPOCH',
-      message: `Marker epoch ${marker.producerEpoch} is too old for the producer's ${entry.producerEpoch}`,
+      message: `Marker epoch ${marker.producerEpoch} is too old for the producer's ${producerState.producerEpoch}`,
     }
   }
-  if (marker.coordinatorEpoch >= entry.coordinatorEpoch) return undefined
+  if (marker.coordinatorEpoch >= producerState.coordinatorEpoch) return undefined
   return {
     error: 'TRANSACTION_COORDINATOR_FENCED',
-    message: `Coordinator epoch ${marker.coordinatorEpoch} is older than ${entry.coordinatorEpoch}`,
+    message: `Coordinator epoch ${marker.coordinatorEpoch} is older than ${producerState.coordinatorEpoch}`,
   }
 }
 
-/** PROD-06. */
+/** Converts a batch to the topic's codec. If its records are not numbered consecutively, they are also renumbered (PROD-06). */
 function recompress(bytes: Uint8Array, summary: RecordsSummary, config: LogConfig, env: StorageEnv): Uint8Array {
   assert(config.compression !== 'producer', 'the topic has a codec of its own')
   const convert = summary.hasSequentialOffsets ? recompressBatch : renumberBatch
   return convert(bytes, config.compression, config.compressionLevel, env)
 }
 
-/** PROD-05. */
-function withAppendTime(
+/** Accepts the batches, and stamps them with the current time if the topic uses LogAppendTime (PROD-05). */
+function acceptWithAppendTime(
   bytes: Uint8Array,
   options: LeaderAppend,
   config: LogConfig,
@@ -142,6 +155,7 @@ function withAppendTime(
   env: StorageEnv,
 ): LeaderVerdict {
   if (config.timestampType !== 'LogAppendTime' || options.origin === 'raft') return { kind: 'append', bytes, logAppendTimeMs: -1 }
+  // `batchEnd` returns -1 when no further batch follows.
   for (let at = 0, end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) {
     stampLogAppendTime(bytes, at, nowMs, env.crc32c)
   }
@@ -150,12 +164,12 @@ function withAppendTime(
 
 /** PROD-07: writes offsets from `firstOffset` on and the leader's epoch into the batches. Returns the last offset. */
 export function stampBatches(bytes: Uint8Array, firstOffset: number, leaderEpoch: number): number {
-  let next = firstOffset
+  let nextOffset = firstOffset
   let at = 0
   for (let end = batchEnd(bytes, 0); end !== -1; at = end, end = batchEnd(bytes, at)) {
-    stampOffsetAndEpoch(bytes, at, next, leaderEpoch)
-    next += batchLastOffsetDelta(bytes, at) + 1
+    stampOffsetAndEpoch(bytes, at, nextOffset, leaderEpoch)
+    nextOffset += batchLastOffsetDelta(bytes, at) + 1
   }
-  assert(at === bytes.length && next > firstOffset, 'a leader appends whole batches')
-  return next - 1
+  assert(at === bytes.length && nextOffset > firstOffset, 'a leader appends whole batches')
+  return nextOffset - 1
 }

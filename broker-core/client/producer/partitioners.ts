@@ -43,11 +43,12 @@ export interface StickyOptions {
   readonly isAdaptive: boolean
 }
 
-/** The number of waiting batches for each partition. */
+/** The number of batches that are waiting to be sent, by partition. `stuck` means that a batch has been waiting for too long. */
 export type QueueLengths = readonly (number | 'stuck')[]
 
 interface CurrentPartition {
   readonly partition: number
+  /** The bytes that have been assigned to the partition since it was chosen. */
   bytes: number
 }
 
@@ -65,29 +66,31 @@ export class StickyPartitioner {
     this.#random = random
   }
 
-  /** `queueLengths` is only called when another partition is chosen. */
+  /** Returns the partition for a record of `bytes` bytes. `queueLengths` is only called when switching to another partition. */
   choose(topic: TopicMetadata, bytes: number, queueLengths: () => QueueLengths): number {
     let current = this.#current.get(topic.name)
+    // Switch partitions once a batch is full, or if the current partition has no leader.
     if (
       current === undefined ||
       current.bytes >= this.#options.batchSize ||
       (topic.partitions[current.partition]?.leaderId ?? -1) < 0
     ) {
-      current = { partition: this.#next(topic, queueLengths), bytes: 0 }
+      current = { partition: this.#chooseNextPartition(topic, queueLengths), bytes: 0 }
       this.#current.set(topic.name, current)
     }
     current.bytes += bytes
     return current.partition
   }
 
-  #next(topic: TopicMetadata, queueLengths: () => QueueLengths): number {
-    const led = topic.partitions.filter(it => it.leaderId >= 0)
-    const all = (led.length > 0 ? led : topic.partitions).map(it => it.partition)
-    if (!this.#options.isAdaptive) return all[Math.floor(this.#random.fraction() * all.length)] ?? 0
+  #chooseNextPartition(topic: TopicMetadata, queueLengths: () => QueueLengths): number {
+    // Partitions without a leader and stuck partitions are avoided, unless there are no others.
+    const partitionsWithLeader = topic.partitions.filter(it => it.leaderId >= 0)
+    const eligible = (partitionsWithLeader.length > 0 ? partitionsWithLeader : topic.partitions).map(it => it.partition)
+    if (!this.#options.isAdaptive) return eligible[Math.floor(this.#random.fraction() * eligible.length)] ?? 0
     const lengths = queueLengths()
-    const available = all.filter(partition => lengths[partition] !== 'stuck')
-    const candidates = available.length > 0 ? available : all
-    return weighted(
+    const available = eligible.filter(partition => lengths[partition] !== 'stuck')
+    const candidates = available.length > 0 ? available : eligible
+    return chooseByQueueLength(
       candidates,
       candidates.map(partition => Number(lengths[partition]) || 0),
       this.#random.fraction(),
@@ -95,14 +98,17 @@ export class StickyPartitioner {
   }
 }
 
-/** Chooses a partition at random. The one with the longest queue has weight 1, and one with n fewer batches has weight n + 1. */
-function weighted(candidates: readonly number[], lengths: readonly number[], fraction: number): number {
+/**
+ * Chooses a partition by `fraction`, a random number from 0 to 1. The partition with the longest queue has weight 1, and one with n fewer
+ * batches has weight n + 1.
+ */
+function chooseByQueueLength(candidates: readonly number[], lengths: readonly number[], fraction: number): number {
   const longest = Math.max(...lengths)
-  const total = lengths.reduce((sum, length) => sum + longest + 1 - length, 0)
-  let left = Math.floor(fraction * total)
+  const totalWeight = lengths.reduce((sum, length) => sum + longest + 1 - length, 0)
+  let remainingWeight = Math.floor(fraction * totalWeight)
   for (const [index, length] of lengths.entries()) {
-    left -= longest + 1 - length
-    if (left < 0) return candidates[index] as number
+    remainingWeight -= longest + 1 - length
+    if (remainingWeight < 0) return candidates[index] as number
   }
   return candidates[0] ?? 0
 }

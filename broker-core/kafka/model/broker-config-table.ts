@@ -12,20 +12,23 @@ export type { BrokerConfigEntry } from './broker-configs/entry.ts'
  */
 export const brokerConfigTable: BrokerConfigs = { ...servedConfigs, ...securedConfigs, ...restrictedConfigs, ...ignoredConfigs }
 
-/**
- * The properties that DescribeConfigs leaves out, among them three of our own. `cluster.id` is for unformatted
- * directories; the aliases are other names by which clients reach all brokers of the local cluster; `hosted.nodes` has that
- * cluster's addresses in this run.
- */
-const ownConfigs: BrokerConfigs = {
+/** The properties that DescribeConfigs leaves out. The three named here are Brokerbench's own: read-only strings without a default. */
+const unlistedConfigs: BrokerConfigs = {
   ...undescribedConfigs,
+  // The cluster id for log directories that have not been formatted yet.
   'cluster.id': fixed('string', null),
+  // Other host names by which clients can reach all brokers of the local cluster.
   'advertised.host.aliases': fixed('string', null),
+  // The addresses that the local cluster's nodes have in this run.
   'hosted.nodes': fixed('string', null),
 }
 
-/** Properties that can be set for one listener of all brokers: `listener.name.<lower-case name>.max.connections`. */
-const clusterWide: ReadonlySet<string> = new Set(['max.connections', 'max.connection.creation.rate', 'num.network.threads'])
+/** The only properties of a listener that can be set for all brokers at once, as in `listener.name.external.max.connections`. */
+const clusterWideListenerProperties: ReadonlySet<string> = new Set([
+  'max.connections',
+  'max.connection.creation.rate',
+  'num.network.threads',
+])
 
 /** The parts of `listener.name.<listener>.<mechanism>.<property>`, in which the mechanism or the whole prefix may be missing. */
 interface PropertyScope {
@@ -34,17 +37,23 @@ interface PropertyScope {
   readonly property: string
 }
 
-/** Variables of an image turn underscores into dots, as in `listener.name.sasl.ssl.scram.sha.512.sasl.jaas.config`. */
+/**
+ * A mechanism can have several dot-separated parts, because Docker images turn the underscores of environment variables into dots:
+ * `listener.name.sasl.ssl.scram.sha.512.sasl.jaas.config`.
+ */
 const mechanismPartsMax = 6
 
-/** Kafka takes whatever stands between the listener and a known property for a mechanism. */
+/** Splits a property name into its parts. As in Kafka, whatever is between the listener and a known property counts as the mechanism. */
 export function scopeOf(name: string): PropertyScope {
   const [, listener, rest] = /^listener\.name\.([^.]+)\.(.+)$/.exec(name) ?? []
   if (listener === undefined || rest === undefined) return { property: name }
   const parts = rest.split('.')
-  const at = parts.findIndex((_, index) => index <= mechanismPartsMax && entryOf(parts.slice(index).join('.')) !== undefined)
-  if (at <= 0) return { listener, property: rest }
-  return { listener, mechanism: parts.slice(0, at).join('.'), property: parts.slice(at).join('.') }
+  const propertyStart = parts.findIndex(
+    (_, index) => index <= mechanismPartsMax && findEntry(parts.slice(index).join('.')) !== undefined,
+  )
+  // There is no mechanism if the property follows the listener directly (0), or if it is unknown (-1).
+  if (propertyStart <= 0) return { listener, property: rest }
+  return { listener, mechanism: parts.slice(0, propertyStart).join('.'), property: parts.slice(propertyStart).join('.') }
 }
 
 /** The property without its prefix for a listener; undefined for a name without that prefix. */
@@ -53,16 +62,18 @@ export function ofOneListener(name: string): string | undefined {
   return listener === undefined ? undefined : property
 }
 
-/** Whether the property can only be set for single brokers. This includes those of one listener, except its limits. */
+/** Whether the property cannot be set for all brokers at once. That applies to most properties with a listener prefix. */
 export function isPerBroker(name: string): boolean {
-  const ofListener = ofOneListener(name)
-  return ofListener === undefined ? brokerConfigEntry(name)?.isPerBroker === true : !clusterWide.has(ofListener)
+  const listenerProperty = ofOneListener(name)
+  return listenerProperty === undefined
+    ? brokerConfigEntry(name)?.isPerBroker === true
+    : !clusterWideListenerProperties.has(listenerProperty)
 }
 
 /** Also finds properties of one listener. Undefined for an unknown name. */
-export const brokerConfigEntry = (name: string): BrokerConfigEntry | undefined => entryOf(scopeOf(name).property)
+export const brokerConfigEntry = (name: string): BrokerConfigEntry | undefined => findEntry(scopeOf(name).property)
 
-function entryOf(property: string): BrokerConfigEntry | undefined {
+function findEntry(property: string): BrokerConfigEntry | undefined {
   if (Object.hasOwn(brokerConfigTable, property)) return brokerConfigTable[property]
-  return Object.hasOwn(ownConfigs, property) ? ownConfigs[property] : undefined
+  return Object.hasOwn(unlistedConfigs, property) ? unlistedConfigs[property] : undefined
 }

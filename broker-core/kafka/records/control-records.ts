@@ -1,7 +1,9 @@
+// Control records are written by brokers, and applications never see them. They are the markers that commit or abort a transaction, and
+// the bookkeeping records of the KRaft log.
 import { getInt16, getInt32, setInt16, setInt32 } from '../base/bytes/big-endian.ts'
 import { type BatchCodecs, encodeBatch } from './batch-writer.ts'
 
-/** DISK-03: types in the keys of control records; readers ignore others. */
+/** The types that the key of a control record can have. Readers ignore unknown types (DISK-03). */
 export const controlTypes = {
   abort: 0,
   commit: 1,
@@ -21,21 +23,22 @@ export function controlRecordKey(type: ControlType): Uint8Array {
   return key
 }
 
-/** The type; undefined when the key has none. Newer key versions still begin with version and type. */
+/** Reads the type from a control record's key, or returns undefined for an invalid key. Newer key versions begin with the same fields. */
 export const controlTypeOf = (key: Uint8Array | null): number | undefined =>
   key === null || key.length < 4 || getInt16(key, 0) < 0 ? undefined : getInt16(key, 2)
 
 /** Value of ABORT and COMMIT: int16 version 0, int32 coordinatorEpoch. */
-function endTransactionValue(coordinatorEpoch: number): Uint8Array {
+function encodeMarkerValue(coordinatorEpoch: number): Uint8Array {
   const value = new Uint8Array(6)
   setInt32(value, 2, coordinatorEpoch)
   return value
 }
 
+/** Reads the coordinator epoch from the value of a transaction marker. Returns -1 if the value is too short. */
 export const coordinatorEpochOf = (value: Uint8Array | null): number =>
   value === null || value.length < 6 ? -1 : getInt32(value, 2)
 
-/** The batch that ends a transaction in a partition: one record, bits 4 and 5 set, no sequence (TXN-12). */
+/** Encodes the batch that ends a transaction in a partition: a transactional control batch with one record and no sequence (TXN-12). */
 export function encodeTransactionMarker(
   marker: {
     readonly producerId: number
@@ -52,7 +55,7 @@ export function encodeTransactionMarker(
         {
           timestampMs: marker.timestampMs,
           key: controlRecordKey(marker.committed ? controlTypes.commit : controlTypes.abort),
-          value: endTransactionValue(marker.coordinatorEpoch),
+          value: encodeMarkerValue(marker.coordinatorEpoch),
         },
       ],
       producerId: marker.producerId,

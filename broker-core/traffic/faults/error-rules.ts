@@ -1,3 +1,6 @@
+// A fault can make a broker respond to requests with an error. These rules keep such injected errors realistic. They say which requests can
+// get an error in Kafka, which error older API versions get instead, and whether the request has taken effect despite the error.
+// Example: an injected NOT_ENOUGH_REPLICAS hits only Produce requests with acks=all.
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../kafka/protocol/api.ts'
@@ -8,21 +11,21 @@ import { acknowledgementErrors } from './api-errors.ts'
 import type { Fault } from './fault.ts'
 import type { Body } from './topic-parts.ts'
 
-// Which requests Kafka can fail with an error, and whether they have taken effect by then.
-
 type ByError<Value> = Readonly<Partial<Record<KafkaErrorName, Value>>>
 type ByApi<Value> = Readonly<Record<string, Value | undefined>>
 
 interface Precondition {
   /** Completes the sentence "It hits only …". */
   readonly requests: string
+  /** `request` is the decoded body of a request of any API. */
   holds(request: Body): boolean
 }
 
 const only = (requests: string, holds: Precondition['holds']): Precondition => ({ requests, holds })
-const listed = (body: Body, field: string) => (body[field] ?? []) as readonly Body[]
+const readArray = (body: Body, field: string) => (body[field] ?? []) as readonly Body[]
 const hasText = (body: Body, field: string) => typeof body[field] === 'string' && body[field] !== ''
 
+/** Whether the header of the first batch for any partition of a Produce request matches. */
 const hasBatch = (request: Body, matches: (header: Uint8Array) => boolean): boolean =>
   (request as RequestOf<typeof produce>).topicData.some(({ partitionData }) =>
     partitionData.some(({ records }) => {
@@ -34,24 +37,27 @@ const hasBatch = (request: Body, matches: (header: Uint8Array) => boolean): bool
 const acksAll = only('requests with acks=all', it => it['acks'] === -1)
 const idempotent = only('idempotent producers', it => hasBatch(it, header => batchProducerId(header, 0) >= 0))
 const transactional = only('transactional producers', it => hasText(it, 'transactionalId'))
-const member = only('members of a group', it => [it, ...listed(it, 'groups')].some(part => hasText(part, 'memberId')))
+const member = only('members of a group', it => [it, ...readArray(it, 'groups')].some(part => hasText(part, 'memberId')))
 const staticMember = only('members with a group.instance.id', it =>
-  [it, ...listed(it, 'members')].some(part => hasText(part, 'groupInstanceId') || hasText(part, 'instanceId')),
+  [it, ...readArray(it, 'members')].some(part => hasText(part, 'groupInstanceId') || hasText(part, 'instanceId')),
 )
 const joining = only('members that are joining', it => it['memberEpoch'] === 0)
 const joined = only('members that have joined', it => Number(it['memberEpoch']) > 0)
 const inFetchSession = only('requests in a fetch session', it => Number(it['sessionEpoch']) > 0)
 const inShareSession = only('requests in a share session', it => it['shareSessionEpoch'] !== 0)
 const withLeaderEpoch = only('clients that send a leader epoch', it => {
-  const partitions = listed(it, 'topics').flatMap(topic => listed(topic, 'partitions'))
+  const partitions = readArray(it, 'topics').flatMap(topic => readArray(topic, 'partitions'))
   // In a fetch session, a request omits the partitions that have not changed.
-  return partitions.length === 0 ? inFetchSession.holds(it) : partitions.some(each => Number(each['currentLeaderEpoch']) >= 0)
+  return partitions.length === 0 ? inFetchSession.holds(it) : partitions.some(item => Number(item['currentLeaderEpoch']) >= 0)
 })
 const acknowledging = only('requests that acknowledge records', it =>
-  listed(it, 'topics').some(topic => listed(topic, 'partitions').some(each => listed(each, 'acknowledgementBatches').length > 0)),
+  readArray(it, 'topics').some(topic =>
+    readArray(topic, 'partitions').some(item => readArray(item, 'acknowledgementBatches').length > 0),
+  ),
 )
-const namingTopics = only('requests that name a topic', it => listed(it, 'topics').length > 0)
+const namingTopics = only('requests that name a topic', it => readArray(it, 'topics').length > 0)
 
+/** For each error, the requests that can get it, in any API. */
 const preconditions: ByError<Precondition> = {
   FENCED_INSTANCE_ID: staticMember,
   UNRELEASED_INSTANCE_ID: staticMember,
@@ -73,7 +79,7 @@ const preconditions: ByError<Precondition> = {
   INVALID_REGULAR_EXPRESSION: only('members that subscribe to a pattern', it => hasText(it, 'subscribedTopicRegex')),
 }
 
-/** These replace the entries of `preconditions`. Null lifts one. */
+/** For one API, these add to or replace the entries of `preconditions`. Null means that any request can get the error. */
 const preconditionsByApi: ByApi<ByError<Precondition | null>> = {
   Produce: {
     NOT_ENOUGH_REPLICAS: acksAll,
@@ -98,7 +104,7 @@ const preconditionsByApi: ByApi<ByError<Precondition | null>> = {
     INVALID_TOPIC_EXCEPTION: namingTopics,
     INVALID_REPLICATION_FACTOR: namingTopics,
     UNKNOWN_TOPIC_ID: only('requests that name a topic by its id', it =>
-      listed(it, 'topics').some(each => !hasText(each, 'name')),
+      readArray(it, 'topics').some(item => !hasText(item, 'name')),
     ),
   },
   ShareAcknowledge: Object.fromEntries(acknowledgementErrors.map(error => [error, acknowledging])),
@@ -126,14 +132,14 @@ const preconditionsByApi: ByApi<ByError<Precondition | null>> = {
   ),
 }
 
-interface Introduction {
+interface VersionRule {
   /** The first version of each API that has the error. */
   readonly since: ByApi<number>
-  /** What Kafka returns to older versions. Without it, they are not hit. */
+  /** The error that older versions get instead. If there is none, the fault does not affect them. */
   readonly before?: KafkaErrorName
 }
 
-const introductions: ByError<Introduction> = {
+const versionRules: ByError<VersionRule> = {
   KAFKA_STORAGE_ERROR: { since: { Produce: 4, Fetch: 6 }, before: 'NOT_LEADER_OR_FOLLOWER' },
   OFFSET_NOT_AVAILABLE: { since: { ListOffsets: 5 }, before: 'LEADER_NOT_AVAILABLE' },
   PRODUCER_FENCED: {
@@ -181,7 +187,10 @@ export interface NormalizedFault {
   readonly warning?: string | undefined
 }
 
-/** `applied` is accepted with every error, because released tests rely on it. Where Kafka has an error for that case, it is used. */
+/**
+ * A fault's `applied` makes the request take effect despite the error. For an error with which Kafka never does that, this returns a
+ * warning rather than failing, because users' tests rely on it. NOT_ENOUGH_REPLICAS is replaced by Kafka's error for that case.
+ */
 export function normalizeFault(fault: Fault): NormalizedFault {
   const { api = '', error = '', applied } = fault
   if (applied !== true || isAlwaysApplied(api, error) || ambiguousErrors.some(it => it === error)) return { fault }
@@ -197,6 +206,6 @@ export const findPrecondition = (api: string, error: string): Precondition | und
 /** Returns the error as this request would get it from Kafka, or undefined if it cannot get it. */
 export function resolveError(api: string, version: number, request: Body, error: KafkaErrorName): KafkaErrorName | undefined {
   if (findPrecondition(api, error)?.holds(request) === false) return undefined
-  const { since, before } = introductions[error] ?? {}
+  const { since, before } = versionRules[error] ?? {}
   return version >= (since?.[api] ?? 0) ? error : before
 }

@@ -28,6 +28,7 @@ export async function resultWithin<T>(timers: Timers, timeoutMs: number, call: P
   return await Promise.race([call?.catch(() => undefined), timeout]).finally(cancel)
 }
 
+/** Waits for the delay. If the signal aborts, it resolves early instead of rejecting. */
 export const pauseUnlessAborted = (timers: Timers, delayMs: number, signal: AbortSignal): Promise<void> =>
   pause(timers, delayMs, signal).catch(() => undefined)
 

@@ -1,4 +1,5 @@
-// The scenario for the sample shop, which is the built-in sample application, and the reasons why the shop may prevent a run.
+// A scenario is a YAML text with faults to inject and expectations to check. This file builds the one for the sample shop, which is the
+// built-in sample application, and finds the reasons why the shop may prevent a scenario from running.
 import type { SampleShopView } from '../../contract/views/cluster.ts'
 import { formatFullList, listExpectedGroups, type Scenario } from './scenario.ts'
 
@@ -7,7 +8,7 @@ export type Shop = Pick<SampleShopView, 'state' | 'ordersPerSecond' | 'topics' |
 /** Only offered in the UI, since the CLI has no sample shop. */
 export const shopScenarioName = 'broker-disappears'
 
-/** With fewer orders, partitions pause without a fault. With more, a run has too many records to compare. */
+/** At a lower rate, a partition may get no records for a while even without a fault. At a higher one, there are too many to compare. */
 const ordersPerSecondMin = 10
 const ordersPerSecondMax = 500
 
@@ -24,7 +25,7 @@ export function findShopObstacle({ state, isReading, ordersPerSecond }: Shop): s
  * It assumes Kafka's default broker properties.
  */
 export function createShopScenario({ topics, groups, ordersPerSecond }: Shop): string {
-  // The shop prefixes a name that is already taken.
+  // If one of the shop's names was already taken in this cluster, the shop has put `shop-` in front of it.
   const findShopName = (names: readonly string[], name: string) => names.find(it => it.replace(/^(shop-)+/, '') === name) ?? name
   const judgedTopics = ['orders', 'payments', 'shipments'].map(name => findShopName(topics, name))
   // A group has caught up when its lag is below ten seconds' worth of orders.
@@ -49,7 +50,7 @@ ${catchUpLines.join('\n')}
 `
 }
 
-/** The shop uses the same names as the shipped scenarios, but is a different application. */
+/** Reports a shipped scenario that names topics or groups of the shop. It is meant for another application with the same names. */
 export function findShopNameClash({ topics, expectations }: Scenario, shop: Shop): string | undefined {
   const clashingNames = [
     ...topics.map(it => it.name).filter(name => shop.topics.includes(name)),
@@ -59,7 +60,10 @@ export function findShopNameClash({ topics, expectations }: Scenario, shop: Shop
   return `This scenario is about an application of your own, but the sample shop has ${formatFullList(clashingNames)}. Stop and delete the shop first, or choose "A broker disappears".`
 }
 
-/** A user's own file, which has no name, may target the shop. So only shipped scenarios are checked for name clashes. */
+/**
+ * Returns why a scenario cannot run next to the shop. `name` is null for a user's own file, which may target the shop on purpose and so is
+ * not checked.
+ */
 export function findShopConflict(name: string | null, scenario: Scenario, shop: Shop): string | undefined {
   if (name === null) return undefined
   return name === shopScenarioName ? findShopObstacle(shop) : findShopNameClash(scenario, shop)

@@ -12,22 +12,26 @@ import { protocolOf } from '../../../broker-core/broker/config/security-protocol
 
 /** What `brokerbench broker` prints when its node accepts requests. A node that is only a controller has no address for clients. */
 export function nodeReadyLine(config: BrokerConfig, ports: Pick<RunningBroker, 'port' | 'controllerPort'>): string {
-  const ready = `ready node.id=${config.nodeId}`
-  if (!config.isBroker) return `${ready} controller=${endpointText({ ...config.advertised, port: ports.controllerPort })}`
-  const betweenBrokers = { ...config.advertised, port: config.advertised.port || ports.port }
-  const others = config.otherListeners.flatMap(({ advertised }) => (advertised?.port ? [advertised] : []))
-  const bootstrap = `${ready} bootstrap=${endpointText(forClients(config, others) ?? betweenBrokers)}`
-  if (others.length === 0) return bootstrap
-  return `${bootstrap} listeners=${[betweenBrokers, ...others].map(it => `${it.name}://${endpointText(it)}`).join(',')}`
+  const prefix = `ready node.id=${config.nodeId}`
+  if (!config.isBroker) return `${prefix} controller=${endpointText({ ...config.advertised, port: ports.controllerPort })}`
+  // A configured port of 0 means any free port, so the actual one is used.
+  const interBrokerListener = { ...config.advertised, port: config.advertised.port || ports.port }
+  const otherListeners = config.otherListeners.flatMap(({ advertised }) => (advertised?.port ? [advertised] : []))
+  const lineWithBootstrap = `${prefix} bootstrap=${endpointText(findClientListener(config, otherListeners) ?? interBrokerListener)}`
+  if (otherListeners.length === 0) return lineWithBootstrap
+  return `${lineWithBootstrap} listeners=${[interBrokerListener, ...otherListeners].map(it => `${it.name}://${endpointText(it)}`).join(',')}`
 }
 
 /**
- * If one listener is reserved for inter-broker traffic, clients should use another. It must have the same protocol, because scripts
- * connect to `bootstrap` with their own settings.
+ * If one listener is reserved for inter-broker traffic, returns another one for clients. It must have the same security protocol, because
+ * scripts connect to `bootstrap` with their own settings. `given` has the properties as they were configured.
  */
-function forClients({ given, listener }: BrokerConfig, others: readonly ListenerConfig[]): ListenerConfig | undefined {
+function findClientListener(
+  { given, listener }: BrokerConfig,
+  otherListeners: readonly ListenerConfig[],
+): ListenerConfig | undefined {
   if (!given.has('inter.broker.listener.name')) return undefined
-  return others.find(({ name }) => protocolOf(given, name) === protocolOf(given, listener.name))
+  return otherListeners.find(({ name }) => protocolOf(given, name) === protocolOf(given, listener.name))
 }
 
 /**
@@ -36,10 +40,10 @@ function forClients({ given, listener }: BrokerConfig, others: readonly Listener
  */
 export function readBrokerConfig({ configFile, overrides }: BrokerOptions, warn: (message: string) => void): BrokerConfig {
   const io = { environment: (name: string) => process.env[name], readFile: readNamedFile }
-  return serverConfig({ file: configFile, content: contentOf(configFile), overrides, io }, warn)
+  return serverConfig({ file: configFile, content: readConfigFile(configFile), overrides, io }, warn)
 }
 
-function contentOf(path: string): Uint8Array {
+function readConfigFile(path: string): Uint8Array {
   try {
     return readFileSync(path)
   } catch (error) {

@@ -3,26 +3,30 @@ import type { WebServer } from '../../api/web/web-server.ts'
 import type { RunningApp } from '../../app/running-app.ts'
 import { securedBootstrapOf } from '../../local-cluster/cluster-shape.ts'
 
-interface Ready {
+interface StartedServices {
   readonly app: RunningApp
   readonly server: WebServer | undefined
   readonly dataDirectory: string | undefined
-  /** Only a test cluster announces it. */
+  /** Set only for a test cluster, whose line includes the URL and the token of the HTTP API. */
   readonly httpApi?: HttpApi
 }
 
-/** The line that `serve` and `open` print when every broker accepts requests. */
-export function formatReady({ app, server, dataDirectory, httpApi }: Ready, asJson: boolean): string {
-  const host = app.cluster?.host
-  const secure = host && securedBootstrapOf(host.shape)
+/**
+ * Formats the line that the commands `serve` and `open` print once every broker accepts requests, for example
+ * `ready bootstrap=localhost:9092 workbench=http://…`. Services that are not running are left out.
+ */
+export function formatReady({ app, server, dataDirectory, httpApi }: StartedServices, asJson: boolean): string {
+  const localCluster = app.cluster?.host
+  const securedBootstrap = localCluster && securedBootstrapOf(localCluster.shape)
   const fields = {
-    bootstrap: host?.bootstrap,
+    bootstrap: localCluster?.bootstrap,
     registry: app.registryUrl,
     workbench: server?.url,
     api: httpApi?.url,
     token: httpApi?.token,
-    secure,
-    clients: secure && host?.shape.security?.clientFolder,
+    secure: securedBootstrap,
+    // The folder with trust stores and settings for the clients of a secured cluster.
+    clients: securedBootstrap && localCluster?.shape.security?.clientFolder,
   }
   if (asJson) return `${JSON.stringify({ ...fields, dataDirectory, pid: process.pid })}\n`
   const pairs = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]))

@@ -3,7 +3,10 @@ import { decodeText } from '../../shared/text/decode-text.ts'
 import { resolveLocalPath, readLocalFile } from '../pasted/local-file.ts'
 import { type FreshToken, parseToken } from './token-command.ts'
 
-/** Files are read for every token, because other programs rotate them. */
+/**
+ * Returns the trimmed text of a file. `kind` describes the file in error messages, for example as `token` or `template`.
+ * The text is not cached, because other programs rotate these files.
+ */
 export async function readCredentialFile(name: string, kind: string): Promise<string> {
   try {
     return decodeText(await readLocalFile(resolve(resolveLocalPath(name)))).text.trim()
@@ -13,7 +16,7 @@ export async function readCredentialFile(name: string, kind: string): Promise<st
 }
 
 export async function tokenFromFile(name: string): Promise<FreshToken> {
-  const found = parseToken(await readCredentialFile(name, 'token'))
-  if (found === undefined) throw new Error(`the token file ${name} must contain only the token`)
-  return found
+  const token = parseToken(await readCredentialFile(name, 'token'))
+  if (token === undefined) throw new Error(`the token file ${name} must contain only the token`)
+  return token
 }

@@ -61,15 +61,19 @@ export interface TimelineEvent {
   readonly count: number
 }
 
+/** The events of a requested period that match a filter. */
 export interface TimelineWindow {
   readonly asOfMs: number
   /** Oldest first. If there are more than requested, only the newest. */
   readonly events: readonly TimelineEvent[]
   /** The number of matching events, including those not in `events`. */
   readonly total: number
-  /** The number of merged events that do not list all their topics or groups, and so may match too. Absent if there are none. */
+  /**
+   * The number of further events that may match the filter's topic or group. They merge so many changes that they do not list all their
+   * topics or groups. Absent if there are none.
+   */
   readonly uncertain?: number
-  /** A histogram of event start times from `fromMs` to `toMs`, by kind. Kinds without events are missing. */
+  /** A histogram of event start times over the requested period, by kind. Kinds without events are missing. */
   readonly counts: Readonly<Partial<Record<TimelineKind, readonly number[]>>>
   /** The time of the oldest stored event of the connection, whatever the filter; null if there is none. */
   readonly oldestMs: number | null

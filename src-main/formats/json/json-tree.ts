@@ -1,33 +1,33 @@
 import { forEachChild, parseString, skipWhitespace, stringEnd, valueEnd } from '../../shared/json/json-scanner.ts'
 
 /** Parsed JSON with the position of each part in the text. Numbers stay as written. */
-export type JsonTreeNode = JsonObject | JsonArray | JsonString | JsonWord
+export type JsonTreeNode = JsonObject | JsonArray | JsonString | JsonLiteral
 
-interface Part {
+interface TextRange {
   readonly from: number
   /** The position after the last character. */
   readonly to: number
 }
-interface JsonObject extends Part {
+interface JsonObject extends TextRange {
   readonly kind: 'object'
   readonly members: readonly JsonMember[]
 }
-interface JsonMember extends Part {
+interface JsonMember extends TextRange {
   readonly name: string
   /** The position after the name. */
   readonly nameTo: number
   readonly value: JsonTreeNode
 }
-interface JsonArray extends Part {
+interface JsonArray extends TextRange {
   readonly kind: 'array'
   readonly items: readonly JsonTreeNode[]
 }
-interface JsonString extends Part {
+interface JsonString extends TextRange {
   readonly kind: 'string'
   readonly value: string
 }
 /** A number, `true`, `false` or `null`. */
-interface JsonWord extends Part {
+interface JsonLiteral extends TextRange {
   readonly kind: 'word'
   readonly value: string
 }
@@ -45,7 +45,7 @@ export function parseJsonTree(text: string): JsonTreeNode | undefined {
   }
 }
 
-/** Expects valid JSON, and checks nothing but the depth. */
+/** Reads the value that starts at `from`. Expects valid JSON, and checks nothing but the depth. */
 function readNode(text: string, from: number, depth: number): JsonTreeNode {
   if (depth > depthMax) throw new RangeError('it is nested too deeply')
   if (text[from] !== '{' && text[from] !== '[') {
@@ -55,6 +55,7 @@ function readNode(text: string, from: number, depth: number): JsonTreeNode {
   }
   const members: JsonMember[] = []
   const items: JsonTreeNode[] = []
+  // `name` is a member's name, or the index of an array item. The callback returns the position at which scanning continues.
   const to = forEachChild(text, from, (name, valueFrom, nameFrom) => {
     const value = readNode(text, valueFrom, depth + 1)
     if (typeof name === 'number') items.push(value)
@@ -64,6 +65,7 @@ function readNode(text: string, from: number, depth: number): JsonTreeNode {
   return text[from] === '{' ? { kind: 'object', members, from, to } : { kind: 'array', items, from, to }
 }
 
+/** Returns the value of an object's member. If the name occurs twice, the last one counts, as in `JSON.parse`. */
 export const memberOf = (node: JsonTreeNode | undefined, name: string): JsonTreeNode | undefined =>
   node?.kind === 'object' ? node.members.findLast(member => member.name === name)?.value : undefined
 

@@ -1,3 +1,6 @@
+// The traffic of the sample shop, which is the built-in demo application. It generates orders at a given rate, and each order results in
+// records for several topics and a payment, which is produced in a transaction. One service, the click tracker, is misconfigured on
+// purpose, so that the doctor (the app's diagnosis of clusters and clients) has something to report.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { closeQuietly } from '../../base/scheduling/async.ts'
@@ -17,14 +20,14 @@ interface ShopProducers {
 }
 
 const goodConfig = { 'linger.ms': 50 } as const
-/** Without retries it never writes a record twice, so that the doctor finds risks and hints, but no problem. */
+/** The click tracker's config. It has no retries, so it never writes duplicates: the doctor should report risks, but no actual harm. */
 const riskyConfig = { acks: 1, 'enable.idempotence': false, retries: 0, 'linger.ms': 0 } as const
 
 /** The tracker also keeps refreshing its topic's metadata, which is cheap and triggers a hint from the doctor on any machine. */
-const lookupEveryMs = 200
+const metadataRefreshIntervalMs = 200
 
 /** From this many orders per second, batches are large enough for compression to pay off. */
-const compressedFrom = 100
+const compressionRateMin = 100
 
 function startShopProducers(
   serviceClient: (clientId: string) => KafkaClient,
@@ -34,57 +37,61 @@ function startShopProducers(
   const web = serviceClient('shop-web')
   const warehouse = serviceClient('warehouse')
   const tracker = serviceClient('click-tracker')
-  const producersOf = (client: KafkaClient) => ({
+  const createProducers = (client: KafkaClient) => ({
     plain: new KafkaProducer(goodConfig, client),
     compressing: new KafkaProducer({ ...goodConfig, 'compression.type': 'gzip', 'compression.gzip.level': 1 }, client),
   })
-  const ofWeb = producersOf(web)
-  const ofWarehouse = producersOf(warehouse)
-  const ofTracker = new KafkaProducer(riskyConfig, tracker)
-  const track = oneByOne()
-  const lookUp = () => tracker.refresh([names.topic('page-views')], { timeoutMs: 1_000 }).catch(() => undefined)
-  const lookups = setInterval(() => void lookUp(), lookupEveryMs)
+  const webProducers = createProducers(web)
+  const warehouseProducers = createProducers(warehouse)
+  const trackerProducer = new KafkaProducer(riskyConfig, tracker)
+  const sendInTurn = createSerialSender()
+  const refreshMetadata = () => tracker.refresh([names.topic('page-views')], { timeoutMs: 1_000 }).catch(() => undefined)
+  const refreshTimer = setInterval(() => void refreshMetadata(), metadataRefreshIntervalMs)
   return {
     async send(record) {
-      const named = { ...record, topic: names.topic(record.topic) }
-      if (record.topic === 'page-views') return await track(() => ofTracker.send(named))
-      const { plain, compressing } = record.topic === 'shipments' ? ofWarehouse : ofWeb
-      await (rate() < compressedFrom ? plain : compressing).send(named)
+      // `names` maps the shop's topics to their names in this cluster, which may have a prefix.
+      const recordInCluster = { ...record, topic: names.topic(record.topic) }
+      if (record.topic === 'page-views') return await sendInTurn(() => trackerProducer.send(recordInCluster))
+      const { plain, compressing } = record.topic === 'shipments' ? warehouseProducers : webProducers
+      await (rate() < compressionRateMin ? plain : compressing).send(recordInCluster)
       return true
     },
     async stop() {
-      clearInterval(lookups)
-      await Promise.allSettled([...Object.values(ofWeb), ...Object.values(ofWarehouse), ofTracker].map(it => it.close()))
+      clearInterval(refreshTimer)
+      await Promise.allSettled(
+        [...Object.values(webProducers), ...Object.values(warehouseProducers), trackerProducer].map(it => it.close()),
+      )
       await Promise.all([web, warehouse, tracker].map(client => closeQuietly(client)))
     },
   }
 }
 
-/** Beyond this many, records are dropped, so that a high rate does not cost thousands of requests a second. */
+/** When this many of the tracker's records are queued, further ones are dropped, so that a high order rate causes no flood of requests. */
 const queuedMax = 30
 
-/** Sends each record only after the previous one was acknowledged. Resolves to whether it was written. */
-function oneByOne(): (send: () => Promise<unknown>) => Promise<boolean> {
-  let last = Promise.resolve(true)
+/** Returns a function that runs each send only after the previous one has ended. It resolves to whether the record was written. */
+function createSerialSender(): (send: () => Promise<unknown>) => Promise<boolean> {
+  let lastSend = Promise.resolve(true)
   let queued = 0
   return async send => {
     if (queued >= queuedMax) return false
     queued += 1
-    last = last.then(send).then(
+    lastSend = lastSend.then(send).then(
       () => true,
       () => false,
     )
-    return await last.finally(() => (queued -= 1))
+    return await lastSend.finally(() => (queued -= 1))
   }
 }
 
-const stepMs = 100
-const publishEveryMs = 500
-const unprintableEveryMs = 300_000
+const orderIntervalMs = 100
+const statusIntervalMs = 500
+const poisonRecordIntervalMs = 300_000
 /** The number of records in flight. Beyond it, the shop waits for the cluster instead of filling the memory. */
 const inFlightMax = 20_000
 
 export interface ShopTraffic {
+  /** Starts or stops the shop's consumers. */
   read(isReading: boolean): Promise<void>
   stop(): Promise<void>
   /** Disconnects all clients first, so that none of them reaches the cluster again. */
@@ -92,7 +99,9 @@ export interface ShopTraffic {
 }
 
 interface TrafficSources {
+  /** Returns the next order number. */
   readonly nextOrder: () => number
+  /** Creates the client of one of the shop's services. */
   readonly serviceClient: (clientId: string) => KafkaClient
   readonly names: ShopNames
   readonly shareGroup: ShopShareGroup | undefined
@@ -103,7 +112,9 @@ interface TrafficSources {
 interface TrafficControl {
   /** Whether the consumers start too. */
   readonly isReading: boolean
+  /** Returns the current number of orders per second. */
   readonly rate: () => number
+  /** Updates the shop's status in the UI. */
   readonly change: (patch: Partial<SampleShopView>) => void
 }
 
@@ -132,20 +143,21 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): S
   })
   const orders = createOrderSource({ producers, payments, nowMs, nextOrder }, counts)
   const timers = [
-    setInterval(() => orders.make(control.rate()), stepMs),
+    setInterval(() => orders.make(control.rate()), orderIntervalMs),
     setInterval(() => {
       const failure = counts.failure === undefined ? null : toFailure(counts.failure)
       control.change({ recordsProduced: counts.produced, failure })
-    }, publishEveryMs),
+    }, statusIntervalMs),
   ]
   const failed = (error: unknown) => {
     counts.failure = error
   }
-  // Only sent with a dead-letter topic. Otherwise the record would be lost, which is a real problem rather than a demonstration.
-  const poison = () => producers.send(unprintableShipment(`R-${nextOrder()}`, nowMs())).catch(failed)
-  if (shareGroup?.deadLetterTopic !== undefined) timers.push(setInterval(() => void poison(), unprintableEveryMs))
-  const join = () => startShopConsumers({ serviceClient, names, shareGroup, ordersPerSecond: control.rate, failed })
-  let consumers: ShopConsumers | undefined = control.isReading ? join() : undefined
+  // A poison record is one that the share group can never process. It is sent only if the group has a dead-letter topic, because it
+  // would otherwise be lost.
+  const sendPoisonRecord = () => producers.send(unprintableShipment(`R-${nextOrder()}`, nowMs())).catch(failed)
+  if (shareGroup?.deadLetterTopic !== undefined) timers.push(setInterval(() => void sendPoisonRecord(), poisonRecordIntervalMs))
+  const startConsumers = () => startShopConsumers({ serviceClient, names, shareGroup, ordersPerSecond: control.rate, failed })
+  let consumers: ShopConsumers | undefined = control.isReading ? startConsumers() : undefined
   async function stop(): Promise<void> {
     for (const timer of timers) clearInterval(timer)
     await Promise.all([consumers?.stop('at once'), payments.stop()])
@@ -159,10 +171,11 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): S
       stop().catch(() => undefined)
     },
     async read(isReading) {
-      const leaving = isReading ? undefined : consumers
-      if (isReading) consumers ??= join()
+      // Stopping `in order` gives the consumers time to commit and leave their groups.
+      const leavingConsumers = isReading ? undefined : consumers
+      if (isReading) consumers ??= startConsumers()
       else consumers = undefined
-      await leaving?.stop('in order')
+      await leavingConsumers?.stop('in order')
     },
   }
 }
@@ -174,21 +187,22 @@ interface OrderTools {
   readonly nowMs: () => number
 }
 
-/** Creates as many orders as are due since the last call. */
+/** Each call of `make` produces the orders that have become due since the last call. The results of the sends update `counts`. */
 function createOrderSource(
   { producers, payments, nowMs, nextOrder }: OrderTools,
   counts: { produced: number; inFlight: number; failure: unknown },
 ) {
-  const fraction = seededRandom(nowMs())
-  let due = 0
+  const random = seededRandom(nowMs())
+  let dueOrders = 0
   let lastMs = performance.now()
   return {
     make(ordersPerSecond: number) {
       const atMs = performance.now()
-      due = Math.min(due + ((atMs - lastMs) / 1_000) * ordersPerSecond, ordersPerSecond)
+      // At most one second's worth of orders can accumulate.
+      dueOrders = Math.min(dueOrders + ((atMs - lastMs) / 1_000) * ordersPerSecond, ordersPerSecond)
       lastMs = atMs
-      for (; due >= 1 && counts.inFlight < inFlightMax; due -= 1) {
-        const { records, payment } = shopEvents(nextOrder(), nowMs(), fraction)
+      for (; dueOrders >= 1 && counts.inFlight < inFlightMax; dueOrders -= 1) {
+        const { records, payment } = shopEvents(nextOrder(), nowMs(), random)
         payments.add(payment)
         for (const record of records) {
           counts.inFlight += 1
@@ -209,13 +223,13 @@ function createOrderSource(
   }
 }
 
-const everyMs = 1_000
+const transactionIntervalMs = 1_000
 const paymentsPerTransactionMax = 200
 /** The number of waiting payments. Beyond it, the oldest are dropped to limit the memory. */
 const waitingMax = 5_000
 /** One in this many transactions is aborted. */
 const abortEvery = 8
-const afterFailureMs = 5_000
+const retryDelayMs = 5_000
 
 /** Produces payments in transactions. Some are aborted, to show what read_committed consumers do not see. */
 interface ShopPayments {
@@ -235,6 +249,7 @@ interface PaymentsOptions {
 function startPayments(options: PaymentsOptions): ShopPayments {
   let waiting: Payment[] = []
   const stopping = new AbortController()
+  /** Ends the current pause early. */
   let wake = () => {}
   const pause = (ms: number) =>
     new Promise<void>(resolve => {
@@ -247,20 +262,21 @@ function startPayments(options: PaymentsOptions): ShopPayments {
   const loop = async () => {
     const schemaId = await options.schemaId
     let producer: KafkaProducer | undefined
-    for (let number = 1; !stopping.signal.aborted; number += 1) {
-      await pause(everyMs)
+    for (let round = 1; !stopping.signal.aborted; round += 1) {
+      await pause(transactionIntervalMs)
       const payments = waiting.splice(0, paymentsPerTransactionMax)
       if (payments.length === 0) continue
       try {
         producer ??= new KafkaProducer({ 'transactional.id': 'shop-payments', 'compression.type': 'gzip' }, options.client)
-        await pay(producer, { topic: options.topic, schemaId }, payments, number % abortEvery === 0)
+        const isAborted = round % abortEvery === 0
+        await produceInTransaction(producer, { topic: options.topic, schemaId }, payments, isAborted)
         options.onProduced(payments.length)
       } catch (error) {
         options.failed(error)
         // A new producer of the same id fences the old one and aborts what it left open.
         await producer?.close().catch(() => undefined)
         producer = undefined
-        await pause(afterFailureMs)
+        await pause(retryDelayMs)
       }
     }
     await producer?.close().catch(() => undefined)
@@ -279,7 +295,7 @@ function startPayments(options: PaymentsOptions): ShopPayments {
   }
 }
 
-async function pay(
+async function produceInTransaction(
   producer: KafkaProducer,
   { topic, schemaId }: { readonly topic: string; readonly schemaId: number | undefined },
   payments: readonly Payment[],

@@ -54,7 +54,7 @@ const comparedBytes = numberBytes * numbersPerKey
 /** The longest common prefix that is skipped. Keys of a topic often start with the same text. */
 const commonBytesMax = 64
 
-/** What sorting needs of a `KeyTable`. */
+/** The part of a table of keys that sorting needs. Each key has an id from 0 to `count` - 1. */
 interface KeyPrefixes {
   readonly count: number
   /** Fills `out` with the start of a key, encoded so that its byte order is the requested order. See `encodeSortablePrefix`. */

@@ -23,7 +23,7 @@ export async function produceOne(
   const { check } = options
   const encoders = await check.loadEncoders(request)
   const nowMs = options.nowMs()
-  // A single record fills its placeholders like the first record of a run without an input file.
+  // The typed text may be a template with placeholders, as used for generating many records. They are filled as for the first of those.
   const templateContext = { index: 0, line: '', nowMs, random: Math.random }
   const content = request.fillPlaceholders
     ? createRecordFactory(request, encoders)(templateContext)

@@ -1,4 +1,5 @@
 // Cuts a run of fetched record batches into the spans in which the scan cache stores them, and leaves out what is cached already.
+// The scan cache keeps batches that a search has read. A span is the bytes of adjacent batches, for the offsets `from` to `to` (exclusive).
 import type { TransactionOutcome } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { batchBaseOffset, batchLastOffset } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchStarts } from '../../../broker-core/kafka/records/batch-iterator.ts'
@@ -17,6 +18,7 @@ interface NewSpan {
 interface SpanInProgress {
   readonly from: number
   readonly startAt: number
+  /** For each batch, how its transaction ended. */
   readonly outcomes: TransactionOutcome[]
   to: number
   lastBatchAt: number
@@ -29,27 +31,32 @@ export function splitUncached(
   overlapsCache: (from: number, to: number) => boolean,
 ): NewSpan[] {
   const batchPositions = [...batchStarts(bytes)]
-  const pieces: SpanInProgress[] = []
+  const spans: SpanInProgress[] = []
   let nextOffset = Math.min(from, batchBaseOffset(bytes, 0))
-  for (const [index, at] of batchPositions.entries()) {
+  for (const [index, batchAt] of batchPositions.entries()) {
     // A batch covers the offsets from the end of the previous one, including any that have no record.
     const batchFrom = nextOffset
-    nextOffset = batchLastOffset(bytes, at) + 1
+    nextOffset = batchLastOffset(bytes, batchAt) + 1
     if (overlapsCache(batchFrom, nextOffset)) continue
     const endAt = batchPositions[index + 1] ?? bytes.length
-    let piece = pieces.at(-1)
+    let current = spans.at(-1)
     // Start a new span after a batch that was skipped, or if the current span would become too large.
-    if (piece?.endAt !== at || endAt - piece.startAt > spanBytesMax) {
-      piece = { from: batchFrom, to: nextOffset, startAt: at, lastBatchAt: at, endAt, outcomes: [] }
-      pieces.push(piece)
+    if (current?.endAt !== batchAt || endAt - current.startAt > spanBytesMax) {
+      current = { from: batchFrom, to: nextOffset, startAt: batchAt, lastBatchAt: batchAt, endAt, outcomes: [] }
+      spans.push(current)
     }
-    piece.to = nextOffset
-    piece.lastBatchAt = at
-    piece.endAt = endAt
-    piece.outcomes.push(outcomes[index] as TransactionOutcome)
+    current.to = nextOffset
+    current.lastBatchAt = batchAt
+    current.endAt = endAt
+    current.outcomes.push(outcomes[index] as TransactionOutcome)
   }
-  return pieces.map(piece => ({
-    span: { from: piece.from, to: piece.to, bytes: bytes.subarray(piece.startAt, piece.endAt), outcomes: piece.outcomes },
-    lastBatchAt: piece.lastBatchAt - piece.startAt,
+  return spans.map(current => ({
+    span: {
+      from: current.from,
+      to: current.to,
+      bytes: bytes.subarray(current.startAt, current.endAt),
+      outcomes: current.outcomes,
+    },
+    lastBatchAt: current.lastBatchAt - current.startAt,
   }))
 }

@@ -86,10 +86,10 @@ async function receive({ search, state, unstartedPartitions }: FollowContext, ar
   search.filter.refreshFormats()
   let nextOffset = from
   const matches: LogRecord[] = []
+  // Hands the matches so far to the state. The search calls this after each group of records, and continues if it returns true.
   const flush = () => {
     state.arrived(partition, matches, nextOffset, matches.length)
     matches.length = 0
-    // The search continues.
     return true
   }
   await search.read(

@@ -9,10 +9,10 @@ import type { RecordRow } from '../../contract/views/records.ts'
 import type { OffsetRange, ScanItem } from '../../contract/views/search.ts'
 import type { RecordLink } from './record-link.ts'
 
-const scannedMax = 200_000
+const scannedRecordsMax = 200_000
 /**
- * Searches start this much before the record's timestamp, because the producers' clocks may differ. A match in that margin may also be an
- * older record with the same key, so it only makes the outcome unknown.
+ * Searches start this much before the traced record's timestamp, because the producers' clocks may differ. A match within that margin
+ * proves nothing, since it may be an older record with the same key.
  */
 export const clockSkewMs = 60_000
 
@@ -36,6 +36,7 @@ export async function readAround(
   return (await search(context, query, { topic, ranges, partitions: [partition] }, neverStopEarly)).rows
 }
 
+/** Searches a topic from `sinceMs` on, with a margin for clock skew. */
 export const searchSince = (
   context: Scanner,
   topic: string,
@@ -48,10 +49,11 @@ export interface SearchResult {
   readonly rows: readonly RecordRow[]
   /** The offsets that were scanned. Empty if the search was stopped early. */
   readonly ranges: readonly OffsetRange[]
+  /** Why matches may be missing. Undefined if the whole range was read. */
   readonly incompleteReason: string | undefined
 }
 
-/** Scans until the range ends or `isEnough` accepts a match. */
+/** Scans until the range ends, `isEnough` accepts a match, or `scannedRecordsMax` is exceeded. */
 export async function search(
   { scan, connection, link }: Scanner,
   query: string,
@@ -61,14 +63,15 @@ export async function search(
   const filter = { kind: 'query', text: query, caseSensitive: true }
   const input = { ...selection, connection, filter, fields: link.columns, isolation: 'read-uncommitted' }
   const rows: RecordRow[] = []
+  // The scan streams matches (`hits`) and progress reports, and ends with `done`, whose coverage lists what could not be read.
   for await (const item of scan(searchCalls['records.scan'].input.parse(input))) {
     if (item.kind === 'done') {
       const incompleteReason = listGaps(item.coverage)[0] ?? (item.reason === 'range-done' ? undefined : 'the search ended early')
       return { rows, ranges: item.partitions, incompleteReason }
     }
     if (item.kind === 'hits') rows.push(...item.rows.filter(row => row.damage === undefined))
-    const shouldStop = item.kind === 'hits' ? rows.some(isEnough) : item.scanned > scannedMax
+    const shouldStop = item.kind === 'hits' ? rows.some(isEnough) : item.scanned > scannedRecordsMax
     if (shouldStop) break
   }
-  return { rows, ranges: [], incompleteReason: `the search stopped after ${plural(scannedMax, 'record')}` }
+  return { rows, ranges: [], incompleteReason: `the search stopped after ${plural(scannedRecordsMax, 'record')}` }
 }

@@ -1,7 +1,7 @@
 // A segment is the lag history of an hour or a day. It consists of series. A series is a sequence of encoded entries of one
 // kind, under a key. For example, the kind 'group' with the key "billing" has that group's total lag over time, and the kind
-// 'partitions' with the same key has the lags of its partitions. This file has the interface of a segment, and its
-// implementation in memory.
+// 'partitions' with the same key has the lags of its partitions. Other kinds are 'cluster' (the total lag), 'stalls' (the periods
+// in which a group was stuck) and 'restarts'. This file has the interface of a segment, and its implementation in memory.
 import { knownRecords } from '../../contract/lag.ts'
 import type { Stall } from '../../contract/views/groups.ts'
 import { clusterKey, encodePartitionEntry, encodeRestart, encodeSample, encodeStalls, seriesKinds } from './series-codec.ts'

@@ -28,7 +28,7 @@ const openPageOverdraftBytes = 20_000_000
 const visibleRowOverdraftBytes = 4_000_000
 /** With less budget than this, only urgent groups are described, such as those that are rebalancing. */
 const membersReserveBytes = 20_000
-/** In a large cluster, a small lag is only suspected to consist of transaction markers when it has lasted this long. */
+/** A small lag may consist only of transaction markers. In a large cluster, that is checked only once the lag has lasted this long. */
 const markersAfterMs = 10_000
 /** The cache of timestamps has an entry for each committed offset, and this many more. */
 const spareCacheEntries = 1_000
@@ -75,6 +75,7 @@ export class FollowUps {
     const { budget, groups, onScreen, unread } = this.#sources
     const candidates = renewsTotals ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
     if (isWarmingUp) budget.forgive('members')
+    // Size the cache of timestamps to the number of committed offsets.
     if (renewsTotals)
       unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), spareCacheEntries)
     this.#startUnlessRunning('members', () => this.#describeGroups(atMs, candidates))
@@ -119,6 +120,7 @@ export class FollowUps {
     // An assigned topic that the metadata lacks may be one that the user is not allowed to describe.
     const hiddenPartitions = members.flatMap(member => member.assignment.filter(at => !offsets.topics.has(at.topic)))
     group.hiddenTopics = hiddenPartitions.length === 0 ? undefined : [...new Set(hiddenPartitions.map(at => at.topic))]
+    // A new revision marks the group as changed.
     group.revision += 1
     // In a large cluster, ListGroups is sent rarely, so the description has the more recent state.
     const { type, protocolType, coordinatorId } = group
@@ -158,7 +160,8 @@ export class FollowUps {
     if (!needsTimestamps) return ranks.skipped
     if (onScreen.groups.isOpen(group)) return ranks.pageIsOpen
     if (onScreen.groups.has(group)) return ranks.inVisibleRow
-    // If the group is about to be sampled again, that will tell the age of its lag much more cheaply than a fetch from each partition.
+    // Two samples that are close together tell the age of a lag much more cheaply than a fetch from each partition. If the group's last
+    // two were too far apart (`stepMs`), another one is about to be taken.
     const isSamplePending = needsSampleForLagAge && state !== 'Empty' && lag.now.stepMs > closeSamplesMs
     if (budget.isLimited && isSamplePending) return ranks.skipped
     const lagPerRead = measureLagPerRead(lag)

@@ -8,14 +8,20 @@ export interface TraceCause {
 }
 
 const causedBy = '\nCaused by: '
-/** Java indents with tabs. Jackson's messages have lines that begin with ` at [Source`. */
-const firstFrame = /\n(?:\t| {2,})(?:at [\w$]|\.\.\. \d|Suppressed: )/
+/**
+ * Matches the first stack frame: a line that starts with `at`, `... 12` or `Suppressed:`. It must be indented by a tab or several spaces,
+ * because Jackson's error messages have lines that begin with ` at [Source` but are not frames.
+ */
+const firstFramePattern = /\n(?:\t| {2,})(?:at [\w$]|\.\.\. \d|Suppressed: )/
+/** Captures a qualified class name at the start of a text, as in `java.io.IOException: Broken pipe`. */
+const classNamePattern = /^([A-Za-z_][\w$]{0,200}(?:\.[\w$]{1,200}){1,30})(?::\s|$)/
 
-function parseException(text: string): Omit<TraceCause, 'frames'> & { readonly rest: string } {
-  const end = text.search(firstFrame)
-  const head = (end < 0 ? text : text.slice(0, end)).trim()
-  const [start = '', exception = ''] = /^([A-Za-z_][\w$]{0,200}(?:\.[\w$]{1,200}){1,30})(?::\s|$)/.exec(head) ?? []
-  return { exception, message: head.slice(start.length), rest: end < 0 ? '' : text.slice(end) }
+/** Splits the text of one exception into its class, its message and the text of its frames. */
+function parseException(text: string): Omit<TraceCause, 'frames'> & { readonly framesText: string } {
+  const framesStart = text.search(firstFramePattern)
+  const head = (framesStart < 0 ? text : text.slice(0, framesStart)).trim()
+  const [classPrefix = '', exception = ''] = classNamePattern.exec(head) ?? []
+  return { exception, message: head.slice(classPrefix.length), framesText: framesStart < 0 ? '' : text.slice(framesStart) }
 }
 
 /** The innermost exception. */
@@ -28,8 +34,8 @@ export function rootCause(trace: string): Omit<TraceCause, 'frames'> {
 /** From the outermost exception to the innermost. */
 export const parseStackTrace = (trace: string): TraceCause[] =>
   trace.split(causedBy).map(text => {
-    const { rest, ...head } = parseException(text)
-    return { ...head, frames: rest.split('\n').flatMap(line => line.trim() || []) }
+    const { framesText, ...head } = parseException(text)
+    return { ...head, frames: framesText.split('\n').flatMap(line => line.trim() || []) }
   })
 
 /** Strips the package from a class name. */

@@ -1,6 +1,8 @@
+// Lets other pages propose changes to a topic's config. The changes wait here as a draft until the topic's Config page takes them, and
+// shows them to the user for review before they are applied.
 import { create } from 'zustand'
 
-/** New values by property, for the configuration review of a topic. */
+/** The proposed values, by property name. */
 type ConfigDraft = Readonly<Record<string, string>>
 
 interface PendingDraft {

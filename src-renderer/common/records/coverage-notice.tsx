@@ -1,3 +1,5 @@
+// A banner for a result that was read from a topic, such as a search. The result's coverage lists its gaps: what could not be read, and
+// why. A result is outdated if the local cluster has since been replaced by a reset or a restore from a snapshot.
 import type { ReactNode } from 'react'
 import { type Coverage, type Gap, isFailedRead, toSentence } from '../../../src-main/contract/coverage.ts'
 import { Banner, RetryButton } from '../../widgets/display/states.tsx'
@@ -15,17 +17,19 @@ interface CoverageNoticeProps {
 }
 
 /** For each result, how often its cluster had been replaced when it was first shown. */
-const replacementsAtFirst = new WeakMap<object, number>()
+const replacementCountWhenFirstShown = new WeakMap<object, number>()
 
-/** These are part of normal operation, so they don't look like a warning. */
+/** Whether a gap is part of normal operation, so that the banner need not look like a warning. */
 const isExpected = ({ reason }: Gap): boolean => reason === 'open-transaction' || reason === 'limit'
+/** Whether reading again may close the gap. */
 const isTemporary = (gap: Gap): boolean => isFailedRead(gap) || gap.reason === 'open-transaction' || gap.reason === 'schema'
 
 /** Says what a result leaves out, or that it is outdated. Shows nothing for a complete and current result. */
 export function CoverageNotice({ connection, coverage: { gaps }, result, onRetry, actions }: CoverageNoticeProps) {
-  const replacements = useReplacementCount(connection)
-  if (result !== undefined && !replacementsAtFirst.has(result)) replacementsAtFirst.set(result, replacements)
-  const isOutdated = result !== undefined && replacementsAtFirst.get(result) !== replacements
+  const replacementCount = useReplacementCount(connection)
+  if (result !== undefined && !replacementCountWhenFirstShown.has(result))
+    replacementCountWhenFirstShown.set(result, replacementCount)
+  const isOutdated = result !== undefined && replacementCountWhenFirstShown.get(result) !== replacementCount
   if (gaps.length === 0 && !isOutdated) return null
   const sentences = [...(isOutdated ? [texts.outdated] : []), ...gaps.map(gap => toSentence(gap.message))]
   return (

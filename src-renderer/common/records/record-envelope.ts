@@ -17,30 +17,30 @@ export interface RecordWithBytes {
 export type KeyValueHeaders = Pick<RecordWithBytes, 'key' | 'value' | 'headers'>
 
 /**
- * A record as JSON, in the format of the export. JSON documents are copied character by character, other text is a string, and bytes that
- * are not text are `{"$base64": …}`.
+ * Formats a record as JSON, in the format that exported files have. A key, value or header that is a JSON document is copied character by
+ * character. Other text becomes a string, and bytes that are not text become `{"$base64": …}`.
  */
 export function recordEnvelope(record: RecordWithBytes): string {
-  const headers = record.headers.map(({ name, value }) => `    [${JSON.stringify(name)}, ${jsonOf(value)}]`)
+  const headers = record.headers.map(({ name, value }) => `    [${JSON.stringify(name)}, ${formatBytesAsJson(value)}]`)
   return [
     '{',
     `  "topic": ${JSON.stringify(record.topic)},`,
     `  "partition": ${record.partition},`,
     `  "offset": ${record.offset},`,
     `  "timestampMs": ${record.timestampMs},`,
-    `  "key": ${jsonOf(record.key)},`,
-    `  "value": ${jsonOf(record.value)},`,
+    `  "key": ${formatBytesAsJson(record.key)},`,
+    `  "value": ${formatBytesAsJson(record.value)},`,
     headers.length === 0 ? '  "headers": []' : `  "headers": [\n${headers.join(',\n')}\n  ]`,
     '}',
   ].join('\n')
 }
 
-function jsonOf(bytes: Uint8Array | null): string {
+function formatBytesAsJson(bytes: Uint8Array | null): string {
   if (bytes === null) return 'null'
   const text = exactText(bytes)
   if (text === undefined) return `{"$base64": "${base64Of(bytes)}"}`
   return isJsonDocument(text) ? text.trim() : JSON.stringify(text)
 }
 
-/** The record as JSON, in the format of the export. */
+/** Like `recordEnvelope`, with the position and timestamp from `detail`, and the key, value and headers from `bytes`. */
 export const recordAsJson = (detail: RecordDetail, bytes: KeyValueHeaders): string => recordEnvelope({ ...detail, ...bytes })

@@ -30,6 +30,7 @@ const columnTexts = texts.groups.columns
 /** Figures younger than this are shown as "now". The visible rows are sampled every 5 s. */
 const currentAgeMaxMs = 10_000
 
+/** Returns the warning colour for a group whose finding (its diagnosed issue) is serious. */
 const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
 
 /**
@@ -222,6 +223,7 @@ function FindingCell({ group, finding, isChecked }: WatchedGroup) {
   )
 }
 
+/** Shows the partition with the highest lag. A committed offset that is past the end of its partition takes precedence. */
 function WorstPartition({ group: { worstLag, pastEnd } }: { readonly group: GroupSummary }) {
   if (pastEnd !== null && pastEnd !== undefined)
     return (

@@ -10,7 +10,7 @@ import { texts } from './texts.ts'
 
 interface QuorumRow extends Omit<QuorumMember, 'lag' | 'logEndOffset'> {
   readonly role: 'leader' | 'voter' | 'observer'
-  /** Null if the leader does not know it. */
+  /** This and `lag` are null if the leader does not know them. */
   readonly logEndOffset: number | null
   readonly lag: number | null
 }
@@ -18,13 +18,13 @@ interface QuorumRow extends Omit<QuorumMember, 'lag' | 'logEndOffset'> {
 /** Lists the leader, then the other voters, then the observers, each ordered by node id. */
 export function buildQuorumRows(quorum: QuorumView): QuorumRow[] {
   const order = ['leader', 'voter', 'observer']
-  const row = (member: QuorumMember, role: QuorumRow['role']): QuorumRow => ({
+  const toRow = (member: QuorumMember, role: QuorumRow['role']): QuorumRow => ({
     ...member,
     role: member.nodeId === quorum.leaderId ? 'leader' : role,
     logEndOffset: nullIfUnknown(member.logEndOffset),
     lag: nullIfUnknown(member.lag),
   })
-  return [...quorum.voters.map(it => row(it, 'voter')), ...quorum.observers.map(it => row(it, 'observer'))].sort(
+  return [...quorum.voters.map(it => toRow(it, 'voter')), ...quorum.observers.map(it => toRow(it, 'observer'))].sort(
     (a, b) => order.indexOf(a.role) - order.indexOf(b.role) || a.nodeId - b.nodeId,
   )
 }

@@ -1,3 +1,4 @@
+// Shows the run of a scenario: a test that injects faults into the cluster, and checks expectations about how an application copes.
 import { Check, CircleDashed, CircleQuestionMark, Undo2, X } from 'lucide-react'
 import { create } from 'zustand'
 import type { ExpectationView, Explanation, ScenarioRunView } from '../../../src-main/contract/views/scenarios.ts'
@@ -14,20 +15,22 @@ import { FaultPanel, PanelList } from '../../common/faults/fault-chart.tsx'
 import styles from './scenarios.module.css'
 import { texts } from './texts.ts'
 
+/** A shipped scenario by its name, or the text of the user's own file. */
 type Scenario = { readonly name: string } | { readonly text: string }
 
 /** The text of the last scenario file that was run from this window, for running it again. */
-const useOwnText = create<{ readonly text?: string }>(() => ({}))
+const useLastScenarioText = create<{ readonly text?: string }>(() => ({}))
 
 export async function runScenario(scenario: Scenario): Promise<void> {
   await bridge.call('scenarios.run', scenario)
-  if ('text' in scenario) useOwnText.setState(scenario)
+  if ('text' in scenario) useLastScenarioText.setState(scenario)
 }
 
 export function ScenarioRunButtons({ run, onClose }: { readonly run: ScenarioRunView; readonly onClose: () => void }) {
   const { name, title, phase, report } = run
-  const text = useOwnText(state => state.text)
-  const again = useAction(() => runScenario(name === null ? { text: text ?? '' } : { name }))
+  const text = useLastScenarioText(state => state.text)
+  // A run of the user's own file has no name.
+  const runAgain = useAction(() => runScenario(name === null ? { text: text ?? '' } : { name }))
   if (phase !== 'ended')
     return (
       <Button tone="primary" onClick={stopScenario}>
@@ -36,7 +39,7 @@ export function ScenarioRunButtons({ run, onClose }: { readonly run: ScenarioRun
     )
   return (
     <>
-      {again.failure !== undefined && <FailureText failure={again.failure} />}
+      {runAgain.failure !== undefined && <FailureText failure={runAgain.failure} />}
       <Button tone="quiet" onClick={onClose}>
         {texts.close}
       </Button>
@@ -48,7 +51,7 @@ export function ScenarioRunButtons({ run, onClose }: { readonly run: ScenarioRun
       <Button
         tone="primary"
         disabledReason={name === null && text === undefined ? texts.notKept : undefined}
-        onClick={() => void again.run()}
+        onClick={() => void runAgain.run()}
       >
         <Undo2 size={14} aria-hidden />
         {texts.again}
@@ -64,12 +67,13 @@ export const ScenarioRunPanel = ({ run }: { readonly run: ScenarioRunView }) => 
     <FaultPanel data={scenarioChartData(run)}>
       <Section title={texts.expected}>
         <PanelList>
-          {run.expectations.map((expectation, at) => (
+          {run.expectations.map((expectation, index) => (
             // oxlint-disable-next-line react/no-array-index-key -- two may have the same title, and none moves
-            <Expectation key={at} {...expectation} />
+            <Expectation key={index} {...expectation} />
           ))}
         </PanelList>
       </Section>
+      {/* After a failed run, `careful` describes what a correct application would have done. */}
       {run.outcome === 'missed' && run.careful !== '' && (
         <Section title={texts.correct}>
           <p className={styles.prose}>{run.careful}</p>
@@ -79,15 +83,16 @@ export const ScenarioRunPanel = ({ run }: { readonly run: ScenarioRunView }) => 
   </>
 )
 
-const marks = {
+const stateIcons = {
   waiting: [CircleDashed, 'accent'],
   met: [Check, 'good'],
   missed: [X, 'bad'],
   unknown: [CircleQuestionMark, 'muted'],
 } as const
 
+/** Shows one expectation. For each fault, `work` has the number of records that the application handled before and after it. */
 function Expectation({ title, state, evidence, work = [], explanation }: ExpectationView) {
-  const [Icon, tone] = marks[state]
+  const [Icon, tone] = stateIcons[state]
   return (
     <li>
       <Icon className={tone} role="img" aria-label={texts.states[state]} />
@@ -111,9 +116,9 @@ const FailureExplanation = ({ records, cause, fix }: Explanation) => (
     <p>
       <b>{texts.fix}:</b> {fix}
     </p>
-    {records.map(({ position, events }, at) => (
+    {records.map(({ position, events }, index) => (
       // oxlint-disable-next-line react/no-array-index-key -- two may have the same position, and none moves
-      <details key={at} open={at === 0}>
+      <details key={index} open={index === 0}>
         <summary>{position}</summary>
         <Lines lines={events} />
       </details>

@@ -14,40 +14,43 @@ const keywords = {
   yaml: '',
 } as const
 
-const comments: Readonly<Record<string, string>> = { python: '#.*', shell: '(?<=^|\\s)#.*', yaml: '(?<=^|\\s)#.*' }
-const strings = '"(?:[^"\\\\\\n]|\\\\.)*"|\'(?:[^\'\\\\\\n]|\\\\.)*\'|`[^`]*`'
-const names = '[A-Za-z_$][\\w$]*'
+/** In shell and YAML, `#` starts a comment only at the start of a line or after white space. Other languages use `//`. */
+const commentPatterns: Readonly<Record<string, string>> = { python: '#.*', shell: '(?<=^|\\s)#.*', yaml: '(?<=^|\\s)#.*' }
+/** Matches a string in double or single quotes, with escapes and on one line, or a string in backticks. */
+const stringPattern = '"(?:[^"\\\\\\n]|\\\\.)*"|\'(?:[^\'\\\\\\n]|\\\\.)*\'|`[^`]*`'
+const namePattern = '[A-Za-z_$][\\w$]*'
 /** Matches a key in YAML, including dotted property names. */
-const yamlKey = '(?<=^\\s*)[\\w.-]+(?=:)'
+const yamlKeyPattern = '(?<=^\\s*)[\\w.-]+(?=:)'
 
+/** Splits a code example into tokens for syntax highlighting. */
 export function codeTokens(code: string, language: string): CodeToken[] {
-  const words = new Set((keywords[language as keyof typeof keywords] ?? '').split(' '))
-  const parts = [
-    `(?<comment>${comments[language] ?? '//.*'})`,
-    `(?<string>${strings})`,
-    ...(language === 'yaml' ? [`(?<key>${yamlKey})`] : []),
-    `(?<name>${names})`,
+  const languageKeywords = new Set((keywords[language as keyof typeof keywords] ?? '').split(' '))
+  const alternatives = [
+    `(?<comment>${commentPatterns[language] ?? '//.*'})`,
+    `(?<string>${stringPattern})`,
+    ...(language === 'yaml' ? [`(?<key>${yamlKeyPattern})`] : []),
+    `(?<name>${namePattern})`,
     '(?<number>\\b\\d+(?:\\.\\d+)?\\b)',
   ]
   const tokens: CodeToken[] = []
-  let at = 0
-  const put = (kind: CodeToken['kind'], text: string) => text !== '' && tokens.push({ kind, text })
-  for (const match of code.matchAll(new RegExp(parts.join('|'), 'gm'))) {
-    put('plain', code.slice(at, match.index))
+  let position = 0
+  const addToken = (kind: CodeToken['kind'], text: string) => text !== '' && tokens.push({ kind, text })
+  for (const match of code.matchAll(new RegExp(alternatives.join('|'), 'gm'))) {
+    addToken('plain', code.slice(position, match.index))
     const [text] = match
     const { comment, string, key, number } = match.groups ?? {}
-    if (comment !== undefined) put('comment', text)
-    else if (string !== undefined) for (const part of withPlaceholders(text)) put(part.kind, part.text)
-    else if (key !== undefined || words.has(text)) put('keyword', text)
-    else put(number === undefined ? 'plain' : 'number', text)
-    at = match.index + text.length
+    if (comment !== undefined) addToken('comment', text)
+    else if (string !== undefined) for (const part of splitAtPlaceholders(text)) addToken(part.kind, part.text)
+    else if (key !== undefined || languageKeywords.has(text)) addToken('keyword', text)
+    else addToken(number === undefined ? 'plain' : 'number', text)
+    position = match.index + text.length
   }
-  put('plain', code.slice(at))
+  addToken('plain', code.slice(position))
   return tokens
 }
 
-/** Highlights the placeholders that the user has to fill in. */
-const withPlaceholders = (text: string): CodeToken[] =>
+/** Splits a string literal around the placeholders that the user has to fill in, such as `YOUR_PASSWORD`. */
+const splitAtPlaceholders = (text: string): CodeToken[] =>
   text
     .split(/(YOUR_[A-Z_]+)/)
     .map(part => ({ kind: part.startsWith('YOUR_') ? ('placeholder' as const) : ('string' as const), text: part }))

@@ -1,3 +1,4 @@
+// Functions that work on a group of any type: classic, consumer, share or streams.
 import { computeAssignmentState } from './common/members.ts'
 import { subscribedTopicsIn } from './consumer/consumer-group.ts'
 import type { GroupFact } from './facts.ts'
@@ -6,7 +7,7 @@ import type { Group } from './state.ts'
 import { streamsGroupState, streamsGroupTombstones } from './streams/streams-group.ts'
 import { findConsumingSubtopology } from './streams/topology.ts'
 
-/** Properties of a group that do not depend on its protocol. */
+/** Returns the name of the group's state, such as `Stable` or `Empty`. */
 export function stateNameOf(group: Group): string {
   if (group.type === 'classic') return group.state
   if (group.type === 'streams') return streamsGroupState(group)
@@ -30,23 +31,26 @@ export function maySubscribeTo(group: Group, topic: string): boolean {
 export const hasNoMembersOrJoiners = (group: Group): boolean =>
   isEmptyGroup(group) && (group.type !== 'classic' || group.pendingMembers.size === 0)
 
-/** Removes everything that the log contains of a group without members. */
+/**
+ * Returns the changes (facts) that delete a group without members. Each fact stands for a record in `__consumer_offsets`, and one whose
+ * value is undefined becomes a tombstone.
+ */
 export function groupTombstones(group: Group): GroupFact[] {
   const { groupId } = group
   if (group.type === 'classic') return [{ kind: 'classic-group', groupId, group: undefined, stored: true }]
   if (group.type === 'share') return shareGroupTombstones(groupId)
   if (group.type === 'streams') return streamsGroupTombstones(groupId)
-  const members = [...group.members.keys()].flatMap((memberId): GroupFact[] => [
+  const memberTombstones = [...group.members.keys()].flatMap((memberId): GroupFact[] => [
     { kind: 'consumer-current', groupId, memberId, progress: undefined },
     { kind: 'consumer-target', groupId, memberId, target: undefined },
     { kind: 'consumer-member', groupId, memberId, member: undefined },
   ])
-  const regexes = [...group.regexes.keys()].map(
+  const regexTombstones = [...group.regexes.keys()].map(
     (regex): GroupFact => ({ kind: 'consumer-regex', groupId, regex, resolved: undefined }),
   )
   return [
-    ...members,
-    ...regexes,
+    ...memberTombstones,
+    ...regexTombstones,
     { kind: 'consumer-target-epoch', groupId, epoch: undefined, timestampMs: 0 },
     { kind: 'consumer-epoch', groupId, epoch: undefined, metadataHash: 0n },
   ]

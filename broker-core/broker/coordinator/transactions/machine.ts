@@ -1,5 +1,8 @@
+// The transaction coordinator, as a state machine. `decide` turns a command into a decision, and changes nothing itself. A decision has
+// *facts* (new states of transactions, which are written to the log and applied by `evolve`), *replies*, *timers*, and *effects* (markers
+// to send). A command's `ticket` identifies the request that is waiting for the reply.
 import { unreachable } from '../../../kafka/base/assert.ts'
-import { answer, type Machine, replyTo, nothing } from '../runtime/machine.ts'
+import { answer as replyWithoutChange, type Machine, replyTo, nothing as emptyDecision } from '../runtime/machine.ts'
 import type {
   SendMarkers,
   TransactionCommand,
@@ -20,7 +23,7 @@ import {
   includesPartition,
   isEpochSpent,
   isPrepared,
-  next,
+  next as applyTransition,
   noPartitions,
   type Transaction,
   withPartitions,
@@ -28,7 +31,7 @@ import {
 
 type TransactionMachine = Machine<TransactionsState, TransactionCommand, TransactionFact, SendMarkers>
 
-/** The transactional ids of one partition of `__transaction_state`. */
+/** Creates the machine for one partition of `__transaction_state`. Its state maps each transactional id to its latest transaction. */
 export function transactionMachine(settings: TransactionSettings): TransactionMachine {
   return {
     initial: () => new Map(),
@@ -39,7 +42,7 @@ export function transactionMachine(settings: TransactionSettings): TransactionMa
     },
     encode: encodeTransactionFact,
     decode: decodeTransactionFact,
-    loaded: state => afterLoading(state, settings),
+    loaded: state => decideAfterLoading(state, settings),
   }
 }
 
@@ -52,7 +55,7 @@ function decide(
   switch (command.kind) {
     case 'init':
       if (state.size >= transactionalIdsPerPartitionMax && !state.has(command.transactionalId)) {
-        return answer(command.ticket, refusedInit('COORDINATOR_NOT_AVAILABLE'))
+        return replyWithoutChange(command.ticket, refusedInit('COORDINATOR_NOT_AVAILABLE'))
       }
       return decideInit(state.get(command.transactionalId), command, nowMs)
     case 'add-partitions':
@@ -72,10 +75,11 @@ function decide(
   }
 }
 
-/** TXN-05: compares the requesting producer with the present one of the transactional id. */
-function producerRefusal(transaction: Transaction | undefined, identity: ProducerIdAndEpoch): KafkaErrorName | undefined {
+/** Returns an error unless the request comes from the transactional id's current producer id and epoch (TXN-05). */
+function checkProducer(transaction: Transaction | undefined, identity: ProducerIdAndEpoch): KafkaErrorName | undefined {
   if (transaction === undefined || transaction.producerId !== identity.producerId) return 'INVALID_PRODUCER_ID_MAPPING'
   if (transaction.producerEpoch !== identity.producerEpoch) return 'PRODUCER_FENCED'
+  // A producer whose epoch cannot be bumped any further has to get a new producer id.
   return isEpochSpent(transaction) ? 'PRODUCER_FENCED' : undefined
 }
 
@@ -89,27 +93,29 @@ function decideAddPartitions(
   // Checked before the producer: while markers are being written, the request may use the producer id that the end of the
   // transaction assigned (TXN-23).
   const isEnding = transaction !== undefined && isPrepared(transaction)
-  const refusal = isEnding ? 'CONCURRENT_TRANSACTIONS' : producerRefusal(transaction, command)
-  if (transaction === undefined || refusal !== undefined) return answer(ticket, refusal ?? 'INVALID_PRODUCER_ID_MAPPING')
+  const error = isEnding ? 'CONCURRENT_TRANSACTIONS' : checkProducer(transaction, command)
+  if (transaction === undefined || error !== undefined) return replyWithoutChange(ticket, error ?? 'INVALID_PRODUCER_ID_MAPPING')
   const isOpen = transaction.status === 'Ongoing'
-  if (isOpen && hasAllPartitions(transaction.partitions, topics)) return answer(ticket, 'NONE')
-  const grown = next(transaction, {
+  if (isOpen && hasAllPartitions(transaction.partitions, topics)) return replyWithoutChange(ticket, 'NONE')
+  const extended = applyTransition(transaction, {
     status: 'Ongoing',
     partitions: withPartitions(isOpen ? transaction.partitions : noPartitions, topics),
     startMs: isOpen ? transaction.startMs : nowMs,
     lastUpdateMs: nowMs,
     clientVersion,
-    // With a new transaction the client shows that it knows its epoch, so the previous one is fenced for good.
+    // The previous epoch is remembered in case the client has missed the last bump. By starting a new transaction, the client shows that
+    // it knows its epoch, so the previous one is forgotten (-1).
     previousEpoch: isOpen ? transaction.previousEpoch : -1,
   })
-  return { facts: [{ transactionalId, transaction: grown }], replies: [replyTo(ticket, 'NONE')], timers: [], effects: [] }
+  return { facts: [{ transactionalId, transaction: extended }], replies: [replyTo(ticket, 'NONE')], timers: [], effects: [] }
 }
 
 /** TXN-20: may this producer write to these partitions now? */
 function decideVerify(transaction: Transaction | undefined, command: VerifyCommand): TransactionDecision {
-  const refusal = producerRefusal(transaction, command)
-  if (transaction === undefined || refusal !== undefined) return answer(command.ticket, refusal ?? 'INVALID_PRODUCER_ID_MAPPING')
-  if (isPrepared(transaction)) return answer(command.ticket, 'CONCURRENT_TRANSACTIONS')
+  const error = checkProducer(transaction, command)
+  if (transaction === undefined || error !== undefined)
+    return replyWithoutChange(command.ticket, error ?? 'INVALID_PRODUCER_ID_MAPPING')
+  if (isPrepared(transaction)) return replyWithoutChange(command.ticket, 'CONCURRENT_TRANSACTIONS')
   const isOpen = transaction.status === 'Ongoing'
   const errors = command.topics.flatMap(({ topic, partitions }) =>
     partitions.map(
@@ -117,14 +123,14 @@ function decideVerify(transaction: Transaction | undefined, command: VerifyComma
         isOpen && includesPartition(transaction.partitions, topic, partition) ? 'NONE' : 'TRANSACTION_ABORTABLE',
     ),
   )
-  return answer(command.ticket, errors)
+  return replyWithoutChange(command.ticket, errors)
 }
 
-/** Transactions that one run aborts, or ids that one run removes, at most; the next one goes on, soon. */
-const perRunMax = 1_000
-const nextRunMs = 20
+/** One periodic check aborts or removes at most this many transactions. If it reaches the limit, the next check follows shortly. */
+const itemsPerCheckMax = 1_000
+const followUpCheckDelayMs = 20
 
-/** TXN-13 */
+/** Aborts the transactions that have exceeded their timeout, and fences their producers (TXN-13). */
 function decideAbortTimedOut(state: TransactionsState, nowMs: number, settings: TransactionSettings): TransactionDecision {
   const facts: TransactionFact[] = []
   const effects: SendMarkers[] = []
@@ -133,41 +139,46 @@ function decideAbortTimedOut(state: TransactionsState, nowMs: number, settings: 
     const aborting = prepareFencedAbort(transaction, nowMs, transaction.producerEpoch)
     facts.push(...aborting.facts)
     effects.push(...aborting.effects)
-    if (facts.length >= perRunMax) break
+    if (facts.length >= itemsPerCheckMax) break
   }
   return {
     facts,
     effects,
     replies: [],
-    timers: [timeoutTimer(facts.length < perRunMax ? settings.timeoutCheckIntervalMs : nextRunMs)],
+    timers: [createTimeoutTimer(facts.length < itemsPerCheckMax ? settings.timeoutCheckIntervalMs : followUpCheckDelayMs)],
   }
 }
 
-/** TXN-14 */
+/** Removes the transactional ids that have been unused for transactional.id.expiration.ms (TXN-14). */
 function decideExpireIds(state: TransactionsState, nowMs: number, settings: TransactionSettings): TransactionDecision {
   const facts: TransactionFact[] = []
   for (const transaction of state.values()) {
     if (!isIdle(transaction) || transaction.lastUpdateMs + settings.transactionalIdExpirationMs > nowMs) continue
     facts.push({ transactionalId: transaction.transactionalId, transaction: undefined })
-    if (facts.length >= perRunMax) break
+    if (facts.length >= itemsPerCheckMax) break
   }
-  return { ...nothing, facts, timers: [expiryTimer(facts.length < perRunMax ? settings.expirationCheckIntervalMs : nextRunMs)] }
+  return {
+    ...emptyDecision,
+    facts,
+    timers: [createExpiryTimer(facts.length < itemsPerCheckMax ? settings.expirationCheckIntervalMs : followUpCheckDelayMs)],
+  }
 }
 
 const isIdle = ({ status }: Transaction): boolean =>
   status === 'Empty' || status === 'CompleteCommit' || status === 'CompleteAbort'
 
 /** TXN-15: transactions that were prepared when the coordinator moved get their markers again. */
-function afterLoading(state: TransactionsState, settings: TransactionSettings): TransactionDecision {
+function decideAfterLoading(state: TransactionsState, settings: TransactionSettings): TransactionDecision {
   const effects: SendMarkers[] = []
   for (const transaction of state.values()) if (isPrepared(transaction)) effects.push({ kind: 'send-markers', transaction })
   return {
-    ...nothing,
+    ...emptyDecision,
     effects,
-    timers: [timeoutTimer(settings.timeoutCheckIntervalMs), expiryTimer(settings.expirationCheckIntervalMs)],
+    timers: [createTimeoutTimer(settings.timeoutCheckIntervalMs), createExpiryTimer(settings.expirationCheckIntervalMs)],
   }
 }
 
-const timeoutTimer = (delayMs: number) => ({ key: 'abort-timed-out', delayMs, command: { kind: 'abort-timed-out' } }) as const
+const createTimeoutTimer = (delayMs: number) =>
+  ({ key: 'abort-timed-out', delayMs, command: { kind: 'abort-timed-out' } }) as const
 
-const expiryTimer = (delayMs: number) => ({ key: 'expire-ids', delayMs, command: { kind: 'expire-ids' } }) as const
+const createExpiryTimer = (delayMs: number) => ({ key: 'expire-ids', delayMs, command: { kind: 'expire-ids' } }) as const

@@ -1,10 +1,13 @@
 import type { Digest } from '../../../kafka/env/digest.ts'
 import { noChallenge, type ServerExchange, SignInRefused } from './exchange.ts'
 
-const refusal = 'Authentication failed: Invalid username or password'
+const invalidCredentialsMessage = 'Authentication failed: Invalid username or password'
 
-/** PLAIN (RFC 4616): `authzid NUL user NUL password`, checked against the users of the listener (SEC-05). */
-export function plainServer(passwordOf: (user: string) => string | undefined, digest: Digest): ServerExchange {
+/**
+ * The server side of SASL/PLAIN (RFC 4616, SEC-05). The client sends one message, `authzid NUL user NUL password`.
+ * A `SignInRefused` has the message for the client, the user name, and the exact reason, which only the broker's events show.
+ */
+export function plainServer(findPassword: (user: string) => string | undefined, digest: Digest): ServerExchange {
   return {
     next(message) {
       const parts = new TextDecoder().decode(message).split('\0')
@@ -13,10 +16,15 @@ export function plainServer(passwordOf: (user: string) => string | undefined, di
         throw new SignInRefused('Invalid SASL/PLAIN response: expected 3 tokens, got ' + parts.length, '', 'malformed message')
       if (user === '') throw new SignInRefused('Authentication failed: username not specified', '', 'no user name')
       if (password === '') throw new SignInRefused('Authentication failed: password not specified', user, 'no password')
-      const expected = passwordOf(user)
-      const isRight = isEqual(expected ?? '', password, digest)
-      if (expected === undefined || !isRight)
-        throw new SignInRefused(refusal, user, expected === undefined ? 'unknown user' : 'wrong password')
+      const expectedPassword = findPassword(user)
+      // The comparison also runs for an unknown user, so that the timing does not reveal which users exist.
+      const isPasswordCorrect = isEqualInConstantTime(expectedPassword ?? '', password, digest)
+      if (expectedPassword === undefined || !isPasswordCorrect)
+        throw new SignInRefused(
+          invalidCredentialsMessage,
+          user,
+          expectedPassword === undefined ? 'unknown user' : 'wrong password',
+        )
       if (authorizationId !== '' && authorizationId !== user)
         throw new SignInRefused(
           'Authentication failed: Client requested an authorization id that is different from username',
@@ -28,8 +36,8 @@ export function plainServer(passwordOf: (user: string) => string | undefined, di
   }
 }
 
-/** Compares hashes, so that neither length nor content shows in the time. */
-function isEqual(left: string, right: string, digest: Digest): boolean {
-  const hashOf = (text: string) => digest.hash('sha-256', new TextEncoder().encode(text))
-  return digest.equals(hashOf(left), hashOf(right))
+/** Compares hashes, so that the time taken reveals neither the length nor the content of the password. */
+function isEqualInConstantTime(left: string, right: string, digest: Digest): boolean {
+  const hashText = (text: string) => digest.hash('sha-256', new TextEncoder().encode(text))
+  return digest.equals(hashText(left), hashText(right))
 }

@@ -1,3 +1,6 @@
+// A replica moves to another log directory of its broker by being copied (KIP-113, REPL-18). The copy, in a `…-future` directory, is the
+// *future* log, and the original is the *current* log. The caller opens the future log, copies until it has caught up, and then promotes
+// it, which makes it the partition's log.
 import { assert } from '../../../kafka/base/assert.ts'
 import { isBusy } from '../../../kafka/env/disk.ts'
 import type { DirectoryFiles } from './directory-files.ts'
@@ -14,27 +17,28 @@ export interface PartitionIdentity {
   readonly topicId: string
 }
 
-/** What the future logs of a directory need from it. */
-interface FutureHost {
+/** What the future logs need from the log directory that contains them. */
+interface OwningDirectory {
   readonly path: string
   readonly files: DirectoryFiles
   readonly context: LogContext
+  /** Returns the unique part of a directory's name. */
   uniqueHex(): string
   /** Creates the partition's directory with its `partition.metadata`. */
   makePartitionDirectory(directory: string, identity: PartitionIdentity): void
-  /** All four checkpoints; durable when this returns. */
+  /** Writes the log directory's checkpoint files, which are durable when this returns. */
   writeCheckpoints(): void
   /** Renames the directory to `…-delete`; its files are removed soon. */
   discard(log: Log): void
 }
 
-/** REPL-18 (KIP-113): the `…-future` logs of one log directory. Each is a copy of a log in another directory. */
+/** The future logs of one log directory. */
 export class FutureLogs {
-  readonly #host: FutureHost
+  readonly #owner: OwningDirectory
   readonly #logs = new Map<string, Log>()
 
-  constructor(host: FutureHost) {
-    this.#host = host
+  constructor(owner: OwningDirectory) {
+    this.#owner = owner
   }
 
   all(): Iterable<Log> {
@@ -45,68 +49,83 @@ export class FutureLogs {
     return this.#logs.get(partitionDirectoryName(topic, partition))
   }
 
+  /** Registers a future log that was found on disk or has just been created. */
   found(log: Log): void {
     this.#logs.set(partitionDirectoryName(log.topic, log.partition), log)
   }
 
-  open(port: PartitionLog, config: LogConfigInput): Log {
-    const current = asLog(port)
-    const present = this.get(current.topic, current.partition)
-    if (present?.topicId === current.topicId) {
-      for (let end = agreedEnd(current, present); end < present.logEndOffset; end = agreedEnd(current, present)) {
-        present.truncateTo(end)
+  /** Returns the future log for a move. Resumes an existing one, unless it belongs to another topic of the same name. */
+  open(currentLog: PartitionLog, config: LogConfigInput): Log {
+    const current = asLog(currentLog)
+    const existingFuture = this.get(current.topic, current.partition)
+    if (existingFuture?.topicId === current.topicId) {
+      // The two logs may have diverged. Like a follower, truncate the future log until all of it agrees with the current log.
+      for (
+        let end = agreedEnd(current, existingFuture);
+        end < existingFuture.logEndOffset;
+        end = agreedEnd(current, existingFuture)
+      ) {
+        existingFuture.truncateTo(end)
       }
-      current.copying.begin(present, this.#host.files)
-      return present
+      // From now on, the current log remembers its truncations, so that the copy can repeat them.
+      current.copying.begin(existingFuture, this.#owner.files)
+      return existingFuture
     }
-    if (present !== undefined) this.delete(current.topic, current.partition)
+    if (existingFuture !== undefined) this.delete(current.topic, current.partition)
     return this.#create(current, config)
   }
 
   #create(current: Log, config: LogConfigInput): Log {
-    const { context, path } = this.#host
+    const { context, path } = this.#owner
     const { topic, partition, topicId } = current
-    const directory = `${path}/${suffixedDirectoryName(topic, partition, this.#host.uniqueHex(), '-future')}`
-    this.#host.makePartitionDirectory(directory, { topic, partition, topicId })
-    const nothing = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, wasClean: false, isNew: true }
-    // Records that are compacted during the copy count as dirty in it, because a part of them may have been copied before.
-    const fresh = { ...nothing, firstDirtyOffset: current.firstDirtyOffset }
-    const log = loadLog({ topic, partition, topicId, config, directory, ...fresh }, context)
+    const directory = `${path}/${suffixedDirectoryName(topic, partition, this.#owner.uniqueHex(), '-future')}`
+    this.#owner.makePartitionDirectory(directory, { topic, partition, topicId })
+    const emptyLogState = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, wasClean: false, isNew: true }
+    // The future log keeps the current log's first dirty offset of this moment. If the cleaner advances during the move, some of the
+    // records that it removes may already have been copied, so that range must stay dirty in the copy.
+    const initialState = { ...emptyLogState, firstDirtyOffset: current.firstDirtyOffset }
+    const log = loadLog({ topic, partition, topicId, config, directory, ...initialState }, context)
     current.copying.begin(log, context.files)
     this.found(log)
     return log
   }
 
-  copy(port: PartitionLog, maxBytes: number): number {
-    const current = asLog(port)
+  /** Copies about `maxBytes`. Returns the number of bytes copied, which is 0 once the future log has caught up. */
+  copy(currentLog: PartitionLog, maxBytes: number): number {
+    const current = asLog(currentLog)
     const future = this.get(current.topic, current.partition)
     assert(future !== undefined, 'a move has its future log')
     return copyStep(current, future, maxBytes)
   }
 
+  /** Starts to sync the copied records to disk, so that `promote` has little to wait for. */
   flushAhead(topic: string, partition: number): void {
     this.get(topic, partition)
       ?.segments.active.syncInBackground()
       .catch((error: unknown) => {
-        // An offline directory has reported its failure. A locked file is synced by `promote`.
+        // Two errors can be ignored: an offline directory has already reported its failure, and `promote` syncs a file that is locked now.
         if (!(error instanceof StorageFailure || isBusy(error))) throw error
       })
   }
 
-  /** The order matters: content and checkpoints are durable before the directory gets the name of the log. */
+  /**
+   * Makes the future log the partition's log. Its content and the checkpoints are made durable before its directory is renamed.
+   * `current` is omitted if only the future log is left, after a crash or the loss of a disk.
+   */
   promote(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): Log {
-    const { context, files, path } = this.#host
+    const { context, files, path } = this.#owner
     const { topic, partition, config } = spec
     const future = this.get(topic, partition)
     assert(future !== undefined, 'a move has its future log')
     const current = spec.current === undefined ? undefined : asLog(spec.current)
     assert(current === undefined || current.logEndOffset === future.logEndOffset, 'only a whole copy takes the place')
     if (current !== undefined) {
+      // Open the files first, so that a locked file cannot stop the next step halfway. `inherit` copies the epochs and the producer state.
       future.openFiles()
       future.inherit(current)
     }
     future.close()
-    this.#host.writeCheckpoints()
+    this.#owner.writeCheckpoints()
     const directory = `${path}/${partitionDirectoryName(topic, partition)}`
     files.renameDirectory(future.directory, directory)
     files.syncDirectory(path)
@@ -114,7 +133,8 @@ export class FutureLogs {
     const { topicId, recoveryPoint, logStartOffset, highWatermark, firstDirtyOffset } = future
     const offsets = { recoveryPoint, logStartOffset, highWatermark, firstDirtyOffset }
     const log = loadLog({ topic, partition, topicId, config, directory, ...offsets, wasClean: true, isNew: false }, context)
-    // The files do not show transactions that ended above the high watermark, nor an epoch without records.
+    // Take over the state that cannot be loaded from the files: transactions that ended above the high watermark, and leader epochs
+    // without records.
     if (current !== undefined) {
       log.producerStates = current.producerStates
       log.epochs.replaceWith(current.epochs.entries)
@@ -126,7 +146,7 @@ export class FutureLogs {
     const log = this.get(topic, partition)
     if (log === undefined) return
     this.#logs.delete(partitionDirectoryName(topic, partition))
-    this.#host.discard(log)
+    this.#owner.discard(log)
   }
 }
 

@@ -1,22 +1,21 @@
 import type { LogConfig } from '../log-config.ts'
 import type { Segment } from './segment.ts'
 
-/**
- * PROD-12: whether a new segment must begin before this batch. An empty segment is only replaced when the batch is out of its
- * range.
- */
+/** Whether the active segment must be rolled before this batch is appended (PROD-12). */
 export function mustRoll(
   active: Segment,
   batch: { readonly sizeBytes: number; readonly timestampMs: number; readonly lastOffset: number },
   config: LogConfig,
   nowMs: number,
 ): boolean {
+  // The indexes store offsets relative to the base offset, so an offset that is too far from it rolls even an empty segment.
   if (!active.canHold(batch.lastOffset)) return true
   if (active.sizeBytes === 0) return false
   if (active.sizeBytes + batch.sizeBytes > config.segmentBytes) return true
   if (active.isIndexFull(config.segmentIndexBytes)) return true
-  const firstMs = active.firstBatchTimestampMs() ?? -1
-  const ageMs = firstMs >= 0 ? batch.timestampMs - firstMs : nowMs - active.createdAtMs
+  // The age is measured by the timestamps of the batches. If the first batch has none (-1), the broker's clock is used.
+  const firstTimestampMs = active.firstBatchTimestampMs() ?? -1
+  const ageMs = firstTimestampMs >= 0 ? batch.timestampMs - firstTimestampMs : nowMs - active.createdAtMs
   return ageMs > rollAgeMs(config) - active.rollJitterMs
 }
 

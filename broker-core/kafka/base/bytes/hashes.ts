@@ -1,6 +1,7 @@
 /** The hash that Java clients use for keys: MurmurHash2 with their seed, as a signed 32-bit number. */
 export function murmur2(data: Uint8Array): number {
   const m = 0x5bd1e995
+  // Mix in the whole little-endian words of four bytes. `m`, `h` and `k` are named as in Kafka's `Utils.murmur2`.
   const wholeBytes = data.length & ~3
   let h = 0x9747b28c ^ data.length
   for (let i = 0; i < wholeBytes; i += 4) {
@@ -10,6 +11,7 @@ export function murmur2(data: Uint8Array): number {
     k ^= k >>> 24
     h = Math.imul(h, m) ^ Math.imul(k, m)
   }
+  // Mix in the last one to three bytes.
   const rest = data.length - wholeBytes
   if (rest === 3) h ^= (data[wholeBytes + 2] as number) << 16
   if (rest >= 2) h ^= (data[wholeBytes + 1] as number) << 8
@@ -33,12 +35,14 @@ export function crc32(bytes: Uint8Array, from = 0, to = bytes.length): number {
   return (sum ^ 0xffffffff) >>> 0
 }
 
+/** PRIME32_1 to PRIME32_5 of the xxHash specification. */
 const primes = [0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4eb2f, 0x165667b1] as const
 const rotate = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits))
 
 /** xxHash32 with seed 0, unsigned: the checksum of LZ4 frames. */
 export function xxh32(bytes: Uint8Array): number {
   const readWord = (at: number) => bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
+  // Each whole stripe of 16 bytes has one word for each of the four accumulators (lanes).
   const lanes = Int32Array.of(primes[0] + primes[1], primes[1], 0, -primes[0])
   let at = 0
   for (; at < (bytes.length & ~15); at += 4) {
@@ -46,9 +50,12 @@ export function xxh32(bytes: Uint8Array): number {
     lanes[lane] = Math.imul(rotate(lanes[lane]! + Math.imul(readWord(at), primes[1]), 13), primes[0])
   }
   const merged = rotate(lanes[0]!, 1) + rotate(lanes[1]!, 7) + rotate(lanes[2]!, 12) + rotate(lanes[3]!, 18)
+  // Input that is shorter than a stripe has not used the lanes.
   let hash = ((at === 0 ? primes[4] : merged) + bytes.length) | 0
+  // Mix in the remaining words, and then the remaining bytes.
   for (; at + 4 <= bytes.length; at += 4) hash = Math.imul(rotate(hash + Math.imul(readWord(at), primes[2]), 17), primes[3])
   for (; at < bytes.length; at++) hash = Math.imul(rotate(hash + Math.imul(bytes[at]!, primes[4]), 11), primes[0])
+  // The final mix (avalanche) lets each bit of the input affect all bits of the result.
   hash = Math.imul(hash ^ (hash >>> 15), primes[1])
   hash = Math.imul(hash ^ (hash >>> 13), primes[2])
   return (hash ^ (hash >>> 16)) >>> 0

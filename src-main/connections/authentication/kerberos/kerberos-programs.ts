@@ -1,5 +1,6 @@
-// The library takes its krb5.conf from the environment of the whole process, and cannot read a keytab on every system. So the system's
-// programs fetch these tickets, each with its own environment, and the library only finds them in the cache.
+// Fetches Kerberos tickets with the system's programs, such as kinit. The GSSAPI library that the app uses takes its krb5.conf from the
+// environment of the whole process, and cannot read a keytab on every system. A program can get its own environment, so it puts the
+// tickets into the ticket cache, and the library only has to find them there.
 import { execFile } from 'node:child_process'
 import { withUserPath } from '../../../base/process/child-processes.ts'
 import { KerberosError } from './kerberos-error.ts'
@@ -9,7 +10,9 @@ const timeoutMs = 15_000
 
 /** Null means the system's default. */
 export interface ProgramEnvironment {
+  /** The name of the ticket cache. */
   readonly cache: string | null
+  /** The path of krb5.conf. */
   readonly configFile: string | null
 }
 
@@ -46,7 +49,7 @@ export async function loginWithKeytab(keytab: string, principal: string, environ
 export interface ServiceTicket {
   /** The cache that has the ticket, which the configuration file may have chosen. */
   readonly cache: string | null
-  /** The name under which the cache has it. */
+  /** The service principal under which the ticket is stored in the cache. */
   readonly principal: string
 }
 
@@ -57,15 +60,19 @@ export async function fetchServiceTicket(
   environment: ProgramEnvironment,
 ): Promise<ServiceTicket> {
   const service = `${serviceName}/${host.toLowerCase()}`
-  const fetched = await run('kvno', ['-S', serviceName, '--', host], environment).catch(async (error: unknown) => {
+  const fetchOutput = await run('kvno', ['-S', serviceName, '--', host], environment).catch(async (error: unknown) => {
     if (!(error instanceof ProgramMissing)) throw error
-    return await run('kgetcred', ['--', service], environment).catch((other: unknown) => {
-      throw other instanceof ProgramMissing ? error : other
+    return await run('kgetcred', ['--', service], environment).catch((fallbackError: unknown) => {
+      // If both programs are missing, report the first.
+      throw fallbackError instanceof ProgramMissing ? error : fallbackError
     })
   })
-  const listed = await run('klist', [], environment)
+  const klistOutput = await run('klist', [], environment)
   return {
-    cache: /^\s*(?:Ticket|Credentials) cache: (.+)$/m.exec(listed)?.[1] ?? environment.cache,
-    principal: /^(\S+): kvno/.exec(fetched)?.[1] ?? listed.split(/\s+/).find(word => word.startsWith(`${service}@`)) ?? service,
+    // klist prints the cache's name in a line such as `Ticket cache: FILE:/tmp/krb5cc_1000`.
+    cache: /^\s*(?:Ticket|Credentials) cache: (.+)$/m.exec(klistOutput)?.[1] ?? environment.cache,
+    // kvno prints `kafka/host@REALM: kvno = 2`. After kgetcred, the principal is looked up in the output of klist.
+    principal:
+      /^(\S+): kvno/.exec(fetchOutput)?.[1] ?? klistOutput.split(/\s+/).find(word => word.startsWith(`${service}@`)) ?? service,
   }
 }

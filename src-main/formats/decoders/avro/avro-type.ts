@@ -4,7 +4,7 @@ import type { BytesLogical, NumberLogical } from './avro-logical.ts'
 export type AvroType = AvroPlain | AvroNumber | AvroBytes | AvroArray | AvroMap | AvroUnion | AvroNamed
 export type AvroNamed = AvroRecord | AvroEnum | AvroFixed
 
-/** Attributes that Avro does not define, and those of logical types. */
+/** The schema's custom attributes, which Avro does not define, and the attributes of logical types, such as `precision`. */
 export type AvroAttributes = Readonly<Record<string, unknown>>
 
 interface WithAttributes {
@@ -45,6 +45,7 @@ export interface AvroDefinition extends WithAttributes {
 }
 export interface AvroRecord extends AvroDefinition {
   readonly kind: 'record'
+  /** True if the schema's type is `error`, the kind of record that Avro protocols use for exceptions. */
   readonly isError: boolean
   /** Filled after the record has been registered by name, because its fields may refer to it. */
   readonly fields: readonly AvroField[]
@@ -55,12 +56,14 @@ export interface AvroField extends WithAttributes {
   readonly doc: string | undefined
   /** The default as written in the schema, if any. It is validated only on use, because many schemas have invalid defaults. */
   readonly fallback: unknown
+  /** The field's sort order, as written in the schema. */
   readonly order: unknown
   readonly aliases: readonly string[]
 }
 export interface AvroEnum extends AvroDefinition {
   readonly kind: 'enum'
   readonly symbols: readonly string[]
+  /** The enum's default symbol, which a reader uses for symbols that it does not know. */
   readonly fallback: string | undefined
 }
 export interface AvroFixed extends AvroDefinition {

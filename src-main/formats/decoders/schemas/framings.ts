@@ -2,6 +2,7 @@
 // - Confluent's prefix is a zero byte and a 4-byte id. `00 00 00 00 05 …` refers to schema 5, and the payload starts at position 5.
 // - Apicurio's prefix is the same, or has an 8-byte id. Apicurio has two kinds of ids: content ids and global ids (`hasGlobalIds`).
 // - Confluent's header `__value_schema_id` holds an id or a GUID. Apicurio has headers such as `apicurio.value.globalId`.
+// An "envelope" is what decoding remembers about a framing, so that an edited value can be encoded in the same way.
 import { dashedUuid } from '../../../base/hex.ts'
 import { glueHeaderBytes, hasGlueHeader } from '../../../contract/decoders.ts'
 import { type Envelope, envelopeHeaders, type EnvelopeId, findEnvelopePart } from '../../../contract/envelope.ts'

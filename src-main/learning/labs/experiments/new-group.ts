@@ -1,11 +1,13 @@
+// A lab experiment that shows where a consumer group starts to read. The user predicts the answer by picking one of the `choices`. `run`
+// then plays one of the `variants` on real brokers and reports its steps to the `stage`, and `conclude` names the correct choice.
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { joinLabGroup } from './members.ts'
 
 const topic = 'orders'
-const early = ['1', '2', '3'] as const
-const late = '4'
+const existingOrders = ['1', '2', '3'] as const
+const lateOrder = '4'
 
 interface Settings {
   readonly reset: 'latest' | 'earliest'
@@ -50,33 +52,44 @@ export const newGroup = experiment({
     const producer = stage.producer({ 'linger.ms': 0 })
     const log: string[] = []
     const received: string[] = []
-    const tiles = (values: readonly string[]) =>
+    // A picture has rows of tiles, one tile for each record. Order n is at offset n - 1.
+    const toTiles = (values: readonly string[]) =>
       values.map(text => ({ text, colour: Number(text) - 1, position: { topic, partition: 0, offset: Number(text) - 1 } }))
-    const picture = (): Picture => [
-      { label: 'Log', tiles: tiles(log) },
-      { label: 'Application', tiles: tiles(received) },
+    const drawPicture = (): Picture => [
+      { label: 'Log', tiles: toTiles(log) },
+      { label: 'Application', tiles: toTiles(received) },
     ]
-    const arrives = async (value: string) => {
+    const produceOrder = async (value: string) => {
       await producer.send({ topic, value })
       log.push(value)
-      stage.report({ actor: 'Customers', to: 'Log', text: `Order ${value}`, picture: picture() })
+      stage.report({ actor: 'Customers', to: 'Log', text: `Order ${value}`, picture: drawPicture() })
     }
-    for (const value of early) await arrives(value)
-    if (committed !== null) await commitBefore(stage, committed)
+    for (const value of existingOrders) await produceOrder(value)
+    if (committed !== null) await commitGroupOffset(stage, committed)
     const properties = { 'auto.offset.reset': reset, 'enable.auto.commit': false }
     const member = joinLabGroup(stage, 'Application', topic, properties, records => {
       for (const { value } of records) {
         received.push(value ?? '')
-        stage.report({ actor: 'Log', to: 'Application', text: `Receives order ${value ?? ''}`, tone: 'good', picture: picture() })
+        stage.report({
+          actor: 'Log',
+          to: 'Application',
+          text: `Receives order ${value ?? ''}`,
+          tone: 'good',
+          picture: drawPicture(),
+        })
       }
     })
-    const at = { topic, partition: 0 }
-    const start = await waitFor(stage, 'the start of reading', () =>
-      member.partitions().length === 1 ? member.consumer.position(at) : undefined,
+    const topicPartition = { topic, partition: 0 }
+    const startOffset = await waitFor(stage, 'the start of reading', () =>
+      member.partitions().length === 1 ? member.consumer.position(topicPartition) : undefined,
     )
-    stage.report({ actor: 'Application', text: `Starts at offset ${Math.min(start, early.length)}`, picture: picture() })
-    await arrives(late)
-    await waitFor(stage, 'order 4', () => received.includes(late) || undefined)
+    stage.report({
+      actor: 'Application',
+      text: `Starts at offset ${Math.min(startOffset, existingOrders.length)}`,
+      picture: drawPicture(),
+    })
+    await produceOrder(lateOrder)
+    await waitFor(stage, 'order 4', () => received.includes(lateOrder) || undefined)
     return received
   },
 
@@ -86,7 +99,8 @@ export const newGroup = experiment({
   },
 })
 
-async function commitBefore(stage: Stage, offset: number): Promise<void> {
+/** Commits an offset for the group that the application will join, as if it had consumed before. */
+async function commitGroupOffset(stage: Stage, offset: number): Promise<void> {
   const consumer = stage.consumer({ 'group.id': 'lab', 'enable.auto.commit': false })
   await consumer.commitSync([{ topic, partition: 0, offset }])
   await consumer.close()

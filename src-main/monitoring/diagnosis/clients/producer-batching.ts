@@ -16,8 +16,8 @@ import { listProducedTopics, roundRate } from './producer-costs.ts'
 const backToBackMs = 2
 /** The linger.ms that the hint suggests. */
 const lingerMs = 20
-const usualBatchBytes = 16_384
-/** The timing of a producer is judged only with this much evidence. */
+const defaultBatchBytes = 16_384
+/** The timing of a producer is judged only with this much evidence. An active second is one in which it has sent a request. */
 const timingEvidenceMin = { activeSeconds: 4, requestsPerSecond: 10, timedRequests: 16 }
 /** A synchronous producer sends at least this share of its requests right after the previous response. */
 const backToBackShareMin = 0.6
@@ -42,7 +42,8 @@ export const batching: Check = context =>
     if (sendMode === 'synchronous') return [describeOneAtATime(producer, context)]
     // Without knowing whether the producer waits, more linger could either help or harm, so nothing is suggested.
     if (sendMode === 'unknown') return []
-    const rateWithLinger = (requestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs
+    const rateWithLinger = (countRequestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs
+    // Even with linger, a batch is sent as soon as it is full.
     const expectedRate = Math.max(rateWithLinger, countFullBatchesPerSecond(producer))
     return wouldGainFromLinger(producer, expectedRate) ? [describeSmallBatches(producer, expectedRate, context)] : []
   })
@@ -74,9 +75,10 @@ function wouldGainFromLinger({ counts: { batches, records, requests } }: Produce
 }
 
 /** The maximum number of requests per linger period: one per broker, or with librdkafka one per partition. */
-function requestsPerLinger(client: ObservedClient, produced: readonly ProducedTopic[]): number {
+function countRequestsPerLinger(client: ObservedClient, produced: readonly ProducedTopic[]): number {
   const partitions = produced.reduce((sum, it) => sum + it.sample.partitions.length, 0)
   const library = identifyLibrary(client)?.library
+  // A producer is assumed to have one connection to each broker.
   const brokerCount = client.connections
   // If the library or the number of brokers is unknown, the higher limit is assumed.
   if (library === undefined || brokerCount === 0) return partitions
@@ -130,7 +132,7 @@ const isBackToBack = ({ createdMs, receivedMs, previousResponseMs }: FollowUp): 
 
 /** How many batches of the default size its records would fill per second. */
 const countFullBatchesPerSecond = ({ counts }: ProducerActivity): number =>
-  Math.ceil(perActiveSecond(counts.bytes) / usualBatchBytes)
+  Math.ceil(perActiveSecond(counts.bytes) / defaultBatchBytes)
 
 function describeOneAtATime(producer: ProducerActivity, { activity, clientOf }: ClientContext): Draft {
   const { requests } = producer.counts

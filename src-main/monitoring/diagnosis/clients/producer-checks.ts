@@ -1,5 +1,6 @@
 // Checks for producer settings that lose or duplicate records: weak acks, no idempotence, and timestamps that expire at once.
 // Each check goes through what each client has produced to each topic, as the brokers observed it, and returns drafts of findings.
+// A row is what one client has produced to one topic. An application is a set of clients, such as the producers of one process.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'

@@ -1,4 +1,5 @@
-// Cheap filters that pick the groups that are worth diagnosing. A group that passes none of them cannot have findings.
+// Cheap filters that pick the consumer groups that are worth diagnosing. A group that passes none of them cannot have findings.
+// The sampler polls a cluster's offsets and groups, and a sample is what one poll has learned about a group.
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { knownRecords } from '../../../contract/lag.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
@@ -39,13 +40,14 @@ function isLate(sampler: Sampler, group: string, { lag, lagMs }: GroupLag): bool
   return lagMs >= (isSampledInTurns ? fallingBehindLagMs : lateMs)
 }
 
-/** In a large cluster, only a rebalance that is recent enough to be one of a series counts. */
+/** Whether the group has rebalanced. In a large cluster, a rebalance counts only if it is within `churnWindowMs` of the last sample. */
 function hasRebalanced(sampler: Sampler, group: string, { asOfMs }: GroupLag): boolean {
   const rebalancedMs = sampler.recentRebalances(group)?.at(-1)?.atMs
   if (rebalancedMs === undefined) return false
   return !isLargeCluster(sampler) || rebalancedMs > (asOfMs ?? 0) - churnWindowMs
 }
 
+/** Whether the group's offsets, or those of one of its partitions, could not be read in the last poll. */
 export const isIncomplete = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
 
 /** Whether a committed offset is outside its log: the records were deleted, or the offset is past the end. */
@@ -57,6 +59,7 @@ export function findGroupsWithMemberIssues(activity: ClientActivity | undefined)
   const { asOfMs, members, commits } = activity
   const committingGroups = new Set(commits.map(it => it.groupId))
   const membersWithIssues = members.filter(member => {
+    // `end` is set once the member is no longer in its group.
     if (member.end !== null) return asOfMs - member.end.atMs < recentlyLeftMs
     const isQuiet = member.disconnectedMs !== null || asOfMs - member.lastMs > quietMs
     const hasNeverCommitted = !committingGroups.has(member.groupId) && asOfMs - member.firstMs > firstCommitWithinMs

@@ -9,25 +9,32 @@ import { fillHighestSeries, type LagUnit } from './lag-lines.ts'
 import styles from './lag.module.css'
 
 const words = texts.lagPage
-const apartMinPx = 72
+const separateChartMinPx = 72
+/** Of separate charts, only the last has the time axis and the marks, which make it this much taller. */
+const axisPx = 28
+/** The height that is set aside for that axis before the rest is divided among the charts. */
+const axisReservePx = 30
 
 interface LagChartsProps {
+  /** One line of lag for each group. */
   readonly series: readonly ChartSeries[]
+  /** Events to mark on the time axis. */
   readonly marks: readonly ChartMark[]
   readonly range: TimeRange
   readonly unit: LagUnit
   /** Whether each group gets its own chart and scale. */
   readonly isApart: boolean
   readonly onZoom: (zoom: TimeRange | null) => void
+  /** Called with the time that the user has clicked in a chart. */
   readonly onOpen: (atMs: number) => void
 }
 
-/** The lag charts, which fill the page's remaining height. */
+/** Shows lag over time, in one combined chart or in one for each group. The charts fill the page's remaining height. */
 export function LagCharts({ series, marks, range, unit, isApart, onZoom, onOpen }: LagChartsProps) {
   const [box, heightPx] = useHeight()
-  const together = useMemo(() => fillHighestSeries(series, range), [series, range])
-  const apart = useMemo(() => series.map(one => ({ one, alone: [{ ...one, isArea: true }] })), [series])
-  const shared = {
+  const combinedSeries = useMemo(() => fillHighestSeries(series, range), [series, range])
+  const separateCharts = useMemo(() => series.map(line => ({ line, areaSeries: [{ ...line, isArea: true }] })), [series])
+  const commonProps = {
     range,
     onOpen,
     onZoom,
@@ -35,29 +42,31 @@ export function LagCharts({ series, marks, range, unit, isApart, onZoom, onOpen 
     openHint: texts.lag.openHint,
     unit: unit === 'count' ? ('number' as const) : ('milliseconds' as const),
   }
-  const eachPx = Math.max(apartMinPx, Math.floor((heightPx - 30) / Math.max(1, series.length)))
+  const separateChartPx = Math.max(separateChartMinPx, Math.floor((heightPx - axisReservePx) / Math.max(1, series.length)))
   return (
     <div ref={box} className={styles.plot}>
       {isApart
-        ? apart.map(({ one, alone }, at) => (
-            <div key={one.id} className={styles.apart}>
-              <h3 className="cut" style={{ color: one.colour }} title={one.name}>
-                {one.name}
+        ? separateCharts.map(({ line, areaSeries }, index) => (
+            <div key={line.id} className={styles.apart}>
+              <h3 className="cut" style={{ color: line.colour }} title={line.name}>
+                {line.name}
               </h3>
               <TimeChart
-                {...shared}
-                {...(at === apart.length - 1 ? { marks, heightPx: eachPx + 28 } : { hasTimes: false, heightPx: eachPx })}
-                label={words.chartOf(one.name)}
-                series={alone}
+                {...commonProps}
+                {...(index === separateCharts.length - 1
+                  ? { marks, heightPx: separateChartPx + axisPx }
+                  : { hasTimes: false, heightPx: separateChartPx })}
+                label={words.chartOf(line.name)}
+                series={areaSeries}
               />
             </div>
           ))
         : heightPx > 0 && (
             <TimeChart
-              {...shared}
+              {...commonProps}
               marks={marks}
               label={words.chart}
-              series={together}
+              series={combinedSeries}
               heightPx={heightPx}
               unitText={words.unitTexts[unit]}
             />

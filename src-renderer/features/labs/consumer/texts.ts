@@ -1,15 +1,17 @@
+// UI text for the consumer lab, in which the user adds, pauses and kills the members of a real group, and watches it rebalance.
 import type { TimedConsumerLabEvent, LabMemberView, RebalanceEffects } from '../../../../src-main/contract/views/lab-consumer.ts'
 import type { labCommits } from '../../../../src-main/contract/limits.ts'
 import { plural } from '../../../../src-main/shared/text/numbers.ts'
 
 export const labMemberName = (member: number): string => `m${member}`
 
-/** Kafka's defaults for the two timeouts that the lab shortens. Both are documented in the group rules and in ConsumerConfig. */
-const defaults = { session: 'Kafka’s default is 45 s.', poll: 'Kafka’s default is 5 minutes.' }
+/** The lab shortens session.timeout.ms and max.poll.interval.ms, so the texts that mention them add Kafka's default. */
+const defaultNotes = { session: 'Kafka’s default is 45 s.', poll: 'Kafka’s default is 5 minutes.' }
 
-const seconds = (ms: number): string => `${ms < 10_000 ? (ms / 1_000).toFixed(1).replace('.0', '') : Math.round(ms / 1_000)} s`
+const formatSeconds = (ms: number): string =>
+  `${ms < 10_000 ? (ms / 1_000).toFixed(1).replace('.0', '') : Math.round(ms / 1_000)} s`
 
-/** Shorter gaps are invisible in the strips. */
+/** A partition that is unassigned for less time than this shows no gap in the assignment history. */
 const noticeableMs = 100
 
 export const texts = {
@@ -34,7 +36,7 @@ export const texts = {
   topic: 'Assignment history',
   lag: 'Lag',
   allBehind: 'Total lag',
-  gap: seconds,
+  gap: formatSeconds,
   now: 'now',
   minuteAgo: '1 min ago',
   strip: (partition: number, lag: number, member: number | null) =>
@@ -52,6 +54,7 @@ export const texts = {
   missed: 'Skipped',
   history: 'Earlier events',
 
+  /** Each action has a label and a hint. */
   actions: {
     pause: ['Pause', 'Stops polling, but keeps sending heartbeats'],
     resume: ['Resume', 'Resumes polling'],
@@ -61,7 +64,7 @@ export const texts = {
     kill: ['Kill', 'Crashes without leaving the group'],
     start: ['Restart', 'With the same name'],
   },
-  generation: { classic: (of: number) => `generation ${of}`, consumer: (of: number) => `epoch ${of}` },
+  generation: { classic: (generation: number) => `generation ${generation}`, consumer: (epoch: number) => `epoch ${epoch}` },
   actionsOf: (member: number) => `Actions for ${labMemberName(member)}`,
   again: 'Restart',
   ended: {
@@ -72,18 +75,19 @@ export const texts = {
 
 /** Returns the status line below a member's name. */
 export function describeMemberState({ state, isSlow, partitions, givenUpAtMs }: LabMemberView, nowMs: number): string {
-  const left = Math.ceil(((givenUpAtMs ?? nowMs) - nowMs) / 1_000)
+  // The time until the group removes a member that has stopped taking part.
+  const secondsLeft = Math.ceil(((givenUpAtMs ?? nowMs) - nowMs) / 1_000)
   switch (state) {
     case 'joining':
       return 'joining'
     case 'stopping':
       return 'finishing its work'
     case 'paused':
-      return left > 0 ? `paused · leaves in ${left} s` : 'paused · has left'
+      return secondsLeft > 0 ? `paused · leaves in ${secondsLeft} s` : 'paused · has left'
     case 'stopped':
-      return left > 0 ? `stopped · kept for ${left} s` : 'stopped'
+      return secondsLeft > 0 ? `stopped · kept for ${secondsLeft} s` : 'stopped'
     case 'killed':
-      return left > 0 ? `killed · expires in ${left} s` : 'killed'
+      return secondsLeft > 0 ? `killed · expires in ${secondsLeft} s` : 'killed'
     case 'running':
       if (partitions.length === 0) return 'idle'
       return isSlow ? 'slow' : 'consuming'
@@ -91,32 +95,32 @@ export function describeMemberState({ state, isSlow, partitions, givenUpAtMs }: 
 }
 
 /** Describes one event and its cause. */
-export function describeEvent(news: TimedConsumerLabEvent): string {
-  if (news.kind === 'shared') return describeRebalance(news)
-  if (news.kind === 'repeated')
-    return `${plural(news.records, 'record')} processed again: ${news.records === 1 ? 'it was' : 'they were'} not committed yet.`
-  if (news.kind === 'missed')
-    return `${plural(news.records, 'record')} skipped: committed before ${news.records === 1 ? 'it was' : 'they were'} processed.`
-  if (news.kind === 'late')
-    return `${plural(news.records, 'skipped record')} processed after all, by a member that had lost the partition.`
-  const name = labMemberName(news.member)
-  switch (news.kind) {
+export function describeEvent(event: TimedConsumerLabEvent): string {
+  if (event.kind === 'shared') return describeRebalance(event)
+  if (event.kind === 'repeated')
+    return `${plural(event.records, 'record')} processed again: ${event.records === 1 ? 'it was' : 'they were'} not committed yet.`
+  if (event.kind === 'missed')
+    return `${plural(event.records, 'record')} skipped: committed before ${event.records === 1 ? 'it was' : 'they were'} processed.`
+  if (event.kind === 'late')
+    return `${plural(event.records, 'skipped record')} processed after all, by a member that had lost the partition.`
+  const name = labMemberName(event.member)
+  switch (event.kind) {
     case 'joined':
       return `${name} joined the group.`
     case 'left':
       return `${name} left the group, which reassigns its partitions immediately.`
     case 'killed':
-      return `${name} was killed. The group does not know yet: it waits ${seconds(news.limitMs)} for a heartbeat. ${defaults.session}`
+      return `${name} was killed. The group does not know yet: it waits ${formatSeconds(event.limitMs)} for a heartbeat. ${defaultNotes.session}`
     case 'stoppedForNow':
-      return `${name} stopped. It is a static member, so the group keeps its partitions for ${seconds(news.limitMs)}. ${defaults.session}`
+      return `${name} stopped. It is a static member, so the group keeps its partitions for ${formatSeconds(event.limitMs)}. ${defaultNotes.session}`
     case 'noticed':
-      return `The group removed ${name} after ${seconds(news.afterMs)}, when its session timed out.`
+      return `The group removed ${name} after ${formatSeconds(event.afterMs)}, when its session timed out.`
     case 'returned':
       return `${name} restarted.`
     case 'paused':
-      return `${name} stopped polling. It still sends heartbeats, so it keeps its partitions for ${seconds(news.limitMs)}. ${defaults.poll}`
+      return `${name} stopped polling. It still sends heartbeats, so it keeps its partitions for ${formatSeconds(event.limitMs)}. ${defaultNotes.poll}`
     case 'absent':
-      return `${name} had not polled for ${seconds(news.limitMs)}, so it left the group.`
+      return `${name} had not polled for ${formatSeconds(event.limitMs)}, so it left the group.`
     case 'resumed':
       return `${name} resumed polling.`
     case 'slowed':
@@ -128,17 +132,21 @@ export function describeEvent(news: TimedConsumerLabEvent): string {
   }
 }
 
+/**
+ * The counts are of partitions, except `idle`, which counts members. `moved` partitions got another owner, and `unread` of those were
+ * noticeably unassigned, for up to `gapMs`. `interrupted` partitions returned to the same owner, after up to `pauseMs`.
+ */
 function describeRebalance({ isFirst, moved, unread, interrupted, gapMs, pauseMs, idle }: RebalanceEffects): string {
-  const rest = idle === 0 ? '' : ` ${plural(idle, 'member')} got no partition: each partition has only one owner.`
-  if (isFirst) return `The partitions were assigned.${rest}`
+  const idleNote = idle === 0 ? '' : ` ${plural(idle, 'member')} got no partition: each partition has only one owner.`
+  if (isFirst) return `The partitions were assigned.${idleNote}`
   if (moved === 0)
-    return `Nothing moved: ${plural(interrupted, 'partition')} stopped for ${seconds(pauseMs)}, and resumed with the same member.${rest}`
-  const which = moved === 1 ? 'it' : unread === moved ? 'them' : `${unread} of them`
-  const gap = unread === 0 ? '' : `, and no member consumed ${which} for ${seconds(gapMs)}`
-  const pause = pauseMs < noticeableMs ? 'less than 0.1 s' : seconds(pauseMs)
-  const others =
+    return `Nothing moved: ${plural(interrupted, 'partition')} stopped for ${formatSeconds(pauseMs)}, and resumed with the same member.${idleNote}`
+  const unreadPartitionsText = moved === 1 ? 'it' : unread === moved ? 'them' : `${unread} of them`
+  const gapNote = unread === 0 ? '' : `, and no member consumed ${unreadPartitionsText} for ${formatSeconds(gapMs)}`
+  const pauseText = pauseMs < noticeableMs ? 'less than 0.1 s' : formatSeconds(pauseMs)
+  const othersNote =
     interrupted === 0
       ? 'The others were consumed without interruption.'
-      : `${interrupted} more stopped for ${pause}, although they kept their owner.`
-  return `${plural(moved, 'partition')} moved${gap}. ${others}${rest}`
+      : `${interrupted} more stopped for ${pauseText}, although they kept their owner.`
+  return `${plural(moved, 'partition')} moved${gapNote}. ${othersNote}${idleNote}`
 }

@@ -20,6 +20,7 @@ import { isNumericField } from './shown-rows.ts'
  */
 
 interface TableContent {
+  /** A summary of the loaded rows: their first fields, the widths that they need, and whether any has a key or headers. */
   readonly profile: ColumnProfile
   readonly formats: RowFormats
   /** The stored columns, followed by the temporary ones. */
@@ -30,7 +31,9 @@ interface TableContent {
 }
 
 interface TableSpace {
+  /** The columns that the user has resized (`widths`), hidden, or switched on (`chosen`). */
   readonly layout: ColumnLayout
+  /** The width of the table. */
   readonly roomPx: number
   readonly isShortTime: boolean
 }
@@ -183,14 +186,16 @@ function pickFields(fields: readonly FirstField[], { layout, roomPx }: TableSpac
   const visibleMandatoryFields = mandatoryFields.filter(field => !layout.hidden.includes(toColumnId(field)))
   const mandatoryPx = sum(visibleMandatoryFields.map(field => field.widthPx))
   const availablePx = fieldSpace.remainingPx - mandatoryPx
+  // Take the larger of two counts: the fields that fit while the value keeps its share of the width, and the few that fit if the value
+  // gets only its minimum and the headers column is dropped.
   const valueReservePx = Math.max(0, roomPx * valueShare - defaultWidths.value)
-  const countBesideValue = fittingFields(optionalFields, availablePx - valueReservePx).length
-  const countWithoutHeaders = Math.min(
+  const countThatSparesValue = fittingFields(optionalFields, availablePx - valueReservePx).length
+  const countThatReplacesHeaders = Math.min(
     fieldsBeforeHeaders,
     fittingFields(optionalFields, availablePx + fieldSpace.reclaimableHeadersPx).length,
   )
-  // Without any field, the value would be shown as the first few characters of its JSON.
+  // Show at least one field. Otherwise, all that is visible of a value would be the first few characters of its JSON.
   const minCount = fieldSpace.hasOtherFields || mandatoryPx > 0 ? 0 : 1
-  const pickedOptionalFields = optionalFields.slice(0, Math.max(countBesideValue, countWithoutHeaders, minCount))
+  const pickedOptionalFields = optionalFields.slice(0, Math.max(countThatSparesValue, countThatReplacesHeaders, minCount))
   return fields.filter(field => mandatoryFields.includes(field) || pickedOptionalFields.includes(field))
 }

@@ -6,8 +6,12 @@ import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 /** The most paths that are offered. */
 const pathsMax = 24
 
-/** The paths that can become columns: fields of the JSON value, as far as it is loaded and with outer ones first, and headers. */
+/**
+ * Lists what a row's menu offers to add as a column of the message table: the fields of the JSON value, outer ones first, and then the
+ * headers. If the value is truncated, only the fields in its loaded part are listed.
+ */
 export function columnPaths({ value, headers }: RecordRow): string[] {
+  // A path's steps are the names and indexes that lead to the field, such as `customer` and `id`.
   const fields = listFieldPaths(value?.text ?? '').toSorted((a, b) => a.steps.length - b.steps.length)
   const paths = [...fields.map(({ steps }) => formatPath(steps)), ...headers.map(({ name }) => `header:${name}`)]
   return [...new Set(paths)].slice(0, pathsMax)

@@ -1,3 +1,5 @@
+// Forecasts what retention and compaction would remove from a log: with the topic's settings `now`, and with what-if settings that the user
+// has `tried`. Forecasting a compaction *pass* means reading the log. A large log gets an estimate until the user starts *counting*.
 import type { GroupLoss } from '../../../../src-main/contract/views/forecast.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { formatBytes, formatDuration } from '../../../../src-main/shared/text/numbers.ts'
@@ -35,13 +37,14 @@ export function ForecastComparison({ forecasts }: { readonly forecasts: Forecast
           ))}
         </tbody>
       </table>
-      {counting !== null && <PassProgress pass={slower(pass, triedPass)} counting={counting} />}
+      {counting !== null && <PassProgress pass={pickSlowerPass(pass, triedPass)} counting={counting} />}
       {failure !== undefined && <FailureText failure={failure} />}
       <AffectedGroups groups={(tried ?? now).deletion.groups} pass={(tried === null ? pass : triedPass).result} />
     </div>
   )
 }
 
+/** The values are for the current settings and, at index 1, for the what-if settings. */
 const Row = ({ row: { key, values, isWorse } }: { readonly row: ComparedRow }) => (
   <tr title={words.hints[key]}>
     <td>{words.rows[key]}</td>
@@ -54,7 +57,9 @@ const Row = ({ row: { key, values, isWorse } }: { readonly row: ComparedRow }) =
 )
 
 interface AffectedGroupsProps {
+  /** The groups that would lose unconsumed records to retention. */
   readonly groups: readonly GroupLoss[]
+  /** An object once the forecast of the compaction is complete, unless there is nothing to compact. */
   readonly pass: PassResult
 }
 
@@ -67,9 +72,9 @@ const AffectedGroups = ({ groups, pass }: AffectedGroupsProps) => (
 )
 
 /** Returns the pass with more bytes left to read. */
-const slower = (one: Pass, other: Pass): Pass => (leftBytes(other) > leftBytes(one) ? other : one)
+const pickSlowerPass = (one: Pass, other: Pass): Pass => (countUnreadBytes(other) > countUnreadBytes(one) ? other : one)
 
-function leftBytes({ result, progress }: Pass): number {
+function countUnreadBytes({ result, progress }: Pass): number {
   if (result !== undefined) return 0
   return progress === undefined ? Infinity : progress.totalBytes - progress.readBytes
 }
@@ -85,17 +90,17 @@ function PassProgress({ pass: { result, progress }, counting: { isCounting, star
   const { readBytes, totalBytes, tookMs = 0 } = progress ?? { readBytes: 0, totalBytes: 0 }
   const share = readBytes / Math.max(1, totalBytes)
   const leftMs = readBytes === 0 ? null : (tookMs * (totalBytes - readBytes)) / readBytes
-  const left = leftMs === null ? '' : formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
+  const timeLeftText = leftMs === null ? '' : formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
   return (
     <div className={styles.counting}>
       <p className="muted" role="status">
         {isCounting
-          ? texts.counting.running(share, left)
+          ? texts.counting.running(share, timeLeftText)
           : texts.counting.estimated(formatBytes(readBytes), formatBytes(totalBytes))}
       </p>
       {isCounting && <ProgressBar name={texts.counting.name} share={share} className={styles.countingBar} />}
       <Button onClick={isCounting ? cancel : start} title={isCounting ? undefined : texts.counting.startHint}>
-        {isCounting ? texts.counting.cancel : texts.counting.start(left)}
+        {isCounting ? texts.counting.cancel : texts.counting.start(timeLeftText)}
       </Button>
     </div>
   )

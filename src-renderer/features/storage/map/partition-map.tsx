@@ -1,3 +1,6 @@
+// The storage map of a partition: its files as a zoomable strip of bytes, with a row (layer) each for segments, batches, records and
+// their fields. A *part* is what can be selected: the partition, a segment, a batch or a record. A *view* is a range of bytes: `view` is
+// the visible one, and `whole` covers the partition. Zooming multiplies the view's width by a factor, so a factor below 1 zooms in.
 import { Maximize2, ZoomIn, ZoomOut } from 'lucide-react'
 import {
   useLayoutEffect,
@@ -37,9 +40,13 @@ const words = texts.map
 export interface PartitionMapProps {
   readonly replica: Replica
   readonly storage: PartitionStorage
+  /** The selected part. */
   readonly part: StoragePart
+  /** How the broker found the offset or time that the user last looked up. The map highlights the bytes that it scanned. */
   readonly seek: SeekExplanation | null
+  /** Set if the user came from the map of the whole topic, so that the zoom can continue from there. */
   readonly entry: MapEntryPoint | null
+  /** Selects a part. */
   readonly onPart: (part: StoragePart) => void
   /** Returns to the whole topic. */
   readonly onOut: () => void
@@ -55,17 +62,19 @@ export interface PartitionMapProps {
 export function PartitionMap(props: PartitionMapProps) {
   const { replica, storage, part, seek, legend } = props
   const [box, widthPx] = useWidth()
-  const items = useMemo(() => segmentItems(storage), [storage])
+  const items = useMemo(() => layOutSegments(storage), [storage])
   const strip = useStripView(items)
   const { view, whole } = strip
   const { layers, batches, bytes } = useMapLayers({ replica, storage, items, part }, view, widthPx)
   const { partition, broker } = part
-  const path = useMemo(
+  const seekPath = useMemo(
     () => computeSeekPath(layers, toPartitionPart({ partition, broker }), seek),
     [layers, partition, broker, seek],
   )
-  const map = useMapView(strip, { layers, path, ...props })
+  // `map` moves the view, with (`glide`) or without (`move`) animation, and keeps it in sync with the selection.
+  const map = useMapView(strip, { layers, path: seekPath, ...props })
   const timeZone = useTimeZone()
+  // Hit testing uses this to find what is under the pointer.
   const rendered = {
     layers,
     loaded: batches.loaded,
@@ -90,7 +99,7 @@ export function PartitionMap(props: PartitionMapProps) {
           aria-valuemax={storage.segments.length}
           aria-valuenow={storage.segments.findIndex(({ baseOffset }) => baseOffset === part.segment) + 1}
           aria-valuetext={pathToPart(part).map(formatStoragePart).join(', ')}
-          onKeyDown={event => onKey(event, { ...props, layers, view, whole, map })}
+          onKeyDown={event => handleKey(event, { ...props, layers, view, whole, map })}
           {...pointer.handlers}
         >
           <Picture
@@ -99,7 +108,7 @@ export function PartitionMap(props: PartitionMapProps) {
             bytes={bytes}
             view={view}
             part={part}
-            seek={path}
+            seek={seekPath}
             widthPx={widthPx}
             hovered={pointer.hovered}
           />
@@ -114,14 +123,16 @@ export function PartitionMap(props: PartitionMapProps) {
         </span>
         <ZoomButtons
           isZoomed={strip.isZoomed}
-          onZoom={factor => map.glide(factor === 0 ? whole : zoomView(view, whole, factor))}
+          onZoom={factor => map.glide(zoomView(view, whole, factor))}
+          onShowWhole={() => map.glide(whole)}
         />
       </div>
     </div>
   )
 }
 
-const segmentItems = ({ segments }: PartitionStorage): StripItem[] =>
+/** Places the segments side by side from byte 0, each coloured by its state. */
+const layOutSegments = ({ segments }: PartitionStorage): StripItem[] =>
   layoutItems(
     0,
     segments.map(({ sizeBytes, state }) => ({ size: sizeBytes, tone: state })),
@@ -136,8 +147,9 @@ function Picture({ layers, batches, bytes, view, part, hovered, seek, widthPx }:
   const canvas = useRef<HTMLCanvasElement>(null)
   const theme = useTheme()
   const selected = useMemo(() => {
-    const [, ...inside] = pathToPart(part)
-    return inside.map(one => findItemOfPart(layers, one))
+    // The path leads from the partition, which has no item, down to the selected part.
+    const [, ...enclosedParts] = pathToPart(part)
+    return enclosedParts.map(enclosedPart => findItemOfPart(layers, enclosedPart))
   }, [layers, part])
   useLayoutEffect(() => {
     const paint = prepareCanvas(canvas.current)
@@ -155,7 +167,7 @@ interface KeyContext extends Pick<PartitionMapProps, 'part' | 'onPart' | 'onOut'
   readonly map: ReturnType<typeof useMapView>
 }
 
-const steps: Readonly<Record<string, number>> = {
+const stepsByKey: Readonly<Record<string, number>> = {
   ArrowLeft: -1,
   ArrowRight: 1,
   PageUp: -10,
@@ -165,16 +177,16 @@ const steps: Readonly<Record<string, number>> = {
 }
 
 /** Left and right move within a level. Down and up move into and out of the selected part. */
-function onKey(event: KeyboardEvent, { layers, part, view, whole, map, onPart, onOut }: KeyContext): void {
+function handleKey(event: KeyboardEvent, { layers, part, view, whole, map, onPart, onOut }: KeyContext): void {
   if (event.ctrlKey || event.metaKey || event.altKey) return
   const { key } = event
-  const step = steps[key]
+  const step = stepsByKey[key]
   if (step !== undefined) map.step(adjacentPart(layers, part, step))
   else if (key === 'Enter' || key === 'ArrowDown') onPart(firstChildPart(layers, part) ?? part)
   else if (key === 'Escape' || key === 'ArrowUp' || key === 'Backspace') {
-    const outer = parentPart(part)
-    if (outer === undefined) onOut()
-    else onPart(outer)
+    const parent = parentPart(part)
+    if (parent === undefined) onOut()
+    else onPart(parent)
   } else if (key === '+' || key === '=') map.glide(zoomView(view, whole, 0.5))
   else if (key === '-') map.glide(zoomView(view, whole, 2))
   else if (key === '0') map.glide(whole)
@@ -200,8 +212,13 @@ const RowNames = () => (
   </div>
 )
 
-/** `onZoom(0)` shows the whole partition. */
-const ZoomButtons = ({ isZoomed, onZoom }: { readonly isZoomed: boolean; readonly onZoom: (factor: number) => void }) => (
+interface ZoomButtonsProps {
+  readonly isZoomed: boolean
+  readonly onZoom: (factor: number) => void
+  readonly onShowWhole: () => void
+}
+
+const ZoomButtons = ({ isZoomed, onZoom, onShowWhole }: ZoomButtonsProps) => (
   <span className={styles.zoom}>
     <IconButton label={texts.strip.zoomOut} disabled={!isZoomed} onClick={() => onZoom(2)}>
       <ZoomOut aria-hidden />
@@ -209,7 +226,7 @@ const ZoomButtons = ({ isZoomed, onZoom }: { readonly isZoomed: boolean; readonl
     <IconButton label={texts.strip.zoomIn} onClick={() => onZoom(0.5)}>
       <ZoomIn aria-hidden />
     </IconButton>
-    <IconButton label={texts.strip.all} disabled={!isZoomed} onClick={() => onZoom(0)}>
+    <IconButton label={texts.strip.all} disabled={!isZoomed} onClick={() => onShowWhole()}>
       <Maximize2 aria-hidden />
     </IconButton>
   </span>
@@ -239,32 +256,32 @@ function usePointer(box: RefObject<HTMLDivElement | null>, { rendered, whole, ma
     widthPx,
     range: () => view,
     pan: (from, bytes) => move(panView(from, whole, bytes)),
-    // When fully zoomed out, the wheel scrolls the page as usual, and only a pinch leaves the partition.
+    // When fully zoomed out, only a pinch leaves the partition. For the wheel, this returns false, so that the page scrolls as usual.
     zoom: (factor, around, isPinch) => {
-      const isAllAndOut = view.to - view.from >= whole.to - whole.from && factor > 1
-      if (!isAllAndOut) move(zoomView(view, whole, factor, around))
+      const zoomsOutOfWhole = view.to - view.from >= whole.to - whole.from && factor > 1
+      if (!zoomsOutOfWhole) move(zoomView(view, whole, factor, around))
       else if (isPinch) onOut()
-      return !isAllAndOut || isPinch
+      return !zoomsOutOfWhole || isPinch
     },
-    onHover: point => setHovered(point === null ? null : tipAt(rendered, point)),
+    onHover: point => setHovered(point === null ? null : findHoveredItem(rendered, point)),
     onClick: point => {
-      const found = hitTest(rendered, point)
-      if (found?.part !== undefined) map.select(found.part)
-      else if (found !== undefined)
+      const hit = hitTest(rendered, point)
+      if (hit?.part !== undefined) map.select(hit.part)
+      else if (hit !== undefined)
         map.glide(zoomView(view, whole, clickZoom, view.from + (point.x * (view.to - view.from)) / widthPx))
     },
   })
   const onDoubleClick = (event: MouseEvent) => {
-    const found = hitTest(rendered, pointIn(event))
-    if (found?.part !== undefined) map.zoomTo(found.part)
+    const hit = hitTest(rendered, pointIn(event))
+    if (hit?.part !== undefined) map.zoomTo(hit.part)
   }
   return { hovered, handlers: { ...handlers, onDoubleClick } }
 }
 
-function tipAt(rendered: RenderedMap, point: Point): (MapHit & Point) | null {
-  const found = hitTest(rendered, point)
-  if (found === undefined) return null
+function findHoveredItem(rendered: RenderedMap, point: Point): (MapHit & Point) | null {
+  const hit = hitTest(rendered, point)
+  if (hit === undefined) return null
   // An index entry's tooltip must not cover the batch that it points to.
-  const isEntry = isInRow('offsets', point.y) || isInRow('times', point.y)
-  return { ...found, x: point.x, y: isEntry ? mapRows.records.y - tipGapPx : point.y }
+  const isIndexEntry = isInRow('offsets', point.y) || isInRow('times', point.y)
+  return { ...hit, x: point.x, y: isIndexEntry ? mapRows.records.y - tipGapPx : point.y }
 }

@@ -16,6 +16,7 @@ import { prefersReducedMotion } from '../../../widgets/layout/reduced-motion.ts'
 const words = texts.topic
 
 export interface TopicMapProps {
+  /** One row for each partition, with its replicas. The index of a row is its partition number. */
   readonly rows: readonly ReplicaRow[]
   /** The open partition. While there is one, the map shrinks to a minimap. */
   readonly opened: number | null
@@ -29,16 +30,17 @@ export interface TopicMapProps {
 export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
   const [box, widthPx] = useWidth()
   const [scrollPx, setScrollPx] = useState(0)
-  const [reached, setReached] = useState(0)
+  const [keyboardRow, setKeyboardRow] = useState(0)
   const [tip, setTip] = useState<(Tip & { readonly row: number }) | null>(null)
   const [hasFocus, setFocus] = useState(false)
   const largest = useMemo(() => largestBytes(rows), [rows])
+  // This moves from 0 for the full map to 1 for the minimap.
   const smallness = useTween(opened === null ? 0 : 1)
-  const current = Math.min(opened ?? reached, rows.length - 1)
+  const currentRow = Math.min(opened ?? keyboardRow, rows.length - 1)
   const geometry = computeTopicGeometry({ rows, widthPx, scrollPx, smallness, largest })
-  useScrollToRow(box, geometry, current, opened !== null)
+  useScrollToRow(box, geometry, currentRow, opened !== null)
   const rowAt = (y: number) => rows[partitionAt(geometry, y, rows.length) ?? -1]
-  // Zooming in with Ctrl+wheel or a pinch opens the partition under the pointer.
+  // Zooming in with Ctrl+wheel or a pinch opens the partition under the pointer. Returning false lets the page scroll as usual.
   useWheel(box, (step, { x, y }) => {
     if (step.kind !== 'zoom' || !step.isPinch) return false
     const row = rowAt(y)
@@ -46,23 +48,25 @@ export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
     return true
   })
   const onKeyDown = (event: KeyboardEvent) => {
-    const next = rowAfter(event, current, rows.length)
-    if (next === undefined) return
-    if (opened === null && next !== current) setReached(next)
-    else onOpen(next)
+    const nextRow = findRowForKey(event, currentRow, rows.length)
+    if (nextRow === undefined) return
+    // In the full map, moving only highlights a row. In the minimap, it also opens the row's partition.
+    if (opened === null && nextRow !== currentRow) setKeyboardRow(nextRow)
+    else onOpen(nextRow)
     event.preventDefault()
   }
-  const point = (event: MouseEvent) => {
+  const showTip = (event: MouseEvent) => {
     const { x, y } = pointIn(event)
     const row = rowAt(y)
     setTip(row === undefined ? null : { x, y, row: row.partition, ...describeRow(row) })
   }
-  const click = (event: MouseEvent) => {
+  const openClickedRow = (event: MouseEvent) => {
     const row = rowAt(pointIn(event).y)
     // Hide the tooltip, which would cover the partition that opens below.
     setTip(null)
     if (row !== undefined) onOpen(row.partition)
   }
+  // The canvas has only the visible height. The empty element after it gives the box the scroll height of all rows.
   return (
     <div className={styles.mapFrame}>
       <div
@@ -75,21 +79,21 @@ export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
         aria-label={words.map}
         aria-valuemin={0}
         aria-valuemax={Math.max(0, rows.length - 1)}
-        aria-valuenow={current}
-        aria-valuetext={rowText(rows[current])}
+        aria-valuenow={currentRow}
+        aria-valuetext={formatRow(rows[currentRow])}
         onFocus={event => setFocus(event.currentTarget.matches(':focus-visible'))}
         onBlur={() => setFocus(false)}
         onScroll={event => setScrollPx(event.currentTarget.scrollTop)}
         onKeyDown={onKeyDown}
-        onMouseMove={point}
+        onMouseMove={showTip}
         onMouseLeave={() => setTip(null)}
-        onClick={click}
+        onClick={openClickedRow}
       >
         <Picture
           rows={rows}
           geometry={geometry}
           view={view}
-          current={opened ?? tip?.row ?? (hasFocus ? current : -1)}
+          current={opened ?? tip?.row ?? (hasFocus ? currentRow : -1)}
           isOpened={opened !== null}
         />
         <div style={{ height: Math.max(0, geometry.totalPx - geometry.heightPx) }} />
@@ -101,6 +105,7 @@ export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
 
 interface PictureProps extends Pick<TopicMapProps, 'rows' | 'view'> {
   readonly geometry: TopicGeometry
+  /** The index of the highlighted row, or -1 for none. */
   readonly current: number
   readonly isOpened: boolean
 }
@@ -116,7 +121,7 @@ function Picture({ rows, geometry, current, isOpened, view }: PictureProps) {
 }
 
 /** Returns the row that a key moves to, the current row for keys that open it, and undefined for other keys. */
-function rowAfter({ key, ctrlKey, metaKey, altKey }: KeyboardEvent, current: number, count: number): number | undefined {
+function findRowForKey({ key, ctrlKey, metaKey, altKey }: KeyboardEvent, current: number, count: number): number | undefined {
   if (ctrlKey || metaKey || altKey) return undefined
   if (['Enter', ' ', '+', '='].includes(key)) return current
   const steps: Readonly<Record<string, number>> = {
@@ -138,17 +143,17 @@ function useScrollToRow(
   current: number,
   isOpened: boolean,
 ): void {
-  const latest = useLatestValue(geometry)
+  const latestGeometry = useLatestValue(geometry)
   useEffect(() => {
-    const { rowPx, heightPx } = latest.current
+    const { rowPx, heightPx } = latestGeometry.current
     const element = box.current
     const top = current * rowPx
     if (element === null || (top >= element.scrollTop && top + rowPx <= element.scrollTop + heightPx)) return
     element.scrollTo({ top: top - heightPx / 2 })
-  }, [box, latest, current, isOpened])
+  }, [box, latestGeometry, current, isOpened])
 }
 
-const rowText = (row: ReplicaRow | undefined): string =>
+const formatRow = (row: ReplicaRow | undefined): string =>
   row === undefined ? '' : Object.values(describeRow(row)).flat().join(', ')
 
 function describeRow({ partition, replicas }: ReplicaRow): Pick<Tip, 'title' | 'lines'> {
@@ -172,19 +177,20 @@ const tweenMs = 220
 /** Animates toward a number whenever it changes. */
 function useTween(target: number): number {
   const [shown, setShown] = useState(target)
-  const latest = useRef(target)
+  const shownRef = useRef(target)
   useEffect(() => {
-    const from = latest.current
+    const from = shownRef.current
     if (from === target) return undefined
     const startMs = performance.now()
-    const set = (value: number) => {
-      latest.current = value
+    const showValue = (value: number) => {
+      shownRef.current = value
       setShown(value)
     }
-    if (prefersReducedMotion()) return set(target)
+    if (prefersReducedMotion()) return showValue(target)
     let frame = requestAnimationFrame(function step(nowMs) {
       const share = Math.min(1, Math.max(0, (nowMs - startMs) / tweenMs))
-      set(from + (target - from) * (1 - (1 - share) ** 3))
+      // The animation slows down towards its end (cubic ease-out).
+      showValue(from + (target - from) * (1 - (1 - share) ** 3))
       if (share < 1) frame = requestAnimationFrame(step)
     })
     return () => cancelAnimationFrame(frame)

@@ -3,7 +3,7 @@ import { decodeVersioned, type MessageOf } from '../../../../kafka/protocol/mess
 import { consumerProtocolSubscription, consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { type ClassicGroup, metadataFor } from './classic-group.ts'
 
-/** The subscription in a member's metadata of the consumer protocol; undefined for any other bytes. */
+/** Decodes the subscription that a consumer sends as its metadata in JoinGroup. Returns undefined for any other bytes. */
 export function subscriptionIn(metadata: Uint8Array): MessageOf<typeof consumerProtocolSubscription> | undefined {
   try {
     return decodeVersioned(consumerProtocolSubscription, metadata)
@@ -15,8 +15,8 @@ export function subscriptionIn(metadata: Uint8Array): MessageOf<typeof consumerP
 }
 
 /**
- * Topics of all members in the selected protocol. Undefined when it is not the consumer protocol, or the metadata of a member is
- * unreadable.
+ * Returns the topics that any member subscribes to. Each member has metadata for each of its assignors (`protocolName`), and that of the
+ * group's assignor counts. Undefined if the members are not consumers, or if the metadata of one is unreadable.
  */
 export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | undefined {
   if (group.protocolType !== consumerProtocolType || group.protocolName === null) return undefined

@@ -1,5 +1,5 @@
 // The context for handling a group's requests, and the lookup of group configs. A group can override a broker setting, but only within
-// the broker's minimum and maximum. Ids such as CG-13 refer to docs/rules.
+// the broker's minimum and maximum.
 
 import type { CoordinatorMetadata } from '../../ports.ts'
 import type { BoundedSetting, GroupSettings } from '../settings.ts'

@@ -1,3 +1,6 @@
+// The group coordinator's entry points for the requests of streams groups (KIP-1071). Each validates its request, and passes it to the
+// group's shard: the state machine for its partition of `__consumer_offsets`. `ask` sends a command, whose `ticket` identifies the waiting
+// caller, and `query` only reads. The last argument of both builds the response for an error of the shard, such as NOT_COORDINATOR.
 import { errorMessage, type KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../../../kafka/protocol/api.ts'
 import type { streamsGroupTopologyDescriptionUpdate } from '../../../../kafka/protocol/messages/93-streams-group-topology-description-update.ts'
@@ -23,7 +26,7 @@ export interface StreamsRequests {
 const toRejection = (error: KafkaErrorName): Rejection => ({ error, message: errorMessage(error) })
 
 export function streamsRequests(shards: GroupShards, metadata: CoordinatorMetadata, settings: GroupSettings): StreamsRequests {
-  /** META-11: an operator may have switched the protocol off. */
+  /** Returns an error if an operator has switched the streams protocol off (META-11). */
   function checkProtocol(): Rejection | undefined {
     const error = 'UNSUPPORTED_VERSION'
     if (metadata.featureLevel('streams.version') < 1) return { error, message: 'The feature streams.version is below 1.' }
@@ -44,8 +47,9 @@ export function streamsRequests(shards: GroupShards, metadata: CoordinatorMetada
     updateTopologyDescription({ topologyDescription, ...request }) {
       const rejection = checkProtocol()
       if (rejection !== undefined) return Promise.resolve(rejection)
-      const blank = (['memberId', 'groupId'] as const).find(name => request[name].trim() === '')
-      if (blank !== undefined) return Promise.resolve({ error: 'INVALID_REQUEST', message: `${blank} must not be empty.` })
+      const blankField = (['memberId', 'groupId'] as const).find(name => request[name].trim() === '')
+      if (blankField !== undefined)
+        return Promise.resolve({ error: 'INVALID_REQUEST', message: `${blankField} must not be empty.` })
       const description = encodeDescription(topologyDescription)
       return shards.ask<Rejection | undefined>(
         request.groupId,

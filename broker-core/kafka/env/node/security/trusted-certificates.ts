@@ -1,10 +1,11 @@
+// Collects the certificate authorities that this machine trusts, on Linux, macOS and Windows, so that TLS connections can trust them too.
 import { execFile } from 'node:child_process'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as tls from 'node:tls'
 import { Worker } from 'node:worker_threads'
 
-/** The properties of this machine that matter for its certificates. */
+/** Access to the machine's environment, files and programs, which tests can replace. */
 export interface TrustSource {
   readonly platform: string
   readonly environment: Readonly<Record<string, string | undefined>>
@@ -19,25 +20,27 @@ export interface TrustSource {
 }
 
 /**
- * Files in which Linux distributions keep all authorities; the first that exists counts: Debian, Fedora, older Red Hat, SUSE,
- * Alpine.
+ * The files in which Linux distributions keep all authorities: Debian, Fedora, older Red Hat, SUSE and Alpine. Only the first one that
+ * exists is read.
  */
-const bundles = [
+const linuxBundles = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
   '/etc/pki/tls/certs/ca-bundle.crt',
   '/etc/ssl/ca-bundle.pem',
   '/etc/ssl/cert.pem',
 ]
-const folders = ['/etc/ssl/certs', '/etc/pki/tls/certs']
+const linuxFolders = ['/etc/ssl/certs', '/etc/pki/tls/certs']
 
 const certificatesMax = 5_000
 const fileBytesMax = 16 * 1024 * 1024
 const filesMax = 2_000
 const readTimeoutMs = 10_000
 
+/** If no keychain is named, `security` searches the default ones, which include the user's login keychain. */
+const defaultKeychains: readonly string[] = []
 const macKeychains = ['/System/Library/Keychains/SystemRootCertificates.keychain', '/Library/Keychains/System.keychain']
-/** One certificate per line, in base64, without those that an administrator has forbidden. */
+/** A PowerShell script that prints one certificate per line in Base64, except those that an administrator has forbidden. */
 const windowsScript = [
   "$forbidden = (Get-ChildItem 'Cert:\\LocalMachine\\Disallowed','Cert:\\CurrentUser\\Disallowed').Thumbprint",
   "Get-ChildItem 'Cert:\\LocalMachine\\Root','Cert:\\CurrentUser\\Root','Cert:\\LocalMachine\\CA' |",
@@ -45,34 +48,35 @@ const windowsScript = [
 ].join('\n')
 
 /**
- * The authorities that this system trusts, those that Node brings (Windows fetches them only when its own programs need them) and
- * those of NODE_EXTRA_CA_CERTS. As PEM, without duplicates, at most 5,000.
+ * Returns the authorities of NODE_EXTRA_CA_CERTS, of the system and of Node, as PEM and without duplicates. Node's are needed because
+ * Windows downloads an authority only when one of its own programs needs it.
  */
 export async function readTrustedCertificates(source: TrustSource): Promise<readonly string[]> {
-  const extra = source.environment['NODE_EXTRA_CA_CERTS']
+  const extraFile = source.environment['NODE_EXTRA_CA_CERTS']
   const texts = [
-    ...(extra === undefined ? [] : [await source.readText(extra)]),
-    ...(await systemTexts(source)),
+    ...(extraFile === undefined ? [] : [await source.readText(extraFile)]),
+    ...(await readSystemCertificates(source)),
     ...tls.rootCertificates,
   ]
-  const found = new Map<string, string>()
+  const pemByBase64 = new Map<string, string>()
   for (const text of texts) {
     for (const [, body = ''] of (text ?? '').matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)) {
-      const plain = body.replace(/\s+/g, '')
-      if (found.size < certificatesMax && !found.has(plain)) found.set(plain, asPem(plain))
+      const base64 = body.replace(/\s+/g, '')
+      if (pemByBase64.size < certificatesMax && !pemByBase64.has(base64)) pemByBase64.set(base64, asPem(base64))
     }
   }
-  return [...found.values()]
+  return [...pemByBase64.values()]
 }
 
 const asPem = (base64: string): string =>
   `-----BEGIN CERTIFICATE-----\n${base64.replace(/.{64}/g, '$&\n').trimEnd()}\n-----END CERTIFICATE-----\n`
 
-async function systemTexts(source: TrustSource): Promise<readonly (string | undefined)[]> {
-  if (source.platform !== 'darwin' && source.platform !== 'win32') return linuxTexts(source)
-  const read = await source.fromRuntime().catch(() => undefined)
-  if (read !== undefined && read.length > 0) return read
-  if (source.platform === 'darwin') return macTexts(source)
+/** Returns texts with any number of PEM certificates each. On macOS and Windows, system programs are used if Node cannot read the store. */
+async function readSystemCertificates(source: TrustSource): Promise<readonly (string | undefined)[]> {
+  if (source.platform !== 'darwin' && source.platform !== 'win32') return readLinuxCertificates(source)
+  const runtimeCertificates = await source.fromRuntime().catch(() => undefined)
+  if (runtimeCertificates !== undefined && runtimeCertificates.length > 0) return runtimeCertificates
+  if (source.platform === 'darwin') return readMacCertificates(source)
   const lines = await source
     .output('powershell.exe', ['-NoProfile', '-NonInteractive', '-Command', windowsScript])
     .catch(() => '')
@@ -82,29 +86,30 @@ async function systemTexts(source: TrustSource): Promise<readonly (string | unde
     .map(asPem)
 }
 
-/** The login keychain is included without being named. */
-const macTexts = ({ output }: TrustSource): Promise<readonly string[]> =>
+const readMacCertificates = ({ output }: TrustSource): Promise<readonly string[]> =>
   Promise.all(
-    [[], macKeychains].map(some => output('/usr/bin/security', ['find-certificate', '-a', '-p', ...some]).catch(() => '')),
+    [defaultKeychains, macKeychains].map(keychains =>
+      output('/usr/bin/security', ['find-certificate', '-a', '-p', ...keychains]).catch(() => ''),
+    ),
   )
 
-/** OpenSSL defines these variables, and other programs honour them too. */
-async function linuxTexts({ environment, readText, filesIn }: TrustSource): Promise<readonly (string | undefined)[]> {
+/** As in OpenSSL, SSL_CERT_FILE and SSL_CERT_DIR replace the default locations. */
+async function readLinuxCertificates({ environment, readText, filesIn }: TrustSource): Promise<readonly (string | undefined)[]> {
   const file = environment['SSL_CERT_FILE']
   const folder = environment['SSL_CERT_DIR']
   const texts: (string | undefined)[] = []
-  for (const path of file ? [file] : bundles) {
+  for (const path of file ? [file] : linuxBundles) {
     texts.push(await readText(path))
     if (texts.at(-1) !== undefined) break
   }
-  for (const path of folder ? folder.split(':') : folders) {
+  for (const path of folder ? folder.split(':') : linuxFolders) {
     const files = (await filesIn(path)).filter(name => /\.(pem|crt|cer|\d+)$/i.test(name)).slice(0, filesMax)
     for (const name of files) texts.push(await readText(name))
   }
   return texts
 }
 
-/** This machine. */
+/** The real `TrustSource`. */
 export const systemTrust: TrustSource = {
   platform: process.platform,
   environment: process.env,
@@ -118,7 +123,7 @@ export const systemTrust: TrustSource = {
   async filesIn(folder) {
     try {
       const entries = await readdir(folder, { withFileTypes: true })
-      // Links named by a hash point to other files of the folder.
+      // Skip OpenSSL's links such as `5ed36f99.0`, which are named by a hash and point to other files of the folder.
       const files = entries.filter(entry => !(entry.isSymbolicLink() && /^[0-9a-f]{8}\.\d+$/.test(entry.name)))
       return files.map(entry => join(folder, entry.name)).sort()
     } catch {
@@ -133,7 +138,7 @@ export const systemTrust: TrustSource = {
   fromRuntime: readInThread,
 }
 
-/** The call reads the whole store at once, which takes a second on some machines, so it runs in a thread of its own. */
+/** Calls `tls.getCACertificates` in a worker thread, because reading the whole store blocks for a second on some machines. */
 function readInThread(): Promise<readonly string[] | undefined> {
   if (!('getCACertificates' in tls)) return Promise.resolve(undefined)
   return new Promise((resolve, reject) => {
@@ -142,15 +147,15 @@ function readInThread(): Promise<readonly string[] | undefined> {
       { eval: true },
     )
     const timer = setTimeout(
-      () => end(() => reject(new Error('the certificates of this system could not be read in time'))),
+      () => finish(() => reject(new Error('the certificates of this system could not be read in time'))),
       readTimeoutMs,
     )
-    const end = (settle: () => void): void => {
+    const finish = (settle: () => void): void => {
       clearTimeout(timer)
       void worker.terminate()
       settle()
     }
-    worker.once('message', (found: readonly string[]) => end(() => resolve(found)))
-    worker.once('error', error => end(() => reject(error)))
+    worker.once('message', (certificates: readonly string[]) => finish(() => resolve(certificates)))
+    worker.once('error', error => finish(() => reject(error)))
   })
 }
