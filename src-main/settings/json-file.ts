@@ -3,6 +3,9 @@ import { dirname } from 'node:path'
 import type { z } from 'zod'
 import { renamePathSync, replaceFile, replaceFileSync, retryWhileLockedSync } from '../base/files/file-operations.ts'
 
+/** A file's `version` field is its format. It starts at 1, and is raised when a change would make older releases misread the file. */
+const firstFormat = 1
+
 /**
  * Reads a small JSON file and validates it. If the content is invalid, the file is renamed to `<name>.bad`, `onProblem` is
  * called, and the result is `fallback`. Throws NewerFormatError if the format of the file is above `newestFormat`.
@@ -69,9 +72,7 @@ function readIfExists(path: string): string | undefined {
   }
 }
 
-/**
- * Throws NewerFormatError if a newer version wrote the file. Called at the start, because some files are not read until later.
- */
+/** Throws NewerFormatError if a newer release wrote the file. The app checks this at startup, even for files that it reads later. */
 export function rejectNewerFile(path: string, newestFormat = firstFormat): void {
   const text = readIfExists(path)
   if (text === undefined) return
@@ -83,12 +84,9 @@ export function rejectNewerFile(path: string, newestFormat = firstFormat): void 
   }
 }
 
-/** Every file starts with this `version`. It gets a higher one when a change would make older releases misread it. */
-const firstFormat = 1
-
 /**
- * Thrown for a file that a newer version wrote. It must not be saved here, because that would lose data that this version does
- * not know.
+ * Thrown for a file that a newer release wrote. This release must not overwrite the file, because it would drop the data that it
+ * does not know.
  */
 class NewerFormatError extends Error {
   override readonly name = 'NewerFormatError'

@@ -17,6 +17,7 @@ const quotedCharsMax = 60
 /** Times such as `-30d` are only validated here, not used, so a fixed date can stand for the current time. */
 const validationTime = { timeZone: 'UTC', nowMs: Date.UTC(2030, 0) }
 
+/** Parses and validates one entry. `entry.only` and `entry.refuse` throw a FieldError that points at the invalid field. */
 export function readView(entry: YamlFields, name: string): SavedView {
   entry.only(viewFields)
   const readText = (field: string) => (entry.has(field) ? entry.text(field) : null)
@@ -97,7 +98,7 @@ function readOrder(entry: YamlFields): ViewOrder {
   return order ?? entry.refuse('order', '"order" must be a column and asc or desc, such as "timestamp desc" or "total asc".')
 }
 
-/** Fields that have their default are undefined. */
+/** Returns the view's YAML entry. Fields that have their default value are undefined, so that they are left out. */
 export const formatView = (view: SavedView): Readonly<Record<keyof SavedView, unknown>> => ({
   name: view.name,
   topic: view.topic ?? undefined,

@@ -1,3 +1,4 @@
+// Chooses the ticks of chart axes, for times and for values, and formats their labels.
 import { dayMs, hourMs, minuteMs } from '../../src-main/shared/time/time-units.ts'
 import { formatCount, formatCountShort } from '../../src-main/shared/text/numbers.ts'
 import { formatTime, timeFields, zoneOffsetMs } from '../widgets/display/time.ts'
@@ -11,16 +12,18 @@ const timeSteps = [
   ...[1, 2, 7, 14, 28].map(count => count * dayMs),
 ]
 
-/** The ticks whose labels fit between the left and the right edge. */
+/** The approximate width of one character of a label. */
+const characterPx = 6.6
+
+/** Returns the ticks whose centered labels fit between the left and the right edge. */
 export function ticksThatFit(
   ticks: readonly number[],
   textOf: (tick: number) => string,
   { xOf, widthPx }: { readonly xOf: (tick: number) => number; readonly widthPx: number },
 ): number[] {
-  const half = (tick: number) => (textOf(tick).length * characterPx) / 2
-  return ticks.filter(tick => xOf(tick) - half(tick) >= 0 && xOf(tick) + half(tick) <= widthPx)
+  const halfLabelPx = (tick: number) => (textOf(tick).length * characterPx) / 2
+  return ticks.filter(tick => xOf(tick) - halfLabelPx(tick) >= 0 && xOf(tick) + halfLabelPx(tick) <= widthPx)
 }
-const characterPx = 6.6
 
 /** Returns at most `countMax` ticks within the range, at round times in the time zone. */
 export function timeTicks({ fromMs, toMs }: TimeRange, timeZone: string, countMax: number): readonly number[] {
@@ -29,8 +32,9 @@ export function timeTicks({ fromMs, toMs }: TimeRange, timeZone: string, countMa
   const step = timeSteps.find(candidate => spanMs / candidate <= countMax) ?? Math.ceil(spanMs / countMax / dayMs) * dayMs
   const offsetMs = zoneOffsetMs(fromMs, timeZone)
   const ticks: number[] = []
-  for (let local = Math.ceil((fromMs + offsetMs) / step) * step; local - offsetMs <= toMs; local += step)
-    ticks.push(adjustForClockChange(local - offsetMs, offsetMs, timeZone))
+  // The loop counts in local time, so that multiples of the step are round times in that zone.
+  for (let localMs = Math.ceil((fromMs + offsetMs) / step) * step; localMs - offsetMs <= toMs; localMs += step)
+    ticks.push(adjustForClockChange(localMs - offsetMs, offsetMs, timeZone))
   return ticks.filter(atMs => atMs >= fromMs && atMs <= toMs)
 }
 
@@ -39,13 +43,13 @@ const adjustForClockChange = (atMs: number, offsetMs: number, timeZone: string):
   atMs + offsetMs - zoneOffsetMs(atMs, timeZone)
 
 /**
- * Formats a tick as briefly as the range allows: with seconds for up to five minutes and between minutes, and with the date at midnight and in multi-day
- * ranges.
+ * Formats a tick as briefly as the range allows. Seconds are shown if the range is at most five minutes, or if the tick is not on a full
+ * minute. The date is shown at midnight, and if the range is longer than two days.
  */
 export function tickText(atMs: number, { fromMs, toMs }: TimeRange, timeZone: string): string {
   const spanMs = toMs - fromMs
   const { month, day: date, hour: hours, minute: minutes } = timeFields(atMs, timeZone)
-  if (spanMs <= 5 * minuteMs || atMs % minuteMs !== 0) return formatTime(atMs, timeZone, 'time').slice(0, 8)
+  if (spanMs <= 5 * minuteMs || atMs % minuteMs !== 0) return formatTime(atMs, timeZone, 'time').slice(0, 'hh:mm:ss'.length)
   if (hours === '00' && minutes === '00') return `${month}-${date}`
   return spanMs > 2 * dayMs ? `${month}-${date} ${hours}:${minutes}` : `${hours}:${minutes}`
 }
@@ -78,20 +82,27 @@ const durationSteps = [1, 2, 5, 10, 20, 50, 100, 200, 500, ...timeSteps]
 
 export type ValueUnit = 'number' | 'milliseconds'
 
-/** From 0 to the first round value at or above `greatest`. */
+/** The top of an axis that has no positive value to show. */
+const defaultTops = { number: 4, milliseconds: secondMs }
+/** Keeps a rounding error in a division from adding a tick. */
+const roundingTolerance = 1e-9
+
+/** Returns evenly spaced ticks, from 0 to the first round value at or above `greatest`. */
 export function valueTicks(greatest: number, unit: ValueUnit = 'number'): readonly number[] {
-  const top = greatest > 0 && Number.isFinite(greatest) ? greatest : unit === 'number' ? 4 : secondMs
-  const step = unit === 'milliseconds' ? durationStep(top) : decimalStep(top)
-  const count = Math.max(1, Math.ceil(top / step - 1e-9))
+  const top = greatest > 0 && Number.isFinite(greatest) ? greatest : defaultTops[unit]
+  const step = unit === 'milliseconds' ? chooseDurationStep(top) : chooseDecimalStep(top)
+  const count = Math.max(1, Math.ceil(top / step - roundingTolerance))
   return Array.from({ length: count + 1 }, (_, index) => Number((index * step).toPrecision(12)))
 }
 
-function decimalStep(top: number): number {
+/** Returns the smallest round step that reaches `top` in at most five steps. */
+function chooseDecimalStep(top: number): number {
   // Counts are whole numbers, so steps such as 0.5 or 2.5 would get rounded labels.
   if (top <= 5) return 1
   const power = 10 ** Math.floor(Math.log10(top / 4))
   return decimalSteps.map(step => step * power).find(step => Number.isInteger(step) && top / step <= 5) ?? 10 * power
 }
 
-const durationStep = (top: number): number =>
+/** Like `chooseDecimalStep`, for durations. Beyond the listed steps, it uses multiples of 28 days. */
+const chooseDurationStep = (top: number): number =>
   durationSteps.find(step => top / step <= 5) ?? Math.ceil(top / 5 / (28 * dayMs)) * 28 * dayMs

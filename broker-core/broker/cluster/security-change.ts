@@ -1,3 +1,4 @@
+// Changes the security settings of a running broker without a restart, for example when the user turns on authentication or TLS.
 import type { Env } from '../../kafka/env/env.ts'
 import { brokerConfig, type BrokerConfig } from '../config/broker-config.ts'
 import type { ListenerConfig } from '../config/listener-config.ts'
@@ -12,18 +13,20 @@ import type { MetadataNode } from './metadata-node.ts'
 /** Plain data, because it is sent to the broker's thread. */
 export interface SecurityChange {
   /**
-   * All properties of the broker, of which only those about security may differ. They may add listeners at the end or bind those to
-   * another address, switch the authorizer on, name other certificates, and let a listener ask for a sign-in or stop asking.
+   * The broker's complete new configuration. Only security settings may differ from the current one. They may append listeners, change
+   * the host of such an additional listener, enable the authorizer, replace certificates, or turn a listener's authentication on or off.
    */
   readonly properties: ReadonlyMap<string, string>
+  /** The security fault to simulate from now on, if any. */
   readonly fault: BrokerFault | undefined
-  /** Forgets the refusals so far, so that the report shows what clients do from now on. */
+  /** Clears the recorded client rejections, so that the access report shows only what happens after this change. */
   readonly forgetsRefusals?: boolean
-  /** Closes the connections of a listener, or those of one user, because certificates and passwords only matter to new ones. */
+  /** Closes a listener's connections, or only those of one principal, because new certificates and passwords only affect new ones. */
   readonly disconnects?: { readonly listener: string; readonly principal: string | undefined } | undefined
 }
 
-interface ChangedParts {
+/** The parts of the broker that a change affects. A `Dispatch` routes a listener's requests to their handlers. */
+interface BrokerParts {
   readonly config: BrokerConfig
   /** The map behind `config.given`. All parts of the broker see changes to it. */
   readonly given: Map<string, string>
@@ -37,32 +40,46 @@ interface ChangedParts {
 }
 
 /**
- * Open ports change at once, also while the broker is starting: it could not join a quorum that already asks for a sign-in. New ports
- * open once it is `ready`. Resolves when the controller knows all listeners. Rejects with ConfigError, or with an error that names
- * a listener.
+ * Applies the change. Open listeners switch at once, even while the broker is starting, because it could otherwise not join a quorum that
+ * already requires authentication. New listeners are opened when the broker is `ready`.
+ * Resolves when the controller knows all listeners. Rejects with ConfigError, or with an error that names a listener.
  */
-export async function changeSecurity(parts: ChangedParts, change: SecurityChange, ready: Promise<void>): Promise<void> {
+export async function changeSecurity(parts: BrokerParts, change: SecurityChange, ready: Promise<void>): Promise<void> {
   const { given, listeners, security } = parts
-  const next = brokerConfig(change.properties, () => undefined)
-  const open = [listeners.client, ...listeners.others, ...(listeners.controller === undefined ? [] : [listeners.controller])]
-  const switched = open.filter(({ name }) => protocolOf(given, name) !== protocolOf(next.given, name))
+  const ignoreWarning = () => undefined
+  const nextConfig = brokerConfig(change.properties, ignoreWarning)
+  const openListeners = [
+    listeners.client,
+    ...listeners.others,
+    ...(listeners.controller === undefined ? [] : [listeners.controller]),
+  ]
+  const listenersWithNewProtocol = openListeners.filter(
+    ({ name }) => protocolOf(given, name) !== protocolOf(nextConfig.given, name),
+  )
   given.clear()
-  for (const [name, value] of next.given) given.set(name, value)
+  for (const [name, value] of nextConfig.given) given.set(name, value)
   await security.reload()
-  for (const listener of switched) switchProtocol(parts, listener)
+  for (const listener of listenersWithNewProtocol) switchProtocol(parts, listener)
+  // Reload the key stores and trust stores.
   await security.stores.renew({ checksCompatibility: false })
   if (change.forgetsRefusals === true) security.events.clients.beginAgain(security.events.hasFault)
   security.injectFault(change.fault)
-  const { listener: name, principal } = change.disconnects ?? {}
-  for (const connection of open.find(listener => listener.name === name)?.connections() ?? [])
-    if (principal === undefined || connection.principal === principal) connection.close()
+  if (change.disconnects !== undefined) closeConnections(openListeners, change.disconnects)
   await ready
-  await openOthers(parts, next)
-  await parts.node.announce(next)
+  await openAdditionalListeners(parts, nextConfig)
+  await parts.node.announce(nextConfig)
+}
+
+function closeConnections(
+  listeners: readonly OpenListener[],
+  { listener: name, principal }: NonNullable<SecurityChange['disconnects']>,
+): void {
+  const connections = listeners.find(listener => listener.name === name)?.connections() ?? []
+  for (const connection of connections) if (principal === undefined || connection.principal === principal) connection.close()
 }
 
 function switchProtocol(
-  { clientDispatch, controllerDispatch, listeners, node, security }: ChangedParts,
+  { clientDispatch, controllerDispatch, listeners, node, security }: BrokerParts,
   listener: OpenListener,
 ): void {
   const isController = listener === listeners.controller
@@ -71,22 +88,23 @@ function switchProtocol(
   if (isController) node.registerControllerAgain()
 }
 
-/** Opens the listeners that are new, and binds those again whose address has changed. */
-async function openOthers(parts: ChangedParts, next: BrokerConfig): Promise<void> {
-  for (const [index, { listener: wanted }] of next.otherListeners.entries()) {
-    const present = parts.listeners.others[index]
-    if (present?.host === wanted.host) continue
-    await present?.close()
+/** Opens new additional listeners, and reopens those whose host has changed. If that fails, the listener returns to its old host. */
+async function openAdditionalListeners(parts: BrokerParts, nextConfig: BrokerConfig): Promise<void> {
+  for (const [index, { listener: wanted }] of nextConfig.otherListeners.entries()) {
+    const current = parts.listeners.others[index]
+    if (current?.host === wanted.host) continue
+    await current?.close()
     try {
-      await openAt(index, wanted, parts)
+      await openListenerAt(index, wanted, parts)
     } catch (error) {
-      if (present !== undefined) await openAt(index, { ...wanted, host: present.host }, parts)
+      if (current !== undefined) await openListenerAt(index, { ...wanted, host: current.host }, parts)
       throw error
     }
   }
 }
 
-async function openAt(index: number, wanted: ListenerConfig, parts: ChangedParts): Promise<void> {
+/** Opens a listener, and stores it at `index` of `listeners.others`. */
+async function openListenerAt(index: number, wanted: ListenerConfig, parts: BrokerParts): Promise<void> {
   const { clientDispatch, clientLimits, config, env, listeners, security } = parts
   const dispatch = clientDispatch(wanted.name)
   const listener = await openNamed(config, wanted, security, env)

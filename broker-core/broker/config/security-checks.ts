@@ -7,26 +7,33 @@ import { enabledMechanisms, keysProperty, loginOptions, settingError, tokenRules
 import { strayProblems } from './stray-settings.ts'
 
 /**
- * SEC-09: throws ConfigError where a node would let in more clients than its settings say, and warns of what is open on purpose
- * or has no effect. `served` are the names of the node's listeners.
+ * Checks a node's security settings at startup (SEC-09). Throws ConfigError if a setting that should keep clients out would be ignored.
+ * Warns about settings that are insecure or have no effect. `listenerNames` are the listeners that this node opens.
  */
-export function checkSecurity(given: ReadonlyMap<string, string>, served: readonly string[], notices: ConfigNotices): void {
-  const listeners = served.map(name => listenerSettings(name, protocolOf(given, name), fullName => given.get(fullName)))
-  // The nodes of a cluster often share their settings, and so have those of listeners that only others open.
-  const mapped = given.has('listener.security.protocol.map')
-    ? protocolMap(given.get('listener.security.protocol.map')).keys()
+export function checkSecurity(
+  properties: ReadonlyMap<string, string>,
+  listenerNames: readonly string[],
+  notices: ConfigNotices,
+): void {
+  const listeners = listenerNames.map(name =>
+    listenerSettings(name, protocolOf(properties, name), fullName => properties.get(fullName)),
+  )
+  // Nodes often share one configuration, so settings for a declared listener are valid even if only other nodes open it.
+  const mappedNames = properties.has('listener.security.protocol.map')
+    ? protocolMap(properties.get('listener.security.protocol.map')).keys()
     : []
-  const declared = [...served, ...mapped, ...listItemsOf(given.get('controller.listener.names') ?? '')]
-  const problems = strayProblems({ given, listeners, declared: declared.map(name => name.toLowerCase()) }, notices)
+  const declared = [...listenerNames, ...mappedNames, ...listItemsOf(properties.get('controller.listener.names') ?? '')]
+  // A "stray" setting looks like a security setting, but does not apply, for example because its listener prefix is wrong.
+  const problems = strayProblems({ given: properties, listeners, declared: declared.map(name => name.toLowerCase()) }, notices)
   if (problems.length > 0) throw new ConfigError(problems.map(({ message }) => message).join('; '), problems)
   for (const listener of listeners) {
     if (hasTls(listener.protocol)) checkTlsVersions(listener)
-    if (hasSasl(listener.protocol)) checkSignIn(listener, notices)
-    reportUnused(listener, given, notices)
+    if (hasSasl(listener.protocol)) checkSasl(listener, notices)
+    warnAboutUnusedSettings(listener, properties, notices)
   }
-  const ofAuthorizer = ['super.users', 'allow.everyone.if.no.acl.found'].find(name => given.has(name))
-  if (ofAuthorizer !== undefined && !given.get('authorizer.class.name'))
-    notices.warn(`${ofAuthorizer} has no effect without authorizer.class.name: every client may do everything`)
+  const authorizerSetting = ['super.users', 'allow.everyone.if.no.acl.found'].find(name => properties.has(name))
+  if (authorizerSetting !== undefined && !properties.get('authorizer.class.name'))
+    notices.warn(`${authorizerSetting} has no effect without authorizer.class.name: every client may do everything`)
 }
 
 function checkTlsVersions(listener: ListenerSettings): void {
@@ -35,7 +42,7 @@ function checkTlsVersions(listener: ListenerSettings): void {
     throw settingError(listener, 'ssl.enabled.protocols', `must have TLSv1.2 or TLSv1.3, the versions that are supported`)
 }
 
-function checkSignIn(listener: ListenerSettings, notices: ConfigNotices): void {
+function checkSasl(listener: ListenerSettings, notices: ConfigNotices): void {
   const mechanisms = enabledMechanisms(listener)
   for (const mechanism of mechanisms) {
     const hasUsers = [...loginOptions(listener, mechanism).keys()].some(option => option.startsWith('user_'))
@@ -44,10 +51,10 @@ function checkSignIn(listener: ListenerSettings, notices: ConfigNotices): void {
         `listener ${listener.name} has no users for PLAIN: add user_NAME="PASSWORD" to ${prefixed(listener.name, 'sasl.jaas.config', mechanism)}`,
       )
   }
-  if (mechanisms.includes('OAUTHBEARER')) reportTokenRules(listener, notices)
+  if (mechanisms.includes('OAUTHBEARER')) warnAboutOauthSettings(listener, notices)
 }
 
-function reportTokenRules(listener: ListenerSettings, notices: ConfigNotices): void {
+function warnAboutOauthSettings(listener: ListenerSettings, notices: ConfigNotices): void {
   const { audiences, issuer, keysUrl } = tokenRulesOf(listener)
   const warn = (what: string, property: string) =>
     notices.warn(`listener ${listener.name} ${what}: set ${prefixed(listener.name, property, 'OAUTHBEARER')}`)
@@ -58,18 +65,24 @@ function reportTokenRules(listener: ListenerSettings, notices: ConfigNotices): v
   if (audiences?.length === 0) warn('refuses every token that has an audience', 'sasl.oauthbearer.expected.audience')
 }
 
-/** Whoever gives a listener users or certificates believes that it asks for them. */
-function reportUnused(listener: ListenerSettings, given: ReadonlyMap<string, string>, notices: ConfigNotices): void {
+/** Warns about TLS or SASL settings that the listener ignores, because the operator probably believes that they protect it. */
+function warnAboutUnusedSettings(
+  listener: ListenerSettings,
+  properties: ReadonlyMap<string, string>,
+  notices: ConfigNotices,
+): void {
   const { name, protocol } = listener
-  const unused = [...given.keys()].filter(fullName => {
+  const unused = [...properties.keys()].filter(fullName => {
     const { listener: owner, property } = scopeOf(fullName)
     if (owner !== name.toLowerCase()) return false
     return (property.startsWith('ssl.') && !hasTls(protocol)) || (property.startsWith('sasl.') && !hasSasl(protocol))
   })
   if (unused.length > 0)
     notices.warn(`listener ${name} is ${protocol} in listener.security.protocol.map, so it does not use ${unused.join(', ')}`)
-  const isLeftOut = protocol === 'SASL_SSL' && listener.source('ssl.client.auth') === undefined
-  if (isLeftOut && (given.get('ssl.client.auth') ?? 'none') !== 'none')
+  // A SASL_SSL listener only uses `ssl.client.auth` if it is set with the listener's prefix.
+  const lacksOwnClientAuth = protocol === 'SASL_SSL' && listener.source('ssl.client.auth') === undefined
+  const hasBrokerWideClientAuth = (properties.get('ssl.client.auth') ?? 'none') !== 'none'
+  if (lacksOwnClientAuth && hasBrokerWideClientAuth)
     notices.warn(
       `as in Kafka, ssl.client.auth does not apply to listener ${name}, which is SASL_SSL: to ask for certificates there too, set ${prefixed(name, 'ssl.client.auth')}`,
     )

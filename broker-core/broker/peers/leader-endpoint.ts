@@ -1,3 +1,4 @@
+// How a follower talks to a leader on another broker: translates its replication calls into Fetch and ListOffsets requests.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -24,30 +25,35 @@ type FetchResponse = ResponseOf<typeof fetch>
 type FetchTopic = FetchRequest['topics'][number]
 type PartitionResponse = FetchResponse['responses'][number]['partitions'][number]
 
+// `versions` is [oldest, newest]. The leader runs the same code, so the newest version needs no negotiation.
 const fetchVersion = fetch.versions[1]
 const listOffsetsVersion = listOffsets.versions[1]
-const latest = -1
-const earliest = -2
+// The special timestamps of ListOffsets.
+const latestTimestamp = -1
+const earliestTimestamp = -2
 
-/** A leader on another broker, over a connection that only this follower uses. */
+/** The connection is used by this follower only, and is closed with the endpoint. */
 export function leaderEndpoint(options: LeaderEndpointOptions): LeaderEndpoint {
   const { connection } = options
   return {
-    fetch: request => connection.call(fetch, fetchVersion, fetchRequest(options, request)).then(fetchAnswer),
+    fetch: request => connection.call(fetch, fetchVersion, toFetchRequest(options, request)).then(fromFetchResponse),
     async logBounds(position) {
-      const [first, last] = await Promise.all([offsetAt(options, position, earliest), offsetAt(options, position, latest)])
-      if (typeof first === 'string') return { error: first }
-      if (typeof last === 'string') return { error: last }
-      return { error: 'NONE', logStartOffset: first, logEndOffset: last } satisfies LeaderLogBounds
+      const [startOrError, endOrError] = await Promise.all([
+        listOffset(options, position, earliestTimestamp),
+        listOffset(options, position, latestTimestamp),
+      ])
+      if (typeof startOrError === 'string') return { error: startOrError }
+      if (typeof endOrError === 'string') return { error: endOrError }
+      return { error: 'NONE', logStartOffset: startOrError, logEndOffset: endOrError } satisfies LeaderLogBounds
     },
     close: () => connection.close(),
   }
 }
 
-function fetchRequest(options: LeaderEndpointOptions, ask: FollowerFetch): FetchRequest {
+function toFetchRequest(options: LeaderEndpointOptions, request: FollowerFetch): FetchRequest {
   const topics: (FetchTopic & { partitions: FetchTopic['partitions'][number][] })[] = []
-  for (const position of ask.positions) {
-    // A topic may come several times in a request.
+  for (const position of request.positions) {
+    // Only consecutive partitions of a topic are grouped, which preserves their order. A request may list a topic several times.
     let topic = topics.at(-1)
     if (topic?.topicId !== position.topicId) {
       topic = { topic: position.topic, topicId: position.topicId, partitions: [] }
@@ -61,7 +67,7 @@ function fetchRequest(options: LeaderEndpointOptions, ask: FollowerFetch): Fetch
       logStartOffset: position.logStartOffset,
       partitionMaxBytes: position.maxBytes,
       replicaDirectoryId: zeroUuid,
-      // Infinity: a new high watermark does not end the wait. It arrives with the leader's next data (KAFKA-9731).
+      // With Infinity, the leader does not respond early just to report a new high watermark (KAFKA-9731). It comes with the next response.
       highWatermark: Number.POSITIVE_INFINITY,
     })
   }
@@ -69,27 +75,27 @@ function fetchRequest(options: LeaderEndpointOptions, ask: FollowerFetch): Fetch
     clusterId: null,
     replicaId: -1,
     replicaState: { replicaId: options.brokerId, replicaEpoch: options.brokerEpoch() },
-    maxWaitMs: ask.maxWaitMs,
-    minBytes: ask.minBytes,
-    maxBytes: ask.maxBytes,
+    maxWaitMs: request.maxWaitMs,
+    minBytes: request.minBytes,
+    maxBytes: request.maxBytes,
     isolationLevel: 0,
-    sessionId: ask.sessionId,
-    sessionEpoch: ask.sessionEpoch,
+    sessionId: request.sessionId,
+    sessionEpoch: request.sessionEpoch,
     topics,
-    forgottenTopicsData: ask.forgotten.map(({ topic, topicId, partition }) => ({ topic, topicId, partitions: [partition] })),
+    forgottenTopicsData: request.forgotten.map(({ topic, topicId, partition }) => ({ topic, topicId, partitions: [partition] })),
     rackId: '',
   }
 }
 
-function fetchAnswer(response: FetchResponse): FollowerFetchAnswer {
+function fromFetchResponse(response: FetchResponse): FollowerFetchAnswer {
   const partitions: FollowerPartitionAnswer[] = []
   for (const topic of response.responses) {
-    for (const partition of topic.partitions) partitions.push(partitionAnswer(topic.topicId, partition))
+    for (const partition of topic.partitions) partitions.push(fromPartitionResponse(topic.topicId, partition))
   }
   return { error: errorName(response.errorCode), sessionId: response.sessionId, partitions }
 }
 
-function partitionAnswer(topicId: string, partition: PartitionResponse): FollowerPartitionAnswer {
+function fromPartitionResponse(topicId: string, partition: PartitionResponse): FollowerPartitionAnswer {
   const { divergingEpoch, records } = partition
   return {
     topicId,
@@ -103,8 +109,12 @@ function partitionAnswer(topicId: string, partition: PartitionResponse): Followe
   }
 }
 
-/** The offset, or the name of the error. */
-async function offsetAt(options: LeaderEndpointOptions, position: FollowerPosition, timestamp: number): Promise<number | string> {
+/** Sends a ListOffsets request. Returns the offset, or the name of the error. */
+async function listOffset(
+  options: LeaderEndpointOptions,
+  position: FollowerPosition,
+  timestamp: number,
+): Promise<number | string> {
   const { topic, partition: partitionIndex, currentLeaderEpoch } = position
   const response = await options.connection.call(listOffsets, listOffsetsVersion, {
     replicaId: options.brokerId,
@@ -112,7 +122,7 @@ async function offsetAt(options: LeaderEndpointOptions, position: FollowerPositi
     topics: [{ name: topic, partitions: [{ partitionIndex, currentLeaderEpoch, timestamp }] }],
     timeoutMs: 0,
   })
-  const answer = response.topics[0]?.partitions[0]
-  if (answer === undefined) return 'UNKNOWN_SERVER_ERROR'
-  return answer.errorCode === 0 ? answer.offset : errorName(answer.errorCode)
+  const result = response.topics[0]?.partitions[0]
+  if (result === undefined) return 'UNKNOWN_SERVER_ERROR'
+  return result.errorCode === 0 ? result.offset : errorName(result.errorCode)
 }

@@ -1,6 +1,5 @@
 // Makes this broker's replicas match the metadata: it creates and deletes logs, makes replicas leaders or followers, and applies
 // topic configurations. The work is written as generators, and may pause at each `yield` to keep the event loop responsive.
-// Ids such as DISK-42 refer to docs/rules.
 
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
@@ -28,7 +27,9 @@ interface ReplicaAssignmentOptions {
   /** Fetches from the leaders for the replicas that are followers here. */
   readonly followers: Followers
   readonly directories: LogDirectories
+  /** Moves replicas between this broker's log directories. */
   readonly moves: ReplicaMoves
+  /** Tracks the replicas that have lost records on disk, until they have fetched them again. */
   readonly recovery: ReplicaRecovery
   /** The dependencies that each `Partition` gets, such as the clock. */
   readonly partitionPorts: PartitionPorts
@@ -101,6 +102,7 @@ export class ReplicaAssignment {
     const isAssigned = (topic: TopicImage | undefined, partition: number) =>
       topic?.partitions[partition]?.replicas.includes(nodeId) === true
     // Compare by topic name first, so that the log of a deleted `orders` does not block the directory of a new `Orders`.
+    // The callback says which logs to keep.
     directories.removeUnassignedLogs(log => isAssigned(image.topicsByName.get(log.topic), log.partition))
     this.#noteLostReplicas(image)
     for (const topic of image.topicsById.values()) yield* this.#assignTopic(topic, image)

@@ -1,3 +1,5 @@
+// Appends record batches to a partition's log, and rolls its segments. `batchEnd` steps from one batch to the next, and returns -1 if no
+// complete batch follows.
 import { assert } from '../../kafka/base/assert.ts'
 import {
   batchBaseOffset,
@@ -15,45 +17,51 @@ import { mustRoll } from './segments/segment-roll.ts'
 import { offsetRangeMax } from './segments/segment.ts'
 
 /**
- * Writes stamped batches at once, except for a new segment, and keeps no view on them. A follower has few readers, so it does not
- * fill the tail cache. Throws DiskError `busy` between two batches if a file is locked.
+ * Appends batches that already have their offsets, with one write per segment. The caller may reuse `bytes` afterwards. Throws
+ * DiskError `busy` if a file is locked, in which case only some of the batches may have been appended.
  */
 export function appendBatches(log: LogState, bytes: Uint8Array, role: 'leader' | 'follower'): void {
+  // After loading, the last segment's `isActive` is false until the first append has activated it.
   if (!log.segments.active.isActive) log.segments.active.open()
   log.durability.beforeAppend()
   for (let at = 0; at < bytes.length; ) {
-    const end = endOfRun(log, bytes, at)
-    appendRun(log, at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end), role)
+    const end = rollAndFindFittingEnd(log, bytes, at)
+    appendToActiveSegment(log, at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end), role)
     at = end
   }
-  const unflushed = log.logEndOffset - log.durability.recoveryPoint
-  if (unflushed >= log.config.flushMessages) log.durability.flush(log.logEndOffset)
+  const unflushedRecords = log.logEndOffset - log.durability.recoveryPoint
+  if (unflushedRecords >= log.config.flushMessages) log.durability.flush(log.logEndOffset)
 }
 
-/** PROD-12: starts a new segment if the first batch requires it, then returns how many batches fit into the active one. */
-function endOfRun(log: LogState, bytes: Uint8Array, at: number): number {
+/** Rolls the segment if the first batch requires it (PROD-12). Returns the end of the last batch that then fits into the segment. */
+function rollAndFindFittingEnd(log: LogState, bytes: Uint8Array, at: number): number {
   let end = batchEnd(bytes, at)
   assert(end !== -1, 'whole batches are appended')
   const lastOffset = batchLastOffset(bytes, at)
-  const first = { sizeBytes: end - at, timestampMs: batchMaxTimestamp(bytes, at), lastOffset }
-  if (isInSnapshot(log) || mustRoll(log.segments.active, first, log.config, log.context.env.clock.nowMs())) {
-    // Segments follow each other without gaps, unless a leader's gap is too large for an index entry (DISK-36).
-    roll(log, lastOffset - log.logEndOffset <= offsetRangeMax ? log.logEndOffset : batchBaseOffset(bytes, at))
+  const firstBatch = { sizeBytes: end - at, timestampMs: batchMaxTimestamp(bytes, at), lastOffset }
+  if (isSharedWithClusterSnapshot(log) || mustRoll(log.segments.active, firstBatch, log.config, log.context.env.clock.nowMs())) {
+    // The new segment starts at the log end, unless the batch's offsets are too far beyond that for an index entry (DISK-36).
+    const isGapIndexable = lastOffset - log.logEndOffset <= offsetRangeMax
+    roll(log, isGapIndexable ? log.logEndOffset : batchBaseOffset(bytes, at))
   }
   const active = log.segments.active
-  for (let next = batchEnd(bytes, end); next !== -1; next = batchEnd(bytes, end)) {
-    if (active.sizeBytes + next - at > log.config.segmentBytes || !active.canHold(batchLastOffset(bytes, end))) break
-    end = next
+  for (let nextEnd = batchEnd(bytes, end); nextEnd !== -1; nextEnd = batchEnd(bytes, end)) {
+    const isTooLarge = active.sizeBytes + nextEnd - at > log.config.segmentBytes
+    if (isTooLarge || !active.canHold(batchLastOffset(bytes, end))) break
+    end = nextEnd
   }
   return end
 }
 
-/** An append to a segment that a snapshot shares would have to copy it first. Asked only once after loading or sealing. */
-function isInSnapshot({ segments: { active }, context }: LogState): boolean {
+/**
+ * Whether the active segment's file is hard-linked from a snapshot of the cluster. Appending would have to copy the file, so the log rolls
+ * instead. The disk is only checked until the first append.
+ */
+function isSharedWithClusterSnapshot({ segments: { active }, context }: LogState): boolean {
   return !active.isActive && active.sizeBytes > 0 && context.files.isShared(active.logPath)
 }
 
-function appendRun(log: LogState, bytes: Uint8Array, role: 'leader' | 'follower'): void {
+function appendToActiveSegment(log: LogState, bytes: Uint8Array, role: 'leader' | 'follower'): void {
   const active = log.segments.active
   if (!active.isActive) active.activate(log.config.segmentIndexBytes)
   const isFirstInSegment = active.sizeBytes === 0
@@ -65,9 +73,11 @@ function appendRun(log: LogState, bytes: Uint8Array, role: 'leader' | 'follower'
     const aborted = noteProducerOf(log.producers, bytes, at, log.context.env.compression)
     if (aborted !== undefined) active.transactionIndex.append(aborted)
   }
+  // `tail` caches the newest batches for fetches. A follower serves few fetches, so it caches nothing.
   if (role === 'leader') log.tail.add(bytes, baseOffset, lastOffset)
   else log.tail.clear()
   log.logEndOffset = lastOffset + 1
+  // The journal records that the log has reached this segment, so that recovery can tell if the segment goes missing.
   if (isFirstInSegment) log.context.journal.noteReached(log.name, log.logEndOffset)
 }
 
@@ -78,14 +88,19 @@ export function roll(log: LogState, baseOffset = log.logEndOffset): void {
   sealed.open()
   sealed.seal()
   log.durability.sealed(sealed, log.logEndOffset)
+  // Save a producer state snapshot at the segment boundary.
   log.snapshots.take(log.producers, log.logEndOffset)
   log.segments.add(startSegment(log.context, log.directory, baseOffset, log.config))
   log.durability.directoryChanged()
+  // The flush only counts if the log is still open and has not lost segments or been truncated, which changes its `generation`.
   const generation = log.generation
   log.durability.flushInBackground(baseOffset, () => log.generation === generation && !log.isClosed)
 }
 
-/** How much of the leader's data can be appended. Throws CorruptRecords when none of it can. */
+/**
+ * Validates the batches that a follower has fetched, and returns how much of them to append: all complete batches before the first one
+ * whose leader epoch is above `leaderEpochMax`. Throws CorruptRecords if one of those has a wrong CRC or overlaps earlier offsets.
+ */
 export function validFromLeader(
   log: LogState,
   batches: Uint8Array,
@@ -93,14 +108,14 @@ export function validFromLeader(
 ): { sizeBytes: number; batchCount: number } {
   let batchCount = 0
   let at = 0
-  let next = log.logEndOffset
+  let nextOffset = log.logEndOffset
   for (let end = batchEnd(batches, 0); end !== -1; at = end, end = batchEnd(batches, at)) {
     if (batchLeaderEpoch(batches, at) > leaderEpochMax) break
     const baseOffset = batchBaseOffset(batches, at)
-    if (baseOffset < next) throw new CorruptRecords(`the batch begins at offset ${baseOffset} instead of ${next}`)
+    if (baseOffset < nextOffset) throw new CorruptRecords(`the batch begins at offset ${baseOffset} instead of ${nextOffset}`)
     if (!batchCrcIsValid(batches, at, log.context.env.crc32c))
       throw new CorruptRecords(`the batch at offset ${baseOffset} has a wrong CRC`)
-    next = batchLastOffset(batches, at) + 1
+    nextOffset = batchLastOffset(batches, at) + 1
     batchCount++
   }
   return { sizeBytes: at, batchCount }

@@ -1,3 +1,5 @@
+// The consumer, modeled on Kafka's Java consumer. Records are fetched in the background, and `poll` takes them from a buffer.
+// `Positions` holds the state of each assigned partition: its position, and in `fetched` the responses that are not yet consumed.
 import { type TopicPartition, partitionName } from '../../kafka/model/ids.ts'
 import type { PartitionOffset } from '../admin/admin-types.ts'
 import { KafkaClientError } from '../client-error.ts'
@@ -14,42 +16,51 @@ import { offsetsAt } from './offsets-at.ts'
 import type { RecordFormat } from './partition-records.ts'
 import { Polls } from './polls.ts'
 import { PositionFinder } from './position-finder.ts'
-import { Positions, type Reading } from './positions.ts'
+import { Positions, type Reading as PartitionState } from './positions.ts'
 import { committedOf } from './start-positions.ts'
 import type { TopicPattern } from './subscription.ts'
 
 /** Returns up to `max` fetched records. Partitions take turns, so that one with many records does not delay the others. */
 function takeRecords<K, V>(positions: Positions, max: number, format: RecordFormat<K, V>): ConsumerRecord<K, V>[] {
   const records: ConsumerRecord<K, V>[] = []
-  for (const reading of positions.all()) {
+  for (const partitionState of positions.all()) {
     if (records.length >= max) break
-    if (reading.isPaused || reading.fetched.length === 0) continue
-    takeFrom(reading, records, max, format)
-    positions.moveToEnd(reading)
+    if (partitionState.isPaused || partitionState.fetched.length === 0) continue
+    takeFrom(partitionState, records, max, format)
+    positions.moveToEnd(partitionState)
   }
   return records
 }
 
-/** Returns the oldest response of one partition, or undefined if there is none. Partitions take turns. */
+/** Returns the batches of one partition's oldest response, or undefined if there is none. Partitions take turns. */
 function takeBatches(positions: Positions): PolledBatches | undefined {
-  for (const reading of positions.all()) {
-    const first = reading.isPaused ? undefined : reading.fetched.shift()
-    if (first === undefined) continue
-    const batches = first.takeBatches()
-    reading.position = first.position
-    positions.moveToEnd(reading)
+  for (const partitionState of positions.all()) {
+    const response = partitionState.isPaused ? undefined : partitionState.fetched.shift()
+    if (response === undefined) continue
+    const batches = response.takeBatches()
+    partitionState.position = response.position
+    positions.moveToEnd(partitionState)
     return batches
   }
   return undefined
 }
 
-function takeFrom<K, V>(reading: Reading, into: ConsumerRecord<K, V>[], max: number, format: RecordFormat<K, V>): void {
-  for (let first = reading.fetched[0]; first !== undefined && into.length < max; first = reading.fetched[0]) {
-    const before = into.length
-    first.take(into, max - before, format)
-    reading.position = first.position
-    if (first.isEmpty()) reading.fetched.shift()
-    // The next record cannot be deserialized, so it is reported by the next call.
+/** Moves one partition's records to `into` until that has `max` records, and advances the partition's position. */
+function takeFrom<K, V>(
+  partitionState: PartitionState,
+  into: ConsumerRecord<K, V>[],
+  max: number,
+  format: RecordFormat<K, V>,
+): void {
+  for (
+    let response = partitionState.fetched[0];
+    response !== undefined && into.length < max;
+    response = partitionState.fetched[0]
+  ) {
+    response.take(into, max - into.length, format)
+    partitionState.position = response.position
+    if (response.isEmpty()) partitionState.fetched.shift()
+    // `take` has stopped early, at a record that cannot be deserialized. The next poll reports that record.
     else if (into.length < max) return
   }
 }
@@ -59,25 +70,25 @@ type Position = TopicPartition & { readonly offset: number }
 /** Tracks how many records of one poll a `for await` loop has received. */
 class LoopProgress<R extends Position> {
   #records: readonly R[] = []
-  #given = 0
+  #yieldedCount = 0
 
   /** For each partition, the first record that the loop has not received yet. */
   notReceived(): readonly Position[] {
-    const first = new Map<string, Position>()
-    for (let index = this.#given; index < this.#records.length; index++) {
+    const firstByPartition = new Map<string, Position>()
+    for (let index = this.#yieldedCount; index < this.#records.length; index++) {
       const { topic, partition, offset } = this.#records[index] as R
       const name = partitionName(topic, partition)
-      if (!first.has(name)) first.set(name, { topic, partition, offset })
+      if (!firstByPartition.has(name)) firstByPartition.set(name, { topic, partition, offset })
     }
-    return [...first.values()]
+    return [...firstByPartition.values()]
   }
 
   /** Yields the records one by one. If the loop ends early, the rest is in `notReceived`. */
   *yieldEach(records: readonly R[]): Generator<R> {
     this.#records = records
-    this.#given = 0
+    this.#yieldedCount = 0
     for (const record of records) {
-      this.#given++
+      this.#yieldedCount++
       yield record
     }
   }
@@ -86,43 +97,46 @@ class LoopProgress<R extends Position> {
     this.#records = []
   }
 
-  /** Reduces positions by the records that the loop has not received yet. */
+  /** Returns the offsets to commit: the positions, moved back to the first record that the loop has not received yet. */
   processed(positions: readonly Position[]): readonly OffsetToCommit[] {
-    const open = new Map(this.notReceived().map(it => [partitionName(it.topic, it.partition), it]))
-    return positions.map(it => open.get(partitionName(it.topic, it.partition)) ?? it)
+    const firstUnreceived = new Map(this.notReceived().map(it => [partitionName(it.topic, it.partition), it]))
+    return positions.map(it => firstUnreceived.get(partitionName(it.topic, it.partition)) ?? it)
   }
 }
 
 const pollDefaultMs = 1_000
-/** Consumers that share a client still need their own connections, because their requests wait at the brokers. */
-let consumers = 0
+/** Gives each consumer's connections a unique name. Consumers must not share connections, because their requests wait at the brokers. */
+let consumerCount = 0
 
 /** Reads records from a Kafka cluster, alone or as a member of a group. It connects at the first poll. */
 export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   readonly #client: KafkaClient
   readonly #closeClient: UsedClient['close']
-  readonly #values: ConsumerValues<K, V>
+  readonly #config: ConsumerValues<K, V>
   readonly #format: RecordFormat<K, V>
   readonly #events: ConsumerEvents
   readonly #positions = new Positions()
   readonly #fetcher: Fetcher
-  readonly #finder: PositionFinder
+  /** Finds a partition's initial position, from its committed offset or by `auto.offset.reset`. */
+  readonly #positionFinder: PositionFinder
+  /** Handles group membership and commits. Undefined without `group.id`. */
   readonly #group: GroupReading<K, V> | undefined
+  /** Runs each poll: waits for records, and throws the errors that occurred in the background. */
   readonly #polls: Polls
-  readonly #loop = new LoopProgress<ConsumerRecord<K, V>>()
+  readonly #loopProgress = new LoopProgress<ConsumerRecord<K, V>>()
 
   /** @internal */
   constructor(properties: Shareable<ConsumerProperties<K, V>>, source: ClientSource, security: Security = {}) {
     const values = readConsumerProperties(properties)
-    this.#values = values
-    const used = clientFrom(source, () => ({
+    this.#config = values
+    const clientHandle = clientFrom(source, () => ({
       ...clientOptionsOf(values, security, `consumer-${values['group.id'] ?? 'alone'}`),
       createsTopics: values['allow.auto.create.topics'],
     }))
-    this.#client = used.client
-    this.#closeClient = used.close
+    this.#client = clientHandle.client
+    this.#closeClient = clientHandle.close
     this.#events = new ConsumerEvents(this.#client)
-    const connectionName = `consumer ${++consumers}`
+    const connectionName = `consumer ${++consumerCount}`
     const isolation = values['isolation.level']
     this.#format = {
       key: values['key.deserializer'],
@@ -132,7 +146,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
     const wake = (): void => this.#polls.wake()
     const onError = (error: KafkaClientError): void => this.#polls.fail(error)
     const groupId = values['group.id']
-    this.#finder = new PositionFinder(
+    this.#positionFinder = new PositionFinder(
       this.#client,
       { groupId, isolation, offsetReset: values['auto.offset.reset'] },
       this.#positions,
@@ -142,12 +156,12 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
       this.#client,
       fetcherSettings(values, `${connectionName} fetch`),
       this.#positions,
-      { fetched: wake, outOfRange: reading => this.#finder.reset(reading), onError },
+      { fetched: wake, outOfRange: partitionState => this.#positionFinder.reset(partitionState), onError },
       this.#events,
     )
     const callbacks = {
-      processed: () => this.#loop.processed(this.#positions.toCommit()),
-      assigned: () => this.#readOn(),
+      processed: () => this.#loopProgress.processed(this.#positions.toCommit()),
+      assigned: () => this.#startFetching(),
       wake,
       onError,
     }
@@ -156,23 +170,25 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
     this.#polls = new Polls(this.#client.env, this.#fetcher, this.#group, this.#events)
   }
 
-  #readOn(): void {
-    this.#finder.findCommitted()
+  #startFetching(): void {
+    this.#positionFinder.findCommitted()
     this.#fetcher.fetch()
   }
 
   /** Joins the group at the next poll and reads its share of these topics, or of all topics whose names match the pattern. */
   subscribe(topics: readonly string[] | string | TopicPattern, listener: RebalanceListener = {}): void {
-    const group = this.#grouped()
-    if (group.topics() === undefined && this.#positions.all().length > 0) throw mixed()
+    const group = this.#requireGroup()
+    const hasManualAssignment = group.topics() === undefined && this.#positions.all().length > 0
+    if (hasManualAssignment) throw createMixedModeError()
     group.subscribe(typeof topics === 'string' ? [topics] : topics, listener)
   }
 
   /** Reads exactly these partitions, without a group. */
   assign(partitions: readonly TopicPartition[]): void {
-    if (this.#group?.topics() !== undefined) throw mixed()
+    const isSubscribed = this.#group?.topics() !== undefined
+    if (isSubscribed) throw createMixedModeError()
     this.#positions.assign(partitions)
-    this.#readOn()
+    this.#startFetching()
   }
 
   /** Leaves the group, or drops the assigned partitions. */
@@ -188,13 +204,13 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
    */
   async poll(timeoutMs: number = pollDefaultMs): Promise<ConsumerRecord<K, V>[]> {
     return this.#polls.run(timeoutMs, () => {
-      const records = takeRecords(this.#positions, this.#values['max.poll.records'], this.#format)
+      const records = takeRecords(this.#positions, this.#config['max.poll.records'], this.#format)
       return { given: records, records: records.length }
     })
   }
 
   /**
-   * Like `poll`, but returns the next batches of one partition without opening them; undefined if nothing arrives in time.
+   * Like `poll`, but returns the next batches of one partition without decoding their records; undefined if nothing arrives in time.
    *
    * @internal
    */
@@ -213,9 +229,9 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
 
   /** Commits offsets and resolves when the group has them. Default: those after all records that `poll` has returned. */
   async commitSync(offsets?: readonly OffsetToCommit[]): Promise<void> {
-    const group = this.#grouped()
-    const wanted = offsets ?? this.#loop.processed(this.#positions.toCommit())
-    if (wanted.length > 0) await group.commit(wanted)
+    const group = this.#requireGroup()
+    const offsetsToCommit = offsets ?? this.#loopProgress.processed(this.#positions.toCommit())
+    if (offsetsToCommit.length > 0) await group.commit(offsetsToCommit)
   }
 
   /** Commits without waiting. The callback receives the result. */
@@ -223,7 +239,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
     void reportOutcome(this.commitSync(offsets), callback)
   }
 
-  #grouped(): GroupReading<K, V> {
+  #requireGroup(): GroupReading<K, V> {
     if (this.#group !== undefined) return this.#group
     throw new KafkaClientError('INVALID_GROUP_ID', {}, 'This needs a group: set the property group.id.')
   }
@@ -239,29 +255,29 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
         throw error
       })
       try {
-        yield* this.#loop.yieldEach(records)
+        yield* this.#loopProgress.yieldEach(records)
       } finally {
-        for (const { topic, partition, offset } of this.#loop.notReceived()) {
+        for (const { topic, partition, offset } of this.#loopProgress.notReceived()) {
           if (this.#positions.find({ topic, partition }) !== undefined) this.seek({ topic, partition }, offset)
         }
-        this.#loop.forget()
+        this.#loopProgress.forget()
       }
     }
   }
 
   /** Undefined for partitions without a committed offset. */
   async committed(partitions: readonly TopicPartition[]): Promise<readonly (number | undefined)[]> {
-    const { groupId } = this.#grouped().metadata()
+    const { groupId } = this.#requireGroup().metadata()
     const found = await this.#client.retry(() => committedOf(this.#client, groupId, partitions))
-    return partitions.map(at => {
-      const offset = found.find(it => it.topic === at.topic && it.partition === at.partition)?.offset ?? -1
+    return partitions.map(({ topic, partition }) => {
+      const offset = found.find(it => it.topic === topic && it.partition === partition)?.offset ?? -1
       return offset < 0 ? undefined : offset
     })
   }
 
   /** The next poll continues at this offset. */
-  seek(at: TopicPartition, offset: number): void {
-    this.#positions.seek(this.#reading(at), offset)
+  seek(topicPartition: TopicPartition, offset: number): void {
+    this.#positions.seek(this.#requireAssigned(topicPartition), offset)
     this.#polls.forgetFailure()
     this.#fetcher.fetch()
   }
@@ -275,37 +291,37 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   }
 
   beginningOffsets(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[]> {
-    return offsetsAt(this.#client, partitions, 'earliest', this.#values['isolation.level'])
+    return offsetsAt(this.#client, partitions, 'earliest', this.#config['isolation.level'])
   }
 
   /** The offsets of the next records to be written. */
   endOffsets(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[]> {
-    return offsetsAt(this.#client, partitions, 'latest', this.#values['isolation.level'])
+    return offsetsAt(this.#client, partitions, 'latest', this.#config['isolation.level'])
   }
 
   /** The offsets of the first records at this time or later, or the end if there is none. */
   offsetsForTimes(partitions: readonly TopicPartition[], timestamp: number): Promise<readonly PartitionOffset[]> {
-    return offsetsAt(this.#client, partitions, { timestampMs: timestamp }, this.#values['isolation.level'])
+    return offsetsAt(this.#client, partitions, { timestampMs: timestamp }, this.#config['isolation.level'])
   }
 
   /** The offset of the next record that `poll` returns. Undefined until it is known. */
-  position(at: TopicPartition): number | undefined {
-    return this.#reading(at).position
+  position(topicPartition: TopicPartition): number | undefined {
+    return this.#requireAssigned(topicPartition).position
   }
 
-  #reading(at: TopicPartition): Reading {
-    const reading = this.#positions.find(at)
-    if (reading !== undefined) return reading
-    throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', at, 'The partition is not assigned to this consumer.')
+  #requireAssigned(topicPartition: TopicPartition): PartitionState {
+    const partitionState = this.#positions.find(topicPartition)
+    if (partitionState !== undefined) return partitionState
+    throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', topicPartition, 'The partition is not assigned to this consumer.')
   }
 
   /** `poll` returns no records of these partitions until `resume`. The consumer stays in its group. */
   pause(partitions: readonly TopicPartition[]): void {
-    for (const at of partitions) this.#reading(at).isPaused = true
+    for (const topicPartition of partitions) this.#requireAssigned(topicPartition).isPaused = true
   }
 
   resume(partitions: readonly TopicPartition[]): void {
-    for (const at of partitions) this.#reading(at).isPaused = false
+    for (const topicPartition of partitions) this.#requireAssigned(topicPartition).isPaused = false
     this.#fetcher.fetch()
     this.#polls.wake()
   }
@@ -324,7 +340,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
 
   /** For a producer's `sendOffsetsToTransaction`. */
   groupMetadata(): ConsumerGroupMetadata {
-    return this.#grouped().metadata()
+    return this.#requireGroup().metadata()
   }
 
   /** Passes events to the listener from now on. Returns a function that stops this. */
@@ -343,7 +359,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   #stop(): void {
     this.#polls.close()
     this.#fetcher.stop()
-    this.#finder.stop()
+    this.#positionFinder.stop()
   }
 
   /**
@@ -358,7 +374,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   }
 }
 
-const mixed = (): KafkaClientError =>
+const createMixedModeError = (): KafkaClientError =>
   new KafkaClientError(
     'INVALID_REQUEST',
     {},

@@ -252,7 +252,7 @@ export type KafkaErrorName = keyof typeof table
 const names = Object.keys(table) as KafkaErrorName[]
 const nameByCode: ReadonlyMap<number, KafkaErrorName> = new Map(names.map(name => [table[name][0], name]))
 
-/** The int16 of the wire. */
+/** Returns the error's numeric code in the protocol. */
 export function errorCode(name: KafkaErrorName): number {
   return table[name][0]
 }

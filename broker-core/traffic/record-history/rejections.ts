@@ -1,3 +1,4 @@
+// Remembers the batches that a broker has recently rejected, so that the record history can explain why a record is not in its topic.
 import { type Compression, CompressionError } from '../../kafka/env/codec.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { Records, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -9,30 +10,33 @@ import { isCompleteBatch } from '../delivered-batches.ts'
 import type { Author } from './authors.ts'
 import { findTopicKey, type PartitionKey, type TopicLookup } from './offset-runs.ts'
 
-/** A batch that was not appended. */
+/** A batch that was not appended, with the producer that sent it. */
 export interface RejectedBatch extends PartitionKey {
   readonly client: Author
   readonly error: string
   readonly atMs: number
-  /** The timestamp for each of its first keys. A rejected record has no offset, so nothing else identifies it. */
+  /** Maps the keys of the batch's first records to their timestamps. A rejected record has no offset that could identify it. */
   readonly keys: ReadonlyMap<string, number>
 }
 
-/** After these errors, the batch may be in the log. */
+/** These errors do not count as rejections, because the batch may be in the log anyway. */
 const ambiguousErrors = new Set(['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'NOT_LEADER_OR_FOLLOWER'])
 
 const rejectionsMax = 200
 /** Reading keys may need decompression, so a storm of errors is only sampled. */
 const rejectionsPerSecondMax = 20
+/** Only this many records of a batch are read. */
 const recordsMax = 100
+/** Longer keys are skipped. */
 const keyBytesMax = 200
 const decompressedBytesMax = 4_194_304
 const utf8 = new TextDecoder()
 
 /** Keeps the most recent batches that were rejected. */
 export class RejectionTracker {
+  /** Oldest first. */
   all: RejectedBatch[] = []
-  readonly observers: readonly ApiObserver[] = [observe(produce, { answered: (...seen) => this.#onResponse(...seen) })]
+  readonly observers: readonly ApiObserver[] = [observe(produce, { answered: (...args) => this.#onResponse(...args) })]
   readonly #topics: TopicLookup
   readonly #compression: Compression
 
@@ -41,24 +45,31 @@ export class RejectionTracker {
     this.#compression = compression
   }
 
-  /** Adds the batches of a request that were rejected: those of one topic or partition, or else all. */
+  /** Records the request's batches as rejected. `onlyTopic` and `onlyPartition` limit this to some of the batches. */
   add(
     request: RequestOf<typeof produce>,
     rejection: Pick<RejectedBatch, 'client' | 'error' | 'atMs'>,
-    topic?: string,
-    only?: number,
+    onlyTopic?: string,
+    onlyPartition?: number,
   ) {
     if (ambiguousErrors.has(rejection.error)) return
     for (const { name, topicId, partitionData } of request.topicData) {
       const topicKey = findTopicKey(this.#topics, name, topicId)
-      const isHit = topic === undefined || topic === resolveTopicName(name, topicId, this.#topics.topicNames)
-      if (topicKey === undefined || !isHit) continue
+      const isTopicRejected = onlyTopic === undefined || onlyTopic === resolveTopicName(name, topicId, this.#topics.topicNames)
+      if (topicKey === undefined || !isTopicRejected) continue
       for (const { index: partition, records } of partitionData) {
-        if (rejection.atMs - (this.all.at(-rejectionsPerSecondMax)?.atMs ?? Number.NEGATIVE_INFINITY) < 1_000) return
-        if (partition !== (only ?? partition)) continue
-        if (this.all.push({ ...rejection, topicKey, partition, keys: this.#readKeys(records) }) > rejectionsMax) this.all.shift()
+        if (this.#isRateLimited(rejection.atMs)) return
+        if (onlyPartition !== undefined && partition !== onlyPartition) continue
+        this.all.push({ ...rejection, topicKey, partition, keys: this.#readKeys(records) })
+        if (this.all.length > rejectionsMax) this.all.shift()
       }
     }
+  }
+
+  /** Whether `rejectionsPerSecondMax` batches have already been recorded in the last second. */
+  #isRateLimited(nowMs: number): boolean {
+    const oldestInWindow = this.all.at(-rejectionsPerSecondMax)
+    return oldestInWindow !== undefined && nowMs - oldestInWindow.atMs < 1_000
   }
 
   #onResponse({ client, request }: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, atMs: number) {
@@ -71,16 +82,17 @@ export class RejectionTracker {
       }
   }
 
-  /** A batch may have been rejected because it is malformed. The keys before the damage are kept. */
+  /** Returns the timestamps by key. If the batch is malformed, which may be why it was rejected, returns those before the damage. */
   #readKeys(records: Records | null): Map<string, number> {
     const keys = new Map<string, number>()
     const batch = records?.chunks[0]
-    if (batch === undefined || !isCompleteBatch(batch, 0)) return keys
+    const batchStart = 0
+    if (batch === undefined || !isCompleteBatch(batch, batchStart)) return keys
     try {
-      const cursor = openRecords(batch, 0, this.#compression, decompressedBytesMax)
+      const cursor = openRecords(batch, batchStart, this.#compression, decompressedBytesMax)
       for (let count = 0; count < recordsMax && cursor.next(); count += 1) {
         const key = cursor.keyLength <= keyBytesMax ? cursor.key() : null
-        if (key !== null) keys.set(utf8.decode(key), batchBaseTimestamp(batch, 0) + cursor.timestampDelta)
+        if (key !== null) keys.set(utf8.decode(key), batchBaseTimestamp(batch, batchStart) + cursor.timestampDelta)
       }
     } catch (error) {
       if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error

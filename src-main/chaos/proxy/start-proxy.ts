@@ -1,3 +1,6 @@
+// Starts a Kafka proxy in front of any cluster. Applications connect to the proxy, so that Brokerbench can observe their requests and
+// inject faults. The proxy runs in a worker thread, and this file is the side that controls it.
+// A "pin" holds the id of the cluster that the proxy must stay on, and its "mismatches": addresses where another cluster has answered.
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { nodeClock } from '../../../broker-core/kafka/env/node/clock.ts'
@@ -42,16 +45,17 @@ export interface ProxyTarget {
 export interface RunningProxy {
   /** Loopback addresses. The first has node id -1 and leads to any broker. The others lead to one broker each, including new ones. */
   addresses(): readonly ProxyAddress[]
-  /** Like the traffic of the local cluster, with one proxy port in place of each broker. */
+  /** The requests that the proxy has observed, with the same interface as for the local cluster. Each port counts as one broker. */
   readonly traffic: HostTraffic
   /** Accepts only faults that affect nothing but the proxy's own clients. */
   readonly faults: Faults
-  /** Runs the doctor's checks on the proxy's clients. */
+  /** Diagnoses the proxy's clients, as `brokerbench doctor` does. */
   findings(scope: Scope): Promise<Finding[]>
+  /** Summarizes the activity that the diagnosis is based on. */
   coverage(): Promise<DiagnosisScope>
   /** Resolves when the setting applies to all further requests, including those on open connections. */
   setReadOnly(isReadOnly: boolean): Promise<void>
-  /** Takes over the pin's mismatches, and its cluster. If that has changed, the clients reconnect. */
+  /** Sends the pin's current state to the proxy's thread. If the cluster id has changed, the clients reconnect. */
   followPin(): Promise<void>
   /** Resolves when the proxy has stopped: with the reason if it failed, and with undefined after `close`. */
   readonly ended: Promise<string | undefined>
@@ -76,7 +80,7 @@ export interface ProxyThreadMethods {
   movePin(pin: PinSnapshot): void
   queryTraffic(nodeId: number, query: TrafficQuery): unknown
   topics(): ReadonlyMap<string, ProxiedTopic>
-  setFaults(all: readonly ActiveFault[]): void
+  setFaults(activeFaults: readonly ActiveFault[]): void
   setReadOnly(isReadOnly: boolean): void
 }
 
@@ -119,7 +123,9 @@ class ProxyThread implements RunningProxy {
       listening: addresses => this.#onListening(addresses),
       addMismatch: mismatch => host.pin.mismatches?.add(mismatch),
       learnClusterId: clusterId => {
-        if (host.pin.learn(clusterId) !== clusterId) this.followPin().catch(() => undefined)
+        // Another client may have pinned a different id first. The thread must then adopt that one.
+        const pinnedId = host.pin.learn(clusterId)
+        if (pinnedId !== clusterId) this.followPin().catch(() => undefined)
       },
     })
     this.faults = this.#createFaultList()
@@ -140,6 +146,7 @@ class ProxyThread implements RunningProxy {
   }
 
   async findings(scope: Scope): Promise<Finding[]> {
+    // `expire` clears the cached activity, so that a full report is up to date.
     if (scope === 'all') this.traffic.expire()
     const activity = await this.traffic.activity(scope)
     return doctorFindings(activity, await this.#thread.call('topics'), { seesAllClients: false })
@@ -181,8 +188,9 @@ class ProxyThread implements RunningProxy {
         return this.traffic.activity('all')
       },
       admit: fault => validateProxyFault(fault, this.#addresses),
-      begin: (_, all) => this.#thread.call('setFaults', all),
-      end: (_, all) => this.#thread.call('setFaults', all).catch(() => undefined),
+      // Whenever a fault begins or ends, the thread gets the full list of active faults.
+      begin: (_, activeFaults) => this.#thread.call('setFaults', activeFaults),
+      end: (_, activeFaults) => this.#thread.call('setFaults', activeFaults).catch(() => undefined),
     })
   }
 }

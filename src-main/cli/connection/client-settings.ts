@@ -1,3 +1,6 @@
+// Works out how a CLI command connects: its bootstrap servers, TLS and authentication. The sources are a connection saved in the app, a
+// properties file, single properties, and a JAAS file named in KAFKA_OPTS. A "login" is a JAAS login module with its credentials.
+// A "pin" remembers the cluster id of a saved connection, so that a client notices when the address leads to another cluster.
 import { join } from 'node:path'
 import { type ClientOptions, parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { type ConnectionSecurity, defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
@@ -31,9 +34,9 @@ import { openClusterIds } from '../../settings/cluster-ids.ts'
 export function savedPin(name: string, bootstrap: string, io: CommandIo): ClusterPin | undefined {
   const saved = savedConnection(name, io)
   if (!sharesAddress(saved.bootstrap.join(','), bootstrap)) return undefined
-  if (saved.isLocal === true) return localPin(io)
+  if (saved.isLocal === true) return createLocalPin(io)
   const ids = openClusterIds(defaultFolder(io), io.printError)
-  // A running command keeps its cluster when the connection is removed or edited in the meantime.
+  // With this, a running command still expects the same cluster if the connection is removed or edited in the meantime.
   let lastId: ClusterId | undefined
   return {
     expectedId() {
@@ -42,6 +45,7 @@ export function savedPin(name: string, bootstrap: string, io: CommandIo): Cluste
       if (id !== undefined) lastId = id
       return lastId
     },
+    // Pins the id that a client has found, unless one is pinned already.
     learn(id) {
       if (lastId === undefined) lastId = ids.learn(saved, id)
       return lastId
@@ -58,16 +62,18 @@ export function acceptClusterId(name: string, clusterId: ClusterId, io: CommandI
   const ids = openClusterIds(defaultFolder(io), io.printError)
   const previousId = ids.read(saved)
   ids.accept(saved, clusterId)
-  if (openClusterIds(defaultFolder(io), io.printError).read(saved) !== clusterId)
-    throw new CommandFailure(`${saved.name} still expects its previous cluster`)
+  // Read the file again to check that the id was stored.
+  const storedId = openClusterIds(defaultFolder(io), io.printError).read(saved)
+  if (storedId !== clusterId) throw new CommandFailure(`${saved.name} still expects its previous cluster`)
   return previousId
 }
 
-function localPin(io: CommandIo): ClusterPin {
+/** The local cluster's id is read from its own files, so it is never stored with a connection. */
+function createLocalPin(io: CommandIo): ClusterPin {
   let lastId: ClusterId | undefined
   return {
     expectedId() {
-      lastId = localClusterId(io) ?? lastId
+      lastId = readLocalClusterId(io) ?? lastId
       return lastId
     },
     learn: id => (lastId ??= id),
@@ -76,9 +82,9 @@ function localPin(io: CommandIo): ClusterPin {
   }
 }
 
-function sharesAddress(saved: string, given: string): boolean {
+function sharesAddress(saved: string, requested: string): boolean {
   try {
-    return parseBootstrap(given).some(one => parseBootstrap(saved).some(other => isSameEndpoint(one, other)))
+    return parseBootstrap(requested).some(one => parseBootstrap(saved).some(other => isSameEndpoint(one, other)))
   } catch {
     // Creating the client reports the invalid address.
     return false
@@ -89,23 +95,23 @@ function sharesAddress(saved: string, given: string): boolean {
  * The login module of the section `KafkaClient` in the JAAS file that KAFKA_OPTS names, as a value of `sasl.jaas.config`. Undefined
  * without such a file. Throws if the file has no module for a mechanism that needs a user and a password.
  */
-function loginOfJaasFile(mechanism: string | null, io: CommandIo): string | undefined {
+function findLoginInJaasFile(mechanism: string | null, io: CommandIo): string | undefined {
   const java = systemProperties(io.environment)
   const path = jaasFileIn(java)
   if (path === undefined) return undefined
-  const requested = moduleOfMechanism[mechanism ?? ''] ?? ''
-  const modules = sectionsIn(path, java, io).get('KafkaClient') ?? []
+  const moduleName = moduleOfMechanism[mechanism ?? ''] ?? ''
+  const modules = readJaasSections(path, java, io).get('KafkaClient') ?? []
   const find = (name: string) => modules.find(({ module }) => module.endsWith(name))
   // Amazon's callback handler for OAUTHBEARER also selects AWS_MSK_IAM.
-  const login = find(requested) ?? (mechanism === 'AWS_MSK_IAM' ? find('OAuthBearerLoginModule') : undefined)
+  const login = find(moduleName) ?? (mechanism === 'AWS_MSK_IAM' ? find('OAuthBearerLoginModule') : undefined)
   if (login !== undefined) return loginModuleText(login)
   if (mechanism === 'OAUTHBEARER' || mechanism === 'AWS_MSK_IAM' || mechanism === 'GSSAPI') return undefined
   throw new CommandFailure(
-    `${path}, the JAAS file in KAFKA_OPTS, has no section KafkaClient with a ${requested || 'login module'}: add one, or set sasl.jaas.config`,
+    `${path}, the JAAS file in KAFKA_OPTS, has no section KafkaClient with a ${moduleName || 'login module'}: add one, or set sasl.jaas.config`,
   )
 }
 
-function sectionsIn(path: string, java: ReadonlyMap<string, string>, io: CommandIo): JaasSections {
+function readJaasSections(path: string, java: ReadonlyMap<string, string>, io: CommandIo): JaasSections {
   try {
     return parseJaasFile(decodeText(io.readFile(path)).text, java)
   } catch (error) {
@@ -144,39 +150,45 @@ interface PlainSettings {
 /** Like `settingsOf`, but returns plain data that can be sent to another thread. */
 export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Promise<PlainSettings> {
   const saved = choice.saved === undefined ? undefined : savedConnection(choice.saved, io)
-  const read = await readCommandConfig(choice, io)
-  const given: ConnectionSecurity = {
-    ...noSecurity,
-    // A saved connection without AWS settings has always meant a profile.
-    ...(saved?.security?.mechanism === 'AWS_MSK_IAM' ? saved.security : { ...saved?.security, aws: defaultAwsChain }),
-    ...withoutUndefined(read?.security),
-    ...mergeOauth(saved?.security?.oauth, read?.security.oauth),
-  }
-  const login = hasLogin(read) ? undefined : await loginFromOptions(given, io)
-  const security = withKerberosConfig(withLogin(given, login), io)
+  const config = await readCommandConfig(choice, io)
+  const configured = mergeSecurity(saved, config)
+  const login = hasLogin(config) ? undefined : await readJaasLogin(configured, io)
+  const security = withKerberosConfig(withLogin(configured, login), io)
+  // OAuth settings can run a cloud CLI or read local files. Both need the user's consent.
   checkCommandAllowed(security, saved?.security, io)
   const warning = await checkFilesAllowed(security, [saved?.security?.oauth, login?.security.oauth], io)
   if (warning !== undefined) warnOnce(warning, io)
-  const secrets = { ...noSecrets, ...withoutUndefined(login?.secrets), ...withoutUndefined(read?.secrets) }
-  const bootstrap = choice.bootstrap ?? read?.bootstrap?.join(',') ?? saved?.bootstrap.join(',')
+  const secrets = { ...noSecrets, ...withoutUndefined(login?.secrets), ...withoutUndefined(config?.secrets) }
+  const bootstrap = choice.bootstrap ?? config?.bootstrap?.join(',') ?? saved?.bootstrap.join(',')
   // The password of the local cluster must not go to another address, or replace a login that the user chose.
-  const isLocalAsIs = saved?.isLocal === true && bootstrap === saved.bootstrap.join(',') && read?.security.protocol === undefined
-  const sasl = isLocalAsIs ? await localLogin(io) : undefined
-  return { bootstrap, security: sasl === undefined ? await withAwsProperties(clientSecurity(security, secrets), io) : { sasl } }
+  const isLocalAddress = saved?.isLocal === true && bootstrap === saved.bootstrap.join(',')
+  const localSasl = isLocalAddress && config?.security.protocol === undefined ? await localLogin(io) : undefined
+  if (localSasl !== undefined) return { bootstrap, security: { sasl: localSasl } }
+  return { bootstrap, security: await withAwsProperties(clientSecurity(security, secrets), io) }
 }
+
+/** Applies the command's properties over the saved connection. `PastedConnection` is the result of parsing client settings. */
+const mergeSecurity = (saved: SavedConnection | undefined, config: PastedConnection | undefined): ConnectionSecurity => ({
+  ...noSecurity,
+  // AWS credentials come from the default chain, unless the saved connection itself uses IAM. There, missing AWS settings mean a profile.
+  ...(saved?.security?.mechanism === 'AWS_MSK_IAM' ? saved.security : { ...saved?.security, aws: defaultAwsChain }),
+  ...withoutUndefined(config?.security),
+  ...mergeOauth(saved?.security?.oauth, config?.security.oauth),
+})
 
 /** Reads the properties file, followed by the single properties. Undefined if there are no settings. */
 export async function readCommandConfig(
   { configFile, properties }: Pick<ConnectionChoice, 'configFile' | 'properties'>,
   io: CommandIo,
 ): Promise<PastedConnection | undefined> {
-  const file = configFile === undefined ? '' : readConfigFile(configFile, io)
-  return await settingsIn([file, ...linesOf(properties)], configFile ?? 'the properties', io)
+  const fileText = configFile === undefined ? '' : readConfigFile(configFile, io)
+  return await parseProperties({ fileText, propertyLines: toPropertyLines(properties) }, configFile ?? 'the properties', io)
 }
 
+/** The properties files that a command has read, by path. `oncePer` creates one map for each command's `io`. */
 const getConfigTexts = oncePer((_io: CommandIo) => new Map<string, string>())
 
-/** Both the brokers and the registry need the file, but a pipe, as from `<(…)`, is empty after the first read. */
+/** The file is read for the brokers and again for the registry. A pipe such as `<(…)` is empty by then, so its earlier text is used. */
 function readConfigFile(path: string, io: CommandIo): string {
   const text = decodeText(io.readFile(path)).text || (getConfigTexts(io).get(path) ?? '')
   getConfigTexts(io).set(path, text)
@@ -185,7 +197,10 @@ function readConfigFile(path: string, io: CommandIo): string {
 
 const defaultAwsChain = { credentials: 'default', profile: null, region: null } as const
 
-/** Applies the system properties of Java's default chain, whose keys follow those in the environment, and reports a missing profile. */
+/**
+ * Adds the `-Daws.…` options in KAFKA_OPTS to the default AWS credentials chain. The order is: access keys in the environment, access keys
+ * in the options, a web identity token, and the profile in the options. If the settings name a profile, it is only checked for existence.
+ */
 async function withAwsProperties(security: ClientSecurity, io: CommandIo): Promise<ClientSecurity> {
   const { sasl } = security
   if (sasl?.mechanism !== 'AWS_MSK_IAM' || sasl.credentials !== 'default') return security
@@ -210,29 +225,42 @@ async function withAwsProperties(security: ClientSecurity, io: CommandIo): Promi
 /** The app's own credentials. Undefined unless the local cluster requires authentication. */
 export async function localLogin(io: CommandIo) {
   const { securityFile, securityFileOf } = await import('../../local-cluster/security/cluster-security.ts')
-  const [security] = contentOf(securityFileOf(defaultFolder(io)), io, text => [securityFile.parse(JSON.parse(text))])
+  const [security] = readItemsFromFile(securityFileOf(defaultFolder(io)), io, text => [securityFile.parse(JSON.parse(text))])
   return localSaslCredentials(security)
 }
 
-const linesOf = (properties: ConnectionChoice['properties']): readonly string[] =>
+/** Formats properties as the lines of a Java properties file, with backslashes and line breaks escaped. */
+const toPropertyLines = (properties: ConnectionChoice['properties']): readonly string[] =>
   Object.entries(properties).map(([name, value]) => `${name}=${value.replaceAll('\\', '\\\\').replace(/\r?\n/g, '\\n')}`)
 
-/** Undefined if there are no settings. `origin` names them in messages. */
-async function settingsIn(lines: readonly string[], origin: string, io: CommandIo): Promise<PastedConnection | undefined> {
-  const text = lines.join('\n')
-  if (text.trim() === '') return undefined
-  const read = await readConnection(`${text}\n`, async path => io.readFile(path), undefined, true)
-  const [problem] = read.problems
-  if (problem !== undefined) throw new CommandFailure(`${origin}: ${problem}`)
-  // Kafka's tools accept such a file too, so this is no error.
-  if (lines[0] !== '' && read.taken.length + read.withoutEffect.length === 0)
-    warnOnce(`${origin}: no Kafka settings were found.`, io)
-  const unknown = read.unknown.filter(isSecurityName).map(name => `${name} is not supported, and was ignored.`)
-  for (const warning of [...(read.warnings ?? []), ...unknown]) warnOnce(`${origin}: ${warning}`, io)
-  return read
+interface PropertiesSource {
+  /** The content of the properties file. Empty if there is no file. */
+  readonly fileText: string
+  readonly propertyLines: readonly string[]
 }
 
-/** A command reads its settings for each of its clients. */
+/** Parses properties, and prints their warnings. Undefined if there are none. `origin` names their source in messages. */
+async function parseProperties(
+  { fileText, propertyLines }: PropertiesSource,
+  origin: string,
+  io: CommandIo,
+): Promise<PastedConnection | undefined> {
+  const text = [fileText, ...propertyLines].join('\n')
+  if (text.trim() === '') return undefined
+  const chosenCluster = undefined
+  const isCommandConfig = true
+  const parsed = await readConnection(`${text}\n`, async path => io.readFile(path), chosenCluster, isCommandConfig)
+  const [problem] = parsed.problems
+  if (problem !== undefined) throw new CommandFailure(`${origin}: ${problem}`)
+  // Kafka's tools accept a file without any Kafka settings, so this is only a warning.
+  const hasKafkaSettings = parsed.taken.length + parsed.withoutEffect.length > 0
+  if (fileText !== '' && !hasKafkaSettings) warnOnce(`${origin}: no Kafka settings were found.`, io)
+  const unknown = parsed.unknown.filter(isSecurityName).map(name => `${name} is not supported, and was ignored.`)
+  for (const warning of [...(parsed.warnings ?? []), ...unknown]) warnOnce(`${origin}: ${warning}`, io)
+  return parsed
+}
+
+/** The warnings that a command has printed. It reads its settings once per client, and would otherwise repeat them. */
 const getWarnings = oncePer((_io: CommandIo) => new Set<string>())
 
 export function warnOnce(warning: string, io: CommandIo): void {
@@ -240,18 +268,16 @@ export function warnOnce(warning: string, io: CommandIo): void {
   getWarnings(io).add(warning)
 }
 
-const hasLogin = (read: PastedConnection | undefined): boolean =>
-  read !== undefined && (read.security.username !== undefined || read.taken.includes('sasl.jaas.config'))
+/** `taken` has the names of the properties that were used. */
+const hasLogin = (config: PastedConnection | undefined): boolean =>
+  config !== undefined && (config.security.username !== undefined || config.taken.includes('sasl.jaas.config'))
 
-/** As in Kafka, the JAAS file only applies to SASL protocols. */
-async function loginFromOptions(
-  { protocol, mechanism }: ConnectionSecurity,
-  io: CommandIo,
-): Promise<PastedConnection | undefined> {
-  const login = protocol.startsWith('sasl') ? loginOfJaasFile(mechanism, io) : undefined
+/** Parses the login in the JAAS file that KAFKA_OPTS names. As in Kafka, that file only applies to SASL protocols. */
+async function readJaasLogin({ protocol, mechanism }: ConnectionSecurity, io: CommandIo): Promise<PastedConnection | undefined> {
+  const login = protocol.startsWith('sasl') ? findLoginInJaasFile(mechanism, io) : undefined
   if (login === undefined) return undefined
-  return await settingsIn(
-    linesOf({ 'security.protocol': 'SASL_SSL', 'sasl.jaas.config': login }),
+  return await parseProperties(
+    { fileText: '', propertyLines: toPropertyLines({ 'security.protocol': 'SASL_SSL', 'sasl.jaas.config': login }) },
     'the JAAS file in KAFKA_OPTS',
     io,
   )
@@ -296,47 +322,49 @@ type WithoutUndefined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undef
 const withoutUndefined = <T extends object>(given: T | undefined): WithoutUndefined<T> =>
   Object.fromEntries(Object.entries(given ?? {}).filter(([, value]) => value !== undefined)) as WithoutUndefined<T>
 
-type Saved = Pick<ConnectionProfile, 'id' | 'name' | 'bootstrap' | 'readOnly' | 'security' | 'route' | 'registry'> & {
+type SavedConnection = Pick<ConnectionProfile, 'id' | 'name' | 'bootstrap' | 'readOnly' | 'security' | 'route' | 'registry'> & {
   readonly isLocal?: true
 }
 
-/** Never writes, so an invalid file stays unchanged. */
-export function listSavedConnections(io: CommandIo): readonly Saved[] {
+/** Lists the local cluster and the connections saved in the app. An invalid settings file is skipped, and stays unchanged. */
+export function listSavedConnections(io: CommandIo): readonly SavedConnection[] {
   const folder = defaultFolder(io)
-  const saved = ['settings.json', 'newer-settings.json'].flatMap(file => contentOf(join(folder, file), io, savedProfiles))
-  return [...localCluster(folder, io), ...saved]
+  const saved = ['settings.json', 'newer-settings.json'].flatMap(file => readItemsFromFile(join(folder, file), io, savedProfiles))
+  return [...listLocalConnection(folder, io), ...saved]
 }
 
 /** Finds a connection by the name that it has in the app. */
-export function savedConnection(name: string, io: CommandIo): Saved {
+export function savedConnection(name: string, io: CommandIo): SavedConnection {
   const connections = listSavedConnections(io)
   const found = connections.find(it => it.name === name) ?? connections.find(it => it.name.toLowerCase() === name.toLowerCase())
   if (found !== undefined) return found
   const names = connections.map(it => it.name)
-  const near = closest(name, names)
+  const closestName = closest(name, names)
   const known = names.length === 0 ? 'there are none' : `there are ${names.slice(0, 20).join(', ')}`
-  throw new CommandFailure(`no saved connection ${JSON.stringify(name)}: ${near === undefined ? known : `did you mean ${near}?`}`)
+  throw new CommandFailure(
+    `no saved connection ${JSON.stringify(name)}: ${closestName === undefined ? known : `did you mean ${closestName}?`}`,
+  )
 }
 
 /** Undefined if there is no local cluster. A reset changes the id. */
-const localClusterId = (io: CommandIo): string | undefined =>
-  contentOf(join(defaultFolder(io), 'cluster.json'), io, text => {
+const readLocalClusterId = (io: CommandIo): string | undefined =>
+  readItemsFromFile(join(defaultFolder(io), 'cluster.json'), io, text => {
     const { clusterId } = JSON.parse(text) as { readonly clusterId?: unknown }
     return typeof clusterId === 'string' ? [clusterId] : []
   })[0]
 
 /** The app's local cluster. Its ports may change, so they are read from `cluster.json`. */
-const localCluster = (folder: string, io: CommandIo): readonly Saved[] =>
-  contentOf(join(folder, 'cluster.json'), io, text => {
+const listLocalConnection = (folder: string, io: CommandIo): readonly SavedConnection[] =>
+  readItemsFromFile(join(folder, 'cluster.json'), io, text => {
     const { ports } = JSON.parse(text) as { readonly ports?: unknown }
-    const isWhole = Array.isArray(ports) && ports.length > 0 && ports.every(Number.isInteger)
-    if (!isWhole) return []
+    const hasValidPorts = Array.isArray(ports) && ports.length > 0 && ports.every(Number.isInteger)
+    if (!hasValidPorts) return []
     const bootstrap = ports.map(port => `127.0.0.1:${port}`)
     return [{ id: 'local', name: 'local', bootstrap, readOnly: false, security: null, registry: null, isLocal: true }]
   })
 
-/** Empty if the file is missing or invalid. */
-function contentOf<T>(path: string, io: CommandIo, read: (text: string) => readonly T[]): readonly T[] {
+/** Returns the items that `read` finds in the file's text, or none if the file is missing or invalid. */
+function readItemsFromFile<T>(path: string, io: CommandIo, read: (text: string) => readonly T[]): readonly T[] {
   try {
     return read(Buffer.from(io.readFile(path)).toString('utf8'))
   } catch {

@@ -11,7 +11,10 @@ export interface ProgressPrinter {
 
 /** Shows the progress of a long scan if standard error is a terminal, except with `--json`. */
 export function createProgressPrinter(
-  { io, given }: { readonly io: Pick<CommandIo, 'isErrorTerminal' | 'printError'>; readonly given: { readonly json: boolean } },
+  {
+    io,
+    given: flags,
+  }: { readonly io: Pick<CommandIo, 'isErrorTerminal' | 'printError'>; readonly given: { readonly json: boolean } },
   nowMs: () => number = () => performance.now(),
 ): ProgressPrinter {
   let dueMs = nowMs() + intervalMs
@@ -21,11 +24,11 @@ export function createProgressPrinter(
   return {
     postpone,
     report(describe) {
-      if (!io.isErrorTerminal || given.json || nowMs() < dueMs) return
+      if (!io.isErrorTerminal || flags.json || nowMs() < dueMs) return
       postpone()
       io.printError(describe())
     },
   }
 }
 
-export const formatProgressPercent = (share: number): string => `${Math.floor(share * 100)}%`
+export const formatProgressPercent = (fraction: number): string => `${Math.floor(fraction * 100)}%`

@@ -25,37 +25,43 @@ export interface ClientSecurity {
 
 /** Converts the settings into Kafka client options. The client requests tokens when it needs them. */
 export function securityOptions({ tls, sasl }: ClientSecurity): { readonly tls?: TlsOptions; readonly sasl?: SaslCredentials } {
-  return { ...(tls === undefined ? {} : { tls }), ...(sasl === undefined ? {} : { sasl: credentialsOf(sasl) }) }
+  return { ...(tls === undefined ? {} : { tls }), ...(sasl === undefined ? {} : { sasl: toSaslCredentials(sasl) }) }
 }
 
-function awsCredentials(credentials: AwsCredentials): SaslCredentials {
+/** The signer is loaded when the client first authenticates. It returns the signed SASL payload for a broker's host. */
+function createAwsCredentials(credentials: AwsCredentials): SaslCredentials {
   let signer: Promise<(host: string) => Promise<string>> | undefined
   return {
     mechanism: 'AWS_MSK_IAM',
     async payload({ host }) {
       signer ??= import('./aws-msk.ts').then(({ createMskSigner }) => createMskSigner(credentials))
-      return await (await signer)(host)
+      const sign = await signer
+      return await sign(host)
     },
   }
 }
 
-/** Tokens from a cloud CLI depend on the broker's host: Azure's name it as their audience, and Google's may go to no other domain. */
-function tokensByBroker(credentials: OauthCredentials): (endpoint: Endpoint) => Promise<string> {
+/**
+ * Returns a function that provides the OAuth token for a broker. The broker's host only matters for tokens from a cloud CLI: an Azure
+ * token is issued for one host (its audience), and a Google token must only be sent to Google's hosts.
+ */
+function createTokenProvider(credentials: OauthCredentials): (endpoint: Endpoint) => Promise<string> {
   const { method } = credentials
   if (method !== 'az' && method !== 'gcloud') return tokenSource(credentials)
-  const sources = new Map<string, () => Promise<string>>()
+  // A token source caches one token and renews it when necessary.
+  const sourcesByAudience = new Map<string, () => Promise<string>>()
   return async ({ host }) => {
     const { checkGoogleHost, tokenFromAzureCli, tokenFromGcloud } = await import('./cloud-tokens.ts')
     if (method === 'gcloud') checkGoogleHost(host)
     const audience = method === 'az' ? host : ''
-    const source =
-      sources.get(audience) ?? tokenSource(credentials, method === 'az' ? () => tokenFromAzureCli(host) : tokenFromGcloud)
-    sources.set(audience, source)
+    const fetchToken = method === 'az' ? () => tokenFromAzureCli(host) : tokenFromGcloud
+    const source = sourcesByAudience.get(audience) ?? tokenSource(credentials, fetchToken)
+    sourcesByAudience.set(audience, source)
     return await source()
   }
 }
 
-function kerberosCredentials(settings: KerberosSettings): SaslCredentials {
+function createKerberosCredentials(settings: KerberosSettings): SaslCredentials {
   return {
     mechanism: 'GSSAPI',
     async createContext({ host }) {
@@ -65,14 +71,14 @@ function kerberosCredentials(settings: KerberosSettings): SaslCredentials {
   }
 }
 
-function credentialsOf(credentials: SaslSettings): SaslCredentials {
+function toSaslCredentials(credentials: SaslSettings): SaslCredentials {
   switch (credentials.mechanism) {
     case 'OAUTHBEARER':
-      return { mechanism: 'OAUTHBEARER', token: tokensByBroker(credentials), extensions: credentials.extensions }
+      return { mechanism: 'OAUTHBEARER', token: createTokenProvider(credentials), extensions: credentials.extensions }
     case 'AWS_MSK_IAM':
-      return awsCredentials(credentials)
+      return createAwsCredentials(credentials)
     case 'GSSAPI':
-      return kerberosCredentials(credentials)
+      return createKerberosCredentials(credentials)
     default:
       return credentials
   }

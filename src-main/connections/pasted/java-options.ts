@@ -30,11 +30,12 @@ const spaceOrComments = String.raw`(?:\s|${blockComment}|\/\/[^\n]*\n)*`
 const jaasStart = new RegExp(
   String.raw`\bKafkaClient\s*\{|\{${spaceOrComments}[\w.$]+\s+(?:required|requisite|sufficient|optional)\b`,
 )
+/** `-Djava.security.auth.login.config=FILE` or `-Djava.security.krb5.conf=FILE`. */
 const systemProperty = /-D(?<name>java\.security\.(?:auth\.login\.config|krb5\.conf))==?["']?(?<value>[^\s"']+)/g
 /** `KAFKA_OPTS="-D…"` on a line of its own. It is removed, because it would mislead the detection of the other lines' format. */
 const optionsLine = /^[ \t]*(?:(?:export|set)[ \t]+)?(?:[A-Z_]+=)?["']?-D[^\s"']+(?:[ \t]+-[DX][^\s"']+)*["']?[ \t]*$/gm
 
-/** Takes JAAS sections and -D options out of a text, because they are often pasted together with settings of another format. */
+/** Splits a text into its JAAS sections and -D options, as `settings`, and the `rest`, which often has settings in another format. */
 export function extractJavaOptions(text: string): { readonly settings: readonly Setting[]; readonly rest: string } {
   const jaasParts = findJaasParts(text)
   const findLine = createLineFinder(text)
@@ -76,6 +77,7 @@ function blankOutJaas(text: string): string {
   })
 }
 
+/** For each extracted setting, a handler that stores its value in the draft, the connection that is being built. */
 export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
   'java.security.auth.login.config': createSetter((draft, value) => (draft.jaasFile = value)),
   'jaas.section': createSetter((draft, value) => (draft.jaasSection = value)),
@@ -110,7 +112,10 @@ export const moduleOfMechanism: Readonly<Record<string, string>> = {
   GSSAPI: 'Krb5LoginModule',
 }
 
-/** Of several login modules, the mechanism selects one. Kafka's default mechanism is GSSAPI. */
+/**
+ * Applies a login module to the draft, and returns a problem if that fails. If there are several modules, the mechanism selects one.
+ * Kafka's default mechanism is GSSAPI.
+ */
 function applyClientSection(sections: JaasSections, draft: ConnectionDraft): string | undefined {
   const modules = sections.get('KafkaClient') ?? []
   if (modules.length === 0) return 'The JAAS settings have no login module in a section KafkaClient.'

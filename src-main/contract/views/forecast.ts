@@ -1,17 +1,17 @@
 /**
- * What retention and compaction will do to a replica, computed from file names, sizes and indexes without reading records. Times named
- * `dueMs` are inclusive: the brokers act at their first check from then on. Future records are not taken into account.
+ * What retention and compaction will do to a replica, computed from file names, sizes and indexes without reading records. Future records
+ * are not taken into account. In this file, `dueMs` is a timestamp: the brokers act at their first check at or after that time.
  */
 export interface StorageForecast {
   readonly asOfMs: number
   /** The broker of this replica. Null if no replica is on this machine; then `reason` says why. */
   readonly brokerId: number | null
   readonly reason: string | null
-  /** Under the current settings. Null if no replica is on this machine. */
+  /** The forecast under the current settings. Null if no replica is on this machine. */
   readonly now: ReplicaForecast | null
-  /** With the proposed settings of the request. Null if it has none. */
+  /** The forecast under the settings that the request proposes. Null if it proposes none. */
   readonly tried: ReplicaForecast | null
-  /** How often the brokers check. Null if no broker reports it, or if compaction is switched off. */
+  /** The intervals of the retention check and the log cleaner. Null if no broker reports one, or for a cleaner that is switched off. */
   readonly checks: { readonly retentionMs: number | null; readonly cleanerMs: number | null }
 }
 
@@ -45,18 +45,18 @@ export interface SegmentForecast {
   readonly sizeBytes: number
   /** The timestamp of its newest record, which determines its age for retention. */
   readonly newestMs?: number
-  /** The next retention check deletes it. */
+  /** Whether the next retention check deletes the segment. */
   readonly isDeleted: boolean
   readonly reason: DeletionReason
-  /** Null if time alone does not delete it. */
+  /** When the segment becomes old enough to be deleted. Null if time alone does not delete it. */
   readonly dueMs: number | null
-  /** How much has to be written until retention.bytes deletes it. 0 if it does now. Null if there is no such limit. */
+  /** How many more bytes must be produced before retention.bytes deletes the segment, or 0 if it is due now. Null without that limit. */
   readonly dueBytes: number | null
-  /** An older segment that has to be deleted first and delays this one. Null if there is none. */
+  /** The base offset of an older segment that has to be deleted first, and so delays this one. Null if there is none. */
   readonly waitsFor: number | null
   /** Null if the topic is not compacted. */
   readonly compaction: SegmentCompaction | null
-  /** When it can be compacted. Null except for `young`. */
+  /** When the segment becomes old enough to be compacted. Null unless `compaction` is `young`. */
   readonly cleanableMs: number | null
 }
 
@@ -91,7 +91,7 @@ export interface GroupLoss {
 
 /** When the active segment becomes due to roll. The first record after that triggers the roll. */
 export interface RollForecast {
-  /** By segment.ms, or in a compacted topic by max.compaction.lag.ms. Null if the segment is empty. */
+  /** When segment.ms expires, or max.compaction.lag.ms in a compacted topic. Null if the segment is empty. */
   readonly dueMs: number | null
   /** How much more fits into the segment. */
   readonly freeBytes: number
@@ -101,8 +101,9 @@ export interface RollForecast {
   readonly fullMs: number | null
 }
 
+/** When the log cleaner will next compact a replica, and which part of it. A "pass" is one such compaction. */
 export interface CompactionOutlook {
-  /** The dirty share of the bytes that can be compacted. */
+  /** The fraction of the cleanable bytes that has not been compacted yet. */
   readonly dirtyRatio: number
   /** min.cleanable.dirty.ratio */
   readonly dirtyRatioMin: number
@@ -111,13 +112,13 @@ export interface CompactionOutlook {
   readonly firstDirtyOffset: number
   /** Where the next pass ends; exclusive. */
   readonly endOffset: number
-  /** The next run of the cleaner compacts this replica. */
+  /** Whether the cleaner will compact this replica in its next run. */
   readonly isDue: boolean
   /** When a pass is due without any new records. Null if never. */
   readonly dueMs: number | null
 }
 
-/** The progress of a forecast. The last item has the result, unless the forecast reached its read limit. */
+/** A progress update of a `CompactionForecast`, which has to read the records. The last one has the result, unless a read limit was hit. */
 export interface CompactionForecastItem {
   readonly readBytes: number
   readonly totalBytes: number
@@ -191,11 +192,11 @@ export interface RemovedRecord {
   readonly why: keyof RemovedRecords
   /** The first 64 bytes of the key, in hex digits. Null if the record has no key. */
   readonly key: string | null
-  /** The newer record with the same key. Null for other reasons. */
+  /** The offset of the newer record with the same key. Null unless `why` is `replaced`. */
   readonly replacedBy: number | null
 }
 
-/** What the next retention check deletes in all partitions of a topic, for the review of its settings. */
+/** What the next retention check deletes in all partitions of a topic, which is shown before the user changes its settings. */
 export interface TopicForecast {
   readonly asOfMs: number
   /**
@@ -203,9 +204,9 @@ export interface TopicForecast {
    * times and sizes that brokers report, because not all files are on this machine.
    */
   readonly basis: 'files' | 'offsets'
-  /** Under the current settings. */
+  /** The deletion under the current settings. */
   readonly now: TopicDeletion
-  /** With the proposed settings of the request. Null if it has none. */
+  /** The deletion under the settings that the request proposes. Null if it proposes none. */
   readonly tried: TopicDeletion | null
 }
 

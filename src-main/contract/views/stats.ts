@@ -1,13 +1,19 @@
+// The results of field statistics, which summarize one field (such as `total` in the value) over a topic's records: its most frequent
+// values, sum, percentiles and so on. The request can group the records by a second field (`by`), count only the newest record of each key
+// (`latest`), and limit the number of values and groups that are returned (`top`). The main type is `FieldStats`, at the end.
 import type { FormatHint } from './records.ts'
 import type { FieldHint, QueryExplanation } from './search.ts'
 import type { Coverage } from '../coverage.ts'
 
 export type ValueType = 'string' | 'number' | 'boolean' | 'null' | 'object' | 'array'
 
-/** One value of a field. A whole key, value or header is a string. */
+/** One value of a field. If the field is a whole key, value or header, its type is `string`. */
 export interface FieldValue {
   readonly type: ValueType
-  /** A string without quotes, or else JSON. Numbers keep every digit. A long value ends after 200 characters with `… #` and a hash. */
+  /**
+   * A string as it is, without quotes, and any other type as JSON. Numbers keep every digit. A value of more than 200 characters is cut
+   * off, and ends with `… #` and a hash.
+   */
   readonly value: string
 }
 
@@ -17,7 +23,7 @@ export interface TopValue extends FieldValue {
   readonly maxError: number
 }
 
-/** Decimal numbers as text, so that they keep every digit. */
+/** Statistics of a field's numbers. They are decimals in text form, so that they keep every digit. */
 export interface NumberStats {
   readonly count: number
   readonly sum: string
@@ -25,11 +31,11 @@ export interface NumberStats {
   readonly max: string
   /** Rounded to six more decimals than the sum has. */
   readonly mean: string
-  /** By the nearest-rank method, so each is a value that occurs. */
+  /** Computed by the nearest-rank method, so each percentile is a value that occurs. */
   readonly percentiles: Readonly<Record<'p25' | 'p50' | 'p75' | 'p90' | 'p95' | 'p99', string>>
 }
 
-/** The strings that are dates in ISO 8601, as they are written. */
+/** Statistics of the values that are ISO 8601 dates. `earliest` and `latest` are given as they appear in the records. */
 export interface DateStats {
   readonly count: number
   readonly earliest: string
@@ -38,24 +44,28 @@ export interface DateStats {
   readonly areNumbers?: true
 }
 
-/** Unlike the overall figures, `numbers` always includes numeric strings. An estimate of `distinct` is a lower bound. */
+/**
+ * The statistics of the records that have the same value in the grouping field. Here, `numbers` always includes numeric strings such as
+ * `"12.5"`. If `distinct` is an estimate, it is a lower bound.
+ */
 export interface GroupStats extends Pick<FieldStats, 'values' | 'distinct' | 'numbers' | 'dates' | 'estimates'> {
-  /** Null for the records, or array elements, without the grouping field. */
+  /** The value of the grouping field. Null for the group of the records, or array elements, that lack that field. */
   readonly group: FieldValue | null
   readonly records: number
 }
 
 export interface Grouping {
+  /** The grouping field. */
   readonly by: string
   /** The highest sum first, then the most records. The null group comes last. */
   readonly groups: readonly GroupStats[]
-  /** The number of groups beyond `top`. */
+  /** The number of groups that are left out because of the request's `top` limit. */
   readonly otherGroups: number
   /** Whether a value can count in several groups, as when grouping by `tags[*]`. */
   readonly overlaps: boolean
 }
 
-/** Counted before the filter. A key counts once for each partition that has it. */
+/** What a request with `latest` has found before the filter was applied. A key counts once for each partition that has it. */
 export interface LatestCounts {
   readonly keys: number
   /** The keys whose newest record is a tombstone. They are not among `keys`. */
@@ -89,13 +99,15 @@ export interface FieldStats {
   readonly undecodable: number
   /** The number of values. A path with a wildcard can select several in one record. */
   readonly values: number
+  /** The number of values of each type. */
   readonly types: Readonly<Partial<Record<ValueType, number>>>
+  /** The number of distinct values. */
   readonly distinct: number
   /** The most frequent values first. */
   readonly top: readonly TopValue[]
   /** Null if there are no numbers. Numeric strings count only if the field has no JSON numbers. */
   readonly numbers: NumberStats | null
-  /** Set if `numbers` leaves out numeric strings. */
+  /** Set if `numbers` leaves out numeric strings: how many there are, and what the sum would be with them. */
   readonly numericStrings?: { readonly count: number; readonly sumWithNumbers: string }
   readonly dates?: DateStats
   /** Set if the request has `by`. */
@@ -104,6 +116,7 @@ export interface FieldStats {
   readonly latest?: LatestCounts
   /** The fields of the request that are probably misspelled. Only in the last item. */
   readonly fieldHints?: readonly FieldHint[]
+  /** How the filter was interpreted. */
   readonly explanation: QueryExplanation
   /** Consecutive buckets by record timestamp, oldest first. */
   readonly overTime: { readonly bucketMs: number; readonly buckets: readonly TimeBucket[] }
@@ -113,6 +126,7 @@ export interface FieldStats {
   readonly estimates: readonly ('distinct' | 'top' | 'percentiles')[]
   /** What the figures leave out, including the messages of `coverage`. */
   readonly notes: readonly string[]
+  /** Which of the requested records were actually read. */
   readonly coverage: Coverage
   readonly tookMs: number
 }

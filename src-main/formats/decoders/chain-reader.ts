@@ -8,15 +8,20 @@ import type { PartReader } from './decoding.ts'
 const previewInputBytesMax = 262_144
 const previewOutputBytesMax = 1_048_576
 
-/** `finalReader` decodes the output of the last step. If a step fails, the preview shows hex and names that step. */
+/**
+ * `finalReader` decodes the output of the last step. A reader has one method for each use of a key or value, such as `preview` for a table
+ * row and `whole` for the detail view. If a step fails, those two show hex and name that step.
+ */
 export function createChainReader(finalReader: PartReader, steps: readonly string[]): PartReader {
   const stepsText = formatSteps(steps)
+  // `reason` tells the user how the bytes were decoded. `sizeBytes` is the stored size, before the steps.
   const addStepsToReason = <T extends { readonly reason: string }>(decoded: T, sizeBytes: number): T => ({
     ...decoded,
     reason: `${stepsText} → ${decoded.reason}`,
     sizeBytes,
   })
   return {
+    // Returns the bytes in which to look for a schema id.
     preprocess(bytes, context) {
       try {
         return finalReader.preprocess(runChain(bytes, steps, previewOutputBytesMax), context)

@@ -1,3 +1,5 @@
+// Presents a registry schema to the user in two ways: as pretty-printed text, and as a tree of its fields (`SchemaField`), each with its
+// position in the text. JSON is parsed into `JsonTreeNode`s, which keep their position as `from` and `to`.
 import type { SchemaField, SchemaType } from '../../contract/views/registry.ts'
 import { shortNameOf } from '../decoders/avro/avro-type.ts'
 import { parseDocument } from '../decoders/protobuf/parse-document.ts'
@@ -22,36 +24,40 @@ const lineCharsMax = 88
 export function formatSchemaJson(schema: string): string {
   const tree = parseJsonTree(schema)
   if (tree === undefined) return schema
-  const flat = new Map<JsonTreeNode, string>()
-  flatten(tree, schema, flat)
-  return formatNode(tree, { schema, flat, indent: '', before: 0 })
+  const oneLineTexts = new Map<JsonTreeNode, string>()
+  collectOneLineTexts(tree, schema, oneLineTexts)
+  return formatNode(tree, { schema, flat: oneLineTexts, indent: '', before: 0 })
 }
 
-/** Writes each part on one line and stores it in `flat`, unless it is too long. */
-function flatten(node: JsonTreeNode, schema: string, flat: Map<JsonTreeNode, string>): string | undefined {
-  const parts = partsOf(node).map(({ label, value }) => {
-    const inner = flatten(value, schema, flat)
-    return inner === undefined ? undefined : `${label === undefined ? '' : `${schema.slice(label.from, label.to)}: `}${inner}`
+/** Returns the one-line text of a node, or undefined if that is too long. Also stores these texts in `oneLineTexts`, at all levels. */
+function collectOneLineTexts(node: JsonTreeNode, schema: string, oneLineTexts: Map<JsonTreeNode, string>): string | undefined {
+  const children = listChildren(node).map(({ label, value }) => {
+    const valueText = collectOneLineTexts(value, schema, oneLineTexts)
+    return valueText === undefined ? undefined : `${formatLabel(label, schema)}${valueText}`
   })
-  const text = flatText(node, schema, parts)
+  const text = joinOnOneLine(node, schema, children)
   if (text === undefined || text.length > lineCharsMax) return undefined
-  flat.set(node, text)
+  oneLineTexts.set(node, text)
   return text
 }
 
-function flatText(node: JsonTreeNode, schema: string, parts: readonly (string | undefined)[]): string | undefined {
+function joinOnOneLine(node: JsonTreeNode, schema: string, children: readonly (string | undefined)[]): string | undefined {
   if (node.kind !== 'object' && node.kind !== 'array') return schema.slice(node.from, node.to)
-  if (parts.length === 0) return node.kind === 'object' ? '{}' : '[]'
-  if (parts.includes(undefined)) return undefined
-  return node.kind === 'object' ? `{ ${parts.join(', ')} }` : `[${parts.join(', ')}]`
+  if (children.length === 0) return node.kind === 'object' ? '{}' : '[]'
+  if (children.includes(undefined)) return undefined
+  return node.kind === 'object' ? `{ ${children.join(', ')} }` : `[${children.join(', ')}]`
 }
 
+/** The position of an object member's quoted name. Array items have no label. */
 interface Label {
   readonly from: number
   readonly to: number
 }
 
-function partsOf(node: JsonTreeNode): readonly { readonly label: Label | undefined; readonly value: JsonTreeNode }[] {
+const formatLabel = (label: Label | undefined, schema: string): string =>
+  label === undefined ? '' : `${schema.slice(label.from, label.to)}: `
+
+function listChildren(node: JsonTreeNode): readonly { readonly label: Label | undefined; readonly value: JsonTreeNode }[] {
   if (node.kind === 'array') return node.items.map(value => ({ label: undefined, value }))
   if (node.kind !== 'object') return []
   return node.members.map(({ from, nameTo, value }) => ({ label: { from, to: nameTo }, value }))
@@ -59,41 +65,43 @@ function partsOf(node: JsonTreeNode): readonly { readonly label: Label | undefin
 
 interface FormatState {
   readonly schema: string
+  /** The one-line text of each node that is short enough to have one. */
   readonly flat: ReadonlyMap<JsonTreeNode, string>
   readonly indent: string
   /** The number of characters already on the line, after the indent. */
   readonly before: number
 }
 
-function formatNode(node: JsonTreeNode, { schema, flat, indent, before }: FormatState): string {
-  const line = flat.get(node)
-  const isTop = indent === '' && before === 0
-  if (line !== undefined && indent.length + before + line.length <= lineCharsMax && !(isTop && node.kind === 'object'))
-    return line
-  const parts = partsOf(node)
-  if (parts.length === 0) return schema.slice(node.from, node.to)
-  const inner = `${indent}  `
-  const lines = parts.map(({ label, value }) => {
-    const name = label === undefined ? '' : `${schema.slice(label.from, label.to)}: `
-    return `${inner}${name}${formatNode(value, { schema, flat, indent: inner, before: name.length })}`
+function formatNode(node: JsonTreeNode, { schema, flat: oneLineTexts, indent, before: usedChars }: FormatState): string {
+  const line = oneLineTexts.get(node)
+  const fitsOnLine = line !== undefined && indent.length + usedChars + line.length <= lineCharsMax
+  // The root object is always expanded, even if it would fit.
+  const isRootObject = indent === '' && usedChars === 0 && node.kind === 'object'
+  if (fitsOnLine && !isRootObject) return line
+  const children = listChildren(node)
+  if (children.length === 0) return schema.slice(node.from, node.to)
+  const childIndent = `${indent}  `
+  const lines = children.map(({ label, value }) => {
+    const name = formatLabel(label, schema)
+    return `${childIndent}${name}${formatNode(value, { schema, flat: oneLineTexts, indent: childIndent, before: name.length })}`
   })
   const [open, close] = node.kind === 'object' ? ['{', '}'] : ['[', ']']
   return `${open}\n${lines.join(',\n')}\n${indent}${close}`
 }
 
-/** Formats a schema for reading, because registries store JSON without spaces. */
+/** Formats a schema of any type. Protobuf is not JSON, so it stays as it is. */
 export const formatSchema = (type: SchemaType, schema: string): string =>
   type === 'PROTOBUF' ? schema : formatSchemaJson(schema)
 
 /** The fields of a schema as a tree. Empty if the text cannot be parsed. */
 export function schemaFields(type: SchemaType, schema: string): readonly SchemaField[] {
   if (type === 'PROTOBUF') {
-    const document = documentOf(schema)
-    return document === undefined ? [] : protoFields(document, schema)
+    const document = tryParseProto(schema)
+    return document === undefined ? [] : buildProtoTree(document, schema)
   }
   const tree = parseJsonTree(schema)
   if (tree === undefined) return []
-  return [type === 'AVRO' ? avroFields(tree, schema) : jsonSchemaFields(tree, schema)]
+  return [type === 'AVRO' ? buildAvroTree(tree, schema) : jsonSchemaFields(tree, schema)]
 }
 
 /** Indexes the fields at all nesting levels by path. */
@@ -107,7 +115,7 @@ export function fieldsByPath(type: SchemaType, schema: string): ReadonlyMap<stri
   return all
 }
 
-function documentOf(schema: string): ProtoDocument | undefined {
+function tryParseProto(schema: string): ProtoDocument | undefined {
   try {
     return parseDocument(schema)
   } catch {
@@ -116,9 +124,9 @@ function documentOf(schema: string): ProtoDocument | undefined {
   }
 }
 
-/** The fields of an Avro schema as they are written. It need not be valid, and may use the types of other schemas. */
-function avroFields(tree: JsonTreeNode, schema: string): SchemaField {
-  const { text, records, values } = typeOf(tree)
+/** Returns the root of an Avro schema's field tree. The schema need not be valid, and may use the types of other schemas. */
+function buildAvroTree(tree: JsonTreeNode, schema: string): SchemaField {
+  const { text, records, values } = summarizeAvroType(tree)
   return {
     name: shortNameOf(textOf(memberOf(tree, 'name')) ?? text),
     type: textOf(memberOf(tree, 'type')) ?? '',
@@ -129,13 +137,14 @@ function avroFields(tree: JsonTreeNode, schema: string): SchemaField {
     values,
     from: tree.from,
     to: tree.to,
-    fields: records.flatMap(record => fieldsOf(record, schema, '')),
+    fields: records.flatMap(record => listAvroFields(record, schema, '')),
   }
 }
 
-const fieldsOf = (record: JsonTreeNode, schema: string, prefix: string): readonly SchemaField[] =>
+/** Lists the fields of an Avro record. `prefix` is the path of the enclosing field with a trailing dot, or empty at the root. */
+const listAvroFields = (record: JsonTreeNode, schema: string, prefix: string): readonly SchemaField[] =>
   itemsOf(memberOf(record, 'fields')).map(field => {
-    const { text, records, values } = typeOf(memberOf(field, 'type'))
+    const { text, records, values } = summarizeAvroType(memberOf(field, 'type'))
     const name = textOf(memberOf(field, 'name')) ?? ''
     const fallback = memberOf(field, 'default')
     return {
@@ -148,11 +157,12 @@ const fieldsOf = (record: JsonTreeNode, schema: string, prefix: string): readonl
       to: field.to,
       fallback: fallback === undefined ? null : schema.slice(fallback.from, fallback.to),
       doc: textOf(memberOf(field, 'doc')) ?? '',
-      fields: records.flatMap(inner => fieldsOf(inner, schema, `${prefix}${name}.`)),
+      fields: records.flatMap(inner => listAvroFields(inner, schema, `${prefix}${name}.`)),
     }
   })
 
 interface TypeSummary {
+  /** The type in words, such as `array of string or null`. */
   readonly text: string
   /** Records defined inside this type. */
   readonly records: readonly JsonTreeNode[]
@@ -160,13 +170,14 @@ interface TypeSummary {
   readonly values: readonly string[]
 }
 
-const plain = (text: string): TypeSummary => ({ text, records: [], values: [] })
+const toSimpleType = (text: string): TypeSummary => ({ text, records: [], values: [] })
 
-function typeOf(node: JsonTreeNode | undefined): TypeSummary {
-  if (node?.kind === 'string') return plain(shortNameOf(node.value))
+/** An Avro type is a name (a JSON string), a union (an array), or an object with a `type`. */
+function summarizeAvroType(node: JsonTreeNode | undefined): TypeSummary {
+  if (node?.kind === 'string') return toSimpleType(shortNameOf(node.value))
   if (node?.kind === 'array') {
     // Null comes last: `string or null` reads better than `null or string`.
-    const branches = node.items.map(typeOf).sort((a, b) => Number(a.text === 'null') - Number(b.text === 'null'))
+    const branches = node.items.map(summarizeAvroType).sort((a, b) => Number(a.text === 'null') - Number(b.text === 'null'))
     return {
       text: branches.map(({ text }) => text).join(' or '),
       records: branches.flatMap(({ records }) => records),
@@ -175,7 +186,8 @@ function typeOf(node: JsonTreeNode | undefined): TypeSummary {
   }
   const type = memberOf(node, 'type')
   const kind = textOf(type)
-  if (node === undefined || kind === undefined) return type === undefined ? plain('') : typeOf(type)
+  // If `type` is not a name, it is a nested type or missing.
+  if (node === undefined || kind === undefined) return type === undefined ? toSimpleType('') : summarizeAvroType(type)
   const name = shortNameOf(textOf(memberOf(node, 'name')) ?? '')
   switch (kind) {
     case 'record':
@@ -184,28 +196,30 @@ function typeOf(node: JsonTreeNode | undefined): TypeSummary {
     case 'enum':
       return { text: name, records: [], values: itemsOf(memberOf(node, 'symbols')).map(it => textOf(it) ?? '') }
     case 'array':
-      return within('array of', typeOf(memberOf(node, 'items')))
+      return wrapInContainer('array of', summarizeAvroType(memberOf(node, 'items')))
     case 'map':
-      return within('map of', typeOf(memberOf(node, 'values')))
+      return wrapInContainer('map of', summarizeAvroType(memberOf(node, 'values')))
     default:
-      return plain(logicalText(node) ?? (name === '' ? shortNameOf(kind) : name))
+      return toSimpleType(formatLogicalType(node) ?? (name === '' ? shortNameOf(kind) : name))
   }
 }
 
-const within = (words: string, inner: TypeSummary): TypeSummary => ({ ...inner, text: `${words} ${inner.text}` })
+const wrapInContainer = (words: string, inner: TypeSummary): TypeSummary => ({ ...inner, text: `${words} ${inner.text}` })
 
-function logicalText(node: JsonTreeNode): string | undefined {
+function formatLogicalType(node: JsonTreeNode): string | undefined {
   const logical = textOf(memberOf(node, 'logicalType'))
   if (logical !== 'decimal') return logical
   const [precision, scale] = ['precision', 'scale'].map(name => {
     const value = memberOf(node, name)
+    // A `word` is an unquoted JSON value, here a number.
     return value?.kind === 'word' ? value.value : '0'
   })
   return `decimal(${precision}, ${scale})`
 }
 
 /** The messages and enums of a .proto file with their fields. */
-const protoFields = (document: ProtoDocument, text: string): readonly SchemaField[] => typesIn(document, { text, scope: '' })
+const buildProtoTree = (document: ProtoDocument, text: string): readonly SchemaField[] =>
+  listProtoTypes(document, { text, scope: '' })
 
 interface OutlineContext {
   readonly text: string
@@ -213,63 +227,72 @@ interface OutlineContext {
   readonly scope: string
 }
 
-const typesIn = ({ messages, enums }: Definitions, context: OutlineContext): readonly SchemaField[] =>
+/** Lists the messages and enums of a file or a message. Only an enum has `values`. */
+const listProtoTypes = ({ messages, enums }: Definitions, context: OutlineContext): readonly SchemaField[] =>
   inFileOrder([...messages, ...enums]).map(part =>
     'values' in part
-      ? { ...lineOf(part, 'enum', context), values: part.values.map(({ name }) => name) }
-      : { ...lineOf(part, 'message', context), fields: membersOf(part, context) },
+      ? { ...toProtoEntry(part, 'enum', context), values: part.values.map(({ name }) => name) }
+      : { ...toProtoEntry(part, 'message', context), fields: listMessageMembers(part, context) },
   )
 
-/** Lists the fields first, then the nested types. */
-function membersOf(message: DocumentMessage, outer: OutlineContext): readonly SchemaField[] {
-  const context = { ...outer, scope: pathOf(message.name, outer) }
+/** Lists a message's fields and oneofs first, then its nested types. Only a field has a `number`. */
+function listMessageMembers(message: DocumentMessage, outer: OutlineContext): readonly SchemaField[] {
+  const context = { ...outer, scope: qualifyName(message.name, outer) }
   const fields = inFileOrder([...message.fields, ...message.oneofs]).map(part =>
     'number' in part
-      ? fieldOf(part, context)
-      : { ...lineOf(part, 'oneof', context), fields: part.fields.map(field => fieldOf(field, context)) },
+      ? toProtoField(part, context)
+      : { ...toProtoEntry(part, 'oneof', context), fields: part.fields.map(field => toProtoField(field, context)) },
   )
-  return [...fields, ...typesIn(message, context)]
+  return [...fields, ...listProtoTypes(message, context)]
 }
 
-const fieldOf = (field: DocumentField, context: OutlineContext): SchemaField => ({
-  ...lineOf(field, declaredType(field), context),
+const toProtoField = (field: DocumentField, context: OutlineContext): SchemaField => ({
+  ...toProtoEntry(field, declaredType(field), context),
   number: field.number,
-  fields: field.body === undefined ? [] : membersOf(field.body, context),
+  // Only a proto2 group has a body.
+  fields: field.body === undefined ? [] : listMessageMembers(field.body, context),
 })
 
-const pathOf = (name: string, { scope }: OutlineContext): string => (scope === '' ? name : `${scope}.${name}`)
+const qualifyName = (name: string, { scope }: OutlineContext): string => (scope === '' ? name : `${scope}.${name}`)
 
-const lineOf = ({ name, range }: Pick<DocumentField, 'name' | 'range'>, type: string, context: OutlineContext): SchemaField => ({
+const toProtoEntry = (
+  { name, range }: Pick<DocumentField, 'name' | 'range'>,
+  type: string,
+  context: OutlineContext,
+): SchemaField => ({
   name,
-  path: pathOf(name, context),
+  path: qualifyName(name, context),
   type,
   number: null,
   fallback: null,
   values: [],
   fields: [],
-  doc: commentOf(range, context.text),
+  doc: findComments(range, context.text),
   from: range.from,
   to: range.to,
 })
 
-const comments = /\/\/[^\r\n]*|\/\*[^]*?\*\//g
-const restOfLine = /(?:[ \t]*(?:\/\/[^\r\n]*|\/\*[^]*?\*\/))*/y
+const commentPattern = /\/\/[^\r\n]*|\/\*[^]*?\*\//g
+/** Matches the comments that directly follow a position and start on its line. */
+const trailingCommentsPattern = /(?:[ \t]*(?:\/\/[^\r\n]*|\/\*[^]*?\*\/))*/y
 
-function trailingComments(text: string, at: number): string {
-  restOfLine.lastIndex = at
-  return restOfLine.exec(text)?.[0] ?? ''
+function readTrailingComments(text: string, at: number): string {
+  trailingCommentsPattern.lastIndex = at
+  return trailingCommentsPattern.exec(text)?.[0] ?? ''
 }
 
 /**
  * Returns a declaration's leading and trailing comments. A comment that starts on the line of the previous declaration belongs to that
  * one.
  */
-function commentOf({ previousTo, from, to }: ProtoRange, text: string): string {
-  const above = text.slice(previousTo === 0 ? 0 : previousTo + trailingComments(text, previousTo).length, from)
-  return (`${above}\n${trailingComments(text, to)}`.match(comments) ?? []).map(bareComment).join(' ')
+function findComments({ previousTo, from, to }: ProtoRange, text: string): string {
+  // `previousTo` is the end of the previous token, or 0 at the start of the file.
+  const leadingFrom = previousTo === 0 ? 0 : previousTo + readTrailingComments(text, previousTo).length
+  const above = text.slice(leadingFrom, from)
+  return (`${above}\n${readTrailingComments(text, to)}`.match(commentPattern) ?? []).map(stripCommentMarkers).join(' ')
 }
 
-const bareComment = (comment: string): string =>
+const stripCommentMarkers = (comment: string): string =>
   (comment.startsWith('//') ? comment : comment.slice(2, -2))
     .split('\n')
     .map(line =>

@@ -1,3 +1,5 @@
+// Runs the labs, which are interactive lessons, on a temporary "practice cluster". The "lab room" manages that cluster: it starts the
+// cluster on demand, empties it before each run, and stops it when nobody has used it for a while.
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -7,7 +9,7 @@ import { createBoundedQueue, type BoundedQueue } from './bounded-queue.ts'
 import { openRunTools, type RunTools } from '../../local-cluster/run-tools.ts'
 import { practiceBrokers, type PracticeCluster } from './practice-cluster.ts'
 
-/** Yields what happens in a lab, until the lab ends or the signal of its tools aborts. */
+/** A lab gets `tools` for using the cluster, and yields updates for the UI until it ends or `tools.signal` aborts. */
 export type Lab<Item> = (tools: RunTools) => AsyncIterable<Item>
 
 export interface LabRoom {
@@ -28,11 +30,11 @@ interface Run {
 /** Long enough to switch to another tab and back. */
 const idleTimeoutMs = 30_000
 /** The number of items buffered for the UI. A lab that gets further ahead has to wait. */
-const waitingMax = 1_000
+const bufferedItemsMax = 1_000
 
 export function createLabRoom(cluster: PracticeCluster): LabRoom {
-  const visitors = countVisitors(() => void cluster.close())
-  const openEmpty = createEmptyOpener(cluster)
+  const usage = createUsageCounter(() => void cluster.close())
+  const openEmptyCluster = createEmptyClusterOpener(cluster)
   let current: Run | undefined
   const cancelCurrent = async (reason: string) => {
     current?.abort.abort(new FailureError({ code: 'CANCELLED', message: reason }))
@@ -40,36 +42,37 @@ export function createLabRoom(cluster: PracticeCluster): LabRoom {
   }
   return {
     async *run<Item>(lab: Lab<Item>, signal: AbortSignal) {
-      visitors.enter()
+      usage.enter()
       const run: Run = { abort: new AbortController(), ended: Promise.resolve() }
-      const leave = () => run.abort.abort(signal.reason)
-      signal.addEventListener('abort', leave, { once: true })
-      const before = cancelCurrent('Another lab was started, and only one runs at a time.')
-      const items = createBoundedQueue<Item>(waitingMax)
-      run.ended = before.then(() => runOnce(openEmpty, lab, run.abort.signal, items)).finally(visitors.leave)
+      const abortRun = () => run.abort.abort(signal.reason)
+      signal.addEventListener('abort', abortRun, { once: true })
+      const previousRunEnded = cancelCurrent('Another lab was started, and only one runs at a time.')
+      const items = createBoundedQueue<Item>(bufferedItemsMax)
+      run.ended = previousRunEnded.then(() => runOnce(openEmptyCluster, lab, run.abort.signal, items)).finally(usage.leave)
       current = run
       try {
         yield* items.read()
       } finally {
-        signal.removeEventListener('abort', leave)
-        leave()
+        signal.removeEventListener('abort', abortRun)
+        abortRun()
       }
     },
     keepAlive(signal) {
       if (signal.aborted) return
-      visitors.enter()
-      signal.addEventListener('abort', visitors.leave, { once: true })
+      usage.enter()
+      signal.addEventListener('abort', usage.leave, { once: true })
       cluster.open().catch(() => undefined)
     },
     async close() {
-      visitors.forget()
+      usage.forget()
       await cancelCurrent('Brokerbench is closing.')
       await cluster.close()
     },
   }
 }
 
-function countVisitors(allGone: () => void) {
+/** Counts the runs and viewers that are using the cluster. Calls `onIdle` when there has been none for `idleTimeoutMs`. */
+function createUsageCounter(onIdle: () => void) {
   let count = 0
   let timer: NodeJS.Timeout | undefined
   return {
@@ -79,7 +82,7 @@ function countVisitors(allGone: () => void) {
     },
     leave() {
       count -= 1
-      if (count === 0) timer = setTimeout(allGone, idleTimeoutMs).unref()
+      if (count === 0) timer = setTimeout(onIdle, idleTimeoutMs).unref()
     },
     forget: () => clearTimeout(timer),
   }
@@ -87,14 +90,14 @@ function countVisitors(allGone: () => void) {
 
 /** Never rejects: errors are passed on through `items`. */
 async function runOnce<Item>(
-  openEmpty: () => Promise<ClusterHost>,
+  openEmptyCluster: () => Promise<ClusterHost>,
   lab: Lab<Item>,
   signal: AbortSignal,
   items: BoundedQueue<Item>,
 ): Promise<void> {
   try {
     signal.throwIfAborted()
-    const brokers = await openEmpty()
+    const brokers = await openEmptyCluster()
     const tools = openRunTools(brokers, signal)
     try {
       for await (const item of lab(tools)) {
@@ -107,38 +110,42 @@ async function runOnce<Item>(
       items.end(signal.aborted ? signal.reason : error)
     }
     await tools.close()
-    // Faults would also hit the user who browses the records. If this fails, the next run tries again.
+    // Clear the lab's injected faults, which would disturb a user who browses its records. If this fails, the next run tries again.
     await brokers.faults.clear().catch(() => undefined)
   } catch (error) {
     items.end(error)
   }
 }
 
-/** A run's records and dead brokers stay until the next run needs the cluster, so that the user can inspect them. */
-function createEmptyOpener(cluster: PracticeCluster): () => Promise<ClusterHost> {
-  let used: ClusterHost | undefined
+/**
+ * Returns a function that opens the cluster, and empties it if an earlier run has used it. A run's records and dead brokers stay until
+ * then, so that the user can inspect them.
+ */
+function createEmptyClusterOpener(cluster: PracticeCluster): () => Promise<ClusterHost> {
+  let lastUsedBrokers: ClusterHost | undefined
   return async () => {
     const brokers = await cluster.open()
-    if (brokers === used) {
+    if (brokers === lastUsedBrokers) {
+      // The app's connection is replaced before and after the cleanup, so that it keeps nothing from the deleted records.
       cluster.renewConnection(brokers)
-      // If the brokers cannot be cleaned up, they are replaced.
-      await tidyUp(brokers).catch(() => cluster.close())
+      // If the cleanup fails, the cluster is closed, and `open` below starts a new one.
+      await restoreInitialState(brokers).catch(() => cluster.close())
       cluster.renewConnection(brokers)
     }
-    used = await cluster.open()
-    return used
+    lastUsedBrokers = await cluster.open()
+    return lastUsedBrokers
   }
 }
 
 /** Restores what every lab starts with: three running brokers with nothing in them. */
-async function tidyUp(brokers: ClusterHost): Promise<void> {
-  const { length } = brokers.view.value.brokers
+async function restoreInitialState(brokers: ClusterHost): Promise<void> {
+  const brokerCount = brokers.view.value.brokers.length
   brokers.setProperties({})
   await brokers.faults.clear()
-  if (length !== practiceBrokers || brokers.brokersToRestart().length > 0) return await recreateBrokers(brokers)
+  if (brokerCount !== practiceBrokers || brokers.brokersToRestart().length > 0) return await recreateBrokers(brokers)
   await brokers.start()
   await emptyBrokers(brokers)
-  // Labs reuse the names of topics and groups, so earlier requests would end up in the history of new records.
+  // Forget the recorded requests. Labs reuse topic and group names, so old requests would show up in the history of new records.
   await brokers.traffic.forget()
 }
 

@@ -1,3 +1,5 @@
+// A test cluster runs in a worker thread. This file is the caller's side: it sends calls to that thread, and lets the process exit
+// even if a test never stops its cluster.
 import { clearInterval, setInterval } from 'node:timers'
 import type { Worker } from 'node:worker_threads'
 import { rpcClient } from '../../base/process/thread-rpc.ts'
@@ -8,10 +10,10 @@ export type ClusterAddresses = Pick<Cluster, 'bootstrap' | 'workbenchUrl' | 'sch
   readonly faultsUrl: string
 }
 
-/** What the cluster's thread offers. Apart from starting and stopping, everything is an operation of the contract. */
+/** The methods of the cluster's thread. `call` runs an operation of the app's API (the contract), such as `topics.create`. */
 export interface ClusterThread {
   ready(): Promise<ClusterAddresses>
-  /** Rejects with an error whose `code` is that of the failure, such as `BAD_INPUT`. */
+  /** If the operation fails, rejects with an error that has a `code` such as `BAD_INPUT`. */
   call(name: string, input: unknown): Promise<unknown>
   stop(): Promise<void>
 }
@@ -25,19 +27,19 @@ export async function connectThread(thread: Worker, mayExit: () => boolean) {
   thread.once('error', error => (exitReason = `the cluster has failed: ${error.message}`))
   const exited = new Promise<string>(resolve => thread.once('exit', () => resolve(exitReason)))
   const rpc = rpcClient<ClusterThread>(thread, exited)
-  const release = () => {
+  const unrefIfIdle = () => {
     if (!isStopping && rpc.pendingCount() === 0 && mayExit()) thread.unref()
   }
   const addresses = await rpc.call('ready')
-  release()
-  // A setup file (`node --import`) starts its cluster before the test runner is loaded, so `mayExit` can change later.
-  const timer = setInterval(release, checkEveryMs).unref()
+  unrefIfIdle()
+  // `mayExit` is true under a test runner. It is polled, because a setup file (`node --import`) starts its cluster before the runner loads.
+  const timer = setInterval(unrefIfIdle, checkEveryMs).unref()
   void exited.then(() => clearInterval(timer))
   return {
     addresses,
     async call<Name extends CallName>(name: Name, input: InputOf<Name>): Promise<OutputOf<Name>> {
       thread.ref()
-      return (await rpc.call('call', name, input).finally(release)) as OutputOf<Name>
+      return (await rpc.call('call', name, input).finally(unrefIfIdle)) as OutputOf<Name>
     },
     async stop(): Promise<void> {
       isStopping = true

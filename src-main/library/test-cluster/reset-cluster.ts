@@ -1,3 +1,5 @@
+// Resets a test cluster between two tests. The "baseline" is the ACLs, users, quotas and settings that every test begins with.
+// A topic's "shape" is its partition count and replication factor.
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { electLeaders } from '../../../broker-core/client/admin/reassignments.ts'
@@ -24,15 +26,18 @@ export interface Reset {
   /** Its connections are internal, so no ACL or quota applies to it, not even one of the baseline. */
   readonly client: KafkaClient
   readonly host: Pick<ClusterHost, 'view' | 'broker' | 'releaseLostClients'>
+  /** The topics that every test begins with. */
   readonly declaredTopics: readonly TopicToCreate[]
   /** For the next test only. They replace declared topics with the same names. */
   readonly testTopics: readonly TopicToCreate[]
+  /** Remembers the shapes that consumed topics return to if they are not declared. */
   readonly shapes: TopicShapes
   readonly baseline: Baseline
+  /** Tells the brokers at which offset each emptied partition continues. */
   readonly continueOffsets: ContinueOffsets
   /** Whether a schema registry runs beside the brokers. Its topic stays, because applications remember the ids of schemas. */
   readonly hasRegistry: boolean
-  /** Whether topics that running consumers read start at offset 0 too. */
+  /** If true, even the topics that running consumers read are deleted, so that they restart at offset 0. */
   readonly restartOffsets: boolean
 }
 
@@ -58,8 +63,8 @@ async function startStoppedBrokers({ client, host }: Reset): Promise<void> {
   const { brokers } = host.view.value
   const down = brokers.filter(broker => broker.state === 'stopped' || broker.state === 'failed')
   await Promise.all(down.map(({ brokerId }) => host.broker(brokerId).start()))
-  const areAllThere = async () => (await client.refresh([])).brokers.size >= brokers.length
-  await pollUntil(areAllThere, 'not all brokers have joined the cluster')
+  const haveAllJoined = async () => (await client.refresh([])).brokers.size >= brokers.length
+  await pollUntil(haveAllJoined, 'not all brokers have joined the cluster')
 }
 
 /** A broker that was down has to catch up with the topics that were kept, and then leads its partitions again. */
@@ -69,7 +74,8 @@ async function restoreLeaders(client: KafkaClient): Promise<void> {
     const partitions = (await listTopics(client)).flatMap(topic => topic.partitions)
     if (partitions.some(it => it.isr.length < it.replicas.length)) return false
     if (partitions.every(it => it.leaderId === it.replicas[0])) return true
-    await electLeaders(client, null)
+    const allPartitions = null
+    await electLeaders(client, allPartitions)
     return false
   }
   await pollUntil(isRestored, 'not all replicas have come back in sync')
@@ -79,36 +85,42 @@ async function restoreLeaders(client: KafkaClient): Promise<void> {
 const isChangelogOf = ({ groupId }: RunningGroup, topic: string): boolean =>
   topic.startsWith(`${groupId}-`) && topic.endsWith('-changelog')
 
+/** Empties the consumed topics, deletes the other unused ones, and creates those that the next test needs. Returns the running groups. */
 async function resetTopics(reset: Reset) {
   const { client, host, declaredTopics, testTopics, continueOffsets, hasRegistry, restartOffsets } = reset
   const declared = new Map(declaredTopics.map(it => [it.name, it]))
-  const topics = new Map([...declaredTopics, ...testTopics].map(it => [it.name, it]))
-  const producers = await host.releaseLostClients()
-  const running = await runningGroups(client)
+  const nextTopics = new Map([...declaredTopics, ...testTopics].map(it => [it.name, it]))
+  // This removes the group members that have disconnected, and reports the transactional producers that are still connected.
+  const transactionalIds = await host.releaseLostClients()
+  const running = await pruneAndListGroups(client)
   // Coordinators and the registry cache the contents of their topics, so these topics are left alone while they are in use.
-  const inUse = [
+  const protectedTopics = [
     ...(running.length > 0 ? ['__consumer_offsets'] : []),
     ...(running.some(group => group.shares) ? ['__share_group_state'] : []),
-    ...(producers.length > 0 ? ['__transaction_state'] : []),
+    ...(transactionalIds.length > 0 ? ['__transaction_state'] : []),
     ...(hasRegistry ? [schemasTopic] : []),
   ]
-  const candidates = restartOffsets ? [] : (await listTopics(client)).filter(it => !it.isInternal && !inUse.includes(it.name))
-  const readersOf = (topic: string, shares: boolean) =>
-    running.filter(group => group.shares === shares && group.topics.has(topic)).map(group => group.groupId)
+  const candidates = restartOffsets
+    ? []
+    : (await listTopics(client)).filter(it => !it.isInternal && !protectedTopics.includes(it.name))
   const consumed = candidates.filter(({ name }) => running.some(group => group.topics.has(name) || isChangelogOf(group, name)))
   const shapes = await reset.shapes.update(client, consumed, testTopics)
-  const read = consumed.map(present => {
+  const consumedTopics = consumed.map(present => {
     const { name } = present
-    const wanted = { name, ...(declared.get(name) ?? shapes.get(name)), ...topics.get(name) }
-    return { present, wanted, groupIds: readersOf(name, false), shareGroupIds: readersOf(name, true) }
+    // The next test's options take precedence over the declaration, and that over the remembered shape.
+    const wanted = { name, ...(declared.get(name) ?? shapes.get(name)), ...nextTopics.get(name) }
+    const groups = running.filter(group => group.topics.has(name))
+    const groupIds = groups.filter(group => !group.shares).map(group => group.groupId)
+    const shareGroupIds = groups.filter(group => group.shares).map(group => group.groupId)
+    return { present, wanted, groupIds, shareGroupIds }
   })
-  await resetReadTopics(client, read, continueOffsets)
-  const kept = new Set([...inUse, ...read.map(it => it.present.name)])
+  await resetConsumedTopics(client, consumedTopics, continueOffsets)
+  const kept = new Set([...protectedTopics, ...consumedTopics.map(it => it.present.name)])
   const others = (await listTopics(client)).map(topic => topic.name).filter(name => !kept.has(name))
   if (others.length > 0) await deleteTopics(client, others)
   await createAll(
     client,
-    [...topics.values()].filter(topic => !kept.has(topic.name)),
+    [...nextTopics.values()].filter(topic => !kept.has(topic.name)),
   )
   return running
 }
@@ -121,20 +133,21 @@ interface RunningGroup {
 }
 
 /** Returns the groups that have members, with the topics that they consume. Deletes the groups without members. */
-async function runningGroups(client: KafkaClient): Promise<readonly RunningGroup[]> {
+async function pruneAndListGroups(client: KafkaClient): Promise<readonly RunningGroup[]> {
   const { groups, silentBrokers } = await listGroups(client, { timeoutMs: client.settings.apiTimeoutMs })
   if (silentBrokers[0] !== undefined) throw silentBrokers[0].error
   const responses = await Promise.all(
-    groups.map(group => describeGroup(client, group.groupId, { type: group.type }).catch(unlessGone)),
+    groups.map(group => describeGroup(client, group.groupId, { type: group.type }).catch(ignoreMissingGroup)),
   )
-  const described = responses.filter(group => group !== undefined)
-  const left = described.filter(group => group.members.length === 0)
-  if (left.length > 0 && left.length < described.length)
+  const descriptions = responses.filter(group => group !== undefined)
+  const emptyGroups = descriptions.filter(group => group.members.length === 0)
+  // If all groups are empty, they go away when the reset deletes `__consumer_offsets`.
+  if (emptyGroups.length > 0 && emptyGroups.length < descriptions.length)
     await deleteGroups(
       client,
-      left.map(group => group.groupId),
+      emptyGroups.map(group => group.groupId),
     )
-  return described
+  return descriptions
     .filter(group => group.members.length > 0)
     .map(({ groupId, members, type }) => {
       const topics = members.flatMap(member => [...member.subscribedTopics, ...member.assignment.map(it => it.topic)])
@@ -143,13 +156,15 @@ async function runningGroups(client: KafkaClient): Promise<readonly RunningGroup
 }
 
 /** A group may disappear at any moment, when its last member leaves. */
-function unlessGone(error: unknown): undefined {
+function ignoreMissingGroup(error: unknown): undefined {
   if (!(error instanceof KafkaClientError) || error.code !== 'GROUP_ID_NOT_FOUND') throw error
 }
 
 /** A topic that running consumers need. */
-interface ReadTopic {
+interface ConsumedTopic {
+  /** The topic as it is now. */
   readonly present: TopicMetadata
+  /** The topic as the next test needs it. */
   readonly wanted: TopicToCreate
   /** The consumer groups that read the topic. Share groups are listed separately. */
   readonly groupIds: readonly string[]
@@ -160,27 +175,35 @@ interface ReadTopic {
 type ContinueOffsets = (offsets: readonly ContinuedOffset[]) => Promise<void>
 
 /** Empties topics without resetting their offsets, and restores their partitions, replicas and settings. */
-async function resetReadTopics(client: KafkaClient, topics: readonly ReadTopic[], sendOffsets: ContinueOffsets): Promise<void> {
+async function resetConsumedTopics(
+  client: KafkaClient,
+  topics: readonly ConsumedTopic[],
+  sendOffsets: ContinueOffsets,
+): Promise<void> {
+  // Only the partitions that the topic will still have afterwards need an offset.
   const partitions = topics.flatMap(({ present, wanted }) =>
     present.partitions.slice(0, wanted.partitions).map(({ partition }) => ({ topic: present.name, partition })),
   )
   await Promise.all(partitions.map(at => abortTransactions(client, at)))
   const ends = await offsetsAt(client, partitions, 'latest', 'read_uncommitted')
-  const endsOf = ({ present }: ReadTopic) => ends.filter(it => it.topic === present.name)
-  const changed = topics.filter(hasOtherShape)
-  const continued = (areNew: readonly ReadTopic[]) =>
+  const listEndOffsets = ({ present }: ConsumedTopic) => ends.filter(it => it.topic === present.name)
+  const reshapedTopics = topics.filter(hasOtherShape)
+  // While a topic is being recreated, `startsNewLog` makes the brokers start its new logs at the old end offsets.
+  const listContinuedOffsets = ({ recreating }: { readonly recreating: readonly ConsumedTopic[] }) =>
     topics.flatMap(topic =>
-      endsOf(topic).map(it => ({ ...it, startsNewLog: areNew.includes(topic), shareGroupIds: topic.shareGroupIds })),
+      listEndOffsets(topic).map(it => ({ ...it, startsNewLog: recreating.includes(topic), shareGroupIds: topic.shareGroupIds })),
     )
-  await sendOffsets(continued(changed))
-  await Promise.all(topics.filter(it => !changed.includes(it)).map(topic => emptyTopic(client, topic, endsOf(topic))))
-  for (const topic of changed) await recreateTopic(client, topic, endsOf(topic))
-  if (changed.length > 0) await sendOffsets(continued([]))
+  await sendOffsets(listContinuedOffsets({ recreating: reshapedTopics }))
+  await Promise.all(
+    topics.filter(it => !reshapedTopics.includes(it)).map(topic => emptyTopic(client, topic, listEndOffsets(topic))),
+  )
+  for (const topic of reshapedTopics) await recreateTopic(client, topic, listEndOffsets(topic))
+  if (reshapedTopics.length > 0) await sendOffsets(listContinuedOffsets({ recreating: [] }))
 }
 
-type Ends = readonly (TopicPartition & { readonly offset: number })[]
+type EndOffsets = readonly (TopicPartition & { readonly offset: number })[]
 
-const hasOtherShape = ({ present: { partitions }, wanted }: ReadTopic): boolean =>
+const hasOtherShape = ({ present: { partitions }, wanted }: ConsumedTopic): boolean =>
   partitions.length !== wanted.partitions || partitions.some(({ replicas }) => replicas.length !== wanted.replicationFactor)
 
 async function abortTransactions(client: KafkaClient, at: TopicPartition): Promise<void> {
@@ -188,21 +211,22 @@ async function abortTransactions(client: KafkaClient, at: TopicPartition): Promi
     if (producer.transactionStartOffset >= 0) await abortHangingTransaction(client, at, producer)
 }
 
-async function emptyTopic(client: KafkaClient, { present: { name }, wanted }: ReadTopic, ends: Ends): Promise<void> {
+/** Deletes the topic's records, and restores its wanted configs. */
+async function emptyTopic(client: KafkaClient, { present: { name }, wanted }: ConsumedTopic, ends: EndOffsets): Promise<void> {
   const configs = wanted.configs ?? {}
-  const present = (await describeTopicConfigs(client, name)).filter(config => config.source === 'topic')
+  const overrides = (await describeTopicConfigs(client, name)).filter(config => config.source === 'topic')
   // Kafka only deletes records in topics whose cleanup policy is `delete`.
-  await change(client, name, [{ name: 'cleanup.policy', operation: 'set', value: 'delete' }])
+  await alterTopicConfigs(client, name, [{ name: 'cleanup.policy', operation: 'set', value: 'delete' }])
   await deleteBefore(client, ends)
-  const removed = new Set(['cleanup.policy', ...present.map(config => config.name)].filter(config => !(config in configs)))
-  await change(client, name, [
+  const removed = new Set(['cleanup.policy', ...overrides.map(config => config.name)].filter(config => !(config in configs)))
+  await alterTopicConfigs(client, name, [
     ...[...removed].map(config => ({ name: config, operation: 'remove', value: null }) as const),
     ...Object.entries(configs).map(([config, value]) => ({ name: config, operation: 'set', value }) as const),
   ])
 }
 
 /** Retries, because a leader rejects the request until it has seen the new cleanup policy. */
-async function deleteBefore(client: KafkaClient, ends: Ends): Promise<void> {
+async function deleteBefore(client: KafkaClient, ends: EndOffsets): Promise<void> {
   const isDeleted = async (): Promise<boolean> => {
     const results = await deleteRecords(
       client,
@@ -214,7 +238,7 @@ async function deleteBefore(client: KafkaClient, ends: Ends): Promise<void> {
   await pollUntil(isDeleted, `the records of ${ends[0]?.topic} could not be deleted`)
 }
 
-async function change(client: KafkaClient, topic: string, changes: readonly ConfigChange[]): Promise<void> {
+async function alterTopicConfigs(client: KafkaClient, topic: string, changes: readonly ConfigChange[]): Promise<void> {
   throwFirstError([await alterConfigs(client, { type: 'topic', name: topic }, changes)])
 }
 
@@ -222,7 +246,7 @@ async function change(client: KafkaClient, topic: string, changes: readonly Conf
  * Kafka cannot remove partitions, so the topic is replaced by one whose logs begin where the old ones ended. Its consumers will
  * rebalance, and need committed offsets then, which were deleted with the old topic.
  */
-async function recreateTopic(client: KafkaClient, { present, wanted, groupIds }: ReadTopic, ends: Ends): Promise<void> {
+async function recreateTopic(client: KafkaClient, { present, wanted, groupIds }: ConsumedTopic, ends: EndOffsets): Promise<void> {
   await deleteTopics(client, [present.name])
   await createAll(client, [wanted])
   await waitForMetadataSync(client)

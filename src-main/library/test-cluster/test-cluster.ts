@@ -1,3 +1,5 @@
+// Starts a throwaway cluster for automated tests: the whole app without a window, with its brokers in threads and its data in a temporary
+// directory. A "bundle" is a file with topics, schemas and committed offsets, which the option `from` imports into the cluster.
 import { join, resolve } from 'node:path'
 import { skipDiskSyncs } from '../../../broker-core/kafka/env/node/disk/disk.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
@@ -19,19 +21,20 @@ import { propertiesForTests } from './test-properties.ts'
 import { type TestBundle, TestState } from './test-state.ts'
 import { toTopicToCreate } from './topics.ts'
 
-/** Ports that are undefined are chosen freely. */
+/** A free port is chosen for each port that is undefined. */
 export interface TestClusterOptions
   extends Pick<ServeOptions, 'brokers' | 'topics' | 'overrides' | 'ui'>,
     Partial<Pick<ServeOptions, 'port' | 'uiPort' | 'registryPort' | 'security' | 'from'>> {
-  /** Undefined starts a schema registry only for a bundle with schemas. */
+  /** If undefined, a schema registry is started only if the bundle has schemas. */
   readonly hasRegistry?: boolean | undefined
   readonly httpApi?: HttpApiOptions
   readonly extraListeners?: readonly ExtraListener[]
 }
 
 export interface TestRuntime {
+  /** The build folder that contains the entry points of the threads. */
   readonly mainFolder: string
-  /** Abandons the start. */
+  /** Cancels the startup, and kills the brokers. */
   readonly signal?: AbortSignal
   /** Ends the process, if the cluster has one of its own. */
   readonly exit?: () => void
@@ -45,6 +48,8 @@ export interface TestCluster {
   stop(): Promise<void>
 }
 
+const anyFreePort = 0
+
 /**
  * Starts the cluster of `startCluster` or `serve --ephemeral`, in a temporary directory and a thread of its own. Rejects with a
  * one-sentence error for the user.
@@ -53,30 +58,35 @@ export async function startTestCluster(options: TestClusterOptions, runtime: Tes
   skipDiskSyncs()
   const bundle = options.from === undefined ? undefined : await loadBundle(options.from)
   const hasRegistry = options.hasRegistry === true || options.registryPort !== undefined
-  if (options.topics.length > 0 || hasRegistry || bundle !== undefined || options.security !== undefined)
-    requirePlaintextListener(options.overrides)
+  // Each of these options makes Brokerbench connect to the brokers itself, which it does without credentials.
+  const needsOwnClient = options.topics.length > 0 || hasRegistry || bundle !== undefined || options.security !== undefined
+  if (needsOwnClient) requirePlaintextListener(options.overrides)
   return await startInTemporaryData(data => startOnce(options, runtime, data, bundle))
 }
 
+/** One attempt to start. It is repeated in a new directory if a port was taken. */
 async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data: TemporaryData, bundle: TestBundle | undefined) {
   const { mainFolder, signal, exit } = runtime
+  // The brokers recognize the cluster's own connections, so that a test's ACLs and quotas do not apply to them.
   const internal = new InternalConnections()
   const threads = withExtraListeners(
     brokersInThreads(join(mainFolder, brokerThreadEntry), internal),
     options.extraListeners ?? [],
   )
-  const outside = nodeEnv()
-  const env = { ...outside, network: internal.wrap(outside.network) }
+  const baseEnv = nodeEnv()
+  const env = { ...baseEnv, network: internal.wrap(baseEnv.network) }
+  const startsRegistry = options.hasRegistry ?? bundle?.hasSchemas
   const app = await openApp({
     brokers: options.brokers,
-    port: options.port ?? 0,
-    registryPort: options.registryPort ?? ((options.hasRegistry ?? bundle?.hasSchemas) ? 0 : undefined),
+    port: options.port ?? anyFreePort,
+    registryPort: options.registryPort ?? (startsRegistry ? anyFreePort : undefined),
     registryNetwork: env.network,
     dataDirectory: data.folder,
     overrides: { ...propertiesForTests, ...options.overrides },
     security: options.security,
     httpApi: { ...options.httpApi, isTestCluster: true },
     open: undefined,
+    // The UI, if there is one, runs in a browser rather than in the desktop app.
     door: 'browser',
     version: versionOf(mainFolder),
     runtime: `Node ${process.versions.node}`,
@@ -89,10 +99,11 @@ async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data
   })
   const host = app.cluster?.host as ClusterHost
   const state = new TestState({ app, host, env, bundle })
-  // A restore is likely to follow a snapshot or another restore, so its broker threads load their code during the test.
+  // Restoring a snapshot needs new broker threads. After a save or a restore, they are started in advance to make the next restore fast.
   const prepareThreads = () => threads.prepare(host.shape.ports.length)
   app.api.attachTestCluster({
     handlers: testHandlers({ app, host, state, exit }),
+    // These hooks run after the named calls. A restarted broker must be told again at which offsets the last reset left the partitions.
     after: {
       'local.restartBroker': () => state.continueOffsets(),
       'snapshots.save': prepareThreads,
@@ -111,8 +122,9 @@ async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data
     signal?.throwIfAborted()
     signal?.addEventListener('abort', () => void kill().catch(() => undefined))
     const starting = app.startCluster()
+    // The promise is awaited below. This only prevents an unhandled rejection while the web server is opening.
     starting.catch(() => undefined)
-    if (options.ui) server = await openWebServer(options.uiPort ?? 0, mainFolder, app)
+    if (options.ui) server = await openWebServer(options.uiPort ?? anyFreePort, mainFolder, app)
     await starting
     await state.prepare(options.topics.map(toTopicToCreate))
   } catch (error) {

@@ -1,3 +1,5 @@
+// The polling loop behind a test cluster's wait methods, such as waiting for records or for a group to catch up. On a timeout, the error
+// explains the cluster's state, and includes findings: the problems that the diagnosis has detected.
 import { orCancelled, pause } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { Clock, Timers } from '../../../broker-core/kafka/env/clock.ts'
@@ -20,11 +22,14 @@ export interface WaitContext {
   findings(): Promise<readonly PublicFinding[]>
 }
 
-/** The result of a wait, or else the state that prevents it, in sentences. A function is only called if the wait times out. */
+/**
+ * The outcome of one poll: the `result` if the condition holds, or else a `state` that tells the user why it does not. A state that is
+ * expensive to describe can be a function, which is only called if the wait times out.
+ */
 export type WaitCheck<Result> = { readonly result: Result } | { readonly state: string | (() => Promise<string>) }
 
 interface Condition<Result> {
-  /** Continues "Timed out waiting for". */
+  /** Returns the words that follow "Timed out waiting for". */
   describe(): string
   readonly timeoutMs: number
   check(signal: AbortSignal): Promise<WaitCheck<Result>>
@@ -32,11 +37,13 @@ interface Condition<Result> {
 }
 
 const pauseMaxMs = 25
-/** A check may exceed the timeout by this much, so that even a very short wait examines the cluster once. */
+/** Each check gets at least this long, also beyond the timeout, so that even a very short wait examines the cluster once. */
 const checkMinMs = 3_000
 const explanationTimeoutMs = 10_000
 const findingsMax = 3
 const checkedGroupsMax = 100
+/** The most items that a list in a timeout message shows. */
+export const listedMax = 10
 
 /** Polls the brokers until the condition holds. Throws TIMEOUT with the last state and the relevant findings, or CANCELLED. */
 export async function waitUntil<Result>(context: WaitContext, condition: Condition<Result>): Promise<Result> {
@@ -51,28 +58,30 @@ export async function waitUntil<Result>(context: WaitContext, condition: Conditi
 }
 
 async function checkOnce<Result>(
-  { signal: caller, timers }: WaitContext,
+  { signal: callerSignal, timers }: WaitContext,
   { check }: Condition<Result>,
   timeoutMs: number,
 ): Promise<WaitCheck<Result>> {
-  const ended = new AbortController()
-  const abort = () => ended.abort()
+  const checkAbort = new AbortController()
+  const abort = () => checkAbort.abort()
   const cancelTimer = timers.after(timeoutMs, abort)
-  caller.addEventListener('abort', abort)
+  callerSignal.addEventListener('abort', abort)
   try {
-    caller.throwIfAborted()
-    const outcome = await orCancelled(check(ended.signal), ended.signal)
-    // A reset that has begun meanwhile removes the lag that a wait is about.
-    caller.throwIfAborted()
+    callerSignal.throwIfAborted()
+    const outcome = await orCancelled(check(checkAbort.signal), checkAbort.signal)
+    // A reset during the check may have made the condition true, for example by removing all lag. That must not count as success.
+    callerSignal.throwIfAborted()
     return outcome
   } catch (error) {
-    if (caller.aborted) throw cancelled(caller)
+    if (callerSignal.aborted) throw cancelled(callerSignal)
     if (!(error instanceof KafkaClientError)) throw error
-    // The test may be restarting a broker.
-    return { state: ended.signal.aborted ? 'The cluster did not respond.' : `The cluster could not be read: ${reasonOf(error)}.` }
+    // A Kafka error does not end the wait, because the test may be restarting a broker.
+    return {
+      state: checkAbort.signal.aborted ? 'The cluster did not respond.' : `The cluster could not be read: ${reasonOf(error)}.`,
+    }
   } finally {
     cancelTimer()
-    caller.removeEventListener('abort', abort)
+    callerSignal.removeEventListener('abort', abort)
   }
 }
 
@@ -81,28 +90,32 @@ async function explainTimeout(
   { describe, timeoutMs, isRelevant }: Condition<unknown>,
   state: string | (() => Promise<string>),
 ): Promise<FailureError> {
-  const [found = 'The cluster did not respond.', all, unassigned = []] = await Promise.all([
-    typeof state === 'string' ? state : readExplanation(timers, state()),
-    readExplanation(timers, findings()),
-    readExplanation(timers, describeUnassigned(cluster, signal)),
+  const [stateText = 'The cluster did not respond.', allFindings, unassigned = []] = await Promise.all([
+    typeof state === 'string' ? state : awaitOrGiveUp(timers, state()),
+    awaitOrGiveUp(timers, findings()),
+    awaitOrGiveUp(timers, describeUnassigned(cluster, signal)),
   ])
   const down = cluster.listBrokers().filter(it => it.state !== 'running')
   const lines = [
-    `Timed out after ${formatDuration(timeoutMs)} waiting for ${describe()}. ${found}`,
+    `Timed out after ${formatDuration(timeoutMs)} waiting for ${describe()}. ${stateText}`,
     ...unassigned,
     ...down.map(it => `Broker ${it.brokerId} is not running.`),
     ...cluster.describeActiveFaults().map(it => `Active fault: ${it}`),
-    ...(all === undefined ? ['The findings could not be read.'] : []),
+    ...(allFindings === undefined ? ['The findings could not be read.'] : []),
   ]
   // A problem elsewhere can be the cause too, such as the stuck consumer that should have produced the records.
-  const shown = new Set([...(all ?? []).filter(isRelevant), ...(all ?? []).filter(it => it.level === 'problem')])
-  const message = [`${lines.map(withoutControls).join('\n')}\n`, ...[...shown].slice(0, findingsMax).map(formatFinding)].join(
-    '\n',
-  )
+  const relevant = (allFindings ?? []).filter(isRelevant)
+  const problems = (allFindings ?? []).filter(it => it.level === 'problem')
+  const shownFindings = [...new Set([...relevant, ...problems])].slice(0, findingsMax)
+  const summary = `${lines.map(withoutControls).join('\n')}\n`
+  const message = [summary, ...shownFindings.map(formatFinding)].join('\n')
   return new FailureError({ code: 'TIMEOUT', message: message.trimEnd() })
 }
 
-/** Checks all groups, because a wait for an application's output does not name the group that consumes its input. */
+/**
+ * Describes the subscribed partitions that no member of a stable group is assigned. It checks all groups, because a wait for an
+ * application's output does not name the group that consumes its input.
+ */
 async function describeUnassigned(cluster: ClusterReader, signal: AbortSignal): Promise<string[]> {
   const groupIds = (await cluster.listGroupIds()).slice(0, checkedGroupsMax)
   const lines: string[] = []
@@ -117,12 +130,11 @@ async function describeUnassigned(cluster: ClusterReader, signal: AbortSignal): 
 }
 
 /** Resolves with undefined if the read fails or hangs, because the timeout must be reported anyway. */
-function readExplanation<Part>(timers: Timers, read: Promise<Part>): Promise<Part | undefined> {
+function awaitOrGiveUp<Part>(timers: Timers, read: Promise<Part>): Promise<Part | undefined> {
   return new Promise(resolve => {
     const giveUp = () => resolve(undefined)
-    void read.then(resolve, giveUp).finally(timers.after(explanationTimeoutMs, giveUp))
+    const settled = read.then(resolve, giveUp)
+    const cancelTimer = timers.after(explanationTimeoutMs, giveUp)
+    void settled.finally(cancelTimer)
   })
 }
-
-/** A timeout is explained in a terminal, which has room for more names than a headline. */
-export const listedMax = 10

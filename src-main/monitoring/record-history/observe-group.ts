@@ -1,4 +1,7 @@
-// Summarizes what one group did with the record: its deliveries, its commits and where it fetches. `group-outcome.ts` judges the result.
+// Part of the record history, which explains what happened to one record. This file summarizes what one group did with that record, based
+// on the requests that the brokers have observed. `group-outcome.ts` judges the result.
+// A "delivery" is a Fetch response that took the record to the group. Fetch requests do not name a group, so a response is "attributed" to
+// one by matching its connection with the group's members. A "passing commit" moved the group's committed offset past the record.
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { isPast, nonMemberId, type PassingCommit } from './commit-series.ts'
@@ -14,6 +17,7 @@ import { listPassingCommits, describeOffsetChanges } from './offset-changes.ts'
 
 /** What the requests and samples show of one group and the record. */
 export interface GroupObservation extends GroupFetchPosition {
+  /** The lower and upper bound of how often the application got the record. */
   readonly deliveries: DeliveryCount
   /** The number of responses that took the record to the group, even if their arrival is not confirmed. */
   readonly fetchCount: number
@@ -25,6 +29,7 @@ export interface GroupObservation extends GroupFetchPosition {
   readonly possibleReceivers: readonly string[]
   /** The responses that are listed under this group, and so need no separate entry. */
   readonly listedResponses: readonly RecordResponse[]
+  /** Why the record was delivered again, or not committed after its last delivery. */
   readonly interruptions: readonly Interruption[]
   /** One sentence, if the consumer stopped when it had just committed the record. */
   readonly stopAfterCommitText: string | undefined
@@ -58,7 +63,7 @@ interface GradedResponses {
 export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
   const { status, offset, traffic } = record
   const attribution = attributeDeliveries(record, state)
-  // After a truncation, commits refer to the record that has reused the offset.
+  // If the record was lost in a truncation, the commits refer to another record that has reused its offset, so they are ignored.
   const commitSeries = status.outcome === 'lost' ? [] : traffic.commitSeries.filter(it => it.groupId === state.group)
   const passingCommits = listPassingCommits(record, commitSeries)
   const graded = gradeResponses(record, attribution, passingCommits)
@@ -105,7 +110,7 @@ function gradeResponses(
   const fetched = attributed.filter(
     it => it.isKnownToContainRecord && !isDroppedByClient(status, it) && !mayBeDroppedByClient(status, it) && !isAfterExit(it),
   )
-  // Only the last response can lack the next Fetch request as its confirmation because the consumer stopped.
+  // The consumer's next Fetch request confirms that a response has arrived. The last response may be confirmed by a commit instead.
   const certainlyReceived = fetched.filter(
     it => it.isKnownToHaveArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, passingCommits, possiblyReceived)),
   )
@@ -115,7 +120,7 @@ function gradeResponses(
 /** A library may wait this long for its last Fetch request after it has left the group. */
 const closeWithinMs = 6_000
 
-/** A Fetch request can still be waiting when its consumer closes. The application never sees that response. */
+/** Whether the response was sent to a consumer that had left the group and was closing. The application never sees such a response. */
 function isAfterExit({ member, fetcher, time }: GroupDelivery): boolean {
   const departure = member?.departures.findLast(it => it.atMs < time.fromMs)
   return departure?.how === 'left' && (fetcher.connection.closedMs ?? Infinity) - departure.atMs < closeWithinMs
@@ -150,6 +155,7 @@ function isConfirmedByCommit(
 ): boolean {
   const { member, memberId, time, endOffset, fetcher } = delivery
   if (possiblyReceived.some(it => it !== delivery && it.fetcher === fetcher)) return false
+  // A consumer that uses `assign()` belongs to neither a consumer group nor a share group, and commits without a member id.
   const assignsPartitionsItself = member === null && fetcher.share === null
   const committerId = assignsPartitionsItself ? nonMemberId : memberId
   const isWithinResponse = (commit: PassingCommit) => commit.time.toMs >= time.fromMs && commit.committedOffset <= endOffset

@@ -1,3 +1,6 @@
+// Keeps bursts from flooding the cluster's timeline: 1,200 elections become one event, "1,200 partitions have a new leader".
+// Each reported event comes with a `CombineRule` (in `similar`): a key that similar events share, and the text for their combined event.
+// Events are combined first by that rule. If too many of one kind remain, those are combined too.
 import { plural } from '../../shared/text/numbers.ts'
 import type { TimelineEvent, TimelineKind } from '../../contract/views/timeline.ts'
 import { eventTopicsMax, neverCombined, type ReportedEvent, type NewEvent, type CombineRule } from './reported-event.ts'
@@ -6,90 +9,105 @@ import { eventTopicsMax, neverCombined, type ReportedEvent, type NewEvent, type 
 const similarMax = 4
 /** Up to this many events of one kind within a minute stay separate. */
 const ofKindMax = 60
-const quietMs = 60_000
+/** The minute to which both limits apply. A burst also ends after this long without an event. */
+const windowMs = 60_000
+/** Events within this time of each other form one "moment", and are processed together. */
 const momentMs = 1_000
 /** A combined event covers at most this time, so that the rise and fall of a long burst stays visible. */
-const combinedMs = 600_000
+const combinedSpanMaxMs = 600_000
 /** Beyond this many keys, the least recently used one is evicted. */
 const keysMax = 2_000
 
-/** The recent events with one key. Times are those of the events. */
-interface Recent {
+/** The current burst of events with one key. Times are the events' own, not those at which they were reported. */
+interface Burst {
   /** When the current minute of separate events began. */
   sinceMs: number
+  /** How many events have stayed separate in that minute. */
   separate: number
   lastMs: number
+  /** Once this is set, all further events of the burst are combined. */
   combined: TimelineEvent | undefined
 }
 
-type Numbered = (event: NewEvent) => TimelineEvent
+type AssignId = (event: NewEvent) => TimelineEvent
 
 /** Combines bursts of similar events to save space. Nothing is lost, because a combined event carries their count. */
 export interface EventCombiner {
-  /** Returns new events, and combined ones that have grown. With `isOverBudget`, there is only room for combined events. */
+  /** Returns new events, and combined ones that have grown. With `isOverBudget`, all events of a kind are combined to save space. */
   take(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[]
 }
 
-export function createEventCombiner(numbered: Numbered): EventCombiner {
-  const recent = new Map<string, Recent>()
+export function createEventCombiner(assignId: AssignId): EventCombiner {
+  const burstsByKey = new Map<string, Burst>()
 
-  const recall = (key: string, atMs: number): Recent => {
-    const known = recent.get(key)
-    recent.delete(key)
-    const isOver = known === undefined || atMs - known.lastMs > quietMs
-    const found: Recent = isOver ? { sinceMs: atMs, separate: 0, lastMs: atMs, combined: undefined } : known
-    recent.set(key, found)
-    if (recent.size > keysMax) recent.delete(recent.keys().next().value ?? '')
+  /** Returns the key's burst, or a new one if it has ended. Reinserting the key marks it as the most recently used. */
+  const findOrStartBurst = (key: string, atMs: number): Burst => {
+    const known = burstsByKey.get(key)
+    burstsByKey.delete(key)
+    const isOver = known === undefined || atMs - known.lastMs > windowMs
+    const found: Burst = isOver ? { sinceMs: atMs, separate: 0, lastMs: atMs, combined: undefined } : known
+    burstsByKey.set(key, found)
+    if (burstsByKey.size > keysMax) burstsByKey.delete(burstsByKey.keys().next().value ?? '')
     return found
   }
 
-  /** Returns the reported events that stay separate, and adds the combined event of the others to `changed`. */
-  function combine(group: Group, max: number, changed: TimelineEvent[]): readonly ReportedEvent[] {
+  /** Returns the combined event that now includes the group, or undefined if the group's events stay separate. */
+  function combine(group: Group, separateMax: number): TimelineEvent | undefined {
     const { similar, reports } = group
     const { key, text } = similar
     const times = reports.map(it => it.event.atMs)
     const firstMs = times.reduce((a, b) => Math.min(a, b))
     const lastMs = times.reduce((a, b) => Math.max(a, b))
-    const state = recall(key, firstMs)
-    if (firstMs - state.sinceMs > quietMs) Object.assign(state, { sinceMs: firstMs, separate: 0 })
-    state.lastMs = Math.max(state.lastMs, lastMs)
-    if (state.combined === undefined && state.separate + reports.length <= max) {
-      state.separate += reports.length
-      return reports
+    const burst = findOrStartBurst(key, firstMs)
+    if (firstMs - burst.sinceMs > windowMs) {
+      burst.sinceMs = firstMs
+      burst.separate = 0
     }
-    const isFull = state.combined !== undefined && firstMs - state.combined.atMs > combinedMs
-    const before = isFull ? undefined : state.combined
+    burst.lastMs = Math.max(burst.lastMs, lastMs)
+    if (burst.combined === undefined && burst.separate + reports.length <= separateMax) {
+      burst.separate += reports.length
+      return undefined
+    }
+    const isFull = burst.combined !== undefined && firstMs - burst.combined.atMs > combinedSpanMaxMs
+    const eventToExtend = isFull ? undefined : burst.combined
     const events = reports.map(it => it.event)
-    const sum = sumOf(before === undefined ? events : [before, ...events], text)
-    state.combined = before === undefined ? numbered(sum) : { ...sum, id: before.id }
-    changed.push(state.combined)
-    return []
+    const sum = mergeEvents(eventToExtend === undefined ? events : [eventToExtend, ...events], text)
+    burst.combined = eventToExtend === undefined ? assignId(sum) : { ...sum, id: eventToExtend.id }
+    return burst.combined
   }
 
+  /** Combines by each event's own rule, and then by kind. Returns the combined events, followed by those that stay separate. */
   function takeMoment(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[] {
-    const changed: TimelineEvent[] = []
-    const separate = groupsOf(reports, it => it.similar).flatMap(group => {
-      if (group.similar === neverCombined) return group.reports
-      return combine(group, group.similar.always === true ? 0 : similarMax, changed)
-    })
-    const left = groupsOf(separate, it => ofKind(it.event)).flatMap(group =>
-      combine(group, isOverBudget ? 0 : ofKindMax, changed),
-    )
-    return [...changed, ...left.map(it => numbered(it.event))]
+    const combinedEvents: TimelineEvent[] = []
+    const separateByRule: (readonly ReportedEvent[])[] = []
+    for (const group of groupByRule(reports, it => it.similar)) {
+      const separateMax = group.similar.always === true ? 0 : similarMax
+      const combined = group.similar === neverCombined ? undefined : combine(group, separateMax)
+      if (combined === undefined) separateByRule.push(group.reports)
+      else combinedEvents.push(combined)
+    }
+    const separateByKind: (readonly ReportedEvent[])[] = []
+    for (const group of groupByRule(separateByRule.flat(), it => createKindRule(it.event))) {
+      const combined = combine(group, isOverBudget ? 0 : ofKindMax)
+      if (combined === undefined) separateByKind.push(group.reports)
+      else combinedEvents.push(combined)
+    }
+    return [...combinedEvents, ...separateByKind.flat().map(it => assignId(it.event))]
   }
 
   return {
     take(reports, isOverBudget) {
       // A combined event may grow in several moments. Return only its newest version.
       const newest = new Map<number, TimelineEvent>()
-      for (const moment of momentsIn(reports)) for (const event of takeMoment(moment, isOverBudget)) newest.set(event.id, event)
+      for (const moment of splitIntoMoments(reports))
+        for (const event of takeMoment(moment, isOverBudget)) newest.set(event.id, event)
       return [...newest.values()]
     },
   }
 }
 
-/** Groups events that were reported together, for example after a restart, by when they happened. */
-function momentsIn(reports: readonly ReportedEvent[]): ReportedEvent[][] {
+/** Splits the reports into moments, oldest first. Events that are reported together, as after a restart, may be far apart in time. */
+function splitIntoMoments(reports: readonly ReportedEvent[]): ReportedEvent[][] {
   const moments: ReportedEvent[][] = []
   let sinceMs = Number.NEGATIVE_INFINITY
   for (const report of reports.toSorted((a, b) => a.event.atMs - b.event.atMs)) {
@@ -103,15 +121,16 @@ function momentsIn(reports: readonly ReportedEvent[]): ReportedEvent[][] {
   return moments
 }
 
+/** The reports that have the same rule key. */
 interface Group {
   readonly similar: CombineRule
   readonly reports: ReportedEvent[]
 }
 
-function groupsOf(reports: readonly ReportedEvent[], similarOf: (report: ReportedEvent) => CombineRule): Group[] {
+function groupByRule(reports: readonly ReportedEvent[], getRule: (report: ReportedEvent) => CombineRule): Group[] {
   const groups = new Map<string, Group>()
   for (const report of reports) {
-    const similar = similarOf(report)
+    const similar = getRule(report)
     const known = groups.get(similar.key)
     if (known === undefined) groups.set(similar.key, { similar, reports: [report] })
     else known.reports.push(report)
@@ -119,7 +138,7 @@ function groupsOf(reports: readonly ReportedEvent[], similarOf: (report: Reporte
   return [...groups.values()]
 }
 
-const namesOfKinds: Readonly<Record<TimelineKind, string>> = {
+const singularByKind: Readonly<Record<TimelineKind, string>> = {
   cluster: 'cluster change',
   broker: 'broker change',
   election: 'election',
@@ -134,7 +153,7 @@ const namesOfKinds: Readonly<Record<TimelineKind, string>> = {
   disk: 'disk event',
 }
 
-const manyOfKinds: Readonly<Partial<Record<TimelineKind, string>>> = {
+const pluralByKind: Readonly<Partial<Record<TimelineKind, string>>> = {
   cluster: 'cluster changes',
   broker: 'broker changes',
   'in-sync': 'in-sync replica changes',
@@ -146,18 +165,21 @@ const manyOfKinds: Readonly<Partial<Record<TimelineKind, string>>> = {
   disk: 'disk events',
 }
 
-/** The key includes the level, so that problems don't get lost among routine events. */
-const ofKind = ({ kind, level, isAccess }: NewEvent): CombineRule => ({
+/**
+ * Returns the rule that combines all events of one kind. Authentication and authorization failures (`isAccess`) count as a kind of their
+ * own. The key includes the level, so that problems don't get lost among routine events.
+ */
+const createKindRule = ({ kind, level, isAccess }: NewEvent): CombineRule => ({
   key: `all ${isAccess ? 'access' : kind} ${level}`,
-  text: count => (isAccess ? plural(count, 'refusal') : plural(count, namesOfKinds[kind], manyOfKinds[kind])),
+  text: count => (isAccess ? plural(count, 'refusal') : plural(count, singularByKind[kind], pluralByKind[kind])),
 })
 
 const levels = ['info', 'warning', 'error'] as const
 
 /** Merges several events into one, keeping the fields that they have in common. */
-function sumOf(events: readonly NewEvent[], text: (count: number) => string): NewEvent {
+function mergeEvents(events: readonly NewEvent[], text: (count: number) => string): NewEvent {
   const first = events[0] as NewEvent
-  const common = <K extends keyof NewEvent>(name: K): NewEvent[K] | null =>
+  const findCommonValue = <K extends keyof NewEvent>(name: K): NewEvent[K] | null =>
     events.every(it => it[name] === first[name]) ? first[name] : null
   const count = events.reduce((sum, it) => sum + it.count, 0)
   const atMs = events.reduce((least, it) => Math.min(least, it.atMs), first.atMs)
@@ -170,17 +192,17 @@ function sumOf(events: readonly NewEvent[], text: (count: number) => string): Ne
     ...(first.isAccess && { isAccess: first.isAccess }),
     level: levels.findLast(level => events.some(it => it.level === level)) ?? 'info',
     atMs,
-    sinceMs: common('sinceMs'),
+    sinceMs: findCommonValue('sinceMs'),
     untilMs: untilMs === atMs ? null : untilMs,
     isOpen: false,
     text: events.length === 1 ? first.text : text(count),
-    reason: common('reason'),
-    topic: common('topic'),
-    partition: common('topic') === null ? null : common('partition'),
+    reason: findCommonValue('reason'),
+    topic: findCommonValue('topic'),
+    partition: findCommonValue('topic') === null ? null : findCommonValue('partition'),
     offset: events.length === 1 ? first.offset : null,
-    group: common('group'),
-    brokerId: common('brokerId'),
-    transactionalId: common('transactionalId'),
+    group: findCommonValue('group'),
+    brokerId: findCommonValue('brokerId'),
+    transactionalId: findCommonValue('transactionalId'),
     topics: topics.size > 1 ? [...topics] : [],
     count,
   }

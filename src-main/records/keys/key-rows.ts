@@ -1,4 +1,5 @@
-// Builds the rows of a topic's key list. The key table has only the position of each key's newest record, so the records are fetched here.
+// Builds the rows of a topic's key list. A scan of the topic has filled the key table, which has one array per property, indexed by a
+// key's id. It holds only the position of each key's newest record, so the records are fetched here.
 // When two points in time are compared, a row also has the key's earlier record, and the fields that have changed since.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
@@ -20,7 +21,7 @@ const cachedRecordsMax = 1_000
 const cachedRecordBytesMax = 65_536
 
 export interface KeyRows {
-  /** Fetches the newest record of each key, and builds its row. A key's id is its index in the table's columns. */
+  /** Fetches the newest record of each key, and builds its row. `fields` are the record fields to show as columns. */
   rows(ids: readonly number[], fields: ParsedOf<'keys.page'>['fields']): Promise<readonly KeyRow[]>
 }
 

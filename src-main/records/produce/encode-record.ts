@@ -77,7 +77,10 @@ function replaceEnvelopeHeaders(
   return newHeaders.some(isSpringSchemaHeader) ? withSpringTypes(result) : result
 }
 
-/** Adds the content type to the header in which Spring declares the types of the other headers, and creates it if necessary. */
+/**
+ * Spring names the schema in a content type header, and lists the Java types of all headers in `springTypesHeader`. This adds the content
+ * type to that list, which is created if necessary.
+ */
 function withSpringTypes(headers: EncodedRecord['headers']): EncodedRecord['headers'] {
   const index = headers.findLastIndex(({ key }) => key === springTypesHeader)
   const typesHeader = { key: springTypesHeader, value: declareContentType(headers[index]?.value) }
@@ -92,7 +95,7 @@ const formatEncodings: ReadonlySet<TypedPart['encoding']> = new Set<TypedPart['e
   'custom',
 ])
 
-/** Whether encoding may take long or need much memory for a short text. */
+/** Whether any part uses a schema, a custom decoder, MessagePack or CBOR. With these, even a short text may be expensive to encode. */
 export const isEncodedByFormat = ({ key, value, headers }: ProduceRequest): boolean =>
   [key, value, ...headers.map(header => header.value)].some(typed => typed !== null && formatEncodings.has(typed.encoding))
 
@@ -155,7 +158,7 @@ function encodeWithSchema(text: string, fieldName: string, encode: Encode | unde
   try {
     return encode(text)
   } catch (error) {
-    // The message of a mismatch continues the sentence that the field's name begins.
+    // A SchemaMismatch's message is worded to follow the field's name directly, without a colon.
     const separator = error instanceof SchemaMismatch ? ' ' : ': '
     throw badInput(`${fieldName}${separator}${(error as Error).message}`)
   }

@@ -10,7 +10,10 @@ const batchSize = 8
 /** Some samples also have the lag of each partition, which takes much more space. Only about one in this many keeps those lags. */
 const keepPartitionsEvery = 8
 
-/** Merges the hours of a day. Each series is downsampled on its own, and all stalls and restarts are kept. */
+/**
+ * Merges a day's segments, each of which stores one hour. Each lag series is downsampled on its own, while the recorded consumer stalls and
+ * restarts are all kept. `pause` lets other tasks run.
+ */
 export async function downsampleDay(hours: readonly LagSegment[], pause: YieldPoint): Promise<MemorySegment> {
   const day = new MemorySegment()
   /** By group. The null key is for the cluster's total. */
@@ -48,7 +51,7 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
   let batch: StoredSample[] = []
   /** The time of the last sample that was kept in this run. Undefined at the start of a run. */
   let lastKeptMs: number | undefined
-  /** Counts the samples with per-partition lags since one last kept them. It starts at the limit, so that the first batch keeps them. */
+  /** How many samples have had per-partition lags since those were last kept. Starts at the limit, so the first batch keeps some. */
   let partitionSampleCount = keepPartitionsEvery
 
   /** Returns the sample of the batch that keeps its per-partition lags, if one is due. */
@@ -67,7 +70,7 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
     const keptSamples = [findHighest(batch), sampleWithPartitions, firstOfRun, lastOfRun]
     for (const sample of batch.filter(it => keptSamples.includes(it))) {
       const partitions = sample === sampleWithPartitions ? sample.partitions : undefined
-      // Each sample names its predecessor in `previousMs`. If that one were missing, a chart would show a gap.
+      // `previousMs` is the time of the preceding sample. It must name one that was kept, or else a chart would show a gap.
       keep({ ...sample, previousMs: lastKeptMs ?? sample.previousMs, partitions })
       lastKeptMs = sample.atMs
     }

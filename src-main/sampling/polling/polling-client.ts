@@ -1,3 +1,5 @@
+// The Kafka client with which the app polls a cluster. Each authorization failure (a "denial") adds a line to the cluster's authorizer log,
+// so this client caches denials, and does not request a denied resource again until its backoff is over.
 import type { Destination, KafkaClient, RequestBody, SendOptions } from '../../../broker-core/client/kafka-client.ts'
 import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../broker-core/kafka/protocol/api.ts'
@@ -9,16 +11,19 @@ import { withSend } from '../../base/with-send.ts'
 
 /** Splits the requests of an API by resource, since a broker authorizes each resource separately. */
 interface ResourceSplitter<Req, Res> {
+  /** Lists the resources that the request names. */
   of(request: Req): readonly string[]
+  /** Returns the request with only some of its resources. */
   only(request: Req, isIncluded: (resource: string) => boolean): Req
   /** For each denied resource, a response that contains only its denial. */
-  deniedIn(response: Res): readonly (readonly [resource: string, refusal: Res])[]
+  deniedIn(response: Res): readonly (readonly [resource: string, denial: Res])[]
   join(responses: readonly Res[]): Res
 }
 
 const isDenied = ({ errorCode }: { readonly errorCode: number }): boolean =>
   errorCode !== 0 && errorName(errorCode).endsWith('_AUTHORIZATION_FAILED')
 
+/** For APIs that are authorized as a whole. Their only resource is the cluster, whose name is empty here. */
 const byCluster: ResourceSplitter<unknown, { readonly errorCode: number }> = {
   of: () => [''],
   only: request => request,
@@ -33,13 +38,16 @@ const byGroup: ResourceSplitter<RequestOf<typeof offsetFetch>, ResponseOf<typeof
   join: responses => ({ throttleTimeMs: 0, errorCode: 0, topics: [], groups: responses.flatMap(it => it.groups) }),
 }
 
-const resourceOf = (it: { readonly resourceType: number; readonly resourceName: string }): string =>
+const toResourceKey = (it: { readonly resourceType: number; readonly resourceName: string }): string =>
   `${it.resourceType} ${it.resourceName}`
 
 const byConfigResource: ResourceSplitter<RequestOf<typeof describeConfigs>, ResponseOf<typeof describeConfigs>> = {
-  of: ({ resources }) => resources.map(resourceOf),
-  only: (request, isIncluded) => ({ ...request, resources: request.resources.filter(it => isIncluded(resourceOf(it))) }),
-  deniedIn: response => response.results.filter(isDenied).map(it => [resourceOf(it), { ...response, results: [it] }]),
+  of: ({ resources }) => resources.map(toResourceKey),
+  only: (request, isIncluded) => ({
+    ...request,
+    resources: request.resources.filter(it => isIncluded(toResourceKey(it))),
+  }),
+  deniedIn: response => response.results.filter(isDenied).map(it => [toResourceKey(it), { ...response, results: [it] }]),
   join: responses => ({ throttleTimeMs: 0, results: responses.flatMap(it => it.results) }),
 }
 
@@ -76,14 +84,19 @@ export function connectionFor(api: string): string | undefined {
  * to the responses, so that callers see no difference.
  */
 export function createPollingClient(client: KafkaClient, denials: DenialCache): KafkaClient {
-  function send<Req, Res>(api: Api<Req, Res>, body: RequestBody<Req>, to: Destination, given?: SendOptions): Promise<Res> {
+  function send<Req, Res>(
+    api: Api<Req, Res>,
+    body: RequestBody<Req>,
+    to: Destination,
+    callerOptions?: SendOptions,
+  ): Promise<Res> {
     const connectionName = connectionFor(api.name)
-    const options = connectionName === undefined ? given : { connectionName, ...given }
-    // The coordinator lookup can be denied before the request itself is sent.
-    const transmit = (some: RequestBody<Req>): Promise<Res> =>
+    const options = connectionName === undefined ? callerOptions : { connectionName, ...callerOptions }
+    // The coordinator lookup can be denied before the request itself is sent. `guard` caches and rethrows that error.
+    const transmit = (bodyToSend: RequestBody<Req>): Promise<Res> =>
       to.to === 'coordinator'
-        ? denials.guard(`FindCoordinator ${to.of} ${to.key}`, () => client.send(api, some, to, options))
-        : client.send(api, some, to, options)
+        ? denials.guard(`FindCoordinator ${to.of} ${to.key}`, () => client.send(api, bodyToSend, to, options))
+        : client.send(api, bodyToSend, to, options)
     const splitter = splittersByApi[api.name] as ResourceSplitter<Req, Res> | undefined
     return splitter === undefined ? transmit(body) : sendSkippingDenied({ api, body, splitter, transmit }, denials)
   }
@@ -101,20 +114,22 @@ async function sendSkippingDenied<Req, Res>(
   { api, body, splitter, transmit }: Sending<Req, Res>,
   denials: DenialCache,
 ): Promise<Res> {
-  const bodyAt = (version: number): Req => (typeof body === 'function' ? (body as (version: number) => Req)(version) : body)
-  const keyOf = (resource: string): string => `${api.name} ${resource}`
-  const all = splitter.of(bodyAt(api.versions[1]))
-  const cached = all.map(resource => denials.get(keyOf(resource)) as Res | undefined)
+  // A body is either the request itself, or a function that builds it for an API version.
+  const buildBody = (version: number): Req => (typeof body === 'function' ? (body as (version: number) => Req)(version) : body)
+  const toCacheKey = (resource: string): string => `${api.name} ${resource}`
+  const [, newestVersion] = api.versions
+  const resources = splitter.of(buildBody(newestVersion))
+  const cached = resources.map(resource => denials.get(toCacheKey(resource)) as Res | undefined)
   const cachedDenials = cached.filter(it => it !== undefined)
-  const open = new Set(all.filter((_, index) => cached[index] === undefined))
-  if (open.size === 0 && cachedDenials.length > 0) return splitter.join(cachedDenials)
+  const resourcesToSend = new Set(resources.filter((_, index) => cached[index] === undefined))
+  if (resourcesToSend.size === 0 && cachedDenials.length > 0) return splitter.join(cachedDenials)
   const response = await transmit(
-    cachedDenials.length === 0 ? body : version => splitter.only(bodyAt(version), it => open.has(it)),
+    cachedDenials.length === 0 ? body : version => splitter.only(buildBody(version), it => resourcesToSend.has(it)),
   )
   const denied = new Map(splitter.deniedIn(response))
-  for (const resource of open) {
-    if (denied.has(resource)) denials.markDenied(keyOf(resource), denied.get(resource))
-    else denials.markAllowed(keyOf(resource))
+  for (const resource of resourcesToSend) {
+    if (denied.has(resource)) denials.markDenied(toCacheKey(resource), denied.get(resource))
+    else denials.markAllowed(toCacheKey(resource))
   }
   return cachedDenials.length === 0 ? response : splitter.join([response, ...cachedDenials])
 }

@@ -14,7 +14,7 @@ function lazyFormat(options: Intl.NumberFormatOptions): (value: number) => strin
 
 export const formatWhole = lazyFormat({ maximumFractionDigits: 0 })
 export const formatOneDigit = lazyFormat({ maximumFractionDigits: 1 })
-/** Formats the number before a unit without powerOfThousand separators, because `1,500 kB` would be ambiguous if it were typed in again. */
+/** Formats the number before a unit without thousands separators, because `1,500 kB` would be ambiguous if it were typed in again. */
 export const formatUngrouped = lazyFormat({ maximumFractionDigits: 0, useGrouping: false })
 
 const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const

@@ -51,6 +51,7 @@ export function formatAgo(atMs: number, nowMs: number): string {
   return ms > 0 ? `${formatDuration(ms)} ago` : `in ${formatDuration(-ms)}`
 }
 
+/** Appends `s`. A `y` after a consonant becomes `ies`. */
 const pluralize = (one: string): string => `${one.replace(/(?<=[^aeiou])y$/, 'ie')}s`
 
 /** Chooses singular or plural. It takes the formatted number, because a value such as 1.2 may be shown as 1. */

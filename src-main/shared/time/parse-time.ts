@@ -76,6 +76,7 @@ export function parseTimeAfter(text: string, options: TimeParseOptions, from: st
 export function parseEndTime(text: string, options: TimeParseOptions, from = ''): ParsedTime {
   const parsed = parseTimeAfter(text, options, from)
   const date = parseCalendarDate(resolveDayName(stripRedundantParts(text), options), options.dateOrder ?? null)
+  // Text that includes a time of day does not parse as a calendar date.
   const isDateOnly = 'asUtc' in date
   return 'problem' in parsed || !isDateOnly ? parsed : resolveLocalTime(date.asUtc + dayMs, options.timeZone)
 }
@@ -171,7 +172,7 @@ const compactTimestamp = /^(?<date>\d{8})T?(?<hour>\d\d)(?<minute>\d\d)(?<second
 /** `Aug 13 11:42:07 CEST 2024`, as printed by Java and `date`. */
 const yearLastTimestamp = /^(?<day>[a-z]{3} \d{1,2}) (?<time>\d\d:\d\d:\d\d)(?<zone> [a-z]{3,5})? (?<year>\d{4})$/i
 
-/** Rewrites two formats as a date followed by a time with colons. */
+/** Rewrites a `compactTimestamp` or `yearLastTimestamp` as a date followed by a time with colons. Other text stays unchanged. */
 function normalizeDateTimeOrder(text: string): string {
   const compactMatch = compactTimestamp.exec(text)
   if (compactMatch === null) return text.replace(yearLastTimestamp, '$<day> $<year> $<time>$<zone>')
@@ -198,7 +199,7 @@ function parseClockMs(timeOfDay: RegExpExecArray): number | undefined {
   return hour * hourMs + Number(minute) * minuteMs + Number(second) * 1_000 + milliseconds
 }
 
-/** The offsets of time zone abbreviations in hours, as in e-mail and JavaScript. Ambiguous ones are rejected. */
+/** The offsets of time zone abbreviations in hours, as in e-mail and JavaScript. Others, such as the ambiguous IST, are rejected. */
 const zoneHours: Readonly<Record<string, number>> = {
   Z: 0,
   UTC: 0,

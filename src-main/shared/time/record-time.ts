@@ -19,6 +19,7 @@ const lastDateMs = Date.UTC(9999, 11, 31, 23, 59, 59, 999)
 
 export const isPlausibleTime = (timeMs: number): boolean => timeMs >= plausibleFromMs && timeMs < plausibleUntilMs
 
+/** A timestamp that makes no sense as milliseconds. */
 export interface OddTimestamp {
   /** The probable unit and the resulting time; undefined if no unit results in a plausible date. */
   readonly likely: { readonly unit: TimeUnit; readonly atMs: number } | undefined
@@ -26,7 +27,7 @@ export interface OddTimestamp {
 
 /**
  * Detects a timestamp that is not in milliseconds, such as 1700000000, which is likely in seconds. Returns undefined for a
- * plausible timestamp, for 0 and for a missing one.
+ * missing timestamp, and for any other that can be shown as a date and is not plausible in another unit.
  */
 export function detectOddTime(timestampMs: number): OddTimestamp | undefined {
   if (timestampMs === 0 || timestampMs === noTimestamp) return undefined
@@ -39,14 +40,14 @@ export function detectOddTime(timestampMs: number): OddTimestamp | undefined {
 }
 
 export const unknownTime = '—'
-const unitSigns = { seconds: 's', microseconds: 'µs', nanoseconds: 'ns' } as const
+const unitSymbols = { seconds: 's', microseconds: 'µs', nanoseconds: 'ns' } as const
 
 /** For example `2026-11-20 14:03:00.012`. A timestamp that is implausible as milliseconds stays a number, with its likely unit. */
 export function formatRecordTime(timestampMs: number, timeZone: string): string {
   if (timestampMs === noTimestamp) return unknownTime
   const oddTime = detectOddTime(timestampMs)
   if (oddTime !== undefined)
-    return oddTime.likely === undefined ? String(timestampMs) : `${timestampMs} ${unitSigns[oddTime.likely.unit]}?`
+    return oddTime.likely === undefined ? String(timestampMs) : `${timestampMs} ${unitSymbols[oddTime.likely.unit]}?`
   // Several times faster than `Intl`, which matters for an export.
   return new Date(timestampMs + zoneOffsetMs(timestampMs, timeZone)).toISOString().slice(0, -'Z'.length).replace('T', ' ')
 }

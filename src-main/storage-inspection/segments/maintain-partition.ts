@@ -14,33 +14,34 @@ export interface MaintenanceSources {
 }
 
 /**
- * Makes the local brokers roll, clean up or compact their replicas of a partition. The leader goes first, because followers adopt its log
- * start offset. Throws FailureError if no broker succeeded.
+ * Makes the local brokers roll a segment, apply retention or run compaction on their replicas of a partition: all replicas, or only that of
+ * `broker`. The leader goes first, because followers adopt its log start offset. Throws FailureError if no broker succeeded.
  */
 export async function maintainPartition(
   { topic, partition, broker }: ParsedOf<'storage.roll'>,
   task: MaintenanceTask,
   { host, client, nowMs, signal }: MaintenanceSources,
 ): Promise<MaintenanceRun> {
-  const found = (await client.topic(topic, { signal })).partitions.find(it => it.partition === partition)
-  if (found === undefined) throw notFound(`${topic} has no partition ${partition}`)
-  if (broker !== null && !found.replicas.includes(broker))
+  const partitionInfo = (await client.topic(topic, { signal })).partitions.find(it => it.partition === partition)
+  if (partitionInfo === undefined) throw notFound(`${topic} has no partition ${partition}`)
+  if (broker !== null && !partitionInfo.replicas.includes(broker))
     throw notFound(`broker ${broker} has no replica of ${topic}-${partition}`)
-  const brokers = found.replicas
+  const brokersLeaderFirst = partitionInfo.replicas
     .filter(id => broker === null || id === broker)
-    .sort((a, b) => Number(b === found.leaderId) - Number(a === found.leaderId))
+    .sort((a, b) => Number(b === partitionInfo.leaderId) - Number(a === partitionInfo.leaderId))
   const replicas: MaintainedReplica[] = []
-  for (const brokerId of brokers) {
-    const outcome = await outcomeOf(() => host.broker(brokerId).maintain({ topic, partition, task }))
-    replicas.push({ brokerId, isLeader: brokerId === found.leaderId, ...outcome })
+  for (const brokerId of brokersLeaderFirst) {
+    const outcome = await tryMaintenance(() => host.broker(brokerId).maintain({ topic, partition, task }))
+    replicas.push({ brokerId, isLeader: brokerId === partitionInfo.leaderId, ...outcome })
   }
-  if (replicas.every(it => it.done === null)) throw refused(problemsOf(`${topic}-${partition}`, replicas))
+  if (replicas.every(it => it.done === null)) throw refused(describeProblems(`${topic}-${partition}`, replicas))
   return { asOfMs: nowMs(), replicas }
 }
 
 type Maintain = ReturnType<ClusterHost['broker']>['maintain']
 
-async function outcomeOf(maintain: () => ReturnType<Maintain>): Promise<Pick<MaintainedReplica, 'done' | 'problem'>> {
+/** Returns what the task has `done` to one replica, or else the `problem` that prevented it. */
+async function tryMaintenance(maintain: () => ReturnType<Maintain>): Promise<Pick<MaintainedReplica, 'done' | 'problem'>> {
   try {
     const result = await maintain()
     if (!result.ok) return { done: null, problem: result.reason }
@@ -53,5 +54,5 @@ async function outcomeOf(maintain: () => ReturnType<Maintain>): Promise<Pick<Mai
 }
 
 /** Lists each reason once, since the replicas usually share one. */
-const problemsOf = (name: string, replicas: readonly MaintainedReplica[]): string =>
+const describeProblems = (name: string, replicas: readonly MaintainedReplica[]): string =>
   `${name} was not changed: ${[...new Set(replicas.map(it => it.problem))].join('; ')}`

@@ -7,18 +7,19 @@ import { findLayout } from '../../shared/csv/table.ts'
 import type { TextFile } from '../../base/files/text-file.ts'
 import { ColumnKinds, columnNames, type CsvTable, SpreadsheetTraces } from './csv-record.ts'
 import { detectDateOrder, detectFields, startsWithHeader } from './detect-table.ts'
-import { countKnown, dropUnusedFields, type KeepOptions } from './known-fields.ts'
+import { countKnown as countKnownNames, dropUnusedFields, type KeepOptions } from './known-fields.ts'
 import type { RecordFile } from './record-file.ts'
 import { RowReader } from './row-reader.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
 
-/** Opens a CSV table, whose column names say what each column contains. */
+/** Opens a CSV table, whose column names say what each column contains. `keep` says whether partitions and timestamps are imported. */
 export async function openTableRecords(file: TextFile, options: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const firstChunk = await readFirstChunk(file)
   // Unless the user has chosen a separator, known column names such as "key" help to detect it.
-  const layout = findLayout(firstChunk, countKnown, options.separator ?? undefined)
+  const layout = findLayout(firstChunk, countKnownNames, options.separator ?? undefined)
   const hasNames = options.hasNames ?? startsWithHeader(layout)
   const names = columnNames(layout, hasNames)
+  // `fields` says which column holds the key, the value and so on. `unused` lists the columns that are not imported.
   const detected =
     options.fields === null ? detectFields(names, layout, firstChunk) : { fields: options.fields, ambiguity: null, unused: [] }
   const timestampColumn = findColumn(names, name => name === (detected.fields.timestamp ?? ''))
@@ -33,6 +34,7 @@ export async function openTableRecords(file: TextFile, options: ImportParseOptio
   })
   return {
     file,
+    // The user's options, completed with the detected values and the defaults.
     reading: {
       ...options,
       separator: layout.separator,

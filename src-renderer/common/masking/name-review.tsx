@@ -1,3 +1,5 @@
+// Masking anonymizes records by replacing their values. In JSON without a schema, a property name may be a field name, which can stay, or
+// personal data, as in `{ "alice@example.com": 3 }`. The app proposes which names stay, in groups, and the user can review that here.
 import { useState } from 'react'
 import type { Masking } from '../../../src-main/contract/masking.ts'
 import { labelNameGroups } from '../../../src-main/shared/wording/mask-report.ts'
@@ -11,15 +13,16 @@ import { rulesFileName, shortField } from './anonymize.ts'
 import styles from './masking.module.css'
 
 export interface NameChoice {
-  /** Undefined until the user confirms the names. */
+  /** The names that stay. Undefined until the user has confirmed them. */
   readonly confirmed: readonly string[] | undefined
   readonly onConfirm: (names: readonly string[]) => void
-  /** All options of the dialog, for the rules file. */
+  /** All masking options, which the user can save as a rules file. */
   readonly masking: Masking
 }
 
 /** Lists the names in a topic's plain JSON, and lets the user confirm which of them stay. */
 export function NameReview({ groups, confirmed, onConfirm, masking }: NameChoice & { readonly groups: readonly NameGroup[] }) {
+  // The names that are checked during a review. While it is undefined, only a summary is shown.
   const [draft, setDraft] = useState<ReadonlySet<string>>()
   const proposed = groups.flatMap(group => (group.isKept ? group.names : []))
   if (draft === undefined)
@@ -55,9 +58,9 @@ export function NameReview({ groups, confirmed, onConfirm, masking }: NameChoice
         {labelNameGroups(groups).map(section => (
           <div key={section.label} role="group" aria-label={section.label}>
             <b>{section.label}</b>
-            {section.groups.map(({ object, names, hasMore }) => (
-              <div key={`${object} ${names[0]}`} className={styles.kept}>
-                {object !== null && <span className="muted">{shortField(object)}</span>}
+            {section.groups.map(({ object: objectPath, names, hasMore }) => (
+              <div key={`${objectPath} ${names[0]}`} className={styles.kept}>
+                {objectPath !== null && <span className="muted">{shortField(objectPath)}</span>}
                 {names.map(name => (
                   <Checkbox key={name} label={name} checked={draft.has(name)} onChange={stays => toggle(name, stays)} />
                 ))}

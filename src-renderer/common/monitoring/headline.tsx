@@ -6,7 +6,9 @@ import type { Sentence } from './sentence.ts'
 import styles from './headline.module.css'
 
 interface HeadlineProps extends Pick<Sentence, 'tone'> {
+  /** The situation, such as `billing is stuck.` */
   readonly main: ReactNode
+  /** The consequence or details, which follow in a muted color. */
   readonly rest: ReactNode
   /** Truncates the text to one line, so that the layout does not shift when it changes. */
   readonly isOneLine?: boolean
@@ -31,7 +33,7 @@ export function Headline({
   wraps = false,
 }: HeadlineProps) {
   const Heading = isTitle ? 'h1' : 'h2'
-  // A progress message, such as `Scanning…`, is not news. It keeps the headline's height, but not its size.
+  // A progress message, such as `Scanning…`, is shown as body text, but takes up the same height as a headline.
   const isProgress = typeof main === 'string' && typeof rest === 'string' && `${main} ${rest}`.trim().endsWith('…')
   return (
     <div className="grow" role={isLive ? 'status' : undefined}>
@@ -43,31 +45,32 @@ export function Headline({
         title={isOneLine && typeof main === 'string' ? `${main} ${String(rest)}`.trim() : undefined}
       >
         <span className={isProgress ? styles.progress : undefined}>
-          {withWholeDurations(main)} <span className="muted">{withWholeDurations(rest)}</span>
+          {keepDurationsTogether(main)} <span className="muted">{keepDurationsTogether(rest)}</span>
         </span>
       </Heading>
     </div>
   )
 }
 
-const durations = /(?<![\w-])([\d.,]+ (?:ms|s|min|h|d)(?: \d+ (?:s|min|h))?)\b/
+/** Matches a duration such as `250 ms` or `1 min 23 s`. Because of the capture group, `split` returns the matches at its odd indexes. */
+const durationPattern = /(?<![\w-])([\d.,]+ (?:ms|s|min|h|d)(?: \d+ (?:s|min|h))?)\b/
 
 /** Keeps a line from breaking inside `1 min 23 s`. */
-const withWholeDurations = (text: ReactNode): ReactNode =>
-  typeof text !== 'string'
-    ? text
-    : text.split(durations).map((part, at) =>
-        at % 2 === 0 ? (
-          part
-        ) : (
-          // oxlint-disable-next-line react/no-array-index-key -- the parts of a text have no identity but their position
-          <span key={at} className={styles.whole}>
-            {part}
-          </span>
-        ),
-      )
+function keepDurationsTogether(text: ReactNode): ReactNode {
+  if (typeof text !== 'string') return text
+  return text.split(durationPattern).map((part, index) => {
+    const isDuration = index % 2 === 1
+    if (!isDuration) return part
+    return (
+      // oxlint-disable-next-line react/no-array-index-key -- the parts of a text have no identity but their position
+      <span key={index} className={styles.whole}>
+        {part}
+      </span>
+    )
+  })
+}
 
-/** A diagnosis: its headline, with the details below it in body text. */
+/** Shows the result of a diagnosis. If it reports a finding, the details go below the headline in body text, with a link to the manual. */
 export const VerdictHeadline = ({
   verdict,
   ...style

@@ -1,4 +1,13 @@
-import { gapPx, meanOf, neededPx, nodeMinPx, stackColumn, type StackedNode } from '../../charts/flow/flow-layout.ts'
+// Lays out the map of applications in three columns: producers (`writers`), topics and consumers (`readers`). Each arrow connects an
+// application with a topic. All positions are vertical, in pixels from the top.
+import {
+  gapPx,
+  meanOf as meanPosition,
+  neededPx as columnHeightPx,
+  nodeMinPx,
+  stackColumn,
+  type StackedNode,
+} from '../../charts/flow/flow-layout.ts'
 import { compareNaturally, type CollapsedMap, type MapArrow, type MapNode, type MapSide } from './map-nodes.ts'
 
 export type PositionedNode = StackedNode<MapNode>
@@ -6,7 +15,9 @@ export type PositionedNode = StackedNode<MapNode>
 /** Each arrow leaves its application on a separate line, which also holds its label. */
 export interface PositionedArrow {
   readonly arrow: MapArrow
+  /** Where the arrow touches the application's box. */
   readonly atApplicationPx: number
+  /** Where the arrow touches the topic's box. */
   readonly atTopicPx: number
 }
 
@@ -20,7 +31,7 @@ export interface MapLayout {
 /** The height of an arrow's label. */
 export const linePx = 26
 /** The spacing of arrows at a topic, where they have no labels. */
-const portPx = 10
+const topicArrowSpacingPx = 10
 /** With more arrows than this, minimizing crossings is slow and no order is readable anyway. */
 const optimizedArrowsMax = 60
 
@@ -36,10 +47,11 @@ export function layoutMap(map: CollapsedMap): MapLayout {
   const neighborsOf = (node: MapNode) => neighbors.get(node) ?? []
   const heightOf = (node: MapNode) => Math.max(nodeMinPx, node.side === 'topics' ? 0 : neighborsOf(node).length * linePx)
   const { writers, topics, readers } = minimizeCrossings(map, neighborsOf)
-  const heightPx = Math.max(...[writers, topics, readers].map(column => neededPx(column.map(heightOf))))
-  const stepPx = (heightPx + gapPx) / topics.length
-  const middles = new Map(topics.map((node, at) => [node, Math.round((at + 0.5) * stepPx - gapPx / 2)]))
-  const idealCenterOf = (node: MapNode) => middles.get(node) ?? meanOf(neighborsOf(node), middles)
+  const heightPx = Math.max(...[writers, topics, readers].map(column => columnHeightPx(column.map(heightOf))))
+  // The topics are spread evenly, and each application is placed as close as possible to the middle of its topics.
+  const topicSpacingPx = (heightPx + gapPx) / topics.length
+  const topicCenters = new Map(topics.map((node, index) => [node, Math.round((index + 0.5) * topicSpacingPx - gapPx / 2)]))
+  const idealCenterOf = (node: MapNode) => topicCenters.get(node) ?? meanPosition(neighborsOf(node), topicCenters)
   const nodes = [writers, topics, readers].flatMap(column => stackColumn(column, { heightOf, idealCenterOf, heightPx }))
   const positions = new Map(nodes.map(it => [it.node, it.topPx + it.heightPx / 2]))
   return { nodes, arrows: map.arrows.map(arrow => positionArrow(arrow, positions, neighborsOf)), heightPx }
@@ -48,32 +60,35 @@ export function layoutMap(map: CollapsedMap): MapLayout {
 type Columns = Readonly<Record<MapSide, readonly MapNode[]>>
 type Neighbors = (node: MapNode) => readonly MapNode[]
 
+/** Maps each node to its index within its column. */
 const indexColumns = (...columns: (readonly MapNode[])[]): Positions =>
-  new Map(columns.flatMap(column => column.map((node, at) => [node, at] as const)))
+  new Map(columns.flatMap(column => column.map((node, index) => [node, index] as const)))
 
 /**
  * Tries each topic in each position and keeps the order with the fewest crossings. Applications are sorted by the mean position of their
  * topics.
  */
 function minimizeCrossings({ nodes, arrows }: CollapsedMap, neighborsOf: Neighbors): Columns {
-  const named = (side: MapSide) =>
+  const sortByName = (side: MapSide) =>
     nodes.filter(node => node.side === side).sort((one, other) => compareNaturally(one.name, other.name))
-  const writers = named('writers')
-  const readers = named('readers')
+  const writers = sortByName('writers')
+  const readers = sortByName('readers')
   const arrange = (topics: readonly MapNode[]): Columns => {
     const positions = indexColumns(topics)
-    const byTopics = (one: MapNode, other: MapNode) => meanOf(neighborsOf(one), positions) - meanOf(neighborsOf(other), positions)
+    const byTopics = (one: MapNode, other: MapNode) =>
+      meanPosition(neighborsOf(one), positions) - meanPosition(neighborsOf(other), positions)
     return { writers: writers.toSorted(byTopics), topics, readers: readers.toSorted(byTopics) }
   }
-  let best = arrange(named('topics'))
+  let best = arrange(sortByName('topics'))
   if (arrows.length > optimizedArrowsMax) return best
-  let fewest = countCrossings(arrows, best)
+  let fewestCrossings = countCrossings(arrows, best)
+  // Each topic is tried twice, because moving one topic may change the best position of another.
   for (const topic of [...best.topics, ...best.topics]) {
     const others = best.topics.filter(it => it !== topic)
-    for (let at = 0; at <= others.length && fewest > 0; at += 1) {
-      const tried = arrange(others.toSpliced(at, 0, topic))
-      const count = countCrossings(arrows, tried)
-      if (count < fewest) [best, fewest] = [tried, count]
+    for (let index = 0; index <= others.length && fewestCrossings > 0; index += 1) {
+      const candidate = arrange(others.toSpliced(index, 0, topic))
+      const count = countCrossings(arrows, candidate)
+      if (count < fewestCrossings) [best, fewestCrossings] = [candidate, count]
     }
   }
   return best
@@ -81,6 +96,7 @@ function minimizeCrossings({ nodes, arrows }: CollapsedMap, neighborsOf: Neighbo
 
 function countCrossings(arrows: readonly MapArrow[], { writers, topics, readers }: Columns): number {
   const positions = indexColumns(writers, topics, readers)
+  // Only arrows on the same side of the topics can cross. `does` is the side: `writes` or `reads`.
   const ends = arrows.map(it => ({ does: it.does, from: positions.get(it.application) ?? 0, to: positions.get(it.topic) ?? 0 }))
   let count = 0
   for (const one of ends)
@@ -88,17 +104,20 @@ function countCrossings(arrows: readonly MapArrow[], { writers, topics, readers 
   return count
 }
 
-/** Orders the arrows at each node like the nodes at their other ends. */
+/** Computes both ends of an arrow. A node's arrows are spread around its center, in the order of the nodes at their other ends. */
 function positionArrow(arrow: MapArrow, positions: Positions, neighborsOf: Neighbors): PositionedArrow {
   const positionOf = (node: MapNode) => positions.get(node) ?? 0
-  const port = (node: MapNode, other: MapNode, stepPx: (count: number) => number) => {
-    const all = neighborsOf(node).filter(it => it.side === other.side)
-    const above = all.filter(it => positionOf(it) < positionOf(other)).length
-    return positionOf(node) + (above - (all.length - 1) / 2) * stepPx(all.length)
+  const positionEnd = (node: MapNode, otherEnd: MapNode, getSpacingPx: (arrowCount: number) => number) => {
+    const neighbors = neighborsOf(node).filter(it => it.side === otherEnd.side)
+    const arrowIndex = neighbors.filter(it => positionOf(it) < positionOf(otherEnd)).length
+    const middleIndex = (neighbors.length - 1) / 2
+    return positionOf(node) + (arrowIndex - middleIndex) * getSpacingPx(neighbors.length)
   }
   return {
     arrow,
-    atApplicationPx: port(arrow.application, arrow.topic, () => linePx),
-    atTopicPx: port(arrow.topic, arrow.application, count => Math.min(portPx, (nodeMinPx - portPx) / count)),
+    atApplicationPx: positionEnd(arrow.application, arrow.topic, () => linePx),
+    atTopicPx: positionEnd(arrow.topic, arrow.application, count =>
+      Math.min(topicArrowSpacingPx, (nodeMinPx - topicArrowSpacingPx) / count),
+    ),
   }
 }

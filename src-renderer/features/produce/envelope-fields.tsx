@@ -1,13 +1,10 @@
+// Controls of the produce form for a key or value (a "part") that uses a registry schema. An "envelope" is how a record names its schema,
+// such as Confluent's magic byte and schema id. A part that was copied from an existing record has that record's envelope and version.
 import { describeEnvelope } from '../../../src-main/contract/envelope.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { Select } from '../../widgets/controls/select.tsx'
 import type { PartField } from './part-field.ts'
 import { texts } from './texts.ts'
-
-/**
- * Controls for a key or value (a "part") that uses a registry schema. The envelope of a part that was copied from an existing
- * record says how that record refers to its schema, and which version it used.
- */
 
 interface PartVersionSelectProps {
   readonly connection: string
@@ -41,7 +38,7 @@ export function PartVersionSelect({ connection, label, part, onChange }: PartVer
   )
 }
 
-/** Says how the part will be framed, or why it can only be edited as bytes. */
+/** Says which envelope the part will be sent with, or why it can only be edited as bytes. */
 export function EnvelopeNote({ part: { isNull, encoding, envelope, whyBytes: bytesOnlyReason } }: { readonly part: PartField }) {
   if (isNull) return null
   if (envelope !== undefined) return <p className="muted">{texts.schemas.sentAs(describeEnvelope(envelope))}</p>

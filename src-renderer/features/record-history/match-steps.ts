@@ -1,3 +1,5 @@
+// Arranges the records that match a search across topics, such as for a trace id, into a chain of causes. Each record is one step.
+// A "span" is a distributed tracing span from a record's headers (as in OpenTelemetry). Its `parentId` names the span that caused it.
 import type { TracedRecord } from '../../../src-main/contract/views/search.ts'
 
 /** A record that the search found, with the record that caused it. */
@@ -19,28 +21,31 @@ export function buildMatchSteps(records: readonly TracedRecord[]): readonly Matc
   const unique = [...new Map(records.map(record => [stepKey(record), record])).values()]
   const ordered = unique.toSorted((a, b) => a.row.timestampMs - b.row.timestampMs || a.row.offset - b.row.offset)
   /** The index of the latest step of each span so far. */
-  const bySpan = new Map<string, number>()
+  const latestIndexBySpan = new Map<string, number>()
   return ordered.map((record, index) => {
     const { span, row } = record
     const parentId = span?.parentId ?? null
-    const named = parentId === null ? undefined : bySpan.get(parentId)
-    const causeIndex = named ?? findLatestOtherSpan(ordered, index)
-    if (span !== null) bySpan.set(span.id, index)
-    const before = causeIndex === null ? undefined : ordered[causeIndex]
+    const parentIndex = parentId === null ? undefined : latestIndexBySpan.get(parentId)
+    const causeIndex = parentIndex ?? findLatestOtherSpan(ordered, index)
+    if (span !== null) latestIndexBySpan.set(span.id, index)
+    const cause = causeIndex === null ? undefined : ordered[causeIndex]
     return {
       key: stepKey(record),
       record,
       causeIndex,
-      isCauseFromHeader: named !== undefined,
-      tookMs: before === undefined ? 0 : row.timestampMs - before.row.timestampMs,
+      isCauseFromHeader: parentIndex !== undefined,
+      tookMs: cause === undefined ? 0 : row.timestampMs - cause.row.timestampMs,
     }
   })
 }
 
-/** Finds the latest earlier record of another span. Records of the same span did not cause each other. */
+/** Returns the index of the latest earlier record of another span. Records of the same span did not cause each other. */
 function findLatestOtherSpan(ordered: readonly TracedRecord[], index: number): number | null {
-  const own = ordered[index]?.span?.id
-  for (let before = index - 1; before >= 0; before -= 1) if (own === undefined || ordered[before]?.span?.id !== own) return before
+  const spanId = ordered[index]?.span?.id
+  for (let earlier = index - 1; earlier >= 0; earlier -= 1) {
+    const isSameSpan = spanId !== undefined && ordered[earlier]?.span?.id === spanId
+    if (!isSameSpan) return earlier
+  }
   return null
 }
 

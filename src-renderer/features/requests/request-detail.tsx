@@ -21,7 +21,10 @@ interface RequestDetailProps {
 /** Shows the decoded fields of a request and its response next to their bytes. */
 export function RequestDetail({ connection, request, onClose }: RequestDetailProps) {
   const state = useCall('wire.fields', { connection, ids: [request.id] })
-  const { api, closedFor, error, requestBytes, responseBytes, tookMs, workMs } = request
+  const { api, closedFor: closeReason, error, requestBytes, responseBytes, tookMs, workMs } = request
+  // The broker's time for a request is split into processing (`workMs`) and waiting. A fetch waits for new records.
+  const waitMs = tookMs - workMs
+  const isFetch = api === 'Fetch' || api === 'ShareFetch'
   return (
     <aside className={styles.detail} aria-label={words.label} tabIndex={0}>
       <header>
@@ -32,16 +35,16 @@ export function RequestDetail({ connection, request, onClose }: RequestDetailPro
         </IconButton>
       </header>
       <p className={styles.times}>
+        {/* Each `i` is a color swatch for the time that follows it. */}
         <i /> {formatLatency(workMs)} {words.work}
-        {tookMs > workMs && (
+        {waitMs > 0 && (
           <>
-            <i data-waits={api === 'Fetch' || api === 'ShareFetch' ? 'records' : ''} /> {formatLatency(tookMs - workMs)}{' '}
-            {words.waiting}
+            <i data-waits={isFetch ? 'records' : ''} /> {formatLatency(waitMs)} {words.waiting}
           </>
         )}
         {error !== null && <b className="bad">{error}</b>}
       </p>
-      {closedFor !== null && <p className="bad">{words.closed(closedFor)}</p>}
+      {closeReason !== null && <p className="bad">{words.closed(closeReason)}</p>}
       <Loaded state={state}>
         {([fields]) =>
           fields === null || fields === undefined ? (
@@ -60,11 +63,12 @@ export function RequestDetail({ connection, request, onClose }: RequestDetailPro
 
 interface MessageProps {
   readonly title: string
+  /** Null if there was no response. `message.end` says why its list of fields is incomplete, and is null if it is complete. */
   readonly message: RecordedMessageView | null
   readonly sizeBytes: number | null
 }
 
-/** Clicking a field expands its full value and bytes. */
+/** Lists the fields of a request or response. Clicking a field expands its full value and bytes. */
 function Message({ title, message, sizeBytes }: MessageProps) {
   const [expandedIndex, setExpandedIndex] = useState<number | undefined>(undefined)
   return (
@@ -96,7 +100,8 @@ function Message({ title, message, sizeBytes }: MessageProps) {
           </tbody>
         </table>
       )}
-      {message?.end !== null && <p className="muted">{message === null ? words.noResponse : words.ends[message.end]}</p>}
+      {message === null && <p className="muted">{words.noResponse}</p>}
+      {message !== null && message.end !== null && <p className="muted">{words.ends[message.end]}</p>}
     </>
   )
 }

@@ -64,6 +64,7 @@ interface SubjectProps {
   readonly onReload: () => void
 }
 
+/** The page of an existing subject. Its `change` tab edits a draft of the next version, and the other tabs show the selected version. */
 function Subject({ route, detail, onReload }: SubjectProps) {
   const { connection, subject } = route
   const { versions } = detail
@@ -71,13 +72,15 @@ function Subject({ route, detail, onReload }: SubjectProps) {
   usePageAction(route, 'change-schema', () => setView('change'))
   const [edited, setEdited] = useState<SchemaDraft | null>(null)
   const latest = versions.findLast(it => !it.isDeleted)
+  // Show the version in the URL, or else the latest one, even if all versions have been deleted.
   const shown = versions.find(it => it.version === route.version) ?? latest ?? versions.at(-1) ?? { version: 1, isDeleted: false }
   const version = shown.version
-  const next = (versions.at(-1)?.version ?? 0) + 1
-  const state = useOutline({ connection, subject, versions: [version] }, view === 'change')
-  const { topic, uses, asOfMs } = useUses(connection, subject)
+  const nextVersion = (versions.at(-1)?.version ?? 0) + 1
+  const state = useOutline({ connection, subject, versions: [version] }, { keepsPrevious: view === 'change' })
+  const { topic, uses, asOfMs } = useVersionsInUse(connection, subject)
   const newestRoute = { kind: 'subject', connection, subject } as const
-  const strip = (draft: DraftStep | undefined) => (
+  // The strip is the row of all versions, followed by the draft if there is one.
+  const renderStrip = (draft: DraftStep | undefined) => (
     <VersionStrip
       connection={connection}
       subject={subject}
@@ -88,7 +91,8 @@ function Subject({ route, detail, onReload }: SubjectProps) {
       onShow={it => openPage({ ...newestRoute, version: it })}
     />
   )
-  const registered = () => {
+  const uncheckedDraft: DraftStep = { version: nextVersion, state: 'unchecked', onOpen: () => setView('change') }
+  const showNewVersion = () => {
     setView('fields')
     setEdited(null)
     openPage(newestRoute)
@@ -104,24 +108,24 @@ function Subject({ route, detail, onReload }: SubjectProps) {
           <div className={styles.lead}>
             <Headline {...describeVersion({ ...shown, latest: latest?.version, uses, nowMs: asOfMs })} />
           </div>
-          {strip(edited === null ? undefined : { version: next, state: 'unchecked', onOpen: () => setView('change') })}
+          {renderStrip(edited === null ? undefined : uncheckedDraft)}
         </>
       )}
       <Loaded state={state}>
         {([schema]) =>
           schema === undefined ? null : view === 'change' ? (
             <DraftView
-              // The verdict depends on the compatibility level and on the existing versions.
+              // The key restarts the draft's compatibility check when the level or the existing versions change.
               key={JSON.stringify(detail)}
               connection={connection}
               subject={subject}
-              version={next}
+              version={nextVersion}
               base={schema}
               onChange={setEdited}
-              onRegistered={registered}
+              onRegistered={showNewVersion}
               draft={edited ?? { type: schema.type, schema: schema.text, references: schema.references }}
             >
-              {draftState => strip({ version: next, state: draftState })}
+              {draftState => renderStrip({ version: nextVersion, state: draftState })}
             </DraftView>
           ) : (
             <VersionView connection={connection} view={view} schema={schema} versions={versions} />
@@ -158,8 +162,11 @@ function Head({ route, detail, onReload, topic, schema, version, children }: Hea
   )
 }
 
-/** With `keepsPrevious`, returns the previous version while the next one loads, so that a draft keeps its editor and focus. */
-function useOutline(input: InputOf<'registry.outlines'>, keepsPrevious: boolean) {
+/**
+ * Loads a version's schema with its outline, the tree of its fields. With `keepsPrevious`, returns the previous version while the next one
+ * loads, so that a draft keeps its editor and focus.
+ */
+function useOutline(input: InputOf<'registry.outlines'>, { keepsPrevious }: { readonly keepsPrevious: boolean }) {
   const state = useCall('registry.outlines', input)
   const [last, setLast] = useState(state.data)
   if (state.data !== undefined && state.data !== last) setLast(state.data)
@@ -167,11 +174,11 @@ function useOutline(input: InputOf<'registry.outlines'>, keepsPrevious: boolean)
 }
 
 /** Loads the versions that the newest records of the subject's topic use. */
-function useUses(connection: string, subject: string) {
+function useVersionsInUse(connection: string, subject: string) {
   const topic = useSubjectTopic(connection, subject)?.topic
   const request = topic === undefined ? null : { connection, subject, topics: [topic], inBackground: true }
   const { data, asOfMs } = useCall('registry.uses', request, { refreshMs })
-  // The newest record may be in a partition that was not read.
+  // If a partition could not be read (`missing`), the usage is unknown, because the newest record may be there.
   return { topic, uses: data?.missing.length === 0 ? data.uses : undefined, asOfMs }
 }
 
@@ -219,9 +226,10 @@ interface SubjectMenuProps extends SubjectProps {
 
 function SubjectMenu({ route, detail, schema, version, onReload }: SubjectMenuProps) {
   const { connection, subject } = route
+  // What the delete dialog is open for: a version number, or the whole subject.
   const [toDelete, setToDelete] = useState<number | 'subject' | null>(null)
   usePageAction(route, 'delete-subject', () => setToDelete('subject'))
-  const readOnly = useReadOnlyReason(connection)
+  const readOnlyReason = useReadOnlyReason(connection)
   const entries: readonly MenuEntry[] = [
     {
       label: words.copy,
@@ -230,8 +238,8 @@ function SubjectMenu({ route, detail, schema, version, onReload }: SubjectMenuPr
     },
     { label: texts.list.refresh, run: onReload },
     { kind: 'separator' },
-    { label: words.deleteVersion(version), tone: 'danger', disabledReason: readOnly, run: () => setToDelete(version) },
-    { label: words.deleteSubject, tone: 'danger', disabledReason: readOnly, run: () => setToDelete('subject') },
+    { label: words.deleteVersion(version), tone: 'danger', disabledReason: readOnlyReason, run: () => setToDelete(version) },
+    { label: words.deleteSubject, tone: 'danger', disabledReason: readOnlyReason, run: () => setToDelete('subject') },
   ]
   return (
     <>

@@ -1,3 +1,4 @@
+// The two marks that a user can put on a topic: a favourite star and a note.
 import { useState } from 'react'
 import { Pencil, Star } from 'lucide-react'
 import { noteCharsMax } from '../../../src-main/contract/limits.ts'
@@ -19,7 +20,7 @@ interface TopicProps {
   readonly topic: string
 }
 
-/** In a list, the star is not a tab stop, because keyboard users have the row menu. */
+/** Toggles whether the topic is a favourite. In a list, the star is not a tab stop, because keyboard users have the row menu. */
 export const FavouriteStar = ({
   connection,
   topic,
@@ -52,12 +53,13 @@ export function TopicNote({ route, note }: { readonly route: RouteOf<'topic'>; r
   )
 }
 
+/** Edits a topic's note. Saving an empty text deletes the note. */
 export function NoteDialog({ connection, topic, onClose }: TopicProps & { readonly onClose: () => void }) {
-  const { isKnown, notes } = useTopicMarks(connection)
-  const [typed, setTyped] = useState<string | undefined>()
-  const note = typed ?? notes.get(topic) ?? ''
+  const { isKnown: areNotesLoaded, notes } = useTopicMarks(connection)
+  const [editedNote, setEditedNote] = useState<string | undefined>()
+  const note = editedNote ?? notes.get(topic) ?? ''
   const saving = useAction(() => bridge.call('marks.set', { connection, topic, note }).then(onClose))
-  if (!isKnown) return null
+  if (!areNotesLoaded) return null
   return (
     <FormDialog
       title={words.noteOf(topic)}
@@ -73,7 +75,7 @@ export function NoteDialog({ connection, topic, onClose }: TopicProps & { readon
         hint={words.hint}
         placeholder={words.placeholder}
         value={note}
-        onChange={setTyped}
+        onChange={setEditedNote}
         rows={4}
         maxLength={noteCharsMax}
         onKeyDown={event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && void saving.run()}

@@ -12,24 +12,24 @@ export interface ConfirmProps {
   readonly children: ReactNode
   /** The label of the button, such as `Delete orders`. */
   readonly action: string
-  /** Text that has to be typed first. For actions that cannot be undone. */
+  /** The text that the user must type to enable the button. Use it for actions that cannot be undone. */
   readonly typeToConfirm?: string
-  /** If it rejects, the dialog stays open and shows the error. */
+  /** Performs the action. If it rejects, the dialog stays open and shows the error. */
   readonly run: () => Promise<unknown>
 }
 
 /** Asks for confirmation before a destructive action. */
 export function ConfirmDialog({ title, isOpen, onClose, children, action, typeToConfirm, run }: ConfirmProps) {
   const [typed, setTyped] = useState('')
-  const start = useAction(async () => {
+  const confirmedAction = useAction(async () => {
     await run()
     setTyped('')
     onClose()
   })
-  const { isRunning, failure } = start
+  const { isRunning, failure } = confirmedAction
   const close = () => {
     setTyped('')
-    start.clearFailure()
+    confirmedAction.clearFailure()
     onClose()
   }
   const isAllowed = typeToConfirm === undefined || typed === typeToConfirm
@@ -38,7 +38,7 @@ export function ConfirmDialog({ title, isOpen, onClose, children, action, typeTo
       title={title}
       isOpen={isOpen}
       onClose={close}
-      onSubmit={() => void start.run()}
+      onSubmit={() => void confirmedAction.run()}
       failure={failure}
       action={action}
       tone="danger"

@@ -1,9 +1,10 @@
 import type { Timers } from '../../../kafka/env/clock.ts'
 
-/** Pauses between attempts, which all end when their owner closes. */
+/** Provides the delays between retries. `close` ends all pending waits at once, and makes later ones resolve immediately. */
 export class Pauses {
   readonly #timers: Timers
-  readonly #ends = new Set<() => void>()
+  /** A function for each pending wait, which ends that wait. */
+  readonly #pendingWaits = new Set<() => void>()
   #isClosed = false
 
   constructor(timers: Timers) {
@@ -17,18 +18,18 @@ export class Pauses {
   wait(delayMs: number): Promise<void> {
     if (this.#isClosed) return Promise.resolve()
     return new Promise(resolve => {
-      const end = (): void => {
-        cancel()
-        this.#ends.delete(end)
+      const endWait = (): void => {
+        cancelTimer()
+        this.#pendingWaits.delete(endWait)
         resolve()
       }
-      const cancel = this.#timers.after(delayMs, end)
-      this.#ends.add(end)
+      const cancelTimer = this.#timers.after(delayMs, endWait)
+      this.#pendingWaits.add(endWait)
     })
   }
 
   close(): void {
     this.#isClosed = true
-    for (const end of this.#ends) end()
+    for (const endWait of this.#pendingWaits) endWait()
   }
 }

@@ -5,20 +5,20 @@ import { listTransactions } from '../../../kafka/protocol/messages/66-list-trans
 import { transactionStatuses } from '../../../kafka/protocol/persisted/transaction/transaction-record.ts'
 import { handler, type Handler } from '../handler.ts'
 
-const statuses: ReadonlySet<string> = new Set(transactionStatuses)
+const knownStates: ReadonlySet<string> = new Set(transactionStatuses)
 
-/** ListTransactions v0-2: TXN-16. */
+/** ListTransactions v0-2 (TXN-16). `response.zero` is the response with default values in all fields. */
 export function listTransactionsHandler(deps: {
   readonly transactions: Pick<TransactionCoordinator, 'listTransactions'>
 }): Handler<typeof listTransactions> {
   return handler(listTransactions, async ({ durationFilter, producerIdFilters, stateFilters, transactionalIdPattern }) => {
-    const states = new Set(stateFilters.filter(state => statuses.has(state)))
-    const unknownStateFilters = stateFilters.filter(state => !statuses.has(state))
-    const matches = matcher(transactionalIdPattern)
+    const states = new Set(stateFilters.filter(state => knownStates.has(state)))
+    const unknownStateFilters = stateFilters.filter(state => !knownStates.has(state))
+    const matches = createIdMatcher(transactionalIdPattern)
     if (matches === undefined) {
       return { ...listTransactions.response.zero, errorCode: errorCode('INVALID_REGULAR_EXPRESSION') }
     }
-    // The request names only unknown states, and no transaction is in one of them.
+    // If the request names only unknown states, nothing matches. The coordinator would take the empty set to mean no filter.
     if (states.size === 0 && unknownStateFilters.length > 0) return { ...listTransactions.response.zero, unknownStateFilters }
     const { error, transactions } = await deps.transactions.listTransactions({
       states,
@@ -39,10 +39,11 @@ export function listTransactionsHandler(deps: {
   })
 }
 
-/** Undefined when the pattern is invalid (KIP-1152). */
-function matcher(pattern: string | null): ((transactionalId: string) => boolean) | undefined {
+/** Returns a test for the transactional id pattern (KIP-1152), or undefined if the pattern is invalid. */
+function createIdMatcher(pattern: string | null): ((transactionalId: string) => boolean) | undefined {
   if (pattern === null || pattern === '') return () => true
   try {
+    // The regex syntax is the same as in topic subscriptions.
     const compiled = topicPattern(pattern)
     return transactionalId => compiled.matches(transactionalId)
   } catch (error) {

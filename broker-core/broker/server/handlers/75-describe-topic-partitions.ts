@@ -19,25 +19,25 @@ interface DescribeTopicPartitionsDeps {
   readonly partitionsMax: number
 }
 
-/** DescribeTopicPartitions v0: META-04. */
+/** DescribeTopicPartitions v0 (META-04): returns one page of partitions, sorted by topic name. `nextCursor` starts the next page. */
 export function describeTopicPartitionsHandler(deps: DescribeTopicPartitionsDeps): Handler<typeof describeTopicPartitions> {
   return handler(describeTopicPartitions, request => {
     const image = deps.image()
     const names = namesFromCursor(request, image)
-    if (names === undefined) return refusedCursor(request)
-    let room = Math.max(1, Math.min(request.responsePartitionLimit, deps.partitionsMax))
+    if (names === undefined) return rejectInvalidCursor(request)
+    let remainingPartitions = Math.max(1, Math.min(request.responsePartitionLimit, deps.partitionsMax))
     const topics: TopicResponse[] = []
     for (const name of names) {
-      if (room === 0) return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: 0 } }
+      if (remainingPartitions === 0) return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: 0 } }
       const topic = image.topicsByName.get(name)
       if (topic === undefined) {
-        topics.push(refused(name, isTopicName(name) ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION'))
+        topics.push(toTopicError(name, isTopicName(name) ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION'))
         continue
       }
       const from = request.cursor?.topicName === name ? request.cursor.partitionIndex : 0
-      const page = topic.partitions.slice(from, from + room)
-      topics.push(described(image, topic, page))
-      room -= page.length
+      const page = topic.partitions.slice(from, from + remainingPartitions)
+      topics.push(describeTopic(image, topic, page))
+      remainingPartitions -= page.length
       const next = from + page.length
       if (next < topic.partitions.length) {
         return { throttleTimeMs: 0, topics, nextCursor: { topicName: name, partitionIndex: next } }
@@ -48,8 +48,8 @@ export function describeTopicPartitionsHandler(deps: DescribeTopicPartitionsDeps
 }
 
 /**
- * Sorted names from the cursor on; all topics when the request names none. Undefined when the cursor names a topic that was not
- * requested, or no partition.
+ * Returns the requested topic names, sorted, from the cursor on. A request without names means all topics. Returns undefined if the cursor
+ * is invalid: its topic was not requested, or its partition is negative.
  */
 export function namesFromCursor(request: Request, image: MetadataImage): string[] | undefined {
   const isAll = request.topics.length === 0
@@ -62,7 +62,7 @@ export function namesFromCursor(request: Request, image: MetadataImage): string[
   return names.filter(name => name >= cursor.topicName)
 }
 
-function described(image: MetadataImage, topic: TopicImage, partitions: readonly PartitionImage[]): TopicResponse {
+function describeTopic(image: MetadataImage, topic: TopicImage, partitions: readonly PartitionImage[]): TopicResponse {
   return {
     errorCode: 0,
     name: topic.name,
@@ -83,14 +83,14 @@ function described(image: MetadataImage, topic: TopicImage, partitions: readonly
   }
 }
 
-/** As in Kafka: only topics have a field for the error. */
-const refusedCursor = (request: Request): Response => ({
+/** The response has no top-level error code, so every requested topic gets the error, as in Kafka. */
+const rejectInvalidCursor = (request: Request): Response => ({
   throttleTimeMs: 0,
-  topics: request.topics.map(({ name }) => ({ ...refused(name, 'INVALID_REQUEST'), isInternal: false })),
+  topics: request.topics.map(({ name }) => ({ ...toTopicError(name, 'INVALID_REQUEST'), isInternal: false })),
   nextCursor: null,
 })
 
-const refused = (name: string, error: KafkaErrorName): TopicResponse => ({
+const toTopicError = (name: string, error: KafkaErrorName): TopicResponse => ({
   errorCode: errorCode(error),
   name,
   topicId: zeroUuid,

@@ -4,7 +4,7 @@ import { shareGroupHeartbeat } from '../../../kafka/protocol/messages/76-share-g
 import { groupCaller } from '../group-caller.ts'
 import { handler, type Handler } from '../handler.ts'
 
-/** ShareGroupHeartbeat v1 (KIP-932): SH-01, SH-08..10. */
+/** ShareGroupHeartbeat v1 (KIP-932): a member joins, stays in or leaves a share group, and gets its assignment (SH-01, SH-08..10). */
 export function shareGroupHeartbeatHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'shareHeartbeat'>
 }): Handler<typeof shareGroupHeartbeat> {

@@ -5,7 +5,6 @@
 // 4. Record the offsets that the log once had and now lacks, and rebuild the producer state.
 // Example: the checkpoints prove that the log had reached offset 500, but batch 400 is corrupt. The log is truncated to 400, the
 // removed bytes are saved in a `-stray` directory, and the offsets from 400 on are recorded as missing.
-// Ids such as DISK-31 refer to docs/rules.
 
 import { deletedSuffix, parseSegmentFileName, segmentFileName } from '../../../kafka/model/file-names.ts'
 import { batchBaseOffset, batchLeaderEpoch } from '../../../kafka/records/batch-header.ts'

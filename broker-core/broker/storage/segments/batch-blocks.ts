@@ -1,5 +1,5 @@
 import type { Crc32c } from '../../../kafka/env/codec.ts'
-import { batchBaseOffset, batchCrcIsValid, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
+import { batchBaseOffset, batchCrcIsValid, batchOverheadBytes, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../../kafka/records/batch-iterator.ts'
 import { CorruptRecords } from '../../../kafka/records/record-varint.ts'
 import type { Segment } from './segment.ts'
@@ -7,32 +7,36 @@ import type { Segment } from './segment.ts'
 const blockBytes = 1024 * 1024
 
 /**
- * The batches of a segment in order, as views on blocks of about 1 MiB (larger for a larger batch). Each batch is checked,
- * because the caller writes the bytes again and a new CRC would hide damaged bytes. Throws CorruptRecords.
+ * Yields the batches of a segment in order. The file is read in blocks of 1 MiB, or more for a larger batch, and each batch is a view of
+ * its block. CRCs are checked, because the caller rewrites the batches, and a new CRC would hide damage. Throws CorruptRecords.
  */
 export function* batchesOfSegment(segment: Segment, crc32c: Crc32c): Generator<Uint8Array> {
-  let position = 0
-  let wanted = blockBytes
-  while (position < segment.sizeBytes) {
-    const block = segment.read(position, wanted)
-    let at = 0
-    for (let end = batchEnd(block, 0); end !== -1; end = batchEnd(block, at)) {
-      if (!batchCrcIsValid(block, at, crc32c)) throw new CorruptRecords(brokenAt(segment, block, at, position))
-      yield block.subarray(at, end)
-      at = end
+  let blockPosition = 0
+  let readBytes = blockBytes
+  while (blockPosition < segment.sizeBytes) {
+    const block = segment.read(blockPosition, readBytes)
+    let batchStart = 0
+    // `batchEnd` returns -1 when the rest of the block is not a complete batch.
+    for (let end = batchEnd(block, 0); end !== -1; end = batchEnd(block, batchStart)) {
+      if (!batchCrcIsValid(block, batchStart, crc32c))
+        throw new CorruptRecords(describeWrongCrc(segment, block, batchStart, blockPosition))
+      yield block.subarray(batchStart, end)
+      batchStart = end
     }
-    if (at === 0) {
-      const needed = block.length < 12 ? 0 : batchSizeBytes(block, 0)
-      if (needed <= block.length || needed > segment.sizeBytes - position) {
-        throw new CorruptRecords(`no batch at ${position} of ${segment.logPath}`)
+    if (batchStart === 0) {
+      // The block has no complete batch. Unless the first batch's length is invalid, read again with a block that is large enough.
+      const hasLengthField = block.length >= batchOverheadBytes
+      const firstBatchBytes = hasLengthField ? batchSizeBytes(block, 0) : 0
+      if (firstBatchBytes <= block.length || firstBatchBytes > segment.sizeBytes - blockPosition) {
+        throw new CorruptRecords(`no batch at ${blockPosition} of ${segment.logPath}`)
       }
-      wanted = needed
+      readBytes = firstBatchBytes
     } else {
-      wanted = blockBytes
+      readBytes = blockBytes
     }
-    position += at
+    blockPosition += batchStart
   }
 }
 
-const brokenAt = (segment: Segment, block: Uint8Array, at: number, position: number): string =>
-  `the batch at offset ${batchBaseOffset(block, at)}, position ${position + at} of ${segment.logPath}, has a wrong CRC`
+const describeWrongCrc = (segment: Segment, block: Uint8Array, batchStart: number, blockPosition: number): string =>
+  `the batch at offset ${batchBaseOffset(block, batchStart)}, position ${blockPosition + batchStart} of ${segment.logPath}, has a wrong CRC`

@@ -1,3 +1,5 @@
+// The type of an entry in the table of broker properties, and the shorthands with which that table is written.
+// Example: `fixed('int', '8', { min: 1 })` is a read-only integer with the default 8.
 import { topicConfig } from '../topic-configs.ts'
 import type { ConfigType } from '../config-value.ts'
 
@@ -6,13 +8,13 @@ export interface BrokerConfigEntry {
   readonly type: ConfigType
   /** Kafka's default, as text. */
   readonly fallback: string | null
-  /** The topic configuration for which this is the default in the whole broker. Its limits apply here too. */
+  /** The name of the topic config for which this property is the broker-wide default. That config's limits apply here too. */
   readonly topicName?: string
   readonly min?: number
   readonly max?: number
-  /** For a list, the allowed items. */
+  /** The allowed values, or for a list, the allowed items. */
   readonly oneOf?: readonly string[]
-  /** `oneOf` regardless of upper or lower case. */
+  /** Whether `oneOf` is matched case-insensitively. */
   readonly isAnyCase?: boolean
   /** Read only when the broker starts. */
   readonly readOnly?: boolean
@@ -22,9 +24,9 @@ export interface BrokerConfigEntry {
   readonly isPerListener?: boolean
   /** DescribeConfigs shows it only where it was set. */
   readonly isHidden?: boolean
-  /** Accepted without effect here; the text gives the reason. */
+  /** Set if Brokerbench accepts the property, but ignores it. The text says why. */
   readonly withoutEffect?: string
-  /** Refused unless it is the default; the text says what is missing here and what to do. */
+  /** Set if Brokerbench rejects any value but the default. The text says which feature is missing, and what to do instead. */
   readonly unsupported?: string
   /** Values that are accepted although the property is `unsupported` otherwise. */
   readonly supported?: readonly string[]
@@ -37,12 +39,13 @@ export const anyCase = (...oneOf: readonly string[]): Bounds => ({ oneOf, isAnyC
 
 export const longMax = '9223372036854775807'
 
-/** Can be changed while brokers run, for one or for all. */
+/** A dynamic property, which can be changed at runtime for one broker or for the whole cluster. */
 export const open = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
   type,
   fallback,
   ...bounds,
 })
+/** A read-only property, which only changes with a restart. */
 export const fixed = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
   ...open(type, fallback, bounds),
   readOnly: true,
@@ -55,7 +58,10 @@ export const perListener = (type: ConfigType, fallback: string | null): BrokerCo
   ...open(type, fallback),
   isPerListener: true,
 })
-/** The default of a topic configuration in the whole broker. `fallback` is null if a property in another unit has the default. */
+/**
+ * A property that is the broker-wide default of the topic config `topicName`, whose type and default it takes. Pass null as `fallback` if
+ * it has no default of its own, like `log.retention.ms`, which falls back to `log.retention.hours`.
+ */
 export function ofTopics(topicName: string, fallback?: null): BrokerConfigEntry {
   const definition = topicConfig(topicName)
   if (definition === undefined) throw new Error(`there is no topic configuration ${topicName}`)

@@ -1,3 +1,4 @@
+// The `storage` command, the counterpart of `kafka-storage.sh`. `given` holds the command-line options that the user has passed.
 import { formatDirectories, parseInitialControllers } from '../../../../broker-core/broker/cluster/format-directories.ts'
 import { ConfigError, type BrokerConfig } from '../../../../broker-core/broker/config/broker-config.ts'
 import { kraftFeature, metadataFeature, newClusterLevels } from '../../../../broker-core/broker/controller/feature-levels.ts'
@@ -56,7 +57,7 @@ export const storage = command({
     }),
 })
 
-/** Scripts pass the id on, and an id that begins with a dash would look like an option. */
+/** Returns a random id that does not begin with a dash, because it would look like an option when a script passes it on. */
 function newUuid(): string {
   const { random } = nodeEnv()
   for (let attempt = 0; attempt < 100; attempt++) {
@@ -74,37 +75,46 @@ async function formatStorage(context: StorageContext): Promise<void> {
   const config = readServerConfig(context)
   validateVoters(config, given)
   const env = nodeEnv()
-  const hasVoters = given.standalone || given['initial-controllers'] !== undefined
-  const features = { release: given['release-version'], levels: levelsIn(given.feature, !hasStaticVoters(config)) }
-  const formatted = config.logDirectories.find(path => env.disk.exists(`${path}/meta.properties`))
-  if (formatted !== undefined && !given['ignore-formatted'])
+  const hasInitialVoters = given.standalone || given['initial-controllers'] !== undefined
+  const features = {
+    release: given['release-version'],
+    levels: parseFeatureLevels(given.feature, { isDynamic: !hasStaticVoters(config) }),
+  }
+  const alreadyFormatted = config.logDirectories.find(path => env.disk.exists(`${path}/meta.properties`))
+  if (alreadyFormatted !== undefined && !given['ignore-formatted'])
     throw new CommandFailure(
-      `Log directory ${formatted} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
+      `Log directory ${alreadyFormatted} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
     )
   const levels = newClusterLevels(features)
-  const done = formatDirectories(
+  const initialControllers = hasInitialVoters
+    ? parseInitialControllers(
+        given['initial-controllers'] ?? formatStandaloneVoter(config, env.random),
+        getControllerListenerName(config),
+      )
+    : []
+  const formattedPaths = formatDirectories(
     config,
     {
       clusterId,
-      initialControllers: hasVoters
-        ? parseInitialControllers(given['initial-controllers'] ?? standalone(config, env.random), nameOfListener(config))
-        : [],
+      initialControllers,
       features,
-      records: given['add-scram'].map(credential => firstUser(credential, env)),
+      records: given['add-scram'].map(credential => parseScramCredential(credential, env)),
       ignoreFormatted: given['ignore-formatted'],
     },
     env,
   )
-  if (done.length === 0) return io.write('All of the log directories are already formatted.\n')
-  await io.write(`Bootstrap metadata: ${bootstrapText(levels)}\n`)
+  if (formattedPaths.length === 0) return io.write('All of the log directories are already formatted.\n')
+  await io.write(`Bootstrap metadata: ${formatBootstrapMetadata(levels)}\n`)
   const version = metadataVersions.find(it => it.level === levels.get(metadataFeature))?.name
-  for (const path of done) {
-    const kind = path !== config.logDirectories[0] ? 'data' : hasVoters ? 'dynamic metadata voter' : 'metadata'
+  const metadataKind = hasInitialVoters ? 'dynamic metadata voter' : 'metadata'
+  for (const path of formattedPaths) {
+    // The first log directory holds the metadata log.
+    const kind = path === config.logDirectories[0] ? metadataKind : 'data'
     await io.write(`Formatting ${kind} directory ${path} with ${metadataFeature} ${version}.\n`)
   }
 }
 
-function firstUser(credential: string, env: Env): MetadataRecord {
+function parseScramCredential(credential: string, env: Env): MetadataRecord {
   try {
     return scramArgument(credential, env)
   } catch (error) {
@@ -112,33 +122,46 @@ function firstUser(credential: string, env: Env): MetadataRecord {
   }
 }
 
-const hasStaticVoters = ({ given }: BrokerConfig): boolean => (given.get('controller.quorum.voters') ?? '').trim() !== ''
-const nameOfListener = ({ controllerListener }: BrokerConfig): string => controllerListener?.name ?? 'CONTROLLER'
+const hasStaticVoters = ({ given: properties }: BrokerConfig): boolean =>
+  (properties.get('controller.quorum.voters') ?? '').trim() !== ''
+const getControllerListenerName = ({ controllerListener }: BrokerConfig): string => controllerListener?.name ?? 'CONTROLLER'
 
 function validateVoters(config: BrokerConfig, given: StorageContext['given']): void {
-  const { standalone: isAlone, 'initial-controllers': list, 'no-initial-controllers': joins } = given
-  if ([isAlone, list !== undefined, joins].filter(Boolean).length > 1)
+  const {
+    standalone: isStandalone,
+    'initial-controllers': initialControllers,
+    'no-initial-controllers': joinsExistingCluster,
+  } = given
+  if ([isStandalone, initialControllers !== undefined, joinsExistingCluster].filter(Boolean).length > 1)
     throw new UsageFailure('only one of --standalone, --initial-controllers and --no-initial-controllers is possible')
   if (hasStaticVoters(config)) {
-    if (isAlone || list !== undefined)
+    if (isStandalone || initialControllers !== undefined)
       throw new CommandFailure(
         'You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. If you want to use dynamic quorum, please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers instead.',
       )
-  } else if (config.controllerListener !== undefined && !isAlone && list === undefined && !joins)
+  } else if (
+    config.controllerListener !== undefined &&
+    !isStandalone &&
+    initialControllers === undefined &&
+    !joinsExistingCluster
+  )
     throw new CommandFailure(
       'Because controller.quorum.voters is not set on this controller, you must specify one of the following: --standalone, --initial-controllers, or --no-initial-controllers.',
     )
 }
 
-/** The only voter of a new quorum. */
-function standalone({ controllerListener, nodeId }: BrokerConfig, random: { bytes(count: number): Uint8Array }): string {
+/** Returns the value for `--initial-controllers` that makes this node the only voter. */
+function formatStandaloneVoter(
+  { controllerListener, nodeId }: BrokerConfig,
+  random: { bytes(count: number): Uint8Array },
+): string {
   if (controllerListener === undefined) throw new CommandFailure('You can only use --standalone on a controller.')
   const { host, port, advertisedPort = port } = controllerListener
   return `${nodeId}@${host}:${advertisedPort}:${uuidFromRandom(random.bytes(16))}`
 }
 
-/** kraft.version is implied by the voters. It may still be given if it matches them. */
-function levelsIn(features: readonly string[], isDynamic: boolean): Map<string, number> {
+/** Parses `--feature`. kraft.version is left out, since it is implied: 1 for a dynamic quorum, and 0 for a static one. It must match. */
+function parseFeatureLevels(features: readonly string[], { isDynamic }: { readonly isDynamic: boolean }): Map<string, number> {
   const levels = new Map(features.map(parseFeatureLevel))
   const kraftLevel = levels.get(kraftFeature)
   if (kraftLevel !== undefined && kraftLevel !== Number(isDynamic))
@@ -150,7 +173,7 @@ function levelsIn(features: readonly string[], isDynamic: boolean): Map<string, 
 }
 
 /** Formats the bootstrap metadata like Kafka, but omits the SCRAM records. */
-function bootstrapText(levels: ReadonlyMap<string, number>): string {
+function formatBootstrapMetadata(levels: ReadonlyMap<string, number>): string {
   const others = [...levels].filter(([name]) => name !== metadataFeature).sort(([a], [b]) => (a < b ? -1 : 1))
   const metadataLevel = levels.get(metadataFeature) ?? 0
   const records = [[metadataFeature, metadataLevel] as const, ...others].map(

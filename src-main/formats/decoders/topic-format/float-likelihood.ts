@@ -50,13 +50,17 @@ function estimateForScatteredFloat32(values: readonly Buffer[]): FloatLikelihood
   if (areIdsInDecimalSteps(values)) return 'possible'
   // Floats from a billion upwards have the same bytes as the epoch seconds of 2011 to 2015.
   if (values.every(bytes => readFloat(bytes) >= 1e9)) return 'possible'
+  // A single value is left to the float decoder's own plausibility check.
   if (values.length === 1) return recogniseWhole(float32, values[0] as Buffer) === undefined ? 'possible' : 'likely'
   // Ids around a billion look like positive floats. Negative floats beside them rule out ids.
   const hasBothSigns = new Set(values.map(bytes => readFloat(bytes) < 0)).size > 1
   return hasBothSigns && values.length >= convincingCount ? 'certain' : 'likely'
 }
 
-/** The gaps between ids are equal or random. A measurement that changes steadily is rounded to gaps that are nearly equal. */
+/**
+ * Whether the gaps between the values are similar but not equal, such as 41, 42, 42, 41. Rounding to floats causes this pattern in a
+ * measurement that changes steadily. The gaps between ids are either equal or random.
+ */
 function isSteadyMeasurement(values: readonly Buffer[]): boolean {
   if (values.length < convincingCount) return false
   const gaps = listDistinctGaps(values)

@@ -1,3 +1,5 @@
+// A lab experiment: the user predicts the outcome, and then watches one of the `variants` run on real brokers. The run calls
+// `stage.report` for each step that the UI shows, and `conclude` says which of the `choices` has come true.
 import { waitFor } from '../../../base/scheduling/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { isSettled, joinLabGroup, membersPicture, type LabMember } from './members.ts'
@@ -5,7 +7,7 @@ import { isSettled, joinLabGroup, membersPicture, type LabMember } from './membe
 const topic = 'orders'
 const names = ['Ada', 'Ben', 'Cleo', 'Dan'] as const
 
-interface Share {
+interface MemberAssignment {
   readonly name: string
   readonly partitions: readonly number[]
 }
@@ -43,35 +45,38 @@ export const idleConsumer = experiment({
   async run(
     stage: Stage,
     { partitions, leaves }: { readonly partitions: number; readonly leaves: boolean },
-  ): Promise<readonly Share[]> {
+  ): Promise<readonly MemberAssignment[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 1 }])
     let members: readonly LabMember[] = []
-    const settle = async (text: string) => {
+    // `waitFor` polls until the callback returns something other than undefined.
+    const awaitRebalanceAndReport = async (text: string) => {
       await waitFor(stage, 'the partition assignment', () => isSettled(members, partitions) || undefined)
       stage.report({ actor: 'Group', text, picture: membersPicture(members) })
     }
     for (const name of names) {
       members = [...members, joinLabGroup(stage, name, topic)]
       stage.report({ actor: name, to: 'Group', text: `${name} joins` })
-      await settle(`${partitions} partitions for ${members.length} ${members.length === 1 ? 'member' : 'members'}`)
+      await awaitRebalanceAndReport(
+        `${partitions} partitions for ${members.length} ${members.length === 1 ? 'member' : 'members'}`,
+      )
     }
     if (leaves) {
       const [first, ...others] = members
       await first?.leave()
       stage.report({ actor: names[0], to: 'Group', text: `${names[0]} leaves`, tone: 'warn', isDown: true })
       members = others
-      await settle(`${partitions} partitions for ${others.length} members`)
+      await awaitRebalanceAndReport(`${partitions} partitions for ${others.length} members`)
     }
     return members.map(member => ({ name: member.name, partitions: member.partitions() }))
   },
 
-  conclude(shares) {
-    const latest = shares.at(-1)
-    const [partition] = latest?.partitions ?? []
-    if (latest === undefined || partition === undefined)
-      return { choice: 'nothing', text: `${latest?.name ?? ''} is idle: every partition is already assigned.` }
-    const isShared = shares.some(share => share !== latest && share.partitions.includes(partition))
+  conclude(assignments) {
+    const newestMember = assignments.at(-1)
+    const [partition] = newestMember?.partitions ?? []
+    if (newestMember === undefined || partition === undefined)
+      return { choice: 'nothing', text: `${newestMember?.name ?? ''} is idle: every partition is already assigned.` }
+    const isShared = assignments.some(other => other !== newestMember && other.partitions.includes(partition))
     if (isShared) return { choice: 'shared', text: `Partition ${partition} has two consumers.` }
-    return { choice: 'own', text: `${latest.name} is the only owner of partition ${partition}.` }
+    return { choice: 'own', text: `${newestMember.name} is the only owner of partition ${partition}.` }
   },
 })

@@ -1,10 +1,13 @@
+// A lab experiment: the user predicts the outcome, and then watches one of the `variants` run on real brokers. The run calls
+// `stage.report` for each step that the UI shows, optionally with a `picture`: rows of tiles, here one tile per order.
+// The threads are only simulated. Orders finish in sequence, except for the slow one, which the first run never finishes.
 import { type Consumer, type ConsumerRecord, deserializers } from '../../../../broker-core/client/node/index.ts'
 import type { Picture, PictureTile } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 
 const topic = 'orders'
 const ordersByPartition: readonly (readonly string[])[] = [['1', '2', '3'], ['4']]
-/** It is still being processed when the application crashes. */
+/** This order is still being processed when the application crashes. */
 const slowOrder = '2'
 
 type Design = 'naive-pool' | 'contiguous-pool' | 'consumer-per-thread'
@@ -66,10 +69,11 @@ export const workerPool = experiment({
 })
 
 class Application {
+  /** The orders in the sequence in which they finished, including repeats. */
   readonly finished: string[] = []
   readonly #stage: Stage
   readonly #design: Design
-  /** By partition. Only for the picture: a restarted consumer asks the broker. */
+  /** The committed offsets by partition. They are only used for the picture, since a restarted consumer fetches them from the broker. */
   readonly #committed = new Map<number, number>()
 
   constructor(stage: Stage, design: Design) {
@@ -102,15 +106,16 @@ class Application {
     for (const order of orders) {
       if (order.value === stuckOrder) {
         this.#stage.report({ actor: 'Threads', text: `Order ${order.value} is slow`, tone: 'warn' })
+        // A single thread is now blocked, whereas a pool continues with the next order.
         if (this.#design === 'consumer-per-thread') return
         continue
       }
       unfinished.delete(order)
       this.finished.push(order.value ?? '')
       this.#stage.report({ actor: 'Threads', to: 'Application', text: `Order ${order.value} is finished`, picture: this.#draw() })
-      const gap = [...unfinished].find(it => it.partition === order.partition && it.offset < order.offset)
-      if (gap === undefined || this.#design === 'naive-pool') await this.#commit(consumer, order, gap)
-      else this.#stage.report({ actor: 'Application', text: `No commit until order ${gap.value} is finished` })
+      const earlierUnfinished = [...unfinished].find(it => it.partition === order.partition && it.offset < order.offset)
+      if (earlierUnfinished === undefined || this.#design === 'naive-pool') await this.#commit(consumer, order, earlierUnfinished)
+      else this.#stage.report({ actor: 'Application', text: `No commit until order ${earlierUnfinished.value} is finished` })
     }
   }
 
@@ -125,7 +130,8 @@ class Application {
     const partitions = ordersByPartition.map((orders, partition) => ({
       label: `P${partition}`,
       tiles: orders.map((order, offset) => {
-        if (offset >= (this.#committed.get(partition) ?? 0)) return toTile(order)
+        const isCommitted = offset < (this.#committed.get(partition) ?? 0)
+        if (!isCommitted) return toTile(order)
         return this.finished.includes(order)
           ? { ...toTile(order), note: 'committed' }
           : ({ ...toTile(order), tone: 'bad', note: 'skipped' } as const)

@@ -24,7 +24,7 @@ export interface TopicShape {
   readonly startOffset?: (partition: number) => number | undefined
 }
 
-/** The input of the checks. A check does not know whether the counts are recent or cumulative. */
+/** The input of the checks. The same checks run on the recent activity, and on all activity since the last reset. */
 export interface ClientContext {
   /** Excludes the rows of Brokerbench's own clients and of evicted clients. */
   readonly activity: ClientActivity
@@ -118,6 +118,7 @@ function combineExcessApplications<Row>(applications: readonly ApplicationRows<R
   return [...applications.slice(0, applicationsMax), [combinedApplicationKey, excessRows]]
 }
 
+/** A draft without the fields that `clientDraft` derives from the clients. `Basis` determines the level of the finding. */
 export type ClientDraft = Omit<DraftContent, 'about' | 'clients' | 'lines'> &
   Basis & {
     /** The fix, as code or configuration for each client library. */
@@ -138,7 +139,7 @@ export function clientDraft(clients: readonly ObservedClient[], draft: ClientDra
   }
 }
 
-/** Creates a draft whose key stays the same while the application's producers come and go. */
+/** Creates a draft about an application. `sharedCause` keeps it the same finding while the application's producers come and go. */
 export function applicationDraft({ clients, key }: Application<unknown>, draft: ClientDraft): Draft {
   const namedClients =
     key === combinedApplicationKey

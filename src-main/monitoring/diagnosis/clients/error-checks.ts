@@ -1,4 +1,5 @@
-// Turns the errors that the brokers returned to clients into drafts of findings, in three steps:
+// Turns the errors that the brokers returned to clients into findings for the diagnosis. A "draft" is a finding that has not been ranked
+// yet. It is ranked as a problem only if it has `harm`, which is observed damage such as a persistent error. There are three steps:
 // 1. Look for a specific cause of each error. Without one, the general cause and fix for its error code are used.
 // 2. Drop the errors that are harmless, or that the client has overcome by retrying.
 // 3. Create one draft for each cause, which lists all affected clients.
@@ -26,6 +27,7 @@ export const receivedErrors: Check = context => {
   const reportedErrors = context.activity.errors.flatMap(error => {
     const specificCause = findSpecificCause(error, context)
     if (specificCause === 'harmless' || !isWorthReporting(error, specificCause, context)) return []
+    // Errors with the same cause and subject share a key, and become one finding.
     const subject = specificCause?.subject ?? [error.topic, error.groupId]
     return { error, specificCause, key: JSON.stringify([specificCause?.id ?? error.error, subject]) }
   })
@@ -72,6 +74,7 @@ function describeErrors(
   const topics = distinct(errors.map(it => it.topic))
   const groups = distinct(errors.map(it => it.groupId))
   const hasInformativeMessage = specificCause === undefined && message !== null && message !== advice.cause
+  // `harmless` tells the user when the finding can be ignored. A cause with such a sentence of its own never counts as harm.
   const isAtMostRisk = specificCause?.harmless !== undefined
   return clientDraft(clients, {
     id: specificCause?.id ?? 'request-rejected',

@@ -1,12 +1,13 @@
+// The input of the cluster diagnosis: a snapshot of the brokers, topics, groups and connectors, which the checks turn into findings.
 import type { ConnectorSummary } from '../../../contract/views/connect.ts'
 import type { FaultView } from '../../../contract/views/faults.ts'
 import type { GroupSummary } from '../../../contract/views/groups.ts'
 import type { LocalBrokerView, LocalClusterView, LocalPermissions } from '../../../contract/views/local-cluster.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
-/** `Broker 2 is`, or `Brokers 2 and 3 are`. */
-export const brokersWithVerb = (ids: readonly number[], one: string, many: string): string =>
-  ids.length === 1 ? `Broker ${ids[0]} ${one}` : `Brokers ${formatList(ids)} ${many}`
+/** Returns the start of a sentence, such as `Broker 2 is` or `Brokers 2 and 3 are`. */
+export const brokersWithVerb = (ids: readonly number[], singularVerb: string, pluralVerb: string): string =>
+  ids.length === 1 ? `Broker ${ids[0]} ${singularVerb}` : `Brokers ${formatList(ids)} ${pluralVerb}`
 
 /** The current state of a cluster. Null means unknown. */
 export interface ClusterState {
@@ -18,21 +19,26 @@ export interface ClusterState {
   /** The ids of the brokers that the cluster lists. */
   readonly brokers: readonly number[] | null
   readonly topics: readonly TopicState[]
+  /** The brokers with an offline log directory. */
   readonly brokersWithLostDisk: readonly number[]
   /** Parts of the cluster could not be read, for example for lack of a permission. */
   readonly isPartial: boolean
   readonly groups: readonly GroupStatus[] | null
   readonly connectors: readonly Pick<ConnectorSummary, 'name' | 'state' | 'cause' | 'tasks'>[]
-  /** Rejections count from `sinceMs` on. Null if there was none. */
+  /**
+   * The local brokers' report on their `clients`, the operations that they have denied (`refused`), and the latest injected security
+   * fault (`rehearsal`). Only rejections from `sinceMs` on are diagnosed. Null if no client has been rejected since then.
+   */
   readonly access: (Pick<LocalPermissions, 'clients' | 'refused' | 'rehearsal'> & { readonly sinceMs: number }) | null
 }
 
+/** A certificate, password or permission fault that the user has injected. `sentence` describes it. */
 export interface SecurityFault extends Pick<FaultView, 'sentence' | 'startedAtMs'> {
   readonly fault: { readonly certificate?: string }
 }
 
 export interface LocalState extends Pick<LocalClusterView, 'state' | 'failure'> {
-  /** The active certificate, password or permission fault. */
+  /** Set while a security fault is active. */
   readonly securityFault?: SecurityFault | undefined
   readonly brokers: readonly Pick<LocalBrokerView, 'brokerId' | 'state' | 'isVoter' | 'lostRecords' | 'restart'>[]
 }
@@ -45,9 +51,9 @@ export interface TopicState {
 
 export interface ReplicaState {
   readonly partition: number
-  /** -1 if there is none. */
+  /** -1 if the partition has no leader. */
   readonly leaderId: number
-  /** Without those that are being added, which are not expected to be in sync. */
+  /** Excludes the replicas that a reassignment is adding, because they are not expected to be in sync yet. */
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
 }

@@ -31,7 +31,9 @@ const textFormats = /^(?:json|xml|text|utf-|windows-|iso-)/
 export function describePart(decoding: Decoding, part: 'key' | 'value', record: WrittenBytes): PartFormat | undefined {
   const bytes = record[part]
   if (bytes === null || bytes.length === 0) return undefined
+  // `failure` says why the part cannot be decoded, and `misfit` how a decodable part violates its schema.
   const { decoder, envelope, failure, misfit } = decoding.whole(part, bytes, record)
+  // The class `unknown` means that the part has a schema id which could not be looked up.
   const partClass = decoding.classify(part, bytes, record).kind
   const commonFields = { isJson: partClass === 'json', hasUnavailableSchema: partClass === 'unknown', decoder }
   if (envelope !== undefined)
@@ -54,7 +56,10 @@ export function describePart(decoding: Decoding, part: 'key' | 'value', record: 
 
 const defaultIdBytes = 4
 
-/** Returns a text such as `prefix 4 AVRO false`. The kind of id is left out, because a prefix does not always reveal it. */
+/**
+ * Lists what a deserializer depends on: where the schema id is, the schema format, and whether the payload names its message type.
+ * For example, `prefix 4 AVRO false`. Confluent's and Apicurio's prefixes count as the same, because their bytes can look alike.
+ */
 function toSignature({ framing, id, format, messageNaming }: Envelope): string {
   const hasIdPrefix = framing === 'confluent' || framing === 'apicurio'
   const frame = hasIdPrefix ? `prefix ${id?.sizeBytes ?? defaultIdBytes}` : framing

@@ -37,7 +37,7 @@ export const usesFf1 = ({ size }: TextShape, mustBeUnique: boolean): boolean =>
 export function createCandidates(shape: TextShape, text: string, secretKey: DomainKey, mustBeUnique: boolean): Candidates {
   const permutedSizeMax = mustBeUnique ? Number.MAX_SAFE_INTEGER : smallSizeMax
   if (shape.size > permutedSizeMax) return shape.draw(bytes => secretKey.random(text, bytes))
-  // Only FF1 takes a tweak. Smaller shapes are permuted with a shuffled table.
+  // A tweak is an extra input of FF1 that selects a different permutation. Smaller shapes use a shuffled table, which takes none.
   const tweak = shape.size < ff1SizeMin ? '' : shape.name()
   const permute = secretKey.permutation(shape.size, tweak)
   let index = shape.index()

@@ -1,3 +1,6 @@
+// Prepares the in-flight records of a share group (KIP-932) for display: counts by status, a strip of cells per partition, and table rows.
+// A "run" is a range of consecutive offsets in the same state. A "drop" is a range that the group has given up on, because it was rejected
+// or reached the delivery count limit. A `PartitionFlight` has the runs and the recent drops of one share partition.
 import { memberName } from '../../../../src-main/shared/wording/member-name.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
 import type { GroupMember } from '../../../../src-main/contract/views/groups.ts'
@@ -13,7 +16,7 @@ import {
 /** `empty` marks offsets with nothing to deliver, such as transaction markers. */
 export type RecordStatus = 'held' | 'waiting' | 'dropped' | 'done' | 'empty'
 
-function statusOf({ state, deliveryCount }: FlightRun): RecordStatus {
+function toStatus({ state, deliveryCount }: FlightRun): RecordStatus {
   if (state === 'acquired') return 'held'
   if (state === 'available') return 'waiting'
   if (state === 'acknowledged') return 'done'
@@ -21,27 +24,28 @@ function statusOf({ state, deliveryCount }: FlightRun): RecordStatus {
 }
 
 const isOpen = ({ state }: FlightRun): boolean => state === 'acquired' || state === 'available'
+/** Whether the records are still unfinished after several deliveries. */
 export const comesBack = (run: FlightRun): boolean => isOpen(run) && run.deliveryCount >= repeatedDeliveryMin
-const total = (ranges: readonly (FlightRun | FlightDrop)[]): number => ranges.reduce((sum, it) => sum + countRunRecords(it), 0)
+const sumRecords = (ranges: readonly (FlightRun | FlightDrop)[]): number =>
+  ranges.reduce((sum, it) => sum + countRunRecords(it), 0)
 
 /** Returns a partition's runs, followed by one for the records that have never been delivered. */
-const allRuns = ({ runs, endOffset, readableEndOffset }: PartitionFlight): readonly FlightRun[] =>
+const listAllRuns = ({ runs, endOffset, readableEndOffset }: PartitionFlight): readonly FlightRun[] =>
   readableEndOffset > endOffset
     ? [...runs, { firstOffset: endOffset, lastOffset: readableEndOffset - 1, state: 'available', deliveryCount: 0 }]
     : runs
 
 export type StatusCounts = Readonly<Record<Exclude<RecordStatus, 'empty'>, number>>
 
-/** The start offset immediately moves past a dropped record, so the drops that the leader remembers are counted too. */
+/** Counts the records in each status. The runs begin at the start offset, so the recent drops below that offset are added. */
 export function countByStatus(partitions: readonly PartitionFlight[]): StatusCounts {
   const counts = { held: 0, waiting: 0, dropped: 0, done: 0, empty: 0 }
-  for (const it of partitions) {
-    for (const run of allRuns(it)) counts[statusOf(run)] += countRunRecords(run)
-    counts.dropped += total(
-      it.dropped
-        .map(drop => ({ ...drop, lastOffset: Math.min(drop.lastOffset, it.startOffset - 1) }))
-        .filter(drop => countRunRecords(drop) > 0),
-    )
+  for (const partition of partitions) {
+    for (const run of listAllRuns(partition)) counts[toStatus(run)] += countRunRecords(run)
+    const dropsBelowStart = partition.dropped
+      .map(drop => ({ ...drop, lastOffset: Math.min(drop.lastOffset, partition.startOffset - 1) }))
+      .filter(drop => countRunRecords(drop) > 0)
+    counts.dropped += sumRecords(dropsBelowStart)
   }
   return counts
 }
@@ -58,7 +62,13 @@ export interface StripCell {
 
 const cellsMax = 50
 const weights: Readonly<Record<RecordStatus, number>> = { empty: 0, done: 1, waiting: 2, held: 3, dropped: 4 }
-const weightOf = (run: FlightRun): number => (comesBack(run) ? 5 : weights[statusOf(run)]) * 100 + run.deliveryCount
+const comesBackWeight = 5
+
+/** Ranks a run by its status, and within a status by its delivery count. Repeatedly redelivered records rank highest. */
+function rankRun(run: FlightRun): number {
+  const statusWeight = comesBack(run) ? comesBackWeight : weights[toStatus(run)]
+  return statusWeight * 100 + run.deliveryCount
+}
 
 /**
  * Builds a strip's cells, beginning at the start offset. With more in-flight records than cells, each cell covers several and shows the
@@ -66,29 +76,35 @@ const weightOf = (run: FlightRun): number => (comesBack(run) ? 5 : weights[statu
  */
 export function buildCells(partition: PartitionFlight): readonly StripCell[] {
   const { startOffset, endOffset } = partition
-  const size = Math.max(1, Math.ceil((endOffset - startOffset) / cellsMax))
+  const recordsPerCell = Math.max(1, Math.ceil((endOffset - startOffset) / cellsMax))
   const lastOffset = Math.max(endOffset, partition.readableEndOffset) - 1
-  const shown: FlightRun[] = []
-  for (const run of allRuns(partition)) {
-    const last = Math.min(cellsMax - 1, Math.floor((run.lastOffset - startOffset) / size))
-    for (let at = Math.floor((run.firstOffset - startOffset) / size); at <= last; at += 1)
-      if (shown[at] === undefined || weightOf(run) > weightOf(shown[at] ?? run)) shown[at] = run
+  const runByCell: FlightRun[] = []
+  for (const run of listAllRuns(partition)) {
+    const firstCell = Math.floor((run.firstOffset - startOffset) / recordsPerCell)
+    const lastCell = Math.min(cellsMax - 1, Math.floor((run.lastOffset - startOffset) / recordsPerCell))
+    for (let cell = firstCell; cell <= lastCell; cell += 1) {
+      const bestSoFar = runByCell[cell]
+      if (bestSoFar === undefined || rankRun(run) > rankRun(bestSoFar)) runByCell[cell] = run
+    }
   }
-  return shown.map((run, at) => ({
-    firstOffset: startOffset + at * size,
-    lastOffset: Math.min(lastOffset, startOffset + (at + 1) * size - 1),
-    offset: Math.max(run.firstOffset, startOffset + at * size),
-    status: statusOf(run),
+  return runByCell.map((run, cell) => ({
+    firstOffset: startOffset + cell * recordsPerCell,
+    lastOffset: Math.min(lastOffset, startOffset + (cell + 1) * recordsPerCell - 1),
+    offset: Math.max(run.firstOffset, startOffset + cell * recordsPerCell),
+    status: toStatus(run),
     deliveryCount: run.deliveryCount,
     comesBack: comesBack(run),
   }))
 }
 
+/** One record in the table. */
 export interface FlightRow extends PartitionPosition {
+  /** The name of the member that holds the record, or that had it last before it was dropped. */
   readonly worker: string | null
   readonly lock: FlightRun['lock']
   readonly drop: FlightDrop | undefined
   readonly deliveryCount: number
+  /** The delivery count limit. */
   readonly limit: number
   readonly comesBack: boolean
 }
@@ -97,21 +113,25 @@ export const rowsMax = 5_000
 
 /**
  * Builds up to `rowsMax` rows: repeatedly redelivered records, then the oldest locks, then records awaiting redelivery, then dropped
- * ones.
+ * ones. `leftOut` is the number of records that did not fit.
  */
 export function buildFlightRows(partitions: readonly PartitionFlight[], members: readonly GroupMember[]) {
   const nameOf = createMemberNameLookup(partitions, members)
   const open = partitions
-    .flatMap(it => it.runs.filter(run => isOpen(run) && run.deliveryCount > 0).map(run => ({ it, run })))
-    .sort(({ run: a }, { run: b }) => urgency(b) - urgency(a) || (b.lock?.ageMs ?? -1) - (a.lock?.ageMs ?? -1))
-  const dropped = partitions.flatMap(it => it.dropped.map(run => ({ it, run }))).sort((a, b) => a.run.agoMs - b.run.agoMs)
+    .flatMap(source => source.runs.filter(run => isOpen(run) && run.deliveryCount > 0).map(run => ({ source, run })))
+    .sort(({ run: a }, { run: b }) => rankUrgency(b) - rankUrgency(a) || (b.lock?.ageMs ?? -1) - (a.lock?.ageMs ?? -1))
+  const dropped = partitions
+    .flatMap(source => source.dropped.map(run => ({ source, run })))
+    .sort((a, b) => a.run.agoMs - b.run.agoMs)
   const rows: FlightRow[] = []
-  for (const { it, run } of [...open, ...dropped]) {
-    const [lock, drop] = 'state' in run ? [run.lock, undefined] : [undefined, run]
+  for (const { source, run } of [...open, ...dropped]) {
+    // A run has a `state`, and a drop does not.
+    const lock = 'state' in run ? run.lock : undefined
+    const drop = 'state' in run ? undefined : run
     const memberId = (lock ?? drop)?.memberId
-    const { topic, partition, deliveryCountLimit: limit } = it
+    const { topic, partition, deliveryCountLimit: limit } = source
     const worker = memberId === undefined ? null : nameOf(memberId)
-    const shared = {
+    const commonFields = {
       topic,
       partition,
       limit,
@@ -122,14 +142,14 @@ export function buildFlightRows(partitions: readonly PartitionFlight[], members:
       comesBack: 'state' in run && comesBack(run),
     }
     for (let offset = run.firstOffset; offset <= run.lastOffset && rows.length < rowsMax; offset += 1)
-      rows.push({ ...shared, offset })
+      rows.push({ ...commonFields, offset })
   }
-  return { rows, leftOut: total([...open, ...dropped].map(it => it.run)) - rows.length }
+  return { rows, leftOut: sumRecords([...open, ...dropped].map(it => it.run)) - rows.length }
 }
 
-const urgency = (run: FlightRun): number => (comesBack(run) ? run.deliveryCount : 0)
+const rankUrgency = (run: FlightRun): number => (comesBack(run) ? run.deliveryCount : 0)
 
-/** Falls back to the leader's list, which still has the client ids of members that have left. */
+/** Returns a function that names a member. For one that has left, it uses the client id that the partition's leader remembers. */
 function createMemberNameLookup(partitions: readonly PartitionFlight[], members: readonly GroupMember[]) {
   const names = new Map(partitions.flatMap(it => it.workers.map(worker => [worker.memberId, worker.clientId] as const)))
   for (const { memberId } of members) names.set(memberId, memberName(members, memberId))
@@ -139,14 +159,15 @@ function createMemberNameLookup(partitions: readonly PartitionFlight[], members:
 export interface ShareMemberActivity {
   readonly memberId: string
   readonly name: string
-  /** This and the rate are null if a leader has not reported one of the member's partitions. */
+  /** The number of records that the member holds. This and the rate are null if one of its partitions has not been reported. */
   readonly held: number | null
   readonly acceptedPerSecond: number | null
 }
 
 const partitionKey = (topic: string, partition: number): string => `${topic} ${partition}`
 
-function acceptedBy({ partitions }: InFlight): Map<string, number> {
+/** Returns how many records each member has accepted, keyed by partition and member id. */
+function mapAcceptedCounts({ partitions }: InFlight): Map<string, number> {
   return new Map(
     partitions.flatMap(it =>
       it.workers.map(({ memberId, accepted }) => [`${partitionKey(it.topic, it.partition)} ${memberId}`, accepted]),
@@ -161,20 +182,23 @@ export function computeMemberActivity(
   earlier: InFlight | undefined,
 ): readonly ShareMemberActivity[] {
   const partitionKeysOf = (flight: InFlight) => new Set(flight.partitions.map(it => partitionKey(it.topic, it.partition)))
-  const known = partitionKeysOf(now)
-  const knownBefore = partitionKeysOf(earlier ?? now)
-  const accepted = acceptedBy(now)
-  const before = acceptedBy(earlier ?? now)
+  const reportedKeys = partitionKeysOf(now)
+  const reportedKeysBefore = partitionKeysOf(earlier ?? now)
+  const accepted = mapAcceptedCounts(now)
+  const acceptedBefore = mapAcceptedCounts(earlier ?? now)
   const seconds = (now.asOfMs - (earlier ?? now).asOfMs) / 1_000
   const held = new Map<string, number>()
   for (const run of now.partitions.flatMap(it => it.runs))
     if (run.lock !== undefined) held.set(run.lock.memberId, (held.get(run.lock.memberId) ?? 0) + countRunRecords(run))
   const activity = members.map(({ memberId, assigned }) => {
-    const indexes = assigned.flatMap(it => it.partitions.map(partition => partitionKey(it.topic, partition)))
-    const increases = indexes.map(key => (accepted.get(`${key} ${memberId}`) ?? 0) - (before.get(`${key} ${memberId}`) ?? 0))
-    const isKnown = indexes.every(key => known.has(key))
-    // A new leader's counters start from zero.
-    const hasRate = isKnown && seconds > 0 && indexes.every(key => knownBefore.has(key)) && increases.every(it => it >= 0)
+    const assignedKeys = assigned.flatMap(it => it.partitions.map(partition => partitionKey(it.topic, partition)))
+    const increases = assignedKeys.map(
+      key => (accepted.get(`${key} ${memberId}`) ?? 0) - (acceptedBefore.get(`${key} ${memberId}`) ?? 0),
+    )
+    const isKnown = assignedKeys.every(key => reportedKeys.has(key))
+    // A counter that has decreased gives no rate. That happens when a new leader starts counting from zero.
+    const hasRate =
+      isKnown && seconds > 0 && assignedKeys.every(key => reportedKeysBefore.has(key)) && increases.every(it => it >= 0)
     return {
       memberId,
       name: memberName(members, memberId),

@@ -1,3 +1,5 @@
+// The producer lab, an interactive lesson. An animated diagram (the `Scene`) shows records passing through a real producer, and the user
+// changes the producer's settings to see their effect. The user can also "follow" one record, step by step, from `send` to the broker.
 import { Footprints } from 'lucide-react'
 import { type CSSProperties, memo, type ReactNode, useId } from 'react'
 import { PageHead } from '../../../common/monitoring/headline.tsx'
@@ -25,20 +27,21 @@ import { changeSettings, useRun } from './use-run.ts'
 
 /** Shows a real producer sending to a real topic, and the effect of its settings. */
 function ProducerLab() {
+  // Keeps the lab's producer running while the page is shown.
   useRun()
   const following = useRecordFollowing()
-  const item = useRunState(state => state.item)
+  const latestUpdate = useRunState(state => state.item)
   return (
     <>
-      <Tools />
+      <Toolbar />
       <Stack>
-        <Head />
+        <ThroughputHeadline />
         <div className={styles.stage}>
-          <Scene item={item} spotlight={spotlightOf(following)} />
+          <Scene item={latestUpdate} spotlight={findSpotlight(following)} />
           <Notice />
         </div>
         {!following.isOpen && <FiguresRow />}
-        <Shelf>{following.isOpen ? <FollowPanel /> : <Below />}</Shelf>
+        <Shelf>{following.isOpen ? <FollowPanel /> : <SettingsPanel />}</Shelf>
       </Stack>
     </>
   )
@@ -60,8 +63,8 @@ export const producerLab: InteractiveLab = {
   content: ProducerLab,
 }
 
-/** Memoized, because the scene updates ten times a second. */
-const Below = memo(() => (
+/** The controls and the charts of their effect. Memoized, because the scene updates ten times a second. */
+const SettingsPanel = memo(() => (
   <div className={styles.below}>
     <Section title={texts.change}>
       <Controls />
@@ -73,10 +76,11 @@ const Below = memo(() => (
   </div>
 ))
 
-function Head() {
+/** Shows the current throughput and latency, or the lab's question until they have been measured. */
+function ThroughputHeadline() {
   const figures = useRunState(state => state.history.at(-1)?.figures)
-  const chosen = useRunState(state => findPreset(state.settings))
-  const note = chosen === undefined ? texts.ownSettings : texts.situations[chosen][1]
+  const activePreset = useRunState(state => findPreset(state.settings))
+  const note = activePreset === undefined ? texts.ownSettings : describePreset(activePreset).description
   if (figures === undefined || figures.latencyMs === null)
     return <PageHead tone="muted" isTitle isOneLine main={texts.answers} rest="" note={note} />
   const main = texts.carries(figures.requestsPerSecond, figures.recordsPerSecond)
@@ -93,23 +97,28 @@ function Head() {
   )
 }
 
-function spotlightOf({ record, step }: RecordFollowing): Spotlight | undefined {
+function describePreset(preset: Preset) {
+  const [label, description] = texts.situations[preset]
+  return { label, description }
+}
+
+/** Returns what the scene highlights: the stage that the followed record is in, and its partition once it has one. */
+function findSpotlight({ record, step }: RecordFollowing): Spotlight | undefined {
   const stage = record === undefined ? undefined : listFollowSteps(record)[step]?.stage
   return stage === undefined ? undefined : { stage, partition: record?.placed?.partition }
 }
 
-function Tools() {
+function Toolbar() {
   const settings = useRunState(state => state.settings)
   const isRunning = useRunState(state => state.phase === 'running')
   const isFollowing = useRecordFollowing(state => state.isOpen)
-  const chosen = findPreset(settings)
-  const words = texts.situations
+  const activePreset = findPreset(settings)
   return (
     <LabBar breadcrumb={texts.title}>
       <Segmented
-        label={words.label}
-        value={chosen}
-        options={(Object.keys(presets) as Preset[]).map(value => ({ value, label: words[value][0] }))}
+        label={texts.situations.label}
+        value={activePreset}
+        options={(Object.keys(presets) as Preset[]).map(value => ({ value, label: describePreset(value).label }))}
         onChange={name => changeSettings(presets[name])}
       />
       {!isFollowing && (
@@ -166,6 +175,7 @@ const Controls = () => (
 
 type ControlName = SliderName | ChoiceName | 'isIdempotent'
 
+/** Wraps an input with its title, its current value and an explanation. `id` is the id of the input, if it needs a `label` element. */
 function Control(props: {
   readonly name: ControlName
   readonly id?: string
@@ -210,18 +220,14 @@ type ChoiceName = 'keys' | 'compression' | 'acks' | 'partitioner'
 
 function Choice<N extends ChoiceName>({ name }: { readonly name: N }) {
   const value = useRunState(state => state.settings[name])
+  const [title] = texts.controls[name]
   const options = Object.entries(texts.choices[name]).map(([option, label]) => ({
     value: option as ProducerLabInput[N],
     label,
   }))
   return (
     <Control name={name}>
-      <Segmented
-        label={texts.controls[name][0]}
-        value={value}
-        options={options}
-        onChange={next => changeSettings({ [name]: next })}
-      />
+      <Segmented label={title} value={value} options={options} onChange={next => changeSettings({ [name]: next })} />
     </Control>
   )
 }
@@ -230,11 +236,12 @@ function Choice<N extends ChoiceName>({ name }: { readonly name: N }) {
 function Idempotence() {
   const isOn = useRunState(state => state.settings.isIdempotent)
   const canBeOn = useRunState(state => state.settings.acks === 'all')
+  const [title] = texts.controls.isIdempotent
   const { isIdempotent: words } = texts.choices
   return (
     <Control name="isIdempotent" value={canBeOn ? '' : texts.controls.needsAll}>
       <Segmented
-        label={texts.controls.isIdempotent[0]}
+        label={title}
         value={String(isOn && canBeOn)}
         options={[
           { value: 'true', label: words.true },

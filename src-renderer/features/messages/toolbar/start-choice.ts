@@ -1,3 +1,5 @@
+// Where the Messages view starts reading, as the user chose it in the toolbar. This file parses that choice, formats it, and
+// resolves it to a range to read. Example: `last-1h` at 15:00 resolves to a start at the time 14:00, with no end.
 import { dayMs, hourMs, minuteMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { TopicStart } from '../../../navigation/topic-address.ts'
 import { parseEndTime, parseTime } from '../../../../src-main/shared/time/parse-time.ts'
@@ -6,11 +8,6 @@ import { formatTime } from '../../../widgets/display/time.ts'
 import { formatDay } from './calendar-days.ts'
 import type { RecordStart } from '../reading/read-context.ts'
 import { texts } from '../texts.ts'
-
-/**
- * Where the Messages view starts reading, as the user chose it in the toolbar. This file parses that choice, formats it, and
- * resolves it to a range to read. Example: `last-1h` at 15:00 resolves to a start at the time 14:00, with no end.
- */
 
 const words = texts.toolbar
 
@@ -28,15 +25,17 @@ export interface StartChoice {
   readonly untilMs: number | null
   /** Relative times as the user typed them, by their timestamp. A saved view keeps these texts, so that `-6h` stays relative. */
   readonly typedTimes?: Readonly<Record<number, string>>
+  /** The record to jump to, for the kind `record`. */
   readonly record: { readonly partition: number; readonly offset: number } | null
 }
 
-export const initialChoice = (at: TopicStart | undefined): StartChoice => ({
-  kind: at === undefined ? 'newest' : at.kind,
+/** `urlStart` is the start position in the page's URL, if it has one. */
+export const initialChoice = (urlStart: TopicStart | undefined): StartChoice => ({
+  kind: urlStart === undefined ? 'newest' : urlStart.kind,
   offset: { kind: 'offset', offset: 0 },
-  timestampMs: at?.kind === 'time' ? at.timestampMs : null,
+  timestampMs: urlStart?.kind === 'time' ? urlStart.timestampMs : null,
   untilMs: null,
-  record: at?.kind === 'record' ? at : null,
+  record: urlStart?.kind === 'record' ? urlStart : null,
 })
 
 /** The `timestampMs` of a range that only has an end. */
