@@ -6,9 +6,10 @@ const schemaCharactersMax = 1_048_576
 export const bodyBytesMax = 4_194_304
 const subjectsMax = 10_000
 const versionsPerSubjectMax = 1_000
+/** An association links a subject to a resource, such as a topic. */
 const associationsMax = 20_000
 /** Limits the total size of all schemas, because they are held in memory. */
-const charactersMax = 268_435_456
+const totalCharactersMax = 268_435_456
 
 /** Rejects a new schema if a limit is reached. Schemas that are already in the topic are always loaded. */
 export function checkCapacity(state: RegistryView, subject: string, schema: string): void {
@@ -16,7 +17,8 @@ export function checkCapacity(state: RegistryView, subject: string, schema: stri
   const { subjects, characters } = state.size
   if (versions === 0 && subjects >= subjectsMax) reject(`There are already ${subjectsMax} subjects`)
   if (versions >= versionsPerSubjectMax) reject(`Subject '${subject}' already has ${versionsPerSubjectMax} versions`)
-  if (characters + schema.length > charactersMax) reject(`All schemas together already have ${charactersMax} characters`)
+  if (characters + schema.length > totalCharactersMax)
+    reject(`All schemas together already have ${totalCharactersMax} characters`)
 }
 
 export function checkAssociations(state: RegistryView): void {

@@ -40,6 +40,7 @@ export const texts = {
     closeMessage: 'Dismiss',
   },
 
+  /** The banner that says whether a connection is read-only, and the dialog that allows changes. */
   band: {
     readOnly: 'read-only',
     writable: 'changes are allowed',
@@ -52,6 +53,7 @@ export const texts = {
       `You will be able to change topics, records, offsets and settings on ${addresses}. Every change is recorded in the audit log.`,
   },
 
+  /** The banner for a cluster that cannot be reached. */
   lost: {
     since: (time: string) => `Disconnected since ${time}.`,
     never: 'Not connected yet.',

@@ -4,8 +4,11 @@ import type { ChartPoint, ChartSeries } from './series.ts'
 
 /** A cluster's produce rate, consume rate and lag over time. */
 export interface Flow {
+  /** Records produced per second. */
   readonly written: readonly ChartPoint[]
+  /** Records consumed per second. */
   readonly read: readonly ChartPoint[]
+  /** The lag in records. */
   readonly behind: readonly ChartPoint[]
 }
 
@@ -25,7 +28,7 @@ export const isIdle = ({ written, read, behind }: Flow): boolean =>
 /** A longer pause between the stored history and the live samples is drawn as a gap. */
 export const storedGapMs = 160_000
 
-/** Prepends the stored lag history, which marks its own gaps, to the live samples. */
+/** Prepends the lag history from disk to the live samples. A point with the value null draws a gap; `stored` already has its own. */
 export function withStoredLag(live: readonly ChartPoint[], stored: readonly ChartPoint[]): readonly ChartPoint[] {
   const liveFromMs = live[0]?.atMs ?? Number.POSITIVE_INFINITY
   const older = stored.filter(({ atMs }) => atMs < liveFromMs)
@@ -38,13 +41,13 @@ export const produceRate = ({ brokers }: RateSample): number | null =>
   brokers.length === 0 ? null : brokers.reduce((sum, broker) => sum + broker.recordsInPerSecond, 0)
 
 function smooth(points: readonly ChartPoint[]): readonly ChartPoint[] {
-  return points.map((point, at) => {
-    // The newest point is the figure beside the chart, which must agree with the status bar and the brokers.
-    if (point.value === null || at === points.length - 1) return point
-    const near = points
-      .slice(Math.max(0, at - smoothingWindow + 1), at + 1)
+  return points.map((point, index) => {
+    // The newest point is not smoothed: it is also shown as a number beside the chart, and must agree with the status bar.
+    if (point.value === null || index === points.length - 1) return point
+    const windowValues = points
+      .slice(Math.max(0, index - smoothingWindow + 1), index + 1)
       .flatMap(({ value }) => (value === null ? [] : [value]))
-    return { atMs: point.atMs, value: near.reduce((sum, value) => sum + value, 0) / near.length }
+    return { atMs: point.atMs, value: windowValues.reduce((sum, value) => sum + value, 0) / windowValues.length }
   })
 }
 

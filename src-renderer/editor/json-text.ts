@@ -9,6 +9,7 @@ export function registerJsonText({ languages }: typeof Monaco): void {
   languages.setMonarchTokensProvider(jsonTextLanguage, {
     tokenizer: {
       root: [
+        // A string that is followed by a colon is a key. Any other string may lack its closing quote.
         [/"(?:[^"\\]|\\.)*"(?=\s*:)/, 'key'],
         [/"(?:[^"\\]|\\.)*"?/, 'string'],
         [/-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/, 'number'],

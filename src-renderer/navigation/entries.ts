@@ -26,17 +26,19 @@ export const entriesFor = (kind: ConnectionKind): Entry[] =>
 
 export const entryOf = (page: PageKind): Entry | undefined => entries.find(({ tabs }) => tabs.includes(page))
 
+/** The pages that belong to no connection. */
 const globalPages: readonly PageKind[] = ['connections', 'labs', 'settings']
 
-/** Returns the pages that the palette lists for a kind of connection, in the order of the sidebar, with the names that find them. */
+/** Returns the pages that the command palette lists, in sidebar order, with search terms. `kind` is undefined without a connection. */
 export function pageNames(kind: ConnectionKind | undefined) {
-  const own: PageKind[] = kind === undefined ? [] : [...entriesFor(kind).flatMap(({ tabs }) => tabs), 'topics', 'trace', 'groups']
-  return [...own, ...globalPages].map(page => {
-    const { title, tabLabel, words, formerName } = pageOf(page)
-    // A tab label such as "Manual" only qualifies the title. On its own, it would outrank the commands that have this word in their name.
+  const connectionPages: PageKind[] =
+    kind === undefined ? [] : [...entriesFor(kind).flatMap(({ tabs }) => tabs), 'topics', 'trace', 'groups']
+  return [...connectionPages, ...globalPages].map(page => {
+    const { title, tabLabel, words: keywords, formerName } = pageOf(page)
+    // A tab label such as "Manual" is searchable only together with the title. On its own, it would outrank commands with that word.
     const tabName = tabLabel === undefined ? undefined : `${title} ${tabLabel}`
     const aliases = [formerName, tabName, entryOf(page)?.title].filter(name => name !== undefined)
-    return { page, label: title, hint: words, aliases }
+    return { page, label: title, hint: keywords, aliases }
   })
 }
 

@@ -1,3 +1,5 @@
+// The open tabs of the window. Each page, such as a topic, has at most one tab. Its id is the `routeId`, which stays the same when the view
+// within the page changes. The `with…` functions return a new state, and the others apply them to the store.
 import { create } from 'zustand'
 import { practiceConnectionPrefix } from '../../src-main/contract/limits.ts'
 import { routeFromHash, routeId, routeToHash } from './route.ts'
@@ -12,7 +14,7 @@ export interface Tab {
   readonly route: Route
   /** A sequence number: the tab with the lowest one is the least recently used. */
   readonly usedAt: number
-  /** The next preview replaces this one, unless `keepTab` makes it an ordinary tab. */
+  /** A preview tab is temporary, as in VS Code: the next preview replaces it, unless `keepTab` has made it an ordinary tab. */
   readonly isPreview?: boolean
 }
 
@@ -45,12 +47,12 @@ export const closeTabsOf = (connection: string): void =>
   useTabs.setState(state =>
     state.tabs
       .filter(tab => 'connection' in tab.route && tab.route.connection === connection)
-      .reduce((left, tab) => withTabClosed(left, tab.id), { tabs: state.tabs, activeId: state.activeId }),
+      .reduce((remaining, tab) => withTabClosed(remaining, tab.id), { tabs: state.tabs, activeId: state.activeId }),
   )
 
 /**
  * Closes the tabs of connections that no longer exist: deleted in another window, or temporary ones from an earlier run of the app.
- * Those of a practice cluster stay, and say why it is gone.
+ * The tabs of a lab's practice cluster stay open, because they explain why that cluster is gone.
  */
 export const withoutRemovedConnections = (state: TabsState, connections: ReadonlySet<string>): TabsState =>
   state.tabs
@@ -58,7 +60,7 @@ export const withoutRemovedConnections = (state: TabsState, connections: Readonl
       ({ route }) =>
         'connection' in route && !connections.has(route.connection) && !route.connection.startsWith(practiceConnectionPrefix),
     )
-    .reduce((left, tab) => withTabClosed(left, tab.id), state)
+    .reduce((remaining, tab) => withTabClosed(remaining, tab.id), state)
 
 export function withPageOpened(state: TabsState, route: Route): TabsState {
   const id = routeId(route)
@@ -67,9 +69,9 @@ export function withPageOpened(state: TabsState, route: Route): TabsState {
       tabs: state.tabs.map(tab => (tab.id === id ? { id, route, usedAt: tab.usedAt } : tab)),
       activeId: id,
     })
-  const at = state.tabs.findIndex(tab => tab.id === state.activeId)
+  const index = state.tabs.findIndex(tab => tab.id === state.activeId)
   const tabs = [...state.tabs]
-  tabs.splice(at === -1 ? tabs.length : at + 1, 0, { id, route, usedAt: 0 })
+  tabs.splice(index === -1 ? tabs.length : index + 1, 0, { id, route, usedAt: 0 })
   return evictOldest(markActiveUsed({ tabs, activeId: id }))
 }
 
@@ -91,12 +93,14 @@ function withPreview(state: TabsState, route: Route): TabsState {
   if (state.tabs.some(tab => tab.id === id)) return markActiveUsed({ ...state, activeId: id })
   const preview = { id, route, usedAt: 0, isPreview: true }
   if (!state.tabs.some(tab => tab.isPreview)) {
-    const more = withPageOpened(state, route)
-    return { ...more, tabs: more.tabs.map(tab => (tab.id === id ? { ...preview, usedAt: tab.usedAt } : tab)) }
+    // There is no preview to replace, so a new tab is opened and marked as the preview.
+    const opened = withPageOpened(state, route)
+    return { ...opened, tabs: opened.tabs.map(tab => (tab.id === id ? { ...preview, usedAt: tab.usedAt } : tab)) }
   }
   return markActiveUsed({ tabs: state.tabs.map(tab => (tab.isPreview ? preview : tab)), activeId: id })
 }
 
+/** Rebuilds the tab without `isPreview`. */
 const withTabKept = (state: TabsState, id: string): TabsState => ({
   ...state,
   tabs: state.tabs.map(tab => (tab.id === id ? { id, route: tab.route, usedAt: tab.usedAt } : tab)),
@@ -104,11 +108,11 @@ const withTabKept = (state: TabsState, id: string): TabsState => ({
 
 /** If the active tab is closed, its right neighbour becomes active, or else its left one. */
 export function withTabClosed(state: TabsState, id: string): TabsState {
-  const at = state.tabs.findIndex(tab => tab.id === id)
-  if (at === -1) return state
+  const index = state.tabs.findIndex(tab => tab.id === id)
+  if (index === -1) return state
   const tabs = state.tabs.filter(tab => tab.id !== id)
   if (state.activeId !== id) return { tabs, activeId: state.activeId }
-  return { tabs, activeId: (tabs[at] ?? tabs[at - 1])?.id ?? null }
+  return { tabs, activeId: (tabs[index] ?? tabs[index - 1])?.id ?? null }
 }
 
 function markActiveUsed(state: TabsState): TabsState {
@@ -131,8 +135,8 @@ export function tabsFromText(text: string): TabsState {
   try {
     const { places, active } = JSON.parse(text) as { places?: unknown; active?: unknown }
     const hashes = Array.isArray(places) ? places.filter(hash => typeof hash === 'string').slice(0, tabsMax) : []
-    const found = hashes.map(hash => routeFromHash(hash)).filter(route => route !== undefined)
-    const state = found.reduce<TabsState>(withPageOpened, { tabs: [], activeId: null })
+    const routes = hashes.map(hash => routeFromHash(hash)).filter(route => route !== undefined)
+    const state = routes.reduce<TabsState>(withPageOpened, { tabs: [], activeId: null })
     return typeof active === 'string' && state.tabs.some(tab => tab.id === active) ? { ...state, activeId: active } : state
   } catch {
     return { tabs: [], activeId: null }

@@ -1,3 +1,5 @@
+// Creates the functions with which a node connects to the other nodes of its cluster, its peers. Failed attempts are tracked by
+// `connectFailures`, which logs them. `shouldBeReachable` tells it whether a failure is unexpected, or the peer may simply be stopped.
 import type { Env } from '../../kafka/env/env.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { MetadataView } from '../controller/image.ts'
@@ -11,7 +13,7 @@ interface PeerParts {
   readonly env: Env
 }
 
-/** For followers, coordinators and dead-letter records. A broker that is fenced or shutting down need not be reachable. */
+/** Connects to other brokers: for replication, for the coordinators' requests, and to write dead-letter records. */
 export function brokerConnector({ config, env, security }: PeerParts, metadata: MetadataView): ConnectToPeer {
   const shouldBeReachable = (nodeId: number | undefined): boolean => {
     const broker = metadata.image().brokers.get(nodeId ?? -1)
@@ -21,14 +23,16 @@ export function brokerConnector({ config, env, security }: PeerParts, metadata: 
   return peerConnector({ env, failures, security: () => security.toBrokers() })
 }
 
-/** For the quorum and for requests to the active controller. While the quorum has a leader, other voters may be stopped. */
+/** Connects to the controllers: for the Raft protocol, and for requests to the active controller. */
 export function controllerConnector({ config, env, security }: PeerParts, leaderId: () => number | undefined): ConnectToPeer {
+  // While the quorum has a leader, only the leader has to be reachable. Without one, every voter is needed for the election.
   const shouldBeReachable = (nodeId: number | undefined): boolean => leaderId() === undefined || leaderId() === nodeId
   const failures = connectFailures({ env, role: 'controller', listener: controllerListenerName(config), shouldBeReachable })
   return peerConnector({
     env,
     failures,
     security: () => security.toControllers(),
+    // These settings are tried if a controller rejects the TLS handshake or the authentication.
     fallback: () => security.toControllersFallback(),
   })
 }

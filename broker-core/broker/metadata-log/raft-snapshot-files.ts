@@ -20,12 +20,15 @@ import { readWhole } from '../../kafka/env/whole-file.ts'
 export interface SnapshotFiles {
   latest(): OffsetAndEpoch | undefined
   write(id: OffsetAndEpoch, content: SnapshotContent): void
+  /** Returns the values of the metadata records. */
   readValues(id: OffsetAndEpoch): Uint8Array[]
-  /** The version of the quorum and its voters; empty with kraft.version 0. */
+  /** Returns the control records that state the `kraft.version` and the voters. Empty with kraft.version 0. */
   readMembership(id: OffsetAndEpoch): MembershipChange[]
+  /** Reads a part of the file, for a FetchSnapshot response. `sizeBytes` is the size of the whole file. Undefined if it does not exist. */
   readBytes(id: OffsetAndEpoch, position: number, maxBytes: number): { bytes: Uint8Array; sizeBytes: number } | undefined
+  /** Starts to store a snapshot that is fetched from the leader. `completed` is called once it has been verified and is durable. */
   receive(id: OffsetAndEpoch, completed: () => void): SnapshotReceiver
-  /** All but the latest. */
+  /** Deletes all snapshots except the latest. */
   removeOld(): void
 }
 
@@ -34,20 +37,20 @@ const batchRecordsMax = 1000
 
 export function snapshotFiles(directory: string, disk: Disk, codecs: BatchCodecs): SnapshotFiles {
   const pathOf = (id: OffsetAndEpoch) => `${directory}/${checkpointFileName(id)}`
-  let known = listSnapshots(directory, disk)
-  // Other snapshots may be in progress: only opening the log removes unfinished ones.
+  let snapshotIds = listSnapshots(directory, disk)
+  // Turns a `.part` file into a complete snapshot. Other `.part` files are left alone, because they may still be being written.
   const publish = (id: OffsetAndEpoch) => {
     disk.rename(`${pathOf(id)}.part`, pathOf(id))
     disk.syncDirectory(directory)
-    known = [...known.filter(other => !isSame(other, id)), id].sort(inOrder)
+    snapshotIds = [...snapshotIds.filter(other => !isSame(other, id)), id].sort(compareIds)
   }
-  const checked = (path: string): Uint8Array => {
+  const readVerified = (path: string): Uint8Array => {
     const bytes = readWhole(path, disk)
-    if (!isSnapshot(bytes, codecs)) throw new Error(`${path} is damaged`)
+    if (!isValidSnapshot(bytes, codecs)) throw new Error(`${path} is damaged`)
     return bytes
   }
   return {
-    latest: () => known.at(-1),
+    latest: () => snapshotIds.at(-1),
     write(id, content) {
       const file = disk.open(`${pathOf(id)}.part`, 'create')
       file.resize(0)
@@ -56,8 +59,9 @@ export function snapshotFiles(directory: string, disk: Disk, codecs: BatchCodecs
       file.close()
       publish(id)
     },
-    readValues: id => snapshotValues(checked(pathOf(id)), codecs),
-    readMembership: id => recordsIn(checked(pathOf(id)), 'control', codecs).flatMap(record => decodeMembership(record) ?? []),
+    readValues: id => snapshotValues(readVerified(pathOf(id)), codecs),
+    readMembership: id =>
+      listRecords(readVerified(pathOf(id)), 'control', codecs).flatMap(record => decodeMembership(record) ?? []),
     readBytes(id, position, maxBytes) {
       const path = pathOf(id)
       if (!disk.exists(path)) return undefined
@@ -71,21 +75,21 @@ export function snapshotFiles(directory: string, disk: Disk, codecs: BatchCodecs
       }
     },
     receive: (id, completed) =>
-      receiverAt(`${pathOf(id)}.part`, disk, part => {
-        if (!isSnapshot(part, codecs)) return false
+      createReceiver(`${pathOf(id)}.part`, disk, bytes => {
+        if (!isValidSnapshot(bytes, codecs)) return false
         publish(id)
         completed()
         return true
       }),
     removeOld() {
-      for (const id of known.slice(0, -1)) disk.remove(pathOf(id))
-      known = known.slice(-1)
+      for (const id of snapshotIds.slice(0, -1)) disk.remove(pathOf(id))
+      snapshotIds = snapshotIds.slice(-1)
     },
   }
 }
 
 /** `finish` gets the complete file, checks it and renames it. It returns whether the snapshot is usable. */
-function receiverAt(path: string, disk: Disk, finish: (bytes: Uint8Array) => boolean): SnapshotReceiver {
+function createReceiver(path: string, disk: Disk, finish: (bytes: Uint8Array) => boolean): SnapshotReceiver {
   const file = disk.open(path, 'create')
   file.resize(0)
   let position = 0
@@ -100,9 +104,9 @@ function receiverAt(path: string, disk: Disk, finish: (bytes: Uint8Array) => boo
     complete() {
       file.sync()
       file.close()
-      const isUsed = finish(readWhole(path, disk))
-      if (!isUsed) disk.remove(path)
-      return isUsed
+      const isUsable = finish(readWhole(path, disk))
+      if (!isUsable) disk.remove(path)
+      return isUsable
     },
     abort() {
       file.close()
@@ -112,7 +116,7 @@ function receiverAt(path: string, disk: Disk, finish: (bytes: Uint8Array) => boo
 }
 
 /** Checks every batch from header to footer, because a damaged file must not become the state of a cluster. */
-function isSnapshot(bytes: Uint8Array, { crc32c }: BatchCodecs): boolean {
+function isValidSnapshot(bytes: Uint8Array, { crc32c }: BatchCodecs): boolean {
   const batches = [...batchesIn(bytes)]
   const [first] = batches
   const last = batches.at(-1)
@@ -123,10 +127,10 @@ function isSnapshot(bytes: Uint8Array, { crc32c }: BatchCodecs): boolean {
 
 /** The values of the metadata records in a snapshot. */
 export const snapshotValues = (bytes: Uint8Array, codecs: BatchCodecs): Uint8Array[] =>
-  recordsIn(bytes, 'data', codecs).flatMap(({ value }) => (value === null ? [] : [value]))
+  listRecords(bytes, 'data', codecs).flatMap(({ value }) => (value === null ? [] : [value]))
 
 /** The records of all batches of one kind. */
-function recordsIn(bytes: Uint8Array, kind: 'data' | 'control', codecs: BatchCodecs): RecordView[] {
+function listRecords(bytes: Uint8Array, kind: 'data' | 'control', codecs: BatchCodecs): RecordView[] {
   const records: RecordView[] = []
   for (const batch of batchesIn(bytes)) {
     if (batchIsControl(batch, 0) === (kind === 'control')) records.push(...recordsOf(batch, codecs.compression))
@@ -134,7 +138,7 @@ function recordsIn(bytes: Uint8Array, kind: 'data' | 'control', codecs: BatchCod
   return records
 }
 
-/** In ascending order. Removes unfinished files of an earlier run. */
+/** Lists the snapshots, oldest first. Also deletes the unfinished and discarded files of an earlier run. */
 function listSnapshots(directory: string, disk: Disk): OffsetAndEpoch[] {
   const found: OffsetAndEpoch[] = []
   for (const name of disk.list(directory)) {
@@ -142,29 +146,32 @@ function listSnapshots(directory: string, disk: Disk): OffsetAndEpoch[] {
     if (id !== undefined) found.push(id)
     else if (/\.checkpoint\.(part|deleted)$/.test(name)) disk.remove(`${directory}/${name}`)
   }
-  return found.sort(inOrder)
+  return found.sort(compareIds)
 }
 
-const inOrder = (a: OffsetAndEpoch, b: OffsetAndEpoch): number => a.endOffset - b.endOffset || a.epoch - b.epoch
-const isSame = (a: OffsetAndEpoch, b: OffsetAndEpoch): boolean => inOrder(a, b) === 0
+const compareIds = (a: OffsetAndEpoch, b: OffsetAndEpoch): number => a.endOffset - b.endOffset || a.epoch - b.epoch
+const isSame = (a: OffsetAndEpoch, b: OffsetAndEpoch): boolean => compareIds(a, b) === 0
 
-/** As in Kafka, records about the quorum itself follow the header in the same batch. */
+/** Encodes a snapshot: a header batch, the metadata records and a footer batch. As in Kafka, the header batch also has the voters. */
 export function snapshotBatches(id: OffsetAndEpoch, content: SnapshotContent, codecs: BatchCodecs): Uint8Array[] {
   const { membership, values, lastAppendTimeMs: timestampMs } = content
   const header = encodeControlValue(snapshotHeaderRecord, { version: 0, lastContainedLogTimestamp: timestampMs })
   const footer = encodeControlValue(snapshotFooterRecord, { version: 0 })
-  const first = [
+  const headerRecords = [
     { timestampMs, key: controlRecordKey(controlTypes.snapshotHeader), value: header },
     ...membership.map(change => encodeControl(change, timestampMs)),
   ]
-  const chunks = [encodeBatch({ records: first, control: true, baseOffset: 0, leaderEpoch: id.epoch }, codecs)]
+  const chunks = [encodeBatch({ records: headerRecords, control: true, baseOffset: 0, leaderEpoch: id.epoch }, codecs)]
   for (let at = 0; at < values.length; at += batchRecordsMax) {
     const records = values.slice(at, at + batchRecordsMax).map(value => ({ timestampMs, key: null, value }))
-    chunks.push(encodeBatch({ records, baseOffset: first.length + at, leaderEpoch: id.epoch }, codecs))
+    chunks.push(encodeBatch({ records, baseOffset: headerRecords.length + at, leaderEpoch: id.epoch }, codecs))
   }
-  const last = [{ timestampMs, key: controlRecordKey(controlTypes.snapshotFooter), value: footer }]
+  const footerRecords = [{ timestampMs, key: controlRecordKey(controlTypes.snapshotFooter), value: footer }]
   chunks.push(
-    encodeBatch({ records: last, control: true, baseOffset: first.length + values.length, leaderEpoch: id.epoch }, codecs),
+    encodeBatch(
+      { records: footerRecords, control: true, baseOffset: headerRecords.length + values.length, leaderEpoch: id.epoch },
+      codecs,
+    ),
   )
   return chunks
 }

@@ -1,15 +1,15 @@
 import type { Logger, LogLevel } from '../../kafka/env/logger.ts'
 
 /**
- * For each of Kafka's levels, the rank of the lowest of our levels that it shows. FATAL shows nothing, as we have no level above
- * `error`.
+ * Loggers are configured with Kafka's levels, but events have our own four, which `eventRanks` orders. For each of Kafka's levels, this is
+ * the lowest rank that it shows. FATAL shows nothing, because no event ranks above `error`.
  */
-const leastShown: Readonly<Record<string, number>> = { TRACE: 0, DEBUG: 0, INFO: 1, WARN: 2, ERROR: 3, FATAL: 4 }
-const ranks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 }
+const lowestShownRanks: Readonly<Record<string, number>> = { TRACE: 0, DEBUG: 0, INFO: 1, WARN: 2, ERROR: 3, FATAL: 4 }
+const eventRanks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 }
 
-export const loggerLevels: readonly string[] = Object.keys(leastShown)
+export const loggerLevels: readonly string[] = Object.keys(lowestShownRanks)
 export const rootLogger = 'root'
-const rootLevel = 'INFO'
+const defaultRootLevel = 'INFO'
 
 /** The name of a logger is the first part of the names of its events: `follower.truncated` belongs to `follower`. */
 export const loggerNames = [
@@ -37,31 +37,39 @@ export const loggerNames = [
 ] as const
 
 /**
- * The levels of a broker's loggers, which change while it runs and are forgotten when it stops, as in Kafka. Until one is set, the
- * logger outside decides what is shown.
+ * Filters a broker's log events by the levels of its loggers, and passes them on to `output`. As in Kafka, the levels can be changed while
+ * the broker is running, and are forgotten when it stops. If no level is set for an event, `output` applies its own minimum level.
  */
 export class BrokerLoggers implements Logger {
-  readonly #outside: Logger
+  readonly #output: Logger
   readonly #levels = new Map<string, string>()
 
-  constructor(outside: Logger) {
-    this.#outside = outside
+  constructor(output: Logger) {
+    this.#output = output
   }
 
   write(...[level, event, fields]: Parameters<Logger['write']>): void {
-    const set =
-      this.#levels.size === 0 ? undefined : (this.#levels.get(event.split('.', 1)[0] ?? '') ?? this.#levels.get(rootLogger))
-    if (set === undefined) this.#outside.write(level, event, fields)
-    else if (ranks[level] >= (leastShown[set] ?? 0)) this.#outside.write(level, event, fields, true)
+    const configuredLevel = this.#findConfiguredLevel(event)
+    const overridesMinimumLevel = true
+    if (configuredLevel === undefined) this.#output.write(level, event, fields)
+    else if (eventRanks[level] >= (lowestShownRanks[configuredLevel] ?? 0))
+      this.#output.write(level, event, fields, overridesMinimumLevel)
+  }
+
+  /** Returns the level that was set for the event's logger, or else for the root. */
+  #findConfiguredLevel(event: string): string | undefined {
+    if (this.#levels.size === 0) return undefined
+    const loggerName = event.split('.', 1)[0] ?? ''
+    return this.#levels.get(loggerName) ?? this.#levels.get(rootLogger)
   }
 
   has(name: string): boolean {
     return name === rootLogger || (loggerNames as readonly string[]).includes(name)
   }
 
-  /** In force, the root first. */
+  /** Returns the effective level of each logger, starting with the root. */
   levels(): readonly { readonly name: string; readonly level: string }[] {
-    const root = this.#levels.get(rootLogger) ?? rootLevel
+    const root = this.#levels.get(rootLogger) ?? defaultRootLevel
     return [{ name: rootLogger, level: root }, ...loggerNames.map(name => ({ name, level: this.#levels.get(name) ?? root }))]
   }
 

@@ -1,5 +1,5 @@
 import type { HashName } from '../../kafka/env/digest.ts'
-import type { RequestOf } from '../../kafka/protocol/api.ts'
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { describeUserScramCredentials } from '../../kafka/protocol/messages/50-describe-user-scram-credentials.ts'
 import { alterUserScramCredentials } from '../../kafka/protocol/messages/51-alter-user-scram-credentials.ts'
 import { type Outcome, outcomeOf, throwOnError } from '../client-error.ts'
@@ -19,23 +19,24 @@ export interface ScramUser {
 /** Lists users with SCRAM credentials (KIP-554). Passwords cannot be read. */
 export async function describeScramUsers(client: KafkaClient, options: RetryOptions = {}): Promise<readonly ScramUser[]> {
   return client.retry(async () => {
-    // An empty list means all users, like null. But Kafka never answers null to a user without permission.
+    // Both null and an empty list mean all users. With null, however, Kafka never responds if the caller lacks the permission.
     const reply = await client.send(describeUserScramCredentials, { users: [] }, { to: 'any' }, signalOf(options))
     throwOnError(reply.errorCode, { api: describeUserScramCredentials.name }, reply.errorMessage)
     return reply.results.map(({ user, credentialInfos }) => ({
       user,
-      credentials: credentialInfos.map(({ mechanism, iterations }) => ({ mechanism: mechanismOf(mechanism), iterations })),
+      credentials: credentialInfos.map(({ mechanism, iterations }) => ({ mechanism: findMechanism(mechanism), iterations })),
     }))
   }, options)
 }
 
-function mechanismOf(code: number): ScramMechanism | 'unknown' {
+function findMechanism(code: number): ScramMechanism | 'unknown' {
   const names = Object.keys(mechanismCodes) as ScramMechanism[]
   return names.find(name => mechanismCodes[name] === code) ?? 'unknown'
 }
 
 const iterationsDefault = 8192
 const saltBytes = 24
+const unknownServerError = -1
 
 /** Sets a password. It is salted and hashed before it is sent. */
 export async function setScramPassword(
@@ -69,7 +70,8 @@ async function alter(
   body: RequestOf<typeof alterUserScramCredentials>,
   options: RetryOptions,
 ): Promise<Outcome> {
-  const reply = await controllerCall(client, alterUserScramCredentials, body, it => it.results.map(one => one.errorCode), options)
+  const listErrorCodes = ({ results }: ResponseOf<typeof alterUserScramCredentials>) => results.map(it => it.errorCode)
+  const reply = await controllerCall(client, alterUserScramCredentials, body, listErrorCodes, options)
   const result = reply.results[0]
-  return outcomeOf(result?.errorCode ?? -1, result?.errorMessage)
+  return outcomeOf(result?.errorCode ?? unknownServerError, result?.errorMessage)
 }

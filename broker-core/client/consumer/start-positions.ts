@@ -16,8 +16,8 @@ export interface StartRequest {
 
 export type StartPosition = TopicPartition & { readonly offset: number }
 
-/** The topic was deleted. */
-const goneErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
+/** These errors mean that the topic was deleted. */
+const deletedTopicErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 
 /**
  * Finds the offsets at which a member starts to read. Repeats the request without a time limit, because starting anywhere else
@@ -28,19 +28,23 @@ export async function startPositions(
   request: StartRequest,
   partitions: readonly TopicPartition[],
 ): Promise<readonly StartPosition[]> {
-  const plain = partitions.map(({ topic, partition }) => ({ topic, partition, offset: -1 }))
-  const forEver = { signal: request.signal, timeoutMs: Number.POSITIVE_INFINITY }
+  // As in OffsetFetch, -1 means that there is no committed offset.
+  const uncommitted = partitions.map(({ topic, partition }) => ({ topic, partition, offset: -1 }))
+  const withoutTimeout = { signal: request.signal, timeoutMs: Number.POSITIVE_INFINITY }
   const { groupId } = request
   const committed =
-    groupId === null ? plain : await client.retry(() => committedOf(client, groupId, plain, request.signal), forEver)
+    groupId === null
+      ? uncommitted
+      : await client.retry(() => committedOf(client, groupId, uncommitted, request.signal), withoutTimeout)
   const missing = committed.filter(it => it.offset < 0)
-  const starts = missing.length === 0 ? [] : await client.retry(() => resetPositions(client, request, missing), forEver)
-  return [...committed.filter(it => it.offset >= 0), ...starts]
+  const resetOffsets =
+    missing.length === 0 ? [] : await client.retry(() => resetPositions(client, request, missing), withoutTimeout)
+  return [...committed.filter(it => it.offset >= 0), ...resetOffsets]
 }
 
 /**
- * Makes one attempt. Offsets of a transaction that is just being committed have to be waited for (UNSTABLE_OFFSET_COMMIT,
- * KIP-447), as for other temporary errors.
+ * Makes one attempt to fetch the group's committed offsets. While a transaction is committing some of them, this throws
+ * UNSTABLE_OFFSET_COMMIT (KIP-447), which the caller should retry like any other temporary error.
  */
 export async function committedOf(
   client: KafkaClient,
@@ -48,18 +52,18 @@ export async function committedOf(
   partitions: readonly TopicPartition[],
   signal?: CancelSignal,
 ): Promise<readonly CommittedOffset[]> {
-  const plain = partitions.map(({ topic, partition }) => ({ topic, partition }))
+  const topicPartitions = partitions.map(({ topic, partition }) => ({ topic, partition }))
   const committed = await committedOffsets(client, groupId, {
-    partitions: plain,
+    partitions: topicPartitions,
     requireStable: true,
     ...(signal === undefined ? {} : { signal }),
   })
-  const refused = committed.find(it => it.error !== 'NONE' && !goneErrors.has(it.error))
-  if (refused === undefined) return committed.filter(it => it.error === 'NONE')
-  throw new KafkaClientError(refused.error, { group: groupId, topic: refused.topic, partition: refused.partition })
+  const failed = committed.find(it => it.error !== 'NONE' && !deletedTopicErrors.has(it.error))
+  if (failed === undefined) return committed.filter(it => it.error === 'NONE')
+  throw new KafkaClientError(failed.error, { group: groupId, topic: failed.topic, partition: failed.partition })
 }
 
-/** Makes one attempt to find the offsets that `offsetReset` means. */
+/** Makes one attempt to look up the offsets that `offsetReset` selects: the earliest, the latest, or the first at a timestamp. */
 export async function resetPositions(
   client: KafkaClient,
   { offsetReset, isolation, signal }: Omit<StartRequest, 'groupId'>,
@@ -70,21 +74,22 @@ export async function resetPositions(
     const detail = 'there is no offset to begin at, and auto.offset.reset is none'
     throw new KafkaClientError('OFFSET_OUT_OF_RANGE', { topic: first?.topic ?? '', partition: first?.partition ?? 0 }, detail)
   }
-  const questions = partitions.map(({ topic, partition }) => ({ topic, partition, at: offsetReset }))
-  const answers = await listOffsets(client, questions, { signal, ...(isolation === undefined ? {} : { isolation }) })
-  const unanswered = answers.find(it => it.error !== 'NONE' && !goneErrors.has(it.error))
-  if (unanswered !== undefined) {
-    const { error, topic, partition } = unanswered
+  const lookups = partitions.map(({ topic, partition }) => ({ topic, partition, at: offsetReset }))
+  const results = await listOffsets(client, lookups, { signal, ...(isolation === undefined ? {} : { isolation }) })
+  const failed = results.find(it => it.error !== 'NONE' && !deletedTopicErrors.has(it.error))
+  if (failed !== undefined) {
+    const { error, topic, partition } = failed
     throw new KafkaClientError(error, { topic, partition })
   }
-  const found = answers.filter(it => it.error === 'NONE').map(({ topic, partition, offset }) => ({ topic, partition, offset }))
-  // There is no record at or after that time, so start with the next one.
-  const old = typeof offsetReset === 'string' ? [] : found.filter(it => it.offset < 0)
-  if (old.length === 0) return found
+  const found = results.filter(it => it.error === 'NONE').map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+  // A lookup by timestamp gives -1 if the partition has no record that recent. The consumer then starts at the end of that partition.
+  const isByTimestamp = typeof offsetReset !== 'string'
+  const withoutRecentRecord = isByTimestamp ? found.filter(it => it.offset < 0) : []
+  if (withoutRecentRecord.length === 0) return found
   const ends = await resetPositions(
     client,
     { offsetReset: 'latest', signal, ...(isolation === undefined ? {} : { isolation }) },
-    old,
+    withoutRecentRecord,
   )
   return [...found.filter(it => it.offset >= 0), ...ends]
 }

@@ -10,6 +10,7 @@ const levelProperties = {
   zstd: 'compression.zstd.level',
 } as const
 
+/** Selects the producer properties that are needed to build batches and send them. */
 export function senderSettings<K, V>(values: ProducerValues<K, V>): SenderSettings {
   const compression = values['compression.type']
   const levelProperty = levelProperties[compression]
@@ -39,5 +40,6 @@ export interface SenderSettings {
   readonly inFlightMax: number
   readonly requestBytesMax: number
   readonly backoff: Backoff
+  /** How batches are encoded: their codec, its level, and whether they are transactional. */
   readonly packing: Packing
 }

@@ -1,3 +1,4 @@
+// Splits the records of one partition in a Fetch response into batches, and finds out for each batch whether its transaction was committed.
 import type { Compression } from '../../kafka/env/codec.ts'
 import {
   batchIsControl,
@@ -36,7 +37,7 @@ export const isDamaged = (batch: AnswerBatch): batch is DamagedBatch => 'damage'
 export interface ReadAnswer {
   /** Batches that end at or after `fromOffset`, in order of offsets. The first one may start before it. */
   readonly batches: readonly AnswerBatch[]
-  /** Damaged bytes at the start of the response, whose end is not known. */
+  /** Set if the response starts with damaged bytes, and it is unknown where the next valid batch begins. */
   readonly unclear: Uint8Array | undefined
 }
 
@@ -45,14 +46,15 @@ type Codecs = Pick<ClientEnv, 'compression' | 'crc32c'>
 /** Splits one response into batches. This is the only place where batches are checked. */
 export function readAnswer(fetched: FetchedPartition, fromOffset: number, env: Codecs): ReadAnswer {
   const { batches, unclear } = batchesInAnswer(fetched.records, { from: fromOffset, highWatermark: fetched.highWatermark }, env)
-  const outcomes = transactionOutcomes(fetched, batches, env.compression)
-  const read = batches.map((batch, index): AnswerBatch => {
+  // A valid batch is still a plain Uint8Array here, and a damaged one is a `DamagedBatch`.
+  const outcomes = findTransactionOutcomes(fetched, batches, env.compression)
+  const allBatches = batches.map((batch, index): AnswerBatch => {
     if (!(batch instanceof Uint8Array)) return batch
     const outcome = outcomes[index] ?? 'none'
     return { header: readBatchHeader(batch), lastOffset: batchLastOffset(batch, 0), bytes: batch, outcome }
   })
   // Earlier batches were only needed to find the state of the transactions.
-  return { batches: read.filter(it => it.lastOffset >= fromOffset), unclear }
+  return { batches: allBatches.filter(it => it.lastOffset >= fromOffset), unclear }
 }
 
 /**
@@ -61,73 +63,87 @@ export function readAnswer(fetched: FetchedPartition, fromOffset: number, env: C
  */
 export function batchesOf(fetched: FetchedPartition, fromOffset: number, env: Codecs): readonly FetchedBatch[] {
   const { batches, unclear } = readAnswer(fetched, fromOffset, env)
-  const sound: FetchedBatch[] = []
+  const validBatches: FetchedBatch[] = []
   for (const batch of batches) {
-    if (!isDamaged(batch)) sound.push(batch)
-    else if (sound.length > 0) return sound
-    else throw corrupt(fetched, batch.firstOffset, batch.damage)
+    if (!isDamaged(batch)) validBatches.push(batch)
+    else if (validBatches.length > 0) return validBatches
+    else throw createCorruptError(fetched, batch.firstOffset, batch.damage)
   }
-  if (unclear !== undefined) throw corrupt(fetched, fromOffset, 'the batch is damaged or cut off')
-  return sound
+  if (unclear !== undefined) throw createCorruptError(fetched, fromOffset, 'the batch is damaged or cut off')
+  return validBatches
 }
 
-const corrupt = ({ topic, partition }: FetchedPartition, offset: number, damage: string): CorruptRecords =>
+const createCorruptError = ({ topic, partition }: FetchedPartition, offset: number, damage: string): CorruptRecords =>
   new CorruptRecords(`${topic}-${partition} at offset ${offset}: ${damage}`)
 
+/** The bytes of a valid batch, or a damaged one. */
 type AnswerPart = Uint8Array | DamagedBatch
-type Facts = Pick<FetchedPartition, 'isolation' | 'aborted' | 'lastStableOffset'>
+type TransactionInfo = Pick<FetchedPartition, 'isolation' | 'aborted' | 'lastStableOffset'>
 
 /** Finds the transaction state of each batch in a response. Only read_committed responses contain the aborted transactions. */
-function transactionOutcomes(
-  fetched: Facts,
+function findTransactionOutcomes(
+  fetched: TransactionInfo,
   parts: readonly AnswerPart[],
   compression: Compression,
 ): readonly TransactionOutcome[] {
   if (!parts.some(part => part instanceof Uint8Array && batchIsTransactional(part, 0))) return []
   return fetched.isolation === 'read_committed'
-    ? outcomesByList(fetched, parts, compression)
-    : outcomesByMarkers(fetched, parts, compression)
+    ? findOutcomesByList(fetched, parts, compression)
+    : findOutcomesByMarkers(fetched, parts, compression)
 }
 
-/** A producer's batches are aborted from the first offset of its transaction up to its ABORT marker (TXN). */
-function outcomesByList(fetched: Facts, parts: readonly AnswerPart[], compression: Compression): TransactionOutcome[] {
-  const upcoming = [...fetched.aborted].sort((a, b) => a.firstOffset - b.firstOffset)
-  const aborting = new Set<number>()
-  let next = 0
+/** Uses the response's list of aborted transactions. Each covers its producer's batches from `firstOffset` to the next ABORT marker. */
+function findOutcomesByList(
+  fetched: TransactionInfo,
+  parts: readonly AnswerPart[],
+  compression: Compression,
+): TransactionOutcome[] {
+  const abortedTransactions = [...fetched.aborted].sort((a, b) => a.firstOffset - b.firstOffset)
+  const abortingProducerIds = new Set<number>()
+  let nextIndex = 0
   return parts.map(part => {
     if (!(part instanceof Uint8Array)) return 'none'
     const lastOffset = batchLastOffset(part, 0)
-    for (let it = upcoming[next]; it !== undefined && it.firstOffset <= lastOffset; it = upcoming[++next])
-      aborting.add(it.producerId)
+    // Activates the aborted transactions that have begun by the end of this batch.
+    let transaction = abortedTransactions[nextIndex]
+    while (transaction !== undefined && transaction.firstOffset <= lastOffset) {
+      abortingProducerIds.add(transaction.producerId)
+      nextIndex += 1
+      transaction = abortedTransactions[nextIndex]
+    }
     if (!batchIsTransactional(part, 0)) return 'none'
     const producerId = batchProducerId(part, 0)
-    if (!batchIsControl(part, 0)) return aborting.has(producerId) ? 'aborted' : 'committed'
-    const outcome = markerOutcome(part, compression)
-    if (outcome === 'aborted') aborting.delete(producerId)
+    if (!batchIsControl(part, 0)) return abortingProducerIds.has(producerId) ? 'aborted' : 'committed'
+    const outcome = readMarkerOutcome(part, compression)
+    if (outcome === 'aborted') abortingProducerIds.delete(producerId)
     return outcome
   })
 }
 
 /**
- * After the last stable offset, there is no list of aborted transactions. The next marker of the same producer shows how a
- * transaction ended.
+ * A read_uncommitted response has no list of aborted transactions. Instead, the next marker of the same producer shows how a transaction
+ * ended, so this goes through the batches backwards.
  */
-function outcomesByMarkers(fetched: Facts, parts: readonly AnswerPart[], compression: Compression): TransactionOutcome[] {
-  const endings = new Map<number, TransactionOutcome>()
+function findOutcomesByMarkers(
+  fetched: TransactionInfo,
+  parts: readonly AnswerPart[],
+  compression: Compression,
+): TransactionOutcome[] {
+  const nextMarkerByProducer = new Map<number, TransactionOutcome>()
   const outcomes: TransactionOutcome[] = []
   for (let index = parts.length - 1; index >= 0; index--) {
     const part = parts[index]
     if (!(part instanceof Uint8Array) || !batchIsTransactional(part, 0)) continue
     const producerId = batchProducerId(part, 0)
-    if (batchIsControl(part, 0)) endings.set(producerId, markerOutcome(part, compression))
-    const isDecided = batchLastOffset(part, 0) < fetched.lastStableOffset
-    outcomes[index] = endings.get(producerId) ?? (isDecided ? 'unknown' : 'open')
+    if (batchIsControl(part, 0)) nextMarkerByProducer.set(producerId, readMarkerOutcome(part, compression))
+    const hasEnded = batchLastOffset(part, 0) < fetched.lastStableOffset
+    outcomes[index] = nextMarkerByProducer.get(producerId) ?? (hasEnded ? 'unknown' : 'open')
   }
   return outcomes
 }
 
 /** Reads from a marker how its transaction ended. */
-function markerOutcome(marker: Uint8Array, compression: Compression): TransactionOutcome {
+function readMarkerOutcome(marker: Uint8Array, compression: Compression): TransactionOutcome {
   try {
     const records = openRecords(marker, 0, compression)
     return records.next() && controlTypeOf(records.key()) === controlTypes.commit ? 'committed' : 'aborted'

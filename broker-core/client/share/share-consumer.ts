@@ -21,20 +21,30 @@ import type {
 } from './share-types.ts'
 
 const pollDefaultMs = 1_000
-/** A slow loop sends its acknowledgements as it goes, while their locks last. */
-const loopSendsAfterMs = 200
+/** A `for await` loop sends its acknowledgements at this interval, so that they arrive before the locks of their records expire. */
+const loopCommitIntervalMs = 200
 const acknowledgeTypes: readonly AcknowledgeType[] = ['accept', 'release', 'reject', 'renew']
 
-const misuse = (text: string): KafkaClientError => new KafkaClientError('INVALID_REQUEST', {}, text)
+const createUsageError = (text: string): KafkaClientError => new KafkaClientError('INVALID_REQUEST', {}, text)
 
-/** Reads topics like a queue, as a member of a share group (KIP-932). It connects at the first poll. */
+/**
+ * Reads topics like a queue, as a member of a share group (KIP-932). It connects at the first poll. With `share.acknowledgement.mode` set
+ * to `implicit`, the next poll or commit accepts the delivered records. With `explicit`, the application acknowledges each one.
+ */
 export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
-  readonly #used: UsedClient
-  readonly #values: ShareValues<K, V>
+  /** The Kafka client, and a `close` that leaves it open if it is shared with others. */
+  readonly #clientHandle: UsedClient
+  readonly #config: ShareValues<K, V>
   readonly #isImplicit: boolean
+  /**
+   * The acquired records. They are *waiting* until `take` delivers them to the application, and then `open` until they are acknowledged.
+   * `handOver` passes the acknowledgements to the share sessions, which send them with their next requests.
+   */
   readonly #held: HeldRecords<K, V>
+  /** Delivers the brokers' responses to acknowledgements to the application. */
   readonly #reports: AcknowledgementReports
   #topics: readonly string[] = []
+  /** Set while this consumer is in the group, with the topics that it has joined with. */
   #member: { readonly reader: ShareReader; readonly topics: readonly string[] } | undefined
   #leaving: Promise<unknown> = Promise.resolve()
   #wakeup = new Canceller()
@@ -45,8 +55,8 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
   constructor(properties: Shareable<ShareConsumerProperties<K, V>>, source: ClientSource, security: Security = {}) {
     const values = readShareProperties(properties)
     const name = values['client.id'] || `consumer-${values['group.id']}`
-    this.#values = values
-    this.#used = clientFrom(source, () => ({
+    this.#config = values
+    this.#clientHandle = clientFrom(source, () => ({
       ...clientOptionsOf(values, security, name),
       createsTopics: values['allow.auto.create.topics'],
     }))
@@ -59,9 +69,10 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
   subscribe(topics: readonly string[] | string): void {
     const names = typeof topics === 'string' ? [topics] : topics
     if (!Array.isArray(names) || !names.every(name => typeof name === 'string' && name !== ''))
-      throw misuse('A share consumer subscribes to a name or a list of names. Share groups have no patterns.')
-    const wanted = [...new Set<string>(names)].sort()
-    if (wanted.join() !== this.#topics.join()) this.#topics = wanted
+      throw createUsageError('A share consumer subscribes to a name or a list of names. Share groups have no patterns.')
+    const sortedNames = [...new Set<string>(names)].sort()
+    // The array is replaced only if the topics differ, because a new array makes the next poll leave the group and join again.
+    if (sortedNames.join() !== this.#topics.join()) this.#topics = sortedNames
   }
 
   subscription(): readonly string[] {
@@ -81,7 +92,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
    */
   async poll(timeoutMs: number = pollDefaultMs): Promise<ShareConsumerRecord<K, V>[]> {
     await this.#receive(timeoutMs)
-    return this.#held.take(this.#values['max.poll.records'])
+    return this.#held.take(this.#config['max.poll.records'])
   }
 
   /**
@@ -89,7 +100,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
    * The record at which the loop throws or breaks is released, unless it was acknowledged. Later ones wait for the next poll.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<ShareConsumerRecord<K, V>, void, undefined> {
-    const { clock } = this.#used.client.env
+    const { clock } = this.#clientHandle.client.env
     while (this.#closing === undefined) {
       await this.#receive(pollDefaultMs).catch((error: unknown) => {
         if (this.#closing === undefined) throw error
@@ -97,25 +108,27 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
       let sentAtMs = clock.monotonicMs()
       while (this.#held.hasWaiting) {
         yield* this.#yieldNext()
-        if (clock.monotonicMs() - sentAtMs < loopSendsAfterMs) continue
+        if (clock.monotonicMs() - sentAtMs < loopCommitIntervalMs) continue
         sentAtMs = clock.monotonicMs()
-        void this.#send()
+        void this.#sendAcknowledgements()
       }
     }
   }
 
   *#yieldNext(): Generator<ShareConsumerRecord<K, V>, void, undefined> {
     for (const record of this.#held.take(1)) {
-      let hasLeft = true
+      // This stays true if the application's loop ends during the `yield`.
+      let hasLoopEnded = true
       try {
         yield record
-        hasLeft = false
+        hasLoopEnded = false
+        // `settle` acknowledges a record, unless the application has already accepted or rejected it.
         if (this.#isImplicit) this.#held.settle(record, 'accept')
       } finally {
         // A generator cannot tell `break` from an exception, so the record does not count as processed.
-        if (hasLeft) {
+        if (hasLoopEnded) {
           this.#held.settle(record, 'release')
-          void this.#send()
+          void this.#sendAcknowledgements()
         }
       }
     }
@@ -123,30 +136,32 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
 
   /** Says what becomes of a record, in the explicit mode. The next poll, commit or close sends it. */
   acknowledge(record: PartitionOffset, type: AcknowledgeType = 'accept'): void {
-    if (this.#isImplicit) throw misuse('To acknowledge single records, set share.acknowledgement.mode to explicit.')
-    if (!acknowledgeTypes.includes(type)) throw misuse(`The type must be one of ${acknowledgeTypes.join(', ')}, not ${type}.`)
-    // A signal may close the consumer while the program works on a record. That record has been released.
-    if (this.#held.decide(record, type) || this.#closing !== undefined) return
+    if (this.#isImplicit) throw createUsageError('To acknowledge single records, set share.acknowledgement.mode to explicit.')
+    if (!acknowledgeTypes.includes(type))
+      throw createUsageError(`The type must be one of ${acknowledgeTypes.join(', ')}, not ${type}.`)
+    const isHeld = this.#held.decide(record, type)
+    // A signal handler may close the consumer while a record is being processed. That releases the record, and is not an error.
+    if (isHeld || this.#closing !== undefined) return
     const { topic, partition, offset } = record
     const detail = `This consumer does not hold the record at offset ${offset}: it was acknowledged already, or never polled.`
     throw new KafkaClientError('INVALID_RECORD_STATE', { topic, partition }, detail)
   }
 
   /**
-   * Sends the acknowledgements; in the implicit mode it accepts all records that the program was given. As in Java, a failure is
-   * the `error` of its partition in the result, and no rejection.
+   * Sends the acknowledgements; in the implicit mode it accepts all records that the program was given. As in Java, a failure does
+   * not reject the promise: it is the `error` of its partition in the result.
    */
   async commitSync(): Promise<readonly CommittedAcknowledgements[]> {
     this.#expectOpen()
     this.#acceptImplicitly()
-    return this.#reports.during(() => this.#send())
+    return this.#reports.during(() => this.#sendAcknowledgements())
   }
 
   /** Commits without waiting. The results go to the callback of `setAcknowledgementCommitCallback`. */
   commitAsync(): void {
     this.#expectOpen()
     this.#acceptImplicitly()
-    void this.#send()
+    void this.#sendAcknowledgements()
   }
 
   /** The callback gets the result of every acknowledgement, however it was sent. Without one, failures are logged. */
@@ -167,7 +182,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
   /** Sends the acknowledgements so far, releases all other records, leaves the group and disconnects. It accepts nothing. */
   close(): Promise<void> {
     this.wakeup()
-    this.#closing ??= this.#leave().then(() => this.#used.close())
+    this.#closing ??= this.#leave().then(() => this.#clientHandle.close())
     return this.#closing
   }
 
@@ -182,16 +197,16 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
     return this.close()
   }
 
-  /** Ends the last poll, and waits until there are records to take. */
+  /** Accepts the records of the last poll, or checks that they were acknowledged. Then waits until there are new ones, or the timeout. */
   async #receive(timeoutMs: number): Promise<void> {
     this.#expectOpen()
-    if (this.#isPolling) throw misuse('A poll is under way: await it before the next one.')
-    if (this.#topics.length === 0) throw misuse('This consumer has no topics: call subscribe first.')
+    if (this.#isPolling) throw createUsageError('A poll is under way: await it before the next one.')
+    if (this.#topics.length === 0) throw createUsageError('This consumer has no topics: call subscribe first.')
     this.#acceptImplicitly()
-    const [open] = this.#held.inState('open')
-    if (open !== undefined)
-      throw misuse(
-        `Acknowledge every record before the next poll: offset ${open.offset} of ${open.topic}-${open.partition} is not.`,
+    const [unacknowledged] = this.#held.inState('open')
+    if (unacknowledged !== undefined)
+      throw createUsageError(
+        `Acknowledge every record before the next poll: offset ${unacknowledged.offset} of ${unacknowledged.topic}-${unacknowledged.partition} is not.`,
       )
     this.#isPolling = true
     try {
@@ -204,21 +219,24 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
   }
 
   async #fetch(timeoutMs: number, signal: CancelSignal): Promise<void> {
-    if (this.#member !== undefined && this.#member.topics !== this.#topics) await this.#leave()
+    const hasSubscriptionChanged = this.#member !== undefined && this.#member.topics !== this.#topics
+    if (hasSubscriptionChanged) await this.#leave()
     this.#held.handOver()
-    if (this.#held.inState('renewed').length > 0) await this.#send()
+    // Records whose locks the application has renewed are delivered again, once the brokers have confirmed the renewal.
+    if (this.#held.inState('renewed').length > 0) await this.#sendAcknowledgements()
     this.#held.requeueRenewed()
-    if (this.#held.hasWaiting || signal.aborted) return void this.#send()
+    if (this.#held.hasWaiting || signal.aborted) return void this.#sendAcknowledgements()
     this.#member ??= this.#join()
     const fetched = await this.#member.reader.poll(timeoutMs, signal)
+    // The consumer may have left the group during the poll.
     if (this.#member !== undefined) this.#held.add(fetched)
   }
 
   #join(): { readonly reader: ShareReader; readonly topics: readonly string[] } {
     const topics = this.#topics
-    const reader = new ShareReader(this.#used.client, {
-      ...shareSettingsOf(this.#values),
-      groupId: this.#values['group.id'],
+    const reader = new ShareReader(this.#clientHandle.client, {
+      ...shareSettingsOf(this.#config),
+      groupId: this.#config['group.id'],
       topics,
       acknowledged: results => this.#reports.add(results),
     })
@@ -235,7 +253,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
     await this.#leaving
   }
 
-  async #send(): Promise<void> {
+  async #sendAcknowledgements(): Promise<void> {
     this.#held.handOver()
     await this.#member?.reader.commit()
   }

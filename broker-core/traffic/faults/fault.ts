@@ -1,5 +1,6 @@
 /**
- * One fault. The field names are the same in tests, the CLI, the HTTP API and the UI. `client`, `group`, `topic`, `api` and `broker`
+ * A failure to inject into a cluster, such as `{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 3 }`.
+ * The field names are the same in tests, the CLI, the HTTP API and the UI. `client`, `group`, `topic`, `api` and `broker`
  * select what it affects, one other field says what happens, and `for` and `count` limit how long it lasts.
  */
 export interface Fault {
@@ -16,7 +17,7 @@ export interface Fault {
   readonly delay?: string
   /** Kafka's name of an error that `api` can have, such as `NOT_ENOUGH_REPLICAS`. */
   readonly error?: string
-  /** With `error`: the request is applied anyway. Only for errors that leave this open in Kafka. */
+  /** With `error`: the request is applied anyway. This is meant for errors after which Kafka too may have applied it. */
   readonly applied?: boolean
   /** Closes the connection before or after the request is applied. */
   readonly lose?: 'request' | 'response'
@@ -28,7 +29,9 @@ export interface Fault {
   readonly disk?: 'slow' | 'full'
   /** The brokers that `broker` is partitioned from. Clients can still reach all of them. */
   readonly cut?: readonly number[] | 'all'
+  /** The broker freezes, as in a long garbage collection. */
   readonly pause?: boolean
+  /** The broker crashes, without a controlled shutdown. */
   readonly kill?: boolean
   /** A controlled shutdown: the broker first hands its partitions over. */
   readonly stop?: boolean
@@ -113,29 +116,32 @@ export class FaultRefused extends Error {
   }
 }
 
-/** The client id of a scenario's own producer. */
+/** The client id of the producer that feeds records into the cluster during a test scenario. */
 export const feedingClient = 'brokerbench-scenario'
 
 /** The client ids of inter-broker connections, the app and the schema registry. */
-const ownClient =
+const ownClientId =
   /^(broker-\d+-(fetcher-\d+|coordinator|share[a-z-]*|to-controller|txn-marker-sender)|raft-client-\d+|brokerbench(-.*)?|schema-registry)$/
-const namesOwnClients = /^(broker-|raft-client-|brokerbench|schema-registry)/
+/** Matches the `client` patterns that explicitly name one of those clients. */
+const ownClientPrefix = /^(broker-|raft-client-|brokerbench|schema-registry)/
 
 /** Whether a fault's `client` pattern matches a client id. Our own clients match only patterns that start with their name. */
 export function matchesClient(pattern: string | undefined, clientId: string): boolean {
-  if (ownClient.test(clientId) && !namesOwnClients.test(pattern ?? '')) return false
+  if (ownClientId.test(clientId) && !ownClientPrefix.test(pattern ?? '')) return false
   return pattern === undefined || matchesGlob(pattern, clientId)
 }
 
 /** Matches a glob pattern in which `*` is the only wildcard. */
 function matchesGlob(pattern: string, text: string): boolean {
-  const [first = '', ...pieces] = pattern.split('*')
-  const last = pieces.pop()
-  if (last === undefined) return text === pattern
-  let at = text.startsWith(first) ? first.length : -1
-  for (const piece of pieces) {
-    const found = at < 0 ? -1 : text.indexOf(piece, at)
-    at = found < 0 ? -1 : found + piece.length
+  const [prefix = '', ...middlePieces] = pattern.split('*')
+  const suffix = middlePieces.pop()
+  if (suffix === undefined) return text === pattern
+  if (!text.startsWith(prefix)) return false
+  let matchedLength = prefix.length
+  for (const piece of middlePieces) {
+    const pieceAt = text.indexOf(piece, matchedLength)
+    if (pieceAt < 0) return false
+    matchedLength = pieceAt + piece.length
   }
-  return at >= 0 && text.length - last.length >= at && text.endsWith(last)
+  return text.length - suffix.length >= matchedLength && text.endsWith(suffix)
 }

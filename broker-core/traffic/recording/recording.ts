@@ -1,6 +1,7 @@
 // Records client requests with their responses for the live list of requests. `Recording.handle` wraps the server's handling of a frame:
 // it decides which watchers (subscribers) want the request, lets the server handle it, and adds the result to their buffers.
-// Watchers poll with `take`.
+// Watchers poll with `take`. Each admits only a limited rate of requests, so under heavy load it gets a sample. A *peer* is the client's
+// end of one connection.
 
 import type { Clock } from '../../kafka/env/clock.ts'
 import { ipOf } from '../../kafka/env/network.ts'
@@ -24,6 +25,7 @@ import { type RecordedRequests, type RequestSender, Watcher } from './watcher.ts
 interface RecordingOptions {
   readonly clock: Clock
   readonly topicNames: TopicNames
+  /** Whether the client id is that of another broker or controller. Their requests are not recorded. */
   isNode(clientId: string): boolean
   /** Returns null for a connection from another node, and undefined before the first request. */
   connectionOf(peer: Peer): Connection | null | undefined
@@ -65,7 +67,7 @@ interface PendingRequest {
 
 /** Beyond this limit, the oldest watcher is dropped and has to start over. */
 const watchersMax = 16
-/** A connection is quiet if none of its requests was recorded for this long. */
+/** A connection is quiet if none of its requests was recorded for this long. Watchers prefer it, so busy ones cannot crowd it out. */
 const quietMs = 100
 /** One NOT_LEADER_OR_FOLLOWER is expected after a leader change. A second one within this time is not. */
 const leaderChangeWindowMs = 30_000
@@ -81,7 +83,10 @@ export class Recording {
     this.#options = options
   }
 
-  /** A watcher's first call starts recording the clients with these keys, or all clients. Recording stops when the calls stop. */
+  /**
+   * Returns what was recorded for a watcher since its last call. Its first call starts recording the clients with these keys, or all
+   * clients for null. Recording stops when the calls stop.
+   */
   take(watcherId: number, keys: readonly string[] | null): RecordedRequests {
     const nowMs = this.#options.clock.monotonicMs()
     this.#removeExpiredWatchers(nowMs)
@@ -177,6 +182,7 @@ export class Recording {
     const connection = this.#options.connectionOf(peer)
     const recordedResponse =
       api && header && reply && recordResponse(api, header.apiVersion, reply, this.#largeResponses.get(reply))
+    // `about` is a short description of the request. `routine` marks requests that are rarely of interest, such as heartbeats.
     const { about, error, routine } = this.#summarizeRequest(pending, recordedResponse?.response, nowMs)
     const recorded = {
       about,

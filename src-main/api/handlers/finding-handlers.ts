@@ -22,7 +22,7 @@ const watchIntervalMs = 1_000
 /** The findings that the reset of a test cluster causes in a group that keeps running. */
 const findingIdsCausedByReset = new Set(['deleted-unread', 'offset-past-end'])
 
-/** `emptiedGroups` were running while the local cluster was reset. A group of the same name on another cluster is unrelated. */
+/** `emptiedGroups` are the groups that kept running while a reset of the local cluster deleted their records. */
 export function isCausedByReset(
   { id, about }: Pick<Finding, 'id' | 'about'>,
   connection: string,
@@ -32,7 +32,7 @@ export function isCausedByReset(
   return isAboutEmptiedGroup && findingIdsCausedByReset.has(id)
 }
 
-/** Returns a function that looks up the diagnosis of a connection, and starts its sampler if necessary. */
+/** Returns a function that looks up a connection's diagnosis. That also starts its *monitor*, which polls the cluster, if necessary. */
 export const getDiagnoses = oncePer((workbench: Workbench) => {
   const { connections, monitors, nowMs } = workbench
   const proxies = getProxies(workbench)
@@ -48,7 +48,7 @@ export const getDiagnoses = oncePer((workbench: Workbench) => {
           connectors: signal => fetchConnectors(workbench, connection, signal),
           monitor,
           host: workbench.hostOf(connection),
-          records: recordSources(workbench, connection, monitor),
+          records: createRecordSources(workbench, connection, monitor),
           nowMs,
         },
         () => proxies.of(connection)?.traffic,
@@ -58,7 +58,12 @@ export const getDiagnoses = oncePer((workbench: Workbench) => {
   }
 })
 
-const recordSources = (workbench: Workbench, connection: string, { client, sampler }: ConnectionMonitor): RecordSources => ({
+/** Lets the diagnosis read and decode records, such as the one at which a group is stuck. */
+const createRecordSources = (
+  workbench: Workbench,
+  connection: string,
+  { client, sampler }: ConnectionMonitor,
+): RecordSources => ({
   registry: () => findRegistryAddress(workbench, connection),
   async read({ topic, partition, offset }, recordsMax) {
     const limits = { bytesMax: 65_536, recordsMax, signal: sampler.stopped }

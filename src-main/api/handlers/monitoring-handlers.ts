@@ -46,9 +46,11 @@ function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
     async 'applications.ofRecord'({ connection, ...record }) {
       // Each broker responds with the client that produced the record (its `author`), or with null.
       const producerQuery = getTraffic(workbench, connection)?.query<'author'>({ name: 'author', args: [record] })
+      // A connection's monitor has a sampler, which polls the cluster for its topics, groups and offsets.
       const monitor = workbench.monitors.of(connection)
       const [{ asOfMs }, responses] = await Promise.all([loadConsumersSample(monitor), producerQuery])
       const sample = selectConsumers(monitor.sampler, record.topic)
+      // Tells the sampler that this topic and its groups are on screen, so that it polls them first.
       showConsumers(monitor, record.topic, sample.groups)
       const producer = [...(responses?.values() ?? [])].find(it => it !== null)
       return {
@@ -92,6 +94,7 @@ export async function loadApplicationMap(workbench: Workbench, request: ParsedOf
     // True if the brokers have dropped the activity of some clients.
     hasForgotten: (traffic?.all.forgotten ?? 0) > 0,
     lacksGroups: groupsFailure !== null,
+    // The number of groups whose offsets the sampler has not read yet.
     ...(progress !== null && progress.unreadGroups > 0 && { unreadGroups: progress.unreadGroups }),
     topicCount: mappedTopics.length,
     ...selectUses(sources, request),

@@ -1,3 +1,5 @@
+// Fetches from a schema registry the schemas that a set of records uses, so that they can be stored or copied with the records.
+// A `SchemaKey` identifies a schema by the path that fetches it, such as `/schemas/ids/5?subject=orders-value` or `/schemas/guids/…`.
 import { z } from 'zod'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import {
@@ -16,74 +18,80 @@ import { fetchWholeList } from './paged-list.ts'
 export interface FetchedSchemas {
   /** In dependency order: each schema follows those that it references. */
   readonly schemas: readonly SlicedSchema[]
-  /** The id of each key that was found. A key can also be a GUID. */
+  /** The numeric schema id of each key that was found, also if the key has a GUID. */
   readonly ids: ReadonlyMap<SchemaKey, number>
-  /** `isMissing` means that the registry has no such schema, so the bytes may only look like an id. */
+  /** `isMissing` means that the registry has no such schema: the record may just happen to start with bytes that look like an id. */
   readonly problems: readonly { readonly key: SchemaKey; readonly problem: string; readonly isMissing: boolean }[]
 }
 
-const id = z.number().int().min(0).max(2_147_483_647)
-const maybeWithId = schemaResponse.extend({ id: id.nullish() })
-const depthMax = 100
-/** Binary keys can look like thousands of ids. After this many unknown ones in a topic's keys or values, the rest are not looked up. */
+const schemaId = z.number().int().min(0).max(2_147_483_647)
+const responseWithOptionalId = schemaResponse.extend({ id: schemaId.nullish() })
+const referenceDepthMax = 100
+/** Binary data can look like thousands of schema ids. After this many unknown ids for a subject, its other ids are not looked up. */
 const missesMax = 20
 
 /**
- * Fetches the schemas that records refer to (`Framing.schema`), with their references and subjects, one request at a time. Rejects only
- * when `signal` aborts. After an outage, no further requests are sent.
+ * Fetches the schemas with their references and subjects, one request at a time. Registry errors are returned as `problems`, and only
+ * an aborted `signal` rejects. After an outage, no further requests are sent.
  */
 export async function schemasById(
   client: RegistryClient,
   keys: Iterable<SchemaKey>,
   signal: AbortSignal,
 ): Promise<FetchedSchemas> {
-  const fetching: Fetching = { request: path => client.request(path, { signal }), schemas: new Map(), references: new Set() }
+  const state: FetchState = { request: path => client.request(path, { signal }), schemas: new Map(), references: new Set() }
   const ids = new Map<SchemaKey, number>()
   const problems: FetchedSchemas['problems'][number][] = []
   const misses = new Map<string, number>()
   let outage: Error | undefined
   for (const key of keys) {
+    // Without its id, a key is the same for all schemas of a subject.
+    const subjectKey = stripSchemaId(key)
     try {
       if (outage !== undefined) throw outage
-      if ((misses.get(stripSchemaId(key)) ?? 0) >= missesMax) throw new HttpError('missing', 'too many others were unknown')
-      ids.set(key, await fetchNamed(fetching, key))
+      if ((misses.get(subjectKey) ?? 0) >= missesMax) throw new HttpError('missing', 'too many others were unknown')
+      ids.set(key, await fetchByKey(state, key))
     } catch (error) {
       signal.throwIfAborted()
       if (!(error instanceof HttpError)) throw error
       if (error.kind === 'outage') outage = error
-      if (error.kind === 'missing') misses.set(stripSchemaId(key), (misses.get(stripSchemaId(key)) ?? 0) + 1)
+      if (error.kind === 'missing') misses.set(subjectKey, (misses.get(subjectKey) ?? 0) + 1)
       problems.push({ key, problem: error.message, isMissing: error.kind === 'missing' })
     }
   }
-  return { schemas: [...fetching.schemas.values()], ids, problems }
+  return { schemas: [...state.schemas.values()], ids, problems }
 }
 
-interface Fetching {
+/** The state of one `schemasById` call. The functions below add to `schemas` and `references`. */
+interface FetchState {
   readonly request: (path: string) => Promise<string>
   readonly schemas: Map<number, SlicedSchema>
   /** The paths of the references that were fetched. */
   readonly references: Set<string>
 }
 
-async function fetchNamed(fetching: Fetching, key: SchemaKey): Promise<number> {
+/** Adds the key's schema to `state.schemas`, unless it is there already, and returns its id. */
+async function fetchByKey(state: FetchState, key: SchemaKey): Promise<number> {
   if (!key.startsWith('/schemas/')) throw new HttpError('refused', "Apicurio's global ids are not supported")
-  const inKey = /^\/schemas\/ids\/(\d+)/.exec(key)?.[1]
-  if (inKey !== undefined && fetching.schemas.has(Number(inKey))) return Number(inKey)
-  const response = parseResponse(await fetching.request(pathIn(key)), maybeWithId)
-  const found = inKey === undefined ? (response.id ?? (await readIdOfGuid(fetching, key))) : Number(inKey)
-  await add(fetching, { ...response, id: found, subject: response.subject ?? subjectIn(key) }, 0)
-  return found
+  const idInKey = /^\/schemas\/ids\/(\d+)/.exec(key)?.[1]
+  if (idInKey !== undefined && state.schemas.has(Number(idInKey))) return Number(idInKey)
+  const response = parseResponse(await state.request(pathIn(key)), responseWithOptionalId)
+  const id = idInKey === undefined ? (response.id ?? (await readIdOfGuid(state, key))) : Number(idInKey)
+  await addSchema(state, { ...response, id, subject: response.subject ?? subjectIn(key) })
+  return id
 }
 
 type SchemaResponse = z.output<typeof schemaResponse> & { readonly id: number; readonly subject: string }
 
-async function add(fetching: Fetching, response: SchemaResponse, depth: number): Promise<void> {
-  if (depth > depthMax) throw new HttpError('refused', `its references are more than ${depthMax} levels deep`)
-  const { schemas } = fetching
+/** Adds a schema to `state.schemas`, after the schemas that it references. */
+async function addSchema(state: FetchState, response: SchemaResponse, depth = 0): Promise<void> {
+  if (depth > referenceDepthMax) throw new HttpError('refused', `its references are more than ${referenceDepthMax} levels deep`)
+  const { schemas } = state
+  // A reference is resolved in the registry context (namespace) of the schema that has it.
   const references = response.references.map(it => ({ ...it, subject: inContextOf(response.subject, it.subject) }))
   if (!schemas.has(response.id)) {
-    for (const reference of references) await addReference(fetching, reference, depth + 1)
-    const versions = await versionsOf(fetching, response)
+    for (const reference of references) await addReference(state, reference, depth + 1)
+    const versions = await fetchVersions(state, response)
     schemas.set(response.id, {
       id: response.id,
       type: response.schemaType ?? 'AVRO',
@@ -92,21 +100,24 @@ async function add(fetching: Fetching, response: SchemaResponse, depth: number):
       versions,
     })
   }
-  // A version that was deleted is not listed, but others may still refer to it.
+  // The registry does not list a deleted version, but other schemas may still refer to it, so it is added here.
   const { subject, version } = response
-  const known = schemas.get(response.id)?.versions
-  if (version && known?.some(it => it.subject === subject && it.version === version) === false) known.push({ subject, version })
+  const listedVersions = schemas.get(response.id)?.versions
+  if (!version || listedVersions === undefined) return
+  const isListed = listedVersions.some(it => it.subject === subject && it.version === version)
+  if (!isListed) listedVersions.push({ subject, version })
 }
 
-async function addReference(fetching: Fetching, { subject, version }: SlicedSchema['references'][number], depth: number) {
+async function addReference(state: FetchState, { subject, version }: SlicedSchema['references'][number], depth: number) {
   const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
-  if (fetching.references.has(path)) return
-  const response = parseResponse(await fetching.request(path), schemaResponse.extend({ id }))
-  await add(fetching, { ...response, subject, version: response.version ?? version }, depth)
-  fetching.references.add(path)
+  if (state.references.has(path)) return
+  const response = parseResponse(await state.request(path), schemaResponse.extend({ id: schemaId }))
+  await addSchema(state, { ...response, subject, version: response.version ?? version }, depth)
+  state.references.add(path)
 }
 
-async function versionsOf({ request }: Fetching, response: SchemaResponse): Promise<SlicedSchema['versions']> {
+/** Returns the subjects and versions under which the schema is registered. */
+async function fetchVersions({ request }: FetchState, response: SchemaResponse): Promise<SlicedSchema['versions']> {
   try {
     const path = versionsPath(idKey(response.id, response.subject)) ?? ''
     return (await fetchWholeList({ request }, path, versionsResponse)).filter(it => it.version >= 1)

@@ -1,3 +1,5 @@
+// Validates the settings for reaching a cluster that is not directly accessible: address mappings, and a tunnel through SSH, a SOCKS
+// proxy or kubectl.
 import { z } from 'zod'
 import { isAddressMapping, kubernetesName, mappingsMax, sshDestination } from '../../shared/text/tunnel-text.ts'
 
@@ -9,8 +11,10 @@ const sshHost = z.object({
   host,
   port: port.default(22),
   username: z.string().min(1).max(255),
+  /** The authentication method. */
   signIn: z.enum(['agent', 'key', 'password']),
   keyFile: path.nullable().default(null),
+  /** The fingerprint of the host key that the user has accepted in the app. */
   fingerprint: z
     .string()
     .regex(/^SHA256:[A-Za-z\d+/]{43}$/, 'must look like SHA256:…')
@@ -18,6 +22,7 @@ const sshHost = z.object({
     .default(null),
 })
 
+/** A tunnel through the app's built-in SSH client, optionally by way of a jump host. */
 const ssh = z.object({
   kind: z.literal('ssh'),
   server: sshHost,
@@ -25,6 +30,7 @@ const ssh = z.object({
   knownHostsFile: path.nullable().default(null),
 })
 
+/** A tunnel through the installed `ssh` program, with the user's own configuration. */
 const openSsh = z.object({
   kind: z.literal('openssh'),
   destination: z.string().regex(sshDestination, 'must be a host alias, user@host or ssh://user@host:port'),
@@ -39,6 +45,7 @@ const socks = z.object({
 
 const kubectl = z.object({
   kind: z.literal('kubectl'),
+  /** `\P{Cc}` matches anything but a control character. */
   context: z
     .string()
     .regex(/^\P{Cc}{1,500}$/u, 'must be the name of a context')
@@ -47,7 +54,9 @@ const kubectl = z.object({
   namespace: z.string().regex(kubernetesName, 'must be the name of a namespace').nullable().default(null),
 })
 
+/** How a connection reaches its brokers. With the defaults, it connects directly. */
 export const route = z.object({
+  /** Each mapping replaces an address that a broker advertises with one that can be reached from here. */
   mappings: z
     .array(z.string().max(600).refine(isAddressMapping, 'must look like ADVERTISED=REACHABLE'))
     .max(mappingsMax)

@@ -169,4 +169,5 @@ function writeByte(out: Buffer, lineStart: number, column: number, byte: number)
   out[lineStart + asciiColumn + column] = isPrintable ? byte : dot
 }
 
+/** For example `48 65 6c`. */
 const spacedHex = (bytes: Uint8Array): string => hexOf(bytes).replace(/..(?!$)/g, '$& ')

@@ -1,10 +1,10 @@
 import { numberText } from '../decoders/value-text.ts'
 import { backslash, quote } from '../json/json-bytes.ts'
 
-/** Far below the size limits of the full decoders, so that they too would accept every value that fits here. */
+/** This output is a fast path for small values. It must not accept a value that the general decoders would reject as too large. */
 const capacityBytes = 65_536
 const digitZero = 0x30
-const point = 0x2e
+const decimalPoint = 0x2e
 
 /** Drops the fraction, and lets V8 use integer arithmetic. */
 const toInt32 = (value: number): number => value | 0
@@ -52,10 +52,11 @@ export class JsonOutput {
     bytes[this.length - 1] = quote
   }
 
-  /** Has fast paths for counts, and for amounts with up to two decimals. Their digits are the same as those of `String(value)`. */
+  /** Has fast paths for integers from 0, and for positive amounts with up to two decimals. Both give the same text as `String(value)`. */
   addNumber(value: number): void {
-    const isCount = (value > 0 && Number.isSafeInteger(value)) || Object.is(value, 0)
-    if (isCount) return this.#addInteger(value)
+    // `Object.is` excludes -0.
+    const isNonNegativeInteger = (value > 0 && Number.isSafeInteger(value)) || Object.is(value, 0)
+    if (isNonNegativeInteger) return this.#addInteger(value)
     const hundredths = Math.round(value * 100)
     const isAmount = value > 0 && value < 1e7 && hundredths / 100 === value
     if (!isAmount) return this.addJson(numberText(value))
@@ -66,7 +67,7 @@ export class JsonOutput {
   #addHundredths(hundredths: number): void {
     const fraction = hundredths % 100
     this.#addDigits(toInt32(hundredths / 100))
-    this.addByte(point)
+    this.addByte(decimalPoint)
     const hasTrailingZero = fraction % 10 === 0
     if (hasTrailingZero) this.#addDigits(toInt32(fraction / 10))
     else this.#addDigits(fraction, 2)

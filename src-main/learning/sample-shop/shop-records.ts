@@ -1,3 +1,5 @@
+// Generates the records of the sample shop, which fills a cluster with realistic data in several formats: orders, page views, log lines,
+// shipments, customer profiles and payments. `random` returns a number from 0 to 1.
 import { encode } from '@msgpack/msgpack'
 import type { NextFraction } from '../../base/random.ts'
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
@@ -19,7 +21,7 @@ const paymentRecord = {
 const paymentType = parseAvroType(paymentRecord)
 const paymentSchema: string = JSON.stringify(paymentRecord)
 const earlierMethod = { name: 'method', type: { type: 'enum', name: 'Method', symbols: ['CARD', 'INVOICE'] } }
-/** The versions of the subject. The last is in use, and the first exists for comparison. */
+/** The versions of the payment schema to register. Only the last is used. The first lacks WALLET, so that there are two to compare. */
 export const paymentSchemas: readonly string[] = [
   JSON.stringify({
     ...paymentRecord,
@@ -27,8 +29,9 @@ export const paymentSchemas: readonly string[] = [
   }),
   paymentSchema,
 ]
+/** In an Avro container file, this marker follows the header and each block. */
 const syncMarker = new Uint8Array(16).fill(0xb5)
-const header = containerHeader()
+const containerHeader = buildContainerHeader()
 
 /**
  * Serializes a payment in Confluent's wire format, with its schema id. Without a registry, writes an Avro container file with one record,
@@ -36,9 +39,10 @@ const header = containerHeader()
  */
 export function serializePayment({ order, amountCents, method, atMs }: Payment, schemaId?: number): Uint8Array {
   const record = writeAvro(paymentType, JSON.stringify({ order, amountCents, method, at: atMs }))
-  if (schemaId !== undefined) return Buffer.concat([idHeader(schemaId), record])
+  if (schemaId !== undefined) return Buffer.concat([buildIdHeader(schemaId), record])
   const out = new AvroOutput()
-  out.bytes(header)
+  out.bytes(containerHeader)
+  // A block has its number of records, its size, and the records.
   out.long(1)
   out.long(record.length)
   out.bytes(record)
@@ -46,13 +50,14 @@ export function serializePayment({ order, amountCents, method, atMs }: Payment, 
   return out.written()
 }
 
-function idHeader(schemaId: number): Uint8Array {
+/** Confluent's wire format starts with the magic byte 0 and the schema id. */
+function buildIdHeader(schemaId: number): Uint8Array {
   const header = Buffer.alloc(5)
   header.writeUInt32BE(schemaId, 1)
   return header
 }
 
-function containerHeader(): Uint8Array {
+function buildContainerHeader(): Uint8Array {
   const metadata = writeAvro(
     parseAvroType({ type: 'map', values: 'string' }),
     JSON.stringify({ 'avro.schema': paymentSchema, 'avro.codec': 'null' }),
@@ -106,17 +111,17 @@ export interface Payment {
 }
 
 /** Creates the next order. `number` increases with each order and determines the ids. */
-export function shopEvents(number: number, nowMs: number, fraction: NextFraction): ShopEvents {
-  const customerIndex = pick(customerCount, fraction)
+export function shopEvents(number: number, nowMs: number, random: NextFraction): ShopEvents {
+  const customerIndex = randomInt(customerCount, random)
   const [name, city, locale] = customers[customerIndex % customers.length] as (typeof customers)[number]
   const customer = `C-${1_000 + customerIndex}`
   const order = `A-${1_000 + number}`
-  const lines = orderLines(fraction)
+  const lines = createOrderLines(random)
   const total = Math.round(lines.reduce((sum, line) => sum + line.price * line.quantity, 0) * 100) / 100
   const value = { id: order, customer, name, city, total, currency: 'EUR', lines, createdAt: new Date(nowMs).toISOString() }
   const records: ShopRecord[] = [
     { topic: 'orders', key: utf8(customer), value: utf8(JSON.stringify(value)), timestamp: nowMs },
-    ...pageViews(customer, nowMs, fraction),
+    ...createPageViews(customer, nowMs, random),
     {
       topic: 'shop-log',
       key: null,
@@ -124,51 +129,51 @@ export function shopEvents(number: number, nowMs: number, fraction: NextFraction
       timestamp: nowMs,
     },
   ]
-  if (number % 3 === 0) records.push(shipment(order, { nowMs, fraction }))
-  if (number % 5 === 0) records.push(profile({ customer, name, city, locale, number, nowMs }))
-  const method = (['CARD', 'INVOICE', 'WALLET'] as const)[pick(3, fraction)] ?? 'CARD'
+  if (number % 3 === 0) records.push(createShipment(order, { nowMs, random }))
+  if (number % 5 === 0) records.push(createProfile({ customer, name, city, locale, number, nowMs }))
+  const method = (['CARD', 'INVOICE', 'WALLET'] as const)[randomInt(3, random)] ?? 'CARD'
   return { records, payment: { key: utf8(order), order, amountCents: Math.round(total * 100), method, atMs: nowMs } }
 }
 
-function orderLines(fraction: NextFraction) {
-  return Array.from({ length: 1 + pick(3, fraction) }, () => {
-    const [sku, title, price] = goods[pick(goods.length, fraction)] as (typeof goods)[number]
-    return { sku, title, price, quantity: 1 + pick(2, fraction) }
+function createOrderLines(random: NextFraction) {
+  return Array.from({ length: 1 + randomInt(3, random) }, () => {
+    const [sku, title, price] = goods[randomInt(goods.length, random)] as (typeof goods)[number]
+    return { sku, title, price, quantity: 1 + randomInt(2, random) }
   })
 }
 
-/** Page views have no timestamp here: they get one when they are sent, one by one. */
-function pageViews(customer: string, nowMs: number, fraction: NextFraction): ShopRecord[] {
-  return Array.from({ length: 1 + pick(2, fraction) }, () => ({
+/** Page views have no record timestamp here. They are sent one by one, and get it then. Their values are MessagePack. */
+function createPageViews(customer: string, nowMs: number, random: NextFraction): ShopRecord[] {
+  return Array.from({ length: 1 + randomInt(2, random) }, () => ({
     topic: 'page-views',
     key: utf8(customer),
     value: encode({
-      path: pages[pick(pages.length, fraction)],
-      ms: 20 + pick(400, fraction),
-      mobile: fraction() < 0.4,
+      path: pages[randomInt(pages.length, random)],
+      ms: 20 + randomInt(400, random),
+      mobile: random() < 0.4,
       at: nowMs,
     }),
   }))
 }
 
-function shipment(order: string, about: { nowMs: number; fraction: NextFraction }): ShopRecord {
-  const carrier = ['dhl', 'ups', 'gls'][pick(3, about.fraction)] ?? 'dhl'
-  const parcel = `${carrier.toUpperCase()}${100_000_000 + pick(899_999_999, about.fraction)}`
+function createShipment(order: string, { nowMs, random }: { nowMs: number; random: NextFraction }): ShopRecord {
+  const carrier = ['dhl', 'ups', 'gls'][randomInt(3, random)] ?? 'dhl'
+  const parcel = `${carrier.toUpperCase()}${100_000_000 + randomInt(899_999_999, random)}`
   return {
     topic: 'shipments',
     key: utf8(order),
-    value: utf8(JSON.stringify({ order, parcel, weightGrams: 200 + pick(4_000, about.fraction), state: 'LABEL_PRINTED' })),
+    value: utf8(JSON.stringify({ order, parcel, weightGrams: 200 + randomInt(4_000, random), state: 'LABEL_PRINTED' })),
     headers: [
       { key: 'carrier', value: utf8(carrier) },
-      { key: 'traceparent', value: utf8(`00-${hex(32, about.fraction)}-${hex(16, about.fraction)}-01`) },
+      { key: 'traceparent', value: utf8(`00-${randomHex(32, random)}-${randomHex(16, random)}-01`) },
     ],
-    timestamp: about.nowMs,
+    timestamp: nowMs,
   }
 }
 
 const noWeight = '"weightGrams":-1'
 
-/** A poison record: a shipment without a weight, whose label no member can print. */
+/** A poison record: a shipment without a weight. The shop's label printers fail on it every time. */
 export const unprintableShipment = (order: string, nowMs: number): ShopRecord => ({
   topic: 'shipments',
   key: utf8(order),
@@ -181,7 +186,7 @@ export const isUnprintable = (value: Uint8Array | null): boolean =>
   value !== null && Buffer.from(value.buffer, value.byteOffset, value.length).includes(noWeight)
 
 /** For a compacted topic, in which the last record of a customer counts. Now and then a customer is deleted with a tombstone. */
-function profile(it: {
+function createProfile(details: {
   customer: string
   name: string
   city: string
@@ -189,11 +194,12 @@ function profile(it: {
   number: number
   nowMs: number
 }): ShopRecord {
-  const { customer, number, nowMs, ...rest } = it
+  const { customer, number, nowMs, ...rest } = details
   const value = number % 200 === 0 ? null : utf8(JSON.stringify({ customer, ...rest, version: number }))
   return { topic: 'profiles', key: utf8(customer), value, timestamp: nowMs }
 }
 
-const pick = (count: number, fraction: NextFraction): number => Math.floor(fraction() * count)
-const hex = (digits: number, fraction: NextFraction): string =>
-  Array.from({ length: digits }, () => pick(16, fraction).toString(16)).join('')
+/** Returns a random integer from 0 to `count - 1`. */
+const randomInt = (count: number, random: NextFraction): number => Math.floor(random() * count)
+const randomHex = (digits: number, random: NextFraction): string =>
+  Array.from({ length: digits }, () => randomInt(16, random).toString(16)).join('')

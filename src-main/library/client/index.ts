@@ -1,5 +1,5 @@
 import type { ClientProperties, SecurityProperties } from '../../../broker-core/client/node/index.ts'
-import { fileNamed, invalidConfig } from '../../../broker-core/client/node/tls-properties.ts'
+import { fileNamed as readConfigFile, invalidConfig } from '../../../broker-core/client/node/tls-properties.ts'
 import { parseJavaProperties } from '../../shared/text/java-properties.ts'
 import { decodeText } from '../../shared/text/decode-text.ts'
 
@@ -11,12 +11,13 @@ export * from '../../../broker-core/client/node/index.ts'
  * checks the names and values. Throws INVALID_CONFIG if the file cannot be read.
  */
 export function propertiesFromFile(path: string): ClientProperties & SecurityProperties {
-  const properties = [...parseJavaProperties(textOf(path))].map(([name, value]) => [name, value.trim()])
+  const properties = [...parseJavaProperties(readTextFile(path))].map(([name, value]) => [name, value.trim()])
   return Object.fromEntries(properties) as ClientProperties & SecurityProperties
 }
 
-function textOf(path: string): string {
-  const bytes = fileNamed(path, 'propertiesFromFile')
+function readTextFile(path: string): string {
+  // The second argument says in an error message who has tried to read the file.
+  const bytes = readConfigFile(path, 'propertiesFromFile')
   try {
     return decodeText(bytes).text
   } catch (error) {

@@ -18,7 +18,8 @@ export class Baseline {
   async set(): Promise<void> {
     const controllers = this.#host.view.value.brokers.filter(broker => broker.isVoter)
     const down = controllers.filter(broker => !['running', 'starting'].includes(broker.state)).map(broker => broker.brokerId)
-    if (2 * down.length >= controllers.length)
+    const lacksMajority = 2 * down.length >= controllers.length
+    if (lacksMajority)
       throw refused(
         `setBaseline() needs a majority of the brokers to be running: call restartBroker() first (down: ${down.join(', ')})`,
       )
@@ -32,16 +33,21 @@ export class Baseline {
     if (problems.length > 0) throw new Error(`could not restore the settings of the baseline: ${problems.join('; ')}`)
   }
 
-  /** Calls the brokers' threads instead of their ports, so ACLs, quotas and faults on requests have no effect. */
+  /**
+   * Returns the settings of the active controller, and then replaces them if `replacement` is given. It calls the brokers' threads instead
+   * of their ports, so ACLs, quotas and faults on requests have no effect.
+   */
   async #callController(replacement?: ClusterSettings): Promise<SettingsResult> {
     const host = this.#host
     let result: SettingsResult | undefined
     const hasResponded = async () => {
-      const paused = host.faults
+      // A broker that is frozen by a `pause` fault would not respond.
+      const pausedIds = host.faults
         .list()
         .flatMap(({ ended, fault }) => (ended === null && fault.pause === true ? [fault.broker] : []))
-      const brokers = host.view.value.brokers.filter(({ brokerId }) => !paused.includes(brokerId))
+      const brokers = host.view.value.brokers.filter(({ brokerId }) => !pausedIds.includes(brokerId))
       const results = await Promise.all(brokers.map(({ brokerId }) => host.broker(brokerId).settings(replacement)))
+      // Every broker except the active controller returns undefined.
       result = results.find(it => it !== undefined)
       return result !== undefined
     }

@@ -1,3 +1,5 @@
+// Generates the texts for exporting the local cluster to Apache Kafka: a Docker Compose file that runs Kafka on the exported log
+// directories, a README, and instructions. The `ExportPlan` describes the nodes, the metadata and the security of the cluster.
 import { stringify } from 'yaml'
 import { schemasTopic } from '../../base/internal-topics.ts'
 import type { ExportPlan } from './export-plan.ts'
@@ -10,10 +12,11 @@ const mountPoint = '/mnt/node'
 
 export const clientFolderName = 'clients'
 
-// Confluent's registry does not authenticate its clients, so a secured cluster does not get one.
 const hasSchemas = ({ metadata }: ExportPlan): boolean => metadata.image.topicsByName.has(schemasTopic)
+/** Confluent's registry does not authenticate its clients, so a secured cluster does not get one. */
 const hasRegistry = (plan: ExportPlan): boolean => hasSchemas(plan) && plan.security === undefined
 
+/** The bootstrap servers for other containers. `publishedBootstrap` has those for clients on the host. */
 const internalBootstrap = ({ nodes }: ExportPlan, prefix = ''): string =>
   nodes.map(({ nodeId }) => `${prefix}${nodeName(nodeId)}:${nodePorts.internal}`).join()
 
@@ -25,7 +28,7 @@ export function composeFile(plan: ExportPlan, owner: string | undefined): string
   return stringify({ services: { ...services, 'schema-registry': registry } }, { version: '1.1' })
 }
 
-/** Overrides the image's command, which would format the directories and works only as the image's user, who cannot read these files. */
+/** The image's own command is replaced. It would format the log directories, and it needs the image's user, who cannot read them. */
 const kafkaService = ({ nodeId, publishedPort }: KafkaNode, owner: string | undefined) => ({
   image: kafkaImage,
   hostname: nodeName(nodeId),
@@ -53,16 +56,16 @@ const registryService = (plan: ExportPlan) => ({
 
 /** Instructions for the user, shown in the command's output and in the README. */
 export function exportInstructions(plan: ExportPlan): string[] {
-  const secrets = `Passwords and keys are in ${clientFolderName}/ and in each node's ${nodeFiles.properties} and ${nodeFiles.keyStore}. Only their owner can read them.`
-  const schemas = hasRegistry(plan)
+  const secretsNote = `Passwords and keys are in ${clientFolderName}/ and in each node's ${nodeFiles.properties} and ${nodeFiles.keyStore}. Only their owner can read them.`
+  const schemasNote = hasRegistry(plan)
     ? 'To serve the schemas with Confluent’s registry, which has its own licence: docker compose --profile registry up -d'
     : 'The schemas are in the topic _schemas. Point a registry at it that authenticates, and that requires its own clients to.'
   return [
     plan.security === undefined
       ? `Clients connect to ${publishedBootstrap(plan)}, and containers of this compose file to ${internalBootstrap(plan)}.`
       : `Clients authenticate at ${publishedBootstrap(plan)}, with the settings in ${clientFolderName}/.`,
-    ...(plan.security === undefined ? [] : [secrets]),
-    ...(hasSchemas(plan) ? [schemas] : []),
+    ...(plan.security === undefined ? [] : [secretsNote]),
+    ...(hasSchemas(plan) ? [schemasNote] : []),
     ...plan.notes,
     `Properties from serve --override are not stored. If Kafka needs them, such as a longer retention, add them to each ${nodeFiles.properties} before it starts.`,
   ]

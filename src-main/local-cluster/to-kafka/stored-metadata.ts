@@ -1,3 +1,4 @@
+// Reads and writes the KRaft metadata log on disk, for exporting the local cluster to Apache Kafka.
 import type { MembershipChange } from '../../../broker-core/broker/consensus/voter-history.ts'
 import type { VoterSet } from '../../../broker-core/broker/consensus/voter-set.ts'
 import { metadataVersionOf } from '../../../broker-core/broker/controller/feature-levels.ts'
@@ -16,7 +17,7 @@ export interface StoredMetadata {
   readonly voters: VoterSet | undefined
 }
 
-/** Opening a log repairs it, so `directory` must be a copy. */
+/** Replays the latest snapshot and the records after it. Opening a log may repair and so change it, so `directory` must be a copy. */
 export function readMetadata(directory: string, clusterId: string, env: Env): StoredMetadata {
   const log = openRaftLog({ directory, disk: env.disk, clock: env.clock, codecs: env, logger: env.logger })
   try {
@@ -24,13 +25,14 @@ export function readMetadata(directory: string, clusterId: string, env: Env): St
     const fromOffset = snapshot?.endOffset ?? 0
     const batches = log.readBatches(fromOffset, log.endOffset, Number.POSITIVE_INFINITY)
     const values = [...(snapshot ? log.readSnapshotValues(snapshot) : []), ...batches.flatMap(batch => batch.values)]
+    // The control records that set the voters and the `kraft.version`.
     const membership = [
       ...(snapshot ? log.readSnapshotMembership(snapshot) : []),
       ...log.readMembership(fromOffset).map(({ change }) => change),
     ]
-    const end = { offset: log.endOffset, epoch: log.lastEpoch }
+    const logEnd = { offset: log.endOffset, epoch: log.lastEpoch }
     return {
-      image: evolveImage(emptyImage(clusterId), values.map(decodeMetadataRecord), end),
+      image: evolveImage(emptyImage(clusterId), values.map(decodeMetadataRecord), logEnd),
       voters: membership.findLast(change => change.kind === 'voters')?.voters,
     }
   } finally {
@@ -47,8 +49,8 @@ export const pickMostComplete = (copies: readonly StoredMetadata[]): StoredMetad
  * leader to change those. So every node gets the same snapshot, which already has the new addresses.
  */
 export function writeMetadata(directory: string, { image, voters }: StoredMetadata, env: Env): void {
-  const level = metadataVersionOf(image)
-  const values = Array.from(eachImageRecord(image), record => encodeMetadataRecord(record, level))
+  const metadataVersion = metadataVersionOf(image)
+  const values = Array.from(eachImageRecord(image), record => encodeMetadataRecord(record, metadataVersion))
   const membership: MembershipChange[] =
     voters === undefined
       ? []

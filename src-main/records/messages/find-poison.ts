@@ -6,31 +6,35 @@ import { type PoisonCheck, toPoison } from '../../formats/decoders/topic-format/
 import type { LogRecord } from '../../formats/log-record.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 
-type Check = Pick<PoisonCheck, 'checkFormat'>
+type FormatChecker = Pick<PoisonCheck, 'checkFormat'>
 
-/** Transaction markers and damaged bytes were not written by a producer, so they have no format to break. */
-export function checkPart(record: LogRecord, part: PayloadPart, decoding: Check): ReturnType<Check['checkFormat']> | undefined {
+/** Compares the key or the value with the topic's usual format. Returns undefined if it is fine, null, a transaction marker or damaged. */
+export function checkPart(
+  record: LogRecord,
+  part: PayloadPart,
+  checker: FormatChecker,
+): ReturnType<FormatChecker['checkFormat']> | undefined {
   const bytes = record[part]
   const isData = bytes !== null && record.control === null && record.damage === undefined
-  return isData ? decoding.checkFormat(part, bytes, record) : undefined
+  return isData ? checker.checkFormat(part, bytes, record) : undefined
 }
 
 /** Says what is wrong with the key and the value. Empty if nothing is. */
-export const describePoison = (record: LogRecord, decoding: Check): string =>
+export const describePoison = (record: LogRecord, checker: FormatChecker): string =>
   keyAndValue
     .flatMap(part => {
-      const poison = toPoison(checkPart(record, part, decoding))
+      const poison = toPoison(checkPart(record, part, checker))
       return poison === undefined ? [] : formatPoison(part, poison)
     })
     .join(' ')
 
-/** Adds the verdict to what a row or the inspector shows of a key or value. */
+/** `shown` is a key or value as the message list or the inspector displays it. If it is poison, returns a copy that says why. */
 export function markPoison<Shown extends { readonly poison?: Poison }>(
   shown: Shown | null,
   record: LogRecord,
   part: PayloadPart,
-  decoding: Check,
+  checker: FormatChecker,
 ): Shown | null {
-  const poison = toPoison(checkPart(record, part, decoding))
+  const poison = toPoison(checkPart(record, part, checker))
   return shown === null || poison === undefined ? shown : { ...shown, poison }
 }

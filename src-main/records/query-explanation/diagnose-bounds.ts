@@ -1,4 +1,6 @@
 // Finds mistakes in what a search condition compares its field with, as in `total>limit`, `total>$100` and `level>=WARN`.
+// The *operand* is what follows the operator. With <, <=, > or >=, it is a *bound*. In a rule's context, `values` are the field's values in
+// a sample of the records, and `watched.hasMatched` says whether the condition has matched any record during the search.
 import { type Condition, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
 import { normalizeField } from '../../shared/query/query-text.ts'
 import { decimalOf } from '../search/exact-compare.ts'
@@ -39,7 +41,7 @@ const startsWithNumber = (text: string): boolean => /^-?\d/.test(text)
 /** A bound never matches if it is of another kind than the field's values: number, time or text. */
 export const checkBoundType: ConditionRule = context => {
   const { condition, watched } = context
-  // An exclusion matches precisely because its bound does not, so its matches prove nothing.
+  // A match shows that the bound is of the right kind. That does not hold for a negated condition, which matches when its bound does not.
   if (watched.hasMatched && !excludesValues(condition)) return undefined
   for (const bound of listRangeBounds(condition)) {
     const diagnosis = diagnoseBoundType(context, bound)
@@ -83,7 +85,7 @@ export const checkAlphabeticalOrder: ConditionRule = context => {
   return { summary: `${typedCondition} compares text alphabetically.`, correction, isSuspicious: true }
 }
 
-/** That is the case for the values of an enum, which have an order of their own, and for texts that contain numbers. */
+/** Alphabetical order is misleading for the values of an enum, which have an order of their own, and for texts that contain numbers. */
 function isAlphabeticalOrderMisleading({ isEnum, texts }: SampledValues, operand: string): boolean {
   const isEnumValue = isEnum && texts.some(text => text.toLowerCase() === operand.toLowerCase())
   return isEnumValue || texts.some(text => differsFromNaturalOrder(text, operand))

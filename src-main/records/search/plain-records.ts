@@ -23,15 +23,18 @@ export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (c
   // A header may name the schema of the key or value. Such a header is binary, so checking the headers detects those records too.
   const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const createHeadersTest = compilePlainHeadersTest(needle, fields)
-  const text = Buffer.from(bytes).toString('latin1')
-  const occursOnlyInText = needle.isJsonName === true || !mayOccurInBinary.test(text)
+  const needleText = Buffer.from(bytes).toString('latin1')
+  // `isJsonName` means that the needle is a field name in JSON, which cannot be part of a hex dump or a number.
+  const occursOnlyInText = needle.isJsonName === true || !mayOccurInBinary.test(needleText)
   // The bytes of a number may be printable by chance. That matters only if the needle could be a part of that number.
-  const mayBeInNumber = needle.isJsonName !== true && numberCharacters.test(text)
+  const mayBeInNumber = needle.isJsonName !== true && numberCharacters.test(needleText)
+  // The result is a bit mask of the lengths at which a part may be a binary number.
   const findNumberSizes = ({ part, isSearched }: PartCheck) =>
     isSearched && mayBeInNumber ? decoding.numberSizes(part) : noNumberSizes
   return cursor => {
     const isPlain = createPlainTextTest(cursor.bytes)
-    const isPlainInValue = occursOnlyInText ? createPlainJsonTest(cursor.bytes, isPlain, text) : isPlain
+    // If the needle can occur only in text, a value that starts like JSON needs only a quicker test.
+    const isPlainInValue = occursOnlyInText ? createPlainJsonTest(cursor.bytes, isPlain, needleText) : isPlain
     const isKeyPlain = createKeyTest(key, needle, findNumberSizes(key), isPlain)
     const isValuePlain = createValueTest(value, findNumberSizes(value), isPlainInValue)
     const areHeadersPlain = createHeadersTest(cursor, isPlain)
@@ -44,9 +47,13 @@ export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (c
   }
 }
 
+/** Matches texts that consist only of the characters of a decimal number. */
 const numberCharacters = /^[\de.+-]*$/i
 
-/** Matches search texts that could be found in decoded binary data although the raw bytes do not contain them, such as hex digits. */
+/**
+ * Matches needles that could be found in the display of binary data, although the raw bytes lack them: those with only hex digits and
+ * signs, with a space or another character outside of visible ASCII, or with a dot, which a hex dump shows for an unprintable byte.
+ */
 const mayOccurInBinary = /^[\da-f+-]*$|[^!-~]|\./i
 
 /** For testing whether the chosen decoder shows text as text. Five bytes are never taken for a number. */
@@ -59,12 +66,13 @@ interface PartCheck {
   readonly isSearched: boolean
   /** False if the chosen decoder treats even text as binary. */
   readonly mayBeText: boolean
+  /** Scans a part that has a schema (Avro or Protobuf) field by field. */
   readonly reader: PartFields
-  /** The handle under which `reader` looks for the needle in decoded fields. */
+  /** The id that `reader.addNeedle` has given this needle. The reader can look for several needles at once. */
   readonly needleBit: number
 }
 
-/** For this handle, the reader always says that a decoded field may contain the needle. */
+/** The id of a needle that was not added to the reader. For this id, the reader always says that a decoded field may contain it. */
 const unregisteredNeedleBit = 0
 
 function preparePartCheck(part: PayloadPart, { bytes, decodedParts, isJsonName }: Needle, fields: RecordFields): PartCheck {
@@ -78,6 +86,7 @@ function preparePartCheck(part: PayloadPart, { bytes, decodedParts, isJsonName }
 const createKeyTest =
   (key: PartCheck, needle: Needle, numberSizes: number, isPlain: IsPlain) =>
   (cursor: RecordCursor): boolean => {
+    // `matchesKey` finds keys that match when they are decoded in another way, such as the integer 42 for the needle `42`.
     if (hasKnownSchema(key, cursor)) return doFieldsLackNeedle(key, cursor) && needle.matchesKey?.(cursor.key()) !== true
     const { keyAt, keyLength } = cursor
     if (!key.mayBeText || isNumberSize(numberSizes, keyLength)) return false

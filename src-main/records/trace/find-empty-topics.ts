@@ -3,8 +3,9 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 
 /**
- * Returns the topics that certainly have no record from a time on, or none at all if `fromMs` is null. Needs one Metadata request, and one
- * or two ListOffsets for each broker. A topic with any error is left out, so that its own scan retries and reports the gap.
+ * Returns the topics that a search across topics can skip, because they certainly have no record at or after `fromMs`. If `fromMs` is
+ * null, those are the topics without any record. This needs one Metadata request, and one or two ListOffsets for each broker.
+ * A topic with any error is not returned. It is then searched as usual, which retries and reports what could not be read.
  */
 export async function findEmptyTopics(
   client: KafkaClient,

@@ -3,16 +3,17 @@ import type { ClusterMetadata } from '../../../broker-core/client/metadata/clust
 export const offsetsTopic = '__consumer_offsets'
 
 /**
- * The brokers that store a partition of the offsets topic that has no leader. No broker lists the groups of such a partition. Each has a
- * description that completes "the broker …", because it may still be running: while it shuts down, or after a disk has failed.
+ * If a partition of the offsets topic has no leader, its groups have no coordinator, and ListGroups omits them. This returns the brokers
+ * that store such a partition, by id, each with a text that completes "the broker …". Usually the broker is offline. But it may also be
+ * running, while it shuts down or after a disk has failed.
  */
 export function findOfflineCoordinators({ brokers, topics }: ClusterMetadata): Map<number, string> {
-  const offline = topics.get(offsetsTopic)?.partitions.filter(it => it.leaderId < 0) ?? []
+  const leaderlessPartitions = topics.get(offsetsTopic)?.partitions.filter(it => it.leaderId < 0) ?? []
   return new Map(
-    offline.flatMap(({ replicas }) => {
-      const absent = replicas.filter(brokerId => !brokers.has(brokerId))
-      return absent.length > 0
-        ? absent.map(brokerId => [brokerId, 'is offline'])
+    leaderlessPartitions.flatMap(({ replicas }) => {
+      const offlineBrokerIds = replicas.filter(brokerId => !brokers.has(brokerId))
+      return offlineBrokerIds.length > 0
+        ? offlineBrokerIds.map(brokerId => [brokerId, 'is offline'])
         : replicas.map(brokerId => [brokerId, 'has an offline partition of __consumer_offsets'])
     }),
   )

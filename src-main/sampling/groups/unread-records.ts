@@ -34,6 +34,7 @@ export interface TimestampsRequest {
   readonly atMs: number
   /** The most important come first. */
   readonly groups: readonly TrackedGroup[]
+  /** `timeOfNext` fetches at an offset. It returns the record's timestamp, null if unknown, or 'no record' if there are only markers. */
   readonly probe: Pick<Probe, 'timeOfNext'>
   readonly signal: AbortSignal
   readonly concurrency: number
@@ -55,6 +56,7 @@ export class UnreadRecords {
     this.#offsets = offsets
   }
 
+  /** Returns the timestamp of the next record at this offset, if it has been fetched. */
   timestampMs(at: TopicPartition, offset: number): number | undefined {
     const result = this.#find(at, offset)
     return result?.kind === 'record' ? result.timestampMs : undefined
@@ -66,7 +68,7 @@ export class UnreadRecords {
     return result?.kind === 'only-markers' ? result.untilOffset : offset
   }
 
-  /** Reads a few records. Groups that still lack some keep `needsTimestamps`, and get them in later polls. */
+  /** Fetches up to `readsPerPoll` records. A group that needs more keeps its flag `needsTimestamps`, and gets them in later polls. */
   async readTimestamps(request: TimestampsRequest): Promise<void> {
     const { atMs, probe, signal, concurrency, mayRead } = request
     await mapConcurrently([...this.#chooseReads(request)], concurrency, async ([key, { group, partitionLag }]) => {
@@ -122,7 +124,7 @@ export class UnreadRecords {
   }
 }
 
-/** Only a small lag that has lasted is suspected. A busy group has a new offset in every poll, and would use up the read budget. */
+/** Only a lag that is small and old is checked for markers. A busy group has a new offset in every poll, and would use up the budget. */
 function mayBeOnlyMarkers(partitionLag: PartitionLag, markersAfterMs: number): boolean {
   const isLagSmall = (partitionLag.endOffset ?? 0) - findNextOffset(partitionLag) <= markersMax
   return isLagSmall && (partitionLag.lagMs ?? 0) >= markersAfterMs

@@ -1,3 +1,6 @@
+// Converts between the records of the `_schemas` topic, in the format of Confluent's registry, and the changes that they mean. Keys and
+// values are JSON. The key's `keytype` says what a record is about, and a tombstone removes it. A *context* is a namespace for subjects and
+// ids, and an *association* links a subject to a resource such as a topic.
 import type { SchemaType } from '../../contract/views/registry.ts'
 import type { SchemaReference } from '../../formats/decoders/schemas/schema-references.ts'
 import { type Association, type AssociationKey, associationKey } from '../associations/association.ts'
@@ -6,6 +9,7 @@ import type { Metadata, RuleSet } from '../metadata.ts'
 import { type Mode, type SubjectSettings, updateSettings, modeOf } from '../settings.ts'
 import { isObject } from '../../shared/json/is-object.ts'
 
+/** A parsed JSON object. */
 type Members = Readonly<Record<string, unknown>>
 
 /**
@@ -13,56 +17,57 @@ type Members = Readonly<Record<string, unknown>>
  * newer registry.
  */
 export function parseRegistryRecord({ key, value }: RegistryRecord): RegistryChange | undefined {
-  const keyed = membersOf(key)
-  const fields = value === null ? undefined : membersOf(value)
+  const keyFields = parseObject(key)
+  const valueFields = value === null ? undefined : parseObject(value)
   // A value that is neither null nor JSON is ignored, so that it does not count as a deletion.
-  if (keyed === undefined || (value !== null && fields === undefined)) return undefined
-  const subject = typeof keyed['subject'] === 'string' ? keyed['subject'] : null
-  switch (keyed['keytype']) {
+  if (keyFields === undefined || (value !== null && valueFields === undefined)) return undefined
+  const subject = typeof keyFields['subject'] === 'string' ? keyFields['subject'] : null
+  switch (keyFields['keytype']) {
     case 'SCHEMA':
-      return subject === null ? undefined : versionChange(subject, keyed['version'], fields)
+      return subject === null ? undefined : parseVersionChange(subject, keyFields['version'], valueFields)
     case 'DELETE_SUBJECT':
-      return subject === null || fields === undefined
+      return subject === null || valueFields === undefined
         ? undefined
-        : { kind: 'subject deleted', subject, upTo: Number(fields['version'] ?? 0) }
+        : { kind: 'subject deleted', subject, upTo: Number(valueFields['version'] ?? 0) }
     case 'CLEAR_SUBJECT':
-      return fields === undefined ? undefined : { kind: 'subject cleared', subject }
+      return valueFields === undefined ? undefined : { kind: 'subject cleared', subject }
     case 'CONFIG':
-      return { kind: 'settings', subject, settings: fields === undefined ? null : updateSettings({}, fields) }
+      return { kind: 'settings', subject, settings: valueFields === undefined ? null : updateSettings({}, valueFields) }
     case 'MODE':
-      return { kind: 'mode', subject, mode: modeOf(fields?.['mode']) ?? null }
+      return { kind: 'mode', subject, mode: modeOf(valueFields?.['mode']) ?? null }
     case 'CONTEXT':
-      return { kind: 'context', context: String(keyed['context']), isListed: fields !== undefined }
+      return { kind: 'context', context: String(keyFields['context']), isListed: valueFields !== undefined }
     case 'ASSOC':
-      return associationChange(keyed, fields)
+      return parseAssociationChange(keyFields, valueFields)
     case 'NOOP':
-      return fields === undefined ? undefined : { kind: 'highest ids', ids: wholeNumbersIn(fields['highestIds']) }
+      // This registry stores its highest ids under this key, whose value other registries ignore.
+      return valueFields === undefined ? undefined : { kind: 'highest ids', ids: keepPositiveIntegers(valueFields['highestIds']) }
     default:
       return undefined
   }
 }
 
-function versionChange(subject: string, version: unknown, fields: Members | undefined): RegistryChange | undefined {
+function parseVersionChange(subject: string, version: unknown, valueFields: Members | undefined): RegistryChange | undefined {
   if (!isPositive(version)) return undefined
-  if (fields === undefined) return { kind: 'version removed', subject, version }
-  const { id, schema, deleted, md5 } = fields
-  const type = parseSchemaType(fields['schemaType'])
+  if (valueFields === undefined) return { kind: 'version removed', subject, version }
+  const { id, schema, deleted, md5 } = valueFields
+  const type = parseSchemaType(valueFields['schemaType'])
   if (!isPositive(id) || typeof schema !== 'string' || type === undefined) return undefined
   const content = {
     type,
     schema,
-    references: parseReferences(fields['references']),
-    ...extrasIn(fields),
-    ...(typeof md5 === 'string' && isMd5.test(md5) ? { md5 } : {}),
+    references: parseReferences(valueFields['references']),
+    ...pickMetadataAndRules(valueFields),
+    ...(typeof md5 === 'string' && md5Pattern.test(md5) ? { md5 } : {}),
   }
-  const read: StoredVersion = { subject, version, id, content, isDeleted: deleted === true }
-  return { kind: 'version', version: read }
+  const storedVersion: StoredVersion = { subject, version, id, content, isDeleted: deleted === true }
+  return { kind: 'version', version: storedVersion }
 }
 
-function associationChange(keyed: Members, fields: Members | undefined): RegistryChange {
-  const key = associationKey(keyed)
-  if (fields === undefined) return { kind: 'association', key, association: null }
-  const { guid, resourceId, lifecycle, frozen, createTs, updateTs } = fields
+function parseAssociationChange(keyFields: Members, valueFields: Members | undefined): RegistryChange {
+  const key = associationKey(keyFields)
+  if (valueFields === undefined) return { kind: 'association', key, association: null }
+  const { guid, resourceId, lifecycle, frozen, createTs, updateTs } = valueFields
   const association = {
     ...key,
     guid: String(guid),
@@ -82,14 +87,14 @@ export function parseSchemaType(given: unknown): SchemaType | undefined {
   return name === 'AVRO' || name === 'JSON' || name === 'PROTOBUF' ? name : undefined
 }
 
-/** Kept as they were stored, because the GUIDs of older releases depend on the order of members. */
-const extrasIn = ({ metadata, ruleSet }: Members): Pick<SchemaContent, 'metadata' | 'ruleSet'> => ({
+/** Returns both objects unchanged. Older releases computed a schema's GUID from them, so the order of their members must be kept. */
+const pickMetadataAndRules = ({ metadata, ruleSet }: Members): Pick<SchemaContent, 'metadata' | 'ruleSet'> => ({
   ...(isObject(metadata) ? { metadata } : {}),
   ...(isObject(ruleSet) ? { ruleSet } : {}),
 })
 
 /** 16 bytes in Base64. */
-const isMd5 = /^[A-Za-z0-9+/]{22}==$/
+const md5Pattern = /^[A-Za-z0-9+/]{22}==$/
 
 /** Returns the valid references and ignores everything else. */
 export const parseReferences = (given: unknown): readonly SchemaReference[] =>
@@ -102,10 +107,10 @@ export const parseReferences = (given: unknown): readonly SchemaReference[] =>
 
 export const isPositive = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) > 0
 
-const wholeNumbersIn = (given: unknown): Readonly<Record<string, number>> =>
+const keepPositiveIntegers = (given: unknown): Readonly<Record<string, number>> =>
   Object.fromEntries(Object.entries((given ?? {}) as Members).filter((it): it is [string, number] => isPositive(it[1])))
 
-function membersOf(text: string): Members | undefined {
+function parseObject(text: string): Members | undefined {
   try {
     const value: unknown = JSON.parse(text)
     return isObject(value) ? value : undefined
@@ -122,7 +127,7 @@ export interface SchemaContent {
   /** Stored for clients that use them. */
   readonly metadata?: Metadata
   readonly ruleSet?: RuleSet
-  /** The GUID as it was stored, in Base64. Older releases stored none. */
+  /** The schema's GUID, which is an MD5 hash, in Base64. Older releases did not store it. */
   readonly md5?: string
 }
 
@@ -139,6 +144,7 @@ export interface StoredVersion {
 export type RegistryChange =
   | { readonly kind: 'version'; readonly version: StoredVersion }
   | { readonly kind: 'version removed'; readonly subject: string; readonly version: number }
+  /** Soft-deletes the versions up to and including `upTo`. */
   | { readonly kind: 'subject deleted'; readonly subject: string; readonly upTo: number }
   /** Removes deleted versions of a subject, a context or, for null, everything. */
   | { readonly kind: 'subject cleared'; readonly subject: string | null }
@@ -161,43 +167,46 @@ export interface RegistryRecord {
 export function recordOf(change: RegistryChange): RegistryRecord {
   switch (change.kind) {
     case 'version':
-      return { key: versionKey(change.version), value: JSON.stringify(versionValue(change.version)) }
+      return { key: formatVersionKey(change.version), value: JSON.stringify(buildVersionValue(change.version)) }
     case 'version removed':
-      return { key: versionKey(change), value: null }
+      return { key: formatVersionKey(change), value: null }
     case 'subject deleted': {
       const { subject, upTo: version } = change
-      return record({ keytype: 'DELETE_SUBJECT', subject, magic: 0 }, { subject, version })
+      return toJsonRecord({ keytype: 'DELETE_SUBJECT', subject, magic: 0 }, { subject, version })
     }
     case 'subject cleared':
-      return record({ keytype: 'CLEAR_SUBJECT', subject: change.subject, magic: 0 }, { subject: change.subject })
+      return toJsonRecord({ keytype: 'CLEAR_SUBJECT', subject: change.subject, magic: 0 }, { subject: change.subject })
     case 'settings':
-      return record({ keytype: 'CONFIG', subject: change.subject, magic: 0 }, change.settings)
+      return toJsonRecord({ keytype: 'CONFIG', subject: change.subject, magic: 0 }, change.settings)
     case 'mode':
-      return record({ keytype: 'MODE', subject: change.subject, magic: 0 }, change.mode === null ? null : { mode: change.mode })
+      return toJsonRecord(
+        { keytype: 'MODE', subject: change.subject, magic: 0 },
+        change.mode === null ? null : { mode: change.mode },
+      )
     case 'context': {
-      const of = { tenant: 'default', context: change.context }
-      return record({ keytype: 'CONTEXT', ...of, magic: 0 }, change.isListed ? of : null)
+      const tenantAndContext = { tenant: 'default', context: change.context }
+      return toJsonRecord({ keytype: 'CONTEXT', ...tenantAndContext, magic: 0 }, change.isListed ? tenantAndContext : null)
     }
     case 'association': {
       const tenant = 'default'
       const { key, association } = change
-      return record({ keytype: 'ASSOC', tenant, ...key, magic: 0 }, association && { ...association, tenant })
+      return toJsonRecord({ keytype: 'ASSOC', tenant, ...key, magic: 0 }, association && { ...association, tenant })
     }
     case 'highest ids':
       // Other registries ignore the value of this key.
-      return record({ keytype: 'NOOP', magic: 0 }, { highestIds: change.ids })
+      return toJsonRecord({ keytype: 'NOOP', magic: 0 }, { highestIds: change.ids })
   }
 }
 
-const record = (key: object, value: object | null): RegistryRecord => ({
+const toJsonRecord = (key: object, value: object | null): RegistryRecord => ({
   key: JSON.stringify(key),
   value: value === null ? null : JSON.stringify(value),
 })
 
-const versionKey = ({ subject, version }: { readonly subject: string; readonly version: number }): string =>
+const formatVersionKey = ({ subject, version }: { readonly subject: string; readonly version: number }): string =>
   JSON.stringify({ keytype: 'SCHEMA', subject, version, magic: 1 })
 
-function versionValue({ subject, version, id, content, isDeleted }: StoredVersion): object {
+function buildVersionValue({ subject, version, id, content, isDeleted }: StoredVersion): object {
   const { type, schema, references, metadata, ruleSet } = content
   return {
     subject,

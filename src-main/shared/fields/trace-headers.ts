@@ -1,3 +1,4 @@
+// Reads trace and span ids from record headers, in three formats: W3C (`traceparent`), Zipkin (B3) and Jaeger (`uber-trace-id`).
 import type { RecordRow } from '../../contract/views/records.ts'
 
 /** The span in which a record was produced. */
@@ -18,6 +19,7 @@ export const spanHeaders = [
   'uber-trace-id',
 ] as const
 
+// Each pattern captures the trace id, the span id and, if its format has one, the parent's span id, in that order.
 /** `00-TRACE-SPAN-FLAGS` */
 const traceparent = /^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-/i
 /** `TRACE-SPAN`, optionally followed by `-SAMPLED-PARENT` */
@@ -27,15 +29,16 @@ const jaeger = /^([0-9a-f]{1,32}):([0-9a-f]{1,16}):([0-9a-f]{1,16}):[0-9a-f]{1,2
 
 /** `values` are the values of `spanHeaders`, in that order. Returns null if no header names a span. */
 export function parseTraceSpan(values: readonly (string | null)[]): TraceSpan | null {
-  const named = new Map(
+  const valuesByName = new Map(
     spanHeaders.map((name, index) => [name.toLowerCase(), values[index] ?? null] as const).filter(([, text]) => text !== null),
   )
-  const w3c = traceparent.exec(named.get('traceparent') ?? '')
-  const single = b3.exec(named.get('b3') ?? '')
-  const uber = jaeger.exec(named.get('uber-trace-id') ?? '')
-  const id = w3c?.[2] ?? single?.[2] ?? named.get('x-b3-spanid') ?? uber?.[2]
+  const [, , w3cSpanId] = traceparent.exec(valuesByName.get('traceparent') ?? '') ?? []
+  const [, , b3SpanId, b3ParentId] = b3.exec(valuesByName.get('b3') ?? '') ?? []
+  const [, , jaegerSpanId, jaegerParentId] = jaeger.exec(valuesByName.get('uber-trace-id') ?? '') ?? []
+  const id = w3cSpanId ?? b3SpanId ?? valuesByName.get('x-b3-spanid') ?? jaegerSpanId
   if (id === undefined || id === null) return null
-  const parentId = single?.[3] ?? named.get('x-b3-parentspanid') ?? uber?.[3] ?? null
+  const parentId = b3ParentId ?? valuesByName.get('x-b3-parentspanid') ?? jaegerParentId ?? null
+  // A parent id of only zeros means that there is no parent.
   return { id, parentId: parentId === null || /^0+$/.test(parentId) ? null : parentId }
 }
 

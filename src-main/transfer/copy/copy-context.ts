@@ -1,3 +1,5 @@
+// The types that the steps of a copy share. A copy reads selected records from a source topic, optionally transforms or masks them, and
+// produces them to a target topic, which may be on another cluster.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -9,6 +11,7 @@ import type { Coverage } from '../../contract/coverage.ts'
 
 type ContractRequest = Omit<ParsedOf<'transfer.copy'>, 'connection' | 'to' | 'keyDecoder' | 'valueDecoder' | 'run'>
 
+/** The input of the `transfer.copy` call, without its connections and decoders: which records to copy, where to, and how. */
 export interface CopyRequest
   extends Omit<RecordSelection, 'isolation' | 'untilOffset'>,
     Omit<ContractRequest, keyof RecordSelection> {
@@ -17,6 +20,7 @@ export interface CopyRequest
   readonly bytesPerSecond?: number | null
 }
 
+/** The source or the target cluster: its Kafka client and its schema registry. */
 type CopySide = Omit<WriteTarget, 'topic'>
 
 /** A record and its source partition. */
@@ -27,6 +31,7 @@ export interface SourceRecord {
 
 /** The offsets to copy. They are fixed at the start, so a topic can be copied onto itself. */
 export interface CopyRanges {
+  /** The id of the source topic, if it has one. */
   readonly sourceId: string | null
   readonly ranges: readonly OffsetRange[]
 }
@@ -40,12 +45,12 @@ export interface CopyContext {
   readonly decoding: Decoding
   /**
    * Transforms records before any other step, while they still have the source's schema ids. May be called more than once for a record.
-   * A string skips the record, and completes "left out because …".
+   * Returns either the new record, or the reason to skip it, as a text that completes "left out because …".
    */
   readonly change?: ((records: readonly SourceRecord[]) => Promise<readonly (LogRecord | string)[]>) | undefined
   /** Set if `change` masks the records. */
   readonly masker?: Masker
-  /** The offsets to copy, if they have been resolved already. */
+  /** The offsets to copy, if they have been resolved already. `coverage` says which of the selected records they leave out, and why. */
   readonly ranges?: CopyRanges & { readonly coverage: Coverage }
   /** Stops the copy in a state from which it can resume. */
   readonly signal: AbortSignal

@@ -1,4 +1,5 @@
-// Finds out where a failed import can resume. Its position has the number of acknowledged records and their checksum for each partition.
+// Finds out where a failed import of a file can resume. The import has left an `ImportPosition`, which has for each partition the number
+// of acknowledged records and their checksum.
 // Example: 500 records of partition 0 were acknowledged, and the broker turns out to have 520. The file's first 500 records for that
 // partition must then still have the same checksum, and the resumed import skips the first 520.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -18,6 +19,7 @@ export async function findEarlierRecords(
   signal: AbortSignal,
 ): Promise<EarlierRecords> {
   await assertSameCluster(client, { role: 'target', clusterId: continueFrom.clusterId }, signal)
+  // Checks that each partition still has its last acknowledged record, which a restore or an unclean leader election could have removed.
   await assertNotRolledBack({ client, topic, role: 'target', signal }, marksOfWritten(continueFrom))
   const arrivedCounts = await countWrittenRecords({
     client,
@@ -77,7 +79,7 @@ class EarlierRecords {
   finish(): PartitionPositions {
     return [...this.#partitions.values()].map(({ acknowledged, readCount, arrived, checksum }) => {
       if (readCount < arrived) throw createChangedFileError()
-      // The number of records is now exact, so no part of it is unsure any more.
+      // `unsureAfter: null` says that the number of records is exact: no record with a lost acknowledgement is left to check.
       return { ...acknowledged, records: arrived, sum: checksum, unsureAfter: null }
     })
   }

@@ -1,12 +1,13 @@
-// While a record is masked, the masker notes what happened to each of its values. It uses these outcomes to search the kept values
-// for copies of masked ones, to show a preview, and to count the masked and kept values of each field for the report.
+// Masking replaces the private values of a record with pseudonyms, and keeps the others. The masker notes an *outcome* for each value. It
+// uses them to show a preview, to count the masked and kept values of each field for the report, and to find *copies*: masked values that
+// also occur inside a kept one, such as a customer's name in a comment.
 import type { LeafType } from './pseudonyms/domain.ts'
 import type { AsciiType, FieldNode, FieldTally } from './survey/field-node.ts'
 
 /** What happened to one value of the current record. */
 interface DecodedOutcome {
   readonly isDecoded: true
-  /** The value's field. */
+  /** The value's field. `node.isMasked` says whether the field was chosen for masking. */
   readonly node: FieldNode
   readonly before: string
   /** Undefined if the value was kept. */
@@ -15,7 +16,7 @@ interface DecodedOutcome {
   readonly type: LeafType | 'enum or boolean' | 'opaque' | 'schema id'
 }
 
-/** An ASCII value that was never decoded, given as a range of bytes. It was replaced if its field is masked, and kept otherwise. */
+/** An ASCII value that a fast path handled as raw bytes, without decoding. It was replaced if its field is masked, and otherwise kept. */
 interface AsciiOutcome {
   readonly isDecoded: false
   readonly node: FieldNode
@@ -33,7 +34,7 @@ export function countOutcome(outcome: MaskingOutcome, tally: FieldTally): void {
   else countAscii(outcome.node, tally)
 }
 
-/** A value is only kept without decoding if it doesn't look private, so it counts as checked. */
+/** Every kept value is checked for whether it looks private. The fast path keeps only values that don't, so the check is just counted. */
 function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
   if (isMasked) {
     tally.masked += 1
@@ -46,7 +47,7 @@ function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
 /** Matches the pseudonym of an email address, which must not make a kept value look private. */
 const emailPseudonymPattern = /[a-z]{15}@example\.invalid/g
 
-/** A kept value in which a copy was replaced counts as both masked and kept. */
+/** A value of an unmasked field in which a copy was replaced counts as both masked and kept. */
 function countDecoded({ node, before, after, type }: DecodedOutcome, tally: FieldTally): void {
   if (after !== undefined) tally.masked += 1
   const isFullyMasked = node.isMasked && (after !== undefined || hasOnlyPunctuation(before))

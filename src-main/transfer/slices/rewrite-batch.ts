@@ -1,3 +1,5 @@
+// Rewrites record batches for a slice, which is an extract of a cluster's topics: trims a batch to a range of offsets, drops the records
+// that a filter excludes, and replaces the keys, values, headers and timestamps that are masked.
 import {
   batchBaseOffset,
   batchCompression,
@@ -32,14 +34,17 @@ interface RecordChange {
   readonly headerValues?: readonly (Uint8Array | null)[]
 }
 
+/** The default for `moveTime`, the function that shifts every timestamp of a batch. */
 const sameTime = (timestampMs: number): number => timestampMs
 
+/** Decides about one record. `same` copies its bytes. A change, even an empty one, encodes it again with a new offset and time delta. */
 export type Rewrite = (record: BatchRecord) => 'same' | 'dropped' | RecordChange
 
 /**
  * Changes or drops records of a data batch. Other records keep their bytes, and all keep their offset. As after compaction,
  * the batch keeps its first and last offset, producer and codec, even if it becomes empty. Returns `batch` itself if nothing changed.
- * With `moveTime`, `rewrite` must never return 'same'. Throws CorruptRecords or CompressionError.
+ * If `moveTime` shifts the timestamps, every record must be encoded again, so `rewrite` must never return 'same'.
+ * Throws CorruptRecords or CompressionError.
  */
 export const rewriteBatch = (batch: Uint8Array, rewrite: Rewrite, codecs: BatchCodecs, moveTime = sameTime): Uint8Array =>
   rebuildBatch(batch, readBatchHeader(batch), rewrite, codecs, moveTime)
@@ -49,13 +54,17 @@ export function cutBatch(batch: Uint8Array, { from, to }: { readonly from: numbe
   const header = readBatchHeader(batch)
   const baseOffset = Math.max(from, header.baseOffset)
   const lastOffsetDelta = Math.min(to - 1, header.baseOffset + header.lastOffsetDelta) - baseOffset
-  if (lastOffsetDelta === header.lastOffsetDelta) return batch
+  const isEntirelyInRange = lastOffsetDelta === header.lastOffsetDelta
+  if (isEntirelyInRange) return batch
   const baseSequence = header.baseSequence < 0 ? -1 : sequenceAfter(header.baseSequence, baseOffset - header.baseOffset)
-  const inside: Rewrite = ({ offset }) => (offset >= from && offset < to ? {} : 'dropped')
-  return rebuildBatch(batch, { ...header, baseOffset, lastOffsetDelta, baseSequence }, inside, codecs)
+  const keepInRange: Rewrite = ({ offset }) => (offset >= from && offset < to ? {} : 'dropped')
+  return rebuildBatch(batch, { ...header, baseOffset, lastOffsetDelta, baseSequence }, keepInRange, codecs)
 }
 
-/** `header` may have a later base offset than `batch`, provided that `rewrite` never returns 'same'. */
+/**
+ * Builds a batch from the new `header` and the rewritten records of `batch`. If the header has a later base offset, the offset delta of
+ * every record changes, so `rewrite` must never return 'same'.
+ */
 function rebuildBatch(
   batch: Uint8Array,
   header: BatchHeader,
@@ -64,38 +73,42 @@ function rebuildBatch(
   moveTime = sameTime,
 ): Uint8Array {
   const baseTimestampMs = moveTime(header.baseTimestampMs)
-  const baseOffset = batchBaseOffset(batch, 0)
+  // These functions take the position of the batch in its buffer, which is always 0 here.
+  const originalBaseOffset = batchBaseOffset(batch, 0)
   const isAppendTime = batchIsLogAppendTime(batch, 0)
   const cursor = openRecords(batch, 0, codecs.compression)
   const kept = new RecordWriter(cursor)
-  let isChanged =
-    header.lastOffsetDelta !== batchLastOffsetDelta(batch, 0) || moveTime(header.maxTimestampMs) !== header.maxTimestampMs
+  const isTrimmed = header.lastOffsetDelta !== batchLastOffsetDelta(batch, 0)
+  let isChanged = isTrimmed || moveTime(header.maxTimestampMs) !== header.maxTimestampMs
   let maxTimestampMs = -1
   while (cursor.next()) {
     const timestampMs = isAppendTime ? header.maxTimestampMs : header.baseTimestampMs + cursor.timestampDelta
-    const offset = baseOffset + cursor.offsetDelta
+    const offset = originalBaseOffset + cursor.offsetDelta
     const outcome = rewrite({ offset, timestampMs, key: cursor.key(), value: cursor.value(), headers: headersOf(cursor) })
     isChanged ||= outcome !== 'same'
     if (outcome === 'dropped') continue
     if (outcome === 'same') kept.copy()
-    else
-      kept.change(offset - header.baseOffset, moveTime(header.baseTimestampMs + cursor.timestampDelta) - baseTimestampMs, outcome)
+    else {
+      const movedTimestampMs = moveTime(header.baseTimestampMs + cursor.timestampDelta)
+      kept.change(offset - header.baseOffset, movedTimestampMs - baseTimestampMs, outcome)
+    }
     maxTimestampMs = Math.max(maxTimestampMs, moveTime(timestampMs))
   }
   if (!isChanged) return batch
   if (kept.count === 0) maxTimestampMs = moveTime(header.maxTimestampMs)
-  return withRecords(batch, kept, { ...header, baseTimestampMs, maxTimestampMs }, codecs)
+  return finishBatch(batch, kept, { ...header, baseTimestampMs, maxTimestampMs }, codecs)
 }
 
 const compressionBits = 0x07
 
-function withRecords(batch: Uint8Array, records: RecordWriter, header: BatchHeader, codecs: BatchCodecs): Uint8Array {
+/** Compresses the records with the codec of the original `batch`, and writes the header and the CRC. */
+function finishBatch(batch: Uint8Array, records: RecordWriter, header: BatchHeader, codecs: BatchCodecs): Uint8Array {
   // Like Kafka's log cleaner, mark an empty batch as uncompressed: some clients would try to decompress zero bytes.
   const codec = records.count === 0 ? 'none' : (batchCompression(batch, 0) ?? 'none')
   const attributes = codec === 'none' ? header.attributes & ~compressionBits : header.attributes
-  const plain = records.toBatch()
-  const block = codec === 'none' ? undefined : codecs.compression.compress(codec, plain.subarray(batchHeaderBytes))
-  const bytes = block === undefined ? plain : Buffer.concat([plain.subarray(0, batchHeaderBytes), block])
+  const uncompressed = records.toBatch()
+  const compressed = codec === 'none' ? undefined : codecs.compression.compress(codec, uncompressed.subarray(batchHeaderBytes))
+  const bytes = compressed === undefined ? uncompressed : Buffer.concat([uncompressed.subarray(0, batchHeaderBytes), compressed])
   writeBatchHeader(bytes, 0, { ...header, attributes, sizeBytes: bytes.length, recordCount: records.count })
   stampCrc(bytes, 0, codecs.crc32c)
   return bytes
@@ -106,7 +119,7 @@ const noHeaders: readonly LogHeader[] = []
 export const headersOf = (cursor: RecordCursor): readonly LogHeader[] =>
   cursor.headerCount === 0 ? noHeaders : cursor.headers().map(({ key, value }) => ({ name: key, value }))
 
-/** Writes the cursor's current record into one buffer for the whole batch, after room for its header. */
+/** Collects the records of the new batch in a buffer that starts with room for the batch header. Each call adds the cursor's record. */
 class RecordWriter {
   count = 0
   readonly #cursor: RecordCursor
@@ -115,6 +128,7 @@ class RecordWriter {
 
   constructor(cursor: RecordCursor) {
     this.#cursor = cursor
+    // An eighth is added for records that become longer. `#append` enlarges the buffer if that is not enough.
     this.#bytes = Buffer.allocUnsafe(batchHeaderBytes + Math.ceil(cursor.bytes.length * 1.125)).fill(0, 0, batchHeaderBytes)
   }
 
@@ -127,13 +141,15 @@ class RecordWriter {
   change(offsetDelta: number, timestampDelta: number, change: RecordChange): void {
     const cursor = this.#cursor
     const { key = cursor.key(), value = cursor.value(), headerValues } = change
-    const headers = headerValues && changedHeaders(cursor, headerValues)
+    const headers = headerValues && encodeHeaders(cursor, headerValues)
     const headersBytes = headers?.length ?? cursor.end - cursor.headersAt
+    // A record starts with one byte of attributes and its two deltas. A *block* is a varint length (-1 for null) followed by the bytes.
     const frontBytes = 1 + varintBytes(timestampDelta) + varintBytes(offsetDelta)
     const bodyBytes = frontBytes + blockBytes(key) + blockBytes(value) + varintBytes(cursor.headerCount) + headersBytes
     let at = this.#append(varintBytes(bodyBytes) + bodyBytes)
     const bytes = this.#bytes
     at = writeVarint(bytes, at, bodyBytes)
+    // The attributes of a record are unused.
     bytes[at++] = 0
     at = writeVarint(bytes, at, timestampDelta)
     at = writeVarint(bytes, at, offsetDelta)
@@ -157,23 +173,27 @@ class RecordWriter {
   }
 }
 
-function changedHeaders(cursor: RecordCursor, values: readonly (Uint8Array | null)[]): Uint8Array {
+/** Encodes the headers of the cursor's record with their original names and the given values. */
+function encodeHeaders(cursor: RecordCursor, values: readonly (Uint8Array | null)[]): Uint8Array {
   if (values.length !== cursor.headerCount) throw new Error(`${values.length} values for ${cursor.headerCount} headers`)
-  const numbers = new VarintReader(cursor.bytes, cursor.headersAt, cursor.end)
+  const reader = new VarintReader(cursor.bytes, cursor.headersAt, cursor.end)
   const blocks: (Uint8Array | null)[] = []
   for (const value of values) {
-    blocks.push(takeBlock(numbers), value)
-    takeBlock(numbers)
+    const name = readBlock(reader)
+    blocks.push(name, value)
+    // Skips the original value.
+    readBlock(reader)
   }
   const bytes = Buffer.allocUnsafe(blocks.reduce((sum, block) => sum + blockBytes(block), 0))
-  blocks.reduce((at, block) => writeBlock(bytes, at, block), 0)
+  let at = 0
+  for (const block of blocks) at = writeBlock(bytes, at, block)
   return bytes
 }
 
-function takeBlock(numbers: VarintReader): Uint8Array | null {
-  const length = numbers.next()
+function readBlock(reader: VarintReader): Uint8Array | null {
+  const length = reader.next()
   if (length < 0) return null
-  if (numbers.at + length > numbers.limit) throw new CorruptRecords('header exceeds its record')
-  numbers.at += length
-  return numbers.bytes.subarray(numbers.at - length, numbers.at)
+  if (reader.at + length > reader.limit) throw new CorruptRecords('header exceeds its record')
+  reader.at += length
+  return reader.bytes.subarray(reader.at - length, reader.at)
 }

@@ -4,8 +4,9 @@ import { base64Of } from '../records/bytes-text.ts'
 const chunkBytes = 1_048_576
 
 /** Uploads a chosen or dropped file to the host that runs Brokerbench. Returns its path there. */
-export async function uploadFile(file: File, onProgress: (share: number) => void): Promise<string> {
+export async function uploadFile(file: File, onProgress: (fraction: number) => void): Promise<string> {
   let path = ''
+  // An empty file is sent as one empty chunk.
   for (let from = 0; from === 0 || from < file.size; from += chunkBytes) {
     const bytes = new Uint8Array(await file.slice(from, from + chunkBytes).arrayBuffer())
     path = await bridge.call('transfer.upload', { name: file.name, from, content: base64Of(bytes) })
@@ -38,16 +39,16 @@ function downloadBlob(name: string, blob: Blob): void {
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000)
 }
 
-/** Builds a safe file name from a group id, which may contain any character. */
-export const fileNameOf = (group: string, what: string, ending: string): string =>
-  `${group.replaceAll(/[^A-Za-z0-9._-]+/g, '-').slice(0, 80) || 'group'}-${what}.${ending}`
+/** Builds a safe file name, such as `billing-offsets.csv`, from a group id, which may contain any character. */
+export const fileNameOf = (group: string, suffix: string, extension: string): string =>
+  `${group.replaceAll(/[^A-Za-z0-9._-]+/g, '-').slice(0, 80) || 'group'}-${suffix}.${extension}`
 
-/** The paths are those of the app's computer. Only on Windows does an absolute path not start with a slash. */
-const separatorOf = (path: string): string => (path.startsWith('/') ? '/' : '\\')
+/** The app may run on another system than the browser, so the separator is inferred: an absolute path without a leading `/` is Windows'. */
+const inferSeparator = (path: string): string => (path.startsWith('/') ? '/' : '\\')
 
-/** A data directory that is the root of a drive already ends with a separator. */
+/** Returns the folder for exported files. A trailing separator, which the root of a drive has, is not doubled. */
 export const exportsFolderOf = (dataDirectory: string): string =>
-  `${dataDirectory.replace(/[\\/]$/, '')}${separatorOf(dataDirectory)}exports`
+  `${dataDirectory.replace(/[\\/]$/, '')}${inferSeparator(dataDirectory)}exports`
 
 export const isInExports = (path: string, dataDirectory: string): boolean =>
-  path.startsWith(`${exportsFolderOf(dataDirectory)}${separatorOf(dataDirectory)}`)
+  path.startsWith(`${exportsFolderOf(dataDirectory)}${inferSeparator(dataDirectory)}`)

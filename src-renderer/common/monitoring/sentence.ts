@@ -1,6 +1,6 @@
 import type { Tone } from '../../widgets/display/marks.tsx'
 
-/** A plain-language summary of the situation. It never claims more than the data shows. */
+/** A plain-language summary of a monitored state, such as why a group is lagging. It never claims more than the data shows. */
 export interface Sentence {
   readonly tone: Tone
   /** The cause. */
@@ -9,14 +9,14 @@ export interface Sentence {
   readonly rest: string
 }
 
-/** Returns a sentence if this cause applies. */
+/** A check for one possible cause. `facts` is the data to explain. It returns a sentence if this cause applies. */
 export type Cause<Facts> = (facts: Facts) => Sentence | undefined
 
 /** Unicode bidirectional controls. In a group's name they would reverse the rest of the sentence. */
 const bidiControls = /[\u202A-\u202E\u2066-\u2069]/g
 export const stripBidiControls = (text: string): string => text.replace(bidiControls, '')
 
-/** Returns the sentence of the first cause that applies. */
+/** Tries the causes in the order in which they are listed, and returns the sentence of the first that applies. */
 export function firstCause<Facts>(causes: Readonly<Record<string, Cause<Facts>>>, facts: Facts): Sentence | undefined {
   for (const cause of Object.values(causes)) {
     const sentence = cause(facts)
@@ -28,6 +28,7 @@ export function firstCause<Facts>(causes: Readonly<Record<string, Cause<Facts>>>
 
 /** Splits a text after its first sentence. */
 export function firstAndRest(text: string): Pick<Sentence, 'main' | 'rest'> {
+  // Finds the first space that follows a full stop, a question mark or an exclamation mark.
   const end = text.search(/(?<=[.?!]) /)
   return end < 0 ? { main: text, rest: '' } : { main: text.slice(0, end), rest: text.slice(end + 1) }
 }

@@ -45,6 +45,7 @@ const columns: readonly Column<GroupPartition>[] = [
     id: 'metadata',
     title: words.metadata,
     widthPx: 220,
+    // A narrow table drops this column first.
     spare: 1,
     mono: true,
     value: ({ metadata }) => metadata,
@@ -52,6 +53,7 @@ const columns: readonly Column<GroupPartition>[] = [
   },
 ]
 
+/** A share group has no offset metadata, and has a start offset instead of a committed one. */
 const shareColumns = columns
   .filter(({ id }) => id !== 'metadata')
   .map(column => (column.id === 'committed' ? { ...column, title: texts.partitions.startOffset } : column))

@@ -26,34 +26,35 @@ interface RecordActionsProps {
   readonly record: RecordId
   /** Undefined until this record is loaded. */
   readonly detail: RecordDetail | undefined
+  /** The decoders that the user has chosen for the key and the value. */
   readonly choices: DecoderChoices
 }
 
-/** Edit and resend, compare and copy. */
+/** The inspector's buttons for a record: edit and resend it, mark it for a comparison with another, open its history, and copy it. */
 export function RecordActions({ record, detail, choices }: RecordActionsProps) {
-  const { records } = useComparePair()
+  const { records: markedRecords } = useComparePair()
   const readOnlyReason = useReadOnlyReason(record.connection)
-  const damaged = detail?.damage === undefined ? undefined : words.damaged
-  const waiting = detail === undefined ? words.loading : damaged
-  const isMarked = records.some(known => isSameRecord(known, record))
+  const damagedReason = detail?.damage === undefined ? undefined : words.damaged
+  const unavailableReason = detail === undefined ? words.loading : damagedReason
+  const isMarked = markedRecords.some(marked => isSameRecord(marked, record))
   return (
     <div className={styles.actions}>
       <Button
-        disabledReason={waiting ?? readOnlyReason}
+        disabledReason={unavailableReason ?? readOnlyReason}
         onClick={() => detail !== undefined && void editAndResend(record, detail, choices)}
       >
         {words.resend}
       </Button>
       <Button isPressed={isMarked} title={isMarked ? words.markedHint : words.compareHint} onClick={() => markForCompare(record)}>
         <GitCompareArrows aria-hidden />
-        {records.length === 1 && !isMarked ? words.compareWithMarked : words.compare}
+        {markedRecords.length === 1 && !isMarked ? words.compareWithMarked : words.compare}
       </Button>
       <Grow />
       <IconButton tone="plain" label={commonTexts.recordHistory} onClick={() => openRecordHistory(record.connection, record)}>
         <History aria-hidden />
       </IconButton>
       <Menu align="end" entries={detail === undefined ? [] : recordCopyEntries(record, detail, choices)}>
-        <IconButton tone="plain" label={words.copy} disabledReason={waiting}>
+        <IconButton tone="plain" label={words.copy} disabledReason={unavailableReason}>
           <Copy aria-hidden />
         </IconButton>
       </Menu>
@@ -66,22 +67,25 @@ type BytesAsText = (bytes: Uint8Array) => string | Promise<string>
 /** The copy menu of a record. Keys and values are copied as they were written, not as they are formatted here. */
 function recordCopyEntries(record: RecordId, detail: RecordDetail, choices: DecoderChoices): MenuEntry[] {
   const { key, value } = detail
-  const copyEntry = (part: 'key' | 'value', shown: RecordDetail['value'], as: BytesAsText, what: string) => ({
-    label: what,
-    disabledReason: shown === null ? texts.copy.isNull(part) : undefined,
-    run: () => copyPart(record, part, as, what),
+  const copyEntry = (part: 'key' | 'value', content: RecordDetail['value'], toText: BytesAsText, label: string) => ({
+    label,
+    disabledReason: content === null ? texts.copy.isNull(part) : undefined,
+    run: () => copyPart(record, part, toText, label),
   })
-  const decoded = async (part: 'key' | 'value') =>
+  // `detail` has only the beginning of a long text, so that is loaded again in full.
+  const loadDecodedText = async (part: 'key' | 'value') =>
     detail[part]?.truncated === true ? await readPartText(record, part, choices[part]) : detail[part]?.text
-  const text = (part: 'key' | 'value') => async (bytes: Uint8Array) => exactText(bytes) ?? (await decoded(part)) ?? hexOf(bytes)
+  // Bytes that are not text are copied in decoded form, or else as hex.
+  const toBestText = (part: 'key' | 'value') => async (bytes: Uint8Array) =>
+    exactText(bytes) ?? (await loadDecodedText(part)) ?? hexOf(bytes)
   return [
-    copyEntry('value', value, text('value'), texts.copy.value),
+    copyEntry('value', value, toBestText('value'), texts.copy.value),
     {
       label: texts.copy.asShown,
       disabledReason: value === null || value.text === null ? texts.copy.notDecoded : undefined,
-      run: () => void copyResult(async () => (await decoded('value')) ?? '', texts.copy.asShown),
+      run: () => void copyResult(async () => (await loadDecodedText('value')) ?? '', texts.copy.asShown),
     },
-    copyEntry('key', key, text('key'), texts.copy.key),
+    copyEntry('key', key, toBestText('key'), texts.copy.key),
     {
       label: texts.copy.json,
       run: () => void copyResult(async () => recordAsJson(detail, await readRecordBytes(record, detail)), texts.copy.record),
@@ -102,12 +106,12 @@ export const copyHeader = (record: RecordId, header: number): void =>
     texts.copy.value,
   )
 
-const copyPart = (record: RecordId, part: PartName, as: BytesAsText, what: string): void =>
-  void copyResult(async () => await as(await readPart(record, part)), what)
+const copyPart = (record: RecordId, part: PartName, toText: BytesAsText, label: string): void =>
+  void copyResult(async () => await toText(await readPart(record, part)), label)
 
-async function copyResult(make: () => Promise<string>, what: string): Promise<void> {
+async function copyResult(loadText: () => Promise<string>, label: string): Promise<void> {
   try {
-    await copyText(await make(), texts.copy.copied(what))
+    await copyText(await loadText(), texts.copy.copied(label))
   } catch (error) {
     showFailure(texts.copy.failed, error)
   }

@@ -1,3 +1,4 @@
+// Builds the rows of names and values (`Fact`) with which the inspector describes a record, its batch and its clients.
 import type { BatchMetadata, DecodedPart, RecordDetail } from '../../../src-main/contract/views/records.ts'
 import { detectOddTime } from '../../../src-main/shared/time/record-time.ts'
 import { crcText } from '../../common/records/bytes-text.ts'
@@ -19,7 +20,7 @@ export interface Fact {
   readonly hint?: string
   /** The page that the value links to. */
   readonly route?: Route | undefined
-  /** The offset reset that is offered next to the value. */
+  /** Offers, next to the value, to reset a group's offset so that it replays or skips this record. */
   readonly reset?: RecordReset
 }
 
@@ -30,11 +31,11 @@ export function recordFacts(detail: RecordDetail, timeZone: string, connection: 
   return [
     { name: words.record, value: words.position(detail.topic, detail.partition, detail.offset) },
     timestampFact(words.written, detail.timestampMs, timeZone),
-    ...likelyTime(detail.timestampMs, timeZone),
+    ...likelyTimeFacts(detail.timestampMs, timeZone),
     { name: words.size, value: size.join(', '), hint: words.sizeHint },
     ...schemaFacts(words.keySchema, detail.key, connection),
     ...schemaFacts(words.valueSchema, detail.value, connection),
-    ...outcomeFacts(detail),
+    ...transactionFacts(detail),
     ...(batch.crcValid ? [] : [{ name: words.crc, value: words.crcWrong, tone: 'bad' } as const]),
   ]
 }
@@ -45,15 +46,18 @@ function schemaFacts(name: string, part: DecodedPart | null, connection: string)
   return [{ name, value: words.schema(schema.subject, schema.version), route: { kind: 'subject', connection, ...schema } }]
 }
 
+const noTimestamp = -1
+
 function timestampFact(name: string, timestampMs: number, timeZone: string): Fact {
+  // There is a `hint` only if the timestamp is missing, 0 or implausible.
   const { text, hint } = recordTime(timestampMs, timeZone)
   return hint === undefined
     ? { name, value: text, hint: words.sinceEpoch(timestampMs) }
-    : { name, value: text, hint, tone: timestampMs === -1 ? 'muted' : 'warn' }
+    : { name, value: text, hint, tone: timestampMs === noTimestamp ? 'muted' : 'warn' }
 }
 
 /** For a timestamp that is probably not in milliseconds, shows the time in the likely unit. */
-function likelyTime(timestampMs: number, timeZone: string): Fact[] {
+function likelyTimeFacts(timestampMs: number, timeZone: string): Fact[] {
   const likely = detectOddTime(timestampMs)?.likely
   return likely === undefined
     ? []
@@ -98,7 +102,8 @@ export function compressionText({ compression, uncompressedBytes, sizeBytes }: B
   return `${compression} ${(uncompressedBytes / sizeBytes).toFixed(1)}×`
 }
 
-function outcomeFacts({ transaction, control, batch }: RecordDetail): Fact[] {
+/** Shows the state of the record's transaction, if any. `control` is set if the record is itself a control record, such as a marker. */
+function transactionFacts({ transaction, control, batch }: RecordDetail): Fact[] {
   const name = words.transaction
   if (control !== null) return [{ name, value: words.marker(control), tone: 'muted' }]
   if (transaction === 'aborted') return [{ name, value: words.aborted, tone: 'bad' }]
@@ -108,11 +113,11 @@ function outcomeFacts({ transaction, control, batch }: RecordDetail): Fact[] {
 
 function measureRecord({ key, value, headers }: RecordDetail): number {
   const size = (part: DecodedPart | null) => part?.sizeBytes ?? 0
-  const names = headers.reduce((sum, header) => sum + new TextEncoder().encode(header.name).length + size(header.value), 0)
-  return size(key) + size(value) + names
+  const headerBytes = headers.reduce((sum, header) => sum + new TextEncoder().encode(header.name).length + size(header.value), 0)
+  return size(key) + size(value) + headerBytes
 }
 
-const namedMax = 3
+const listedGroupsMax = 3
 
 /** Lists the record's producer and which groups have committed past it, omitting what is unknown. */
 export function clientFacts(
@@ -121,23 +126,25 @@ export function clientFacts(
   connection: string,
 ): Fact[] {
   if (control !== null) return []
-  const { author, committedBy, notCommittedBy, incomplete } = clients
+  // `incomplete` is a sentence that says why the lists of groups may be incomplete.
+  const { author: producer, committedBy, notCommittedBy, incomplete } = clients
   const groupsFact = (name: string, hint: string, groups: readonly string[], kind: RecordResetKind): Fact[] => {
     const [group] = groups
     if (group === undefined) return []
-    const named = groups.slice(0, namedMax).map(it => applicationName({ name: it }))
+    const listedNames = groups.slice(0, listedGroupsMax).map(it => applicationName({ name: it }))
     const route = groups.length === 1 ? ({ kind: 'group', connection, group } as const) : undefined
     const reset = { kind, connection, topic, partition, offset, group: route?.group }
-    return [{ name, hint, value: texts.parties.groups(named, groups.length - named.length), route, reset }]
+    return [{ name, hint, value: texts.parties.groups(listedNames, groups.length - listedNames.length), route, reset }]
   }
-  const authorFact = ({ name, client }: NonNullable<typeof author>): Fact => ({
+  const producerFact = ({ name, client }: NonNullable<typeof producer>): Fact => ({
     name: texts.parties.by,
-    // Count offsets, not records: compaction removes records from a batch but keeps its offset range.
+    // The producer sent one record per offset: compaction removes records from a batch but keeps its offset range.
     value: texts.parties.author(name, batch.lastOffset - batch.baseOffset + 1),
+    // Links to the Requests page, filtered by this client.
     route: { kind: 'wire', connection, clients: [client] },
   })
   return [
-    ...(author === null ? [] : [authorFact(author)]),
+    ...(producer === null ? [] : [producerFact(producer)]),
     ...groupsFact(texts.parties.committedBy, texts.parties.committedHint, committedBy, 'replay'),
     ...groupsFact(texts.parties.notCommittedBy, texts.parties.notCommittedHint, notCommittedBy, 'skip'),
     ...(incomplete === undefined ? [] : [{ name: texts.parties.incomplete, value: incomplete, tone: 'muted' as const }]),

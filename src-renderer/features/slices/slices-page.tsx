@@ -13,34 +13,46 @@ import { texts } from './texts.ts'
 
 const words = texts.elsewhere
 
-/** Takes a slice of any cluster, and imports bundles into the local one. */
+/**
+ * The page for taking slices and opening bundles. A *slice* is a selection of a cluster's records, which is imported into the local
+ * cluster or saved as a file, a *bundle*. Opening a bundle imports it into the local cluster.
+ */
 export function SlicesPage({ connection }: { readonly connection: string }) {
-  const local = useLocalConnection()
-  const isLocal = local?.id === connection
-  const own = useConnection(connection)
-  const other = useConnections(state => state.connections.find(it => it.kind !== 'local'))
+  const localConnection = useLocalConnection()
+  const isLocal = localConnection?.id === connection
+  const currentConnection = useConnection(connection)
+  const firstOtherConnection = useConnections(state => state.connections.find(it => it.kind !== 'local'))
+  // The slice that is being taken, or the last one.
   const run = useSliceRun(state => state.run)
   const [form, setForm] = useState<SliceForm | null>(null)
   const [isOpeningBundle, setOpeningBundle] = useState(false)
-  const takeSlice = (source: string, topic = '') =>
-    setForm(newForm(source, topic === '' ? [] : [topic], local === undefined || local.id === source ? 'bundle' : 'local'))
+  const takeSlice = (source: string, topic = '') => {
+    const canImportLocally = localConnection !== undefined && localConnection.id !== source
+    setForm(newForm(source, topic === '' ? [] : [topic], canImportLocally ? 'local' : 'bundle'))
+  }
+  // The command palette and other pages can trigger these two actions.
   usePageAction({ kind: 'slices', connection }, 'take-slice', topic => takeSlice(connection, topic))
   usePageAction({ kind: 'slices', connection }, 'open-bundle', () => setOpeningBundle(true))
+  // On the local cluster's page, the user most likely wants a slice of another cluster.
+  const defaultSource = isLocal ? (firstOtherConnection?.id ?? connection) : connection
+  // The export of a snapshot is a run too, but is shown on the Snapshots page.
+  const showsRun = run !== null && routeOfRun(run).kind === 'slices' && (isLocal || run.pageConnection === connection)
   const actions = (
     <>
-      <Button tone="primary" onClick={() => takeSlice(isLocal ? (other?.id ?? connection) : connection)}>
+      <Button tone="primary" onClick={() => takeSlice(defaultSource)}>
         {words.action}
       </Button>
-      {local !== undefined && <Button onClick={() => setOpeningBundle(true)}>{words.openBundle}</Button>}
+      {localConnection !== undefined && <Button onClick={() => setOpeningBundle(true)}>{words.openBundle}</Button>}
     </>
   )
   return (
     <Page label="Slices and bundles">
       <Stack>
-        {run !== null && routeOfRun(run).kind === 'slices' && (isLocal || run.pageConnection === connection) && (
-          <SliceHead run={run} onChange={setForm} />
-        )}
-        <EmptyState title={words.title(isLocal || own === undefined ? 'a cluster' : own.name)} actions={actions}>
+        {showsRun && <SliceHead run={run} onChange={setForm} />}
+        <EmptyState
+          title={words.title(isLocal || currentConnection === undefined ? 'a cluster' : currentConnection.name)}
+          actions={actions}
+        >
           {words.text}
         </EmptyState>
       </Stack>

@@ -1,3 +1,6 @@
+// The body of a topic's Storage view, for one replica of a partition. `part` is the selection: a partition and, optionally, a segment
+// (by base offset), a batch (by its position in the segment) and a record (by its index in the batch). `onPart` changes the selection.
+// A *seek* shows how a broker uses its indexes to find an offset or a time.
 import { useEffect, useMemo, useState } from 'react'
 import type {
   BatchWindow,
@@ -64,13 +67,16 @@ export function PartitionFilesView(props: PartitionFilesProps) {
 
 type FilesProps = PartitionFilesProps & { readonly storage: PartitionStorage; readonly replica: Replica }
 
+/** Shows the content of the selected tab: `retention`, `files`, `map` or `seek`. */
 function Files(props: FilesProps) {
-  const { storage, replica, part, tab, to, partitionCount, onTab, onSeek, onPart } = props
+  const { storage, replica, part, tab, to: seekTarget, partitionCount, onTab, onSeek, onPart } = props
   const seek = useSeek(props)
   const { segments } = storage
-  const segment = (segments.find(({ baseOffset }) => baseOffset === part.segment) ?? segments.at(-1))?.baseOffset ?? 0
-  const shown = useSegment(replica, segment, part.batch ?? 0)
-  const isDamaged = shown.data?.window.batches.find(({ position }) => position === part.batch)?.header === null
+  const selectedOrLastSegment = segments.find(({ baseOffset }) => baseOffset === part.segment) ?? segments.at(-1)
+  const segment = selectedOrLastSegment?.baseOffset ?? 0
+  const segmentState = useSegment(replica, segment, part.batch ?? 0)
+  const selectedBatch = segmentState.data?.window.batches.find(({ position }) => position === part.batch)
+  const isDamaged = selectedBatch?.header === null
   const openBatch = (position: number) => {
     onPart({ ...toPartitionPart(part), segment, batch: position })
     onTab('map')
@@ -78,7 +84,7 @@ function Files(props: FilesProps) {
   if (tab === 'retention') return <ForecastView replica={replica} partitionCount={partitionCount} />
   if (tab === 'files')
     return (
-      <Loaded state={shown}>
+      <Loaded state={segmentState}>
         {files => <OtherFiles partition={storage} {...files} onOffset={offset => onSeek({ offset })} onBatch={openBatch} />}
       </Loaded>
     )
@@ -92,12 +98,12 @@ function Files(props: FilesProps) {
         <SelectedBatch {...props} isDamaged={isDamaged} />
       </>
     )
-  if (to === null) return <NoSeek {...props} />
+  if (seekTarget === null) return <SeekIntro {...props} />
   return (
     <Loaded state={seek}>
       {found => (
         <>
-          <SeekLadder replica={replica} storage={storage} to={to} found={found} onMap={() => onTab('map')} />
+          <SeekLadder replica={replica} storage={storage} to={seekTarget} found={found} onMap={() => onTab('map')} />
           {found.batch !== null && <SelectedBatch {...props} isDamaged={isDamaged} />}
         </>
       )}
@@ -107,9 +113,9 @@ function Files(props: FilesProps) {
 
 /** Runs the lookup while its tab is open, and selects the record found. The last result stays on the map after leaving the tab. */
 function useSeek({ replica, part, tab, to, onPart }: FilesProps): CallState<SeekExplanation> {
-  const [sought, setSought] = useState<SeekTarget | null>(null)
-  if (tab === 'seek' && to !== sought) setSought(to)
-  const state = useCall('storage.seek', sought === null ? null : { ...replica, to: sought })
+  const [activeTarget, setActiveTarget] = useState<SeekTarget | null>(null)
+  if (tab === 'seek' && to !== activeTarget) setActiveTarget(to)
+  const state = useCall('storage.seek', activeTarget === null ? null : { ...replica, to: activeTarget })
   const latest = useLatestValue({ part, onPart })
   const found = tab === 'seek' ? state.data : undefined
   useEffect(() => {
@@ -118,9 +124,10 @@ function useSeek({ replica, part, tab, to, onPart }: FilesProps): CallState<Seek
   return state
 }
 
-function NoSeek({ storage: { segments, checkpoints }, onSeek }: FilesProps) {
-  const first = checkpoints.logStart ?? segments[0]?.baseOffset ?? 0
-  const offset = Math.floor((first + (checkpoints.highWatermark ?? first)) / 2)
+/** Shown before the first seek. It offers the offset in the middle of the log as an example. */
+function SeekIntro({ storage: { segments, checkpoints }, onSeek }: FilesProps) {
+  const firstOffset = checkpoints.logStart ?? segments[0]?.baseOffset ?? 0
+  const offset = Math.floor((firstOffset + (checkpoints.highWatermark ?? firstOffset)) / 2)
   const example = (
     <Button tone="primary" onClick={() => onSeek({ offset })}>
       {texts.seek.example(offset)}
@@ -153,7 +160,7 @@ function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { read
   )
 }
 
-/** Returns the record that was found, or else its batch. */
+/** Returns the selection for the result of a seek: the record that was found, or else its batch. */
 function toFoundPart(part: StoragePart, { segment, batch, record }: SeekExplanation): StoragePart {
   return {
     ...toPartitionPart(part),
@@ -173,6 +180,7 @@ const ReplicaDetails = ({ storage: { directory, removed, checkpoints } }: { read
   </p>
 )
 
+/** Lists the replica's checkpointed offsets that are known, such as its log start offset and its high watermark. */
 function Checkpoints({ checkpoints }: { readonly checkpoints: PartitionCheckpoints }) {
   const { checkpoint: names, checkpointHints: hints } = texts.beside
   const known = (Object.keys(names) as (keyof PartitionCheckpoints)[]).filter(name => checkpoints[name] !== null)

@@ -28,6 +28,7 @@ export const Title = ({ children }: { readonly children: string }) => (
     {children}
   </h1>
 )
+/** A spacer that pushes the following items of a bar to its end. */
 export const Grow = () => <span className="grow" />
 export const Scroll = ({ children, style }: { readonly children: ReactNode; readonly style?: CSSProperties }) => (
   <div className={styles.scroll} style={style} tabIndex={-1}>
@@ -43,6 +44,7 @@ export const Stack = ({ children }: { readonly children: ReactNode }) => (
 
 interface TitledProps {
   readonly title: string
+  /** Shown beside the title, such as buttons. */
   readonly aside?: ReactNode
   readonly children: ReactNode
   readonly style?: CSSProperties

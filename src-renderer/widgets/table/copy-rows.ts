@@ -31,6 +31,7 @@ export function rowsAsText<Row>(rows: readonly Row[], columns: readonly Column<R
 }
 
 type Cell = string | number | null
+/** Escapes backslashes and pipes, and joins the lines into one. */
 const markdownCell = (cell: Cell) =>
   String(cell ?? '')
     .replaceAll('\\', '\\\\')
@@ -45,38 +46,38 @@ interface CopyTarget<Row> {
   /** All rows on the list, after filtering. */
   readonly rows: readonly Row[]
   readonly columns: readonly Column<Row>[]
-  /** Lists without a toolbar offer its copy commands in this menu. */
+  /** True if the list has no toolbar. The menu then also offers the commands that copy all rows. */
   readonly hasNoTools: boolean
 }
 
+/** The menu previews a cell's text, up to this length. */
 const hintChars = 32
 
 /** The copy commands in the context menu of every list. */
 export function copyEntries<Row>({ row, column, rows, columns, hasNoTools }: CopyTarget<Row>): MenuEntry[] {
-  const cell = column === undefined ? '' : textOf(column, row)
-  return [
-    ...(column === undefined || cell === ''
-      ? []
-      : [{ label: texts.table.copyCell, hint: truncate(cell), run: () => void copyText(cell, texts.table.cellCopied) }]),
-    { label: texts.table.copyRow, hint: 'JSON', run: () => void copyText(rowAsJson(row, columns), texts.table.rowCopied) },
-    ...(column === undefined
-      ? []
-      : [
-          {
-            label: texts.table.copyColumn,
-            hint: column.title,
-            run: () =>
-              void copyText(rows.map(it => textOf(column, it)).join('\n'), texts.table.cellsCopied(plural(rows.length, 'cell'))),
-          },
-        ]),
-    ...(hasNoTools ? copyFormats : []).map(format => ({
-      label: texts.table.copyAllAs(format),
-      run: () => void copyText(rowsAsText(rows, columns, format), texts.table.rowsCopied(plural(rows.length, 'row'), format)),
-    })),
-  ]
+  const cell = column === undefined ? '' : getCellText(column, row)
+  const entries: MenuEntry[] = []
+  if (cell !== '')
+    entries.push({ label: texts.table.copyCell, hint: truncate(cell), run: () => void copyText(cell, texts.table.cellCopied) })
+  const copyRow = () => void copyText(rowAsJson(row, columns), texts.table.rowCopied)
+  entries.push({ label: texts.table.copyRow, hint: 'JSON', run: copyRow })
+  if (column !== undefined)
+    entries.push({ label: texts.table.copyColumn, hint: column.title, run: () => copyColumn(column, rows) })
+  if (hasNoTools)
+    for (const format of copyFormats)
+      entries.push({ label: texts.table.copyAllAs(format), run: () => copyAllRows(rows, columns, format) })
+  return entries
 }
 
-const textOf = <Row>(column: Column<Row>, row: Row): string => String(column.value(row) ?? '')
+function copyColumn<Row>(column: Column<Row>, rows: readonly Row[]): void {
+  void copyText(rows.map(it => getCellText(column, it)).join('\n'), texts.table.cellsCopied(plural(rows.length, 'cell')))
+}
+
+function copyAllRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], format: CopyFormat): void {
+  void copyText(rowsAsText(rows, columns, format), texts.table.rowsCopied(plural(rows.length, 'row'), format))
+}
+
+const getCellText = <Row>(column: Column<Row>, row: Row): string => String(column.value(row) ?? '')
 const truncate = (text: string): string => (text.length > hintChars ? `${text.slice(0, hintChars)}…` : text)
 
 const rowAsJson = <Row>(row: Row, columns: readonly Column<Row>[]): string =>

@@ -6,9 +6,10 @@ import { addOffsetsToTxn } from '../../../kafka/protocol/messages/25-add-offsets
 import { fencedError } from '../fenced-error.ts'
 import { handler, type Handler } from '../handler.ts'
 
+/** Earlier versions do not know PRODUCER_FENCED, so `fencedError` sends them INVALID_PRODUCER_EPOCH instead. */
 const producerFencedSince = 2
 
-/** AddOffsetsToTxn v0-4: TXN-08. */
+/** AddOffsetsToTxn v0-4 (TXN-08): adds the group's partition of `__consumer_offsets` to the producer's transaction. */
 export function addOffsetsToTxnHandler(deps: {
   readonly transactions: Pick<TransactionCoordinator, 'addPartitions'>
   readonly groups: Pick<GroupCoordinator, 'partitionOf'>
@@ -24,6 +25,7 @@ export function addOffsetsToTxnHandler(deps: {
         : await deps.transactions.addPartitions({
             ...transaction,
             topics: [{ topic: '__consumer_offsets', partitions: [partition] }],
+            // This is the `transaction.version`. Producers that use version 2 do not send this request.
             clientVersion: 0,
           })
     return { throttleTimeMs: 0, errorCode: errorCode(fencedError(error, apiVersion, producerFencedSince)) }

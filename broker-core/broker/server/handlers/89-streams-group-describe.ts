@@ -12,7 +12,7 @@ import { handler, type Handler } from '../handler.ts'
 
 type GroupResponse = ResponseOf<typeof streamsGroupDescribe>['groups'][number]
 
-/** StreamsGroupDescribe v0-1: GRP-16. */
+/** StreamsGroupDescribe v0-1 (GRP-16): describes the state, topology, members and task assignments of streams groups (KIP-1071). */
 export function streamsGroupDescribeHandler(deps: {
   readonly groups: Pick<GroupCoordinator, 'describeStreamsGroup'>
 }): Handler<typeof streamsGroupDescribe> {
@@ -20,17 +20,23 @@ export function streamsGroupDescribeHandler(deps: {
     const authorizedOperations = request.includeAuthorizedOperations ? groupOperations : operationsNotRequested
     const describe = async (groupId: string): Promise<GroupResponse> => {
       const group = groupId === '' ? 'INVALID_GROUP_ID' : await deps.groups.describeStreamsGroup(groupId)
+      // A string is the name of an error.
       if (typeof group === 'string') return undescribedStreamsGroup(groupId, group)
       if (group === undefined) {
         const errorMessage = `Group ${groupId} does not exist or is not a streams group.`
         return { ...undescribedStreamsGroup(groupId, 'GROUP_ID_NOT_FOUND'), errorMessage }
       }
-      return { ...toWire(group), authorizedOperations, ...(request.includeTopologyDescription ? readDescription(group) : {}) }
+      return {
+        ...toGroupResponse(group),
+        authorizedOperations,
+        ...(request.includeTopologyDescription ? readDescription(group) : {}),
+      }
     }
     return { throttleTimeMs: 0, groups: await Promise.all(request.groupIds.map(describe)) }
   })
 }
 
+/** The response entry of a group, with only its id and an error code. All other fields are empty. */
 export const undescribedStreamsGroup = (groupId: string, error: KafkaErrorName): GroupResponse => ({
   groupId,
   errorCode: errorCode(error),
@@ -46,9 +52,9 @@ export const undescribedStreamsGroup = (groupId: string, error: KafkaErrorName):
   assignorName: null,
 })
 
-function toWire(group: StreamsGroup): GroupResponse {
+function toGroupResponse(group: StreamsGroup): GroupResponse {
   const { topology, resolved } = group
-  // Until the group is ready, its internal topics have only the partition counts that the application declared.
+  // `resolved` is the topology with the partition counts of all its topics. Until it is ready, the application's own version is sent.
   const isReady = resolved !== undefined && resolved.problem === undefined
   const subtopologies = isReady ? [...resolved.subtopologies.values()] : (topology?.subtopologies ?? [])
   return {
@@ -68,6 +74,7 @@ function toWire(group: StreamsGroup): GroupResponse {
   }
 }
 
+/** Decodes the description of the topology (its sources, processors and sinks), if the group has stored one. */
 function readDescription({ description }: StreamsGroup): Partial<GroupResponse> {
   if (description === undefined) return { topologyDescriptionStatus: descriptionStatus.notStored }
   const topologyDescription = decodeDescription(description) ?? null

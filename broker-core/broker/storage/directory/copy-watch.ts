@@ -1,28 +1,32 @@
-/** REPL-18: shared state of a log and the copy that is being made of it. */
+/**
+ * When a replica moves to another log directory of its broker, its log is copied to a *future log* there (REPL-18). This class belongs to
+ * the original log. It knows whether such a copy is being made, and remembers the truncations that the copy still has to repeat.
+ */
 export class CopyWatch {
-  #target: { readonly isClosed: boolean } | undefined
-  #files: { readonly failure: unknown } | undefined
+  #futureLog: { readonly isClosed: boolean } | undefined
+  #targetFiles: { readonly failure: unknown } | undefined
   #lowestTruncation: number | undefined
 
-  /** `files` belong to the directory in which the copy is made. */
-  begin(target: { readonly isClosed: boolean }, files: { readonly failure: unknown }): void {
-    this.#target = target
-    this.#files = files
+  /** Starts to track a copy. `targetFiles` are the files of the future log's directory. Their `failure` is set once that goes offline. */
+  begin(futureLog: { readonly isClosed: boolean }, targetFiles: { readonly failure: unknown }): void {
+    this.#futureLog = futureLog
+    this.#targetFiles = targetFiles
     this.#lowestTruncation = undefined
   }
 
-  /** False when the target was given up, became the log itself, or went offline. */
+  /** False once the future log is closed, because the move was cancelled or has finished, and once its directory is offline. */
   get isUnderWay(): boolean {
-    return this.#target !== undefined && !this.#target.isClosed && this.#files?.failure === undefined
+    return this.#futureLog !== undefined && !this.#futureLog.isClosed && this.#targetFiles?.failure === undefined
   }
 
+  /** Notes that the original log has been truncated to `offset`. */
   truncated(offset: number): void {
     this.#lowestTruncation = Math.min(this.#lowestTruncation ?? offset, offset)
   }
 
-  /** If the log was truncated since `follow` last succeeded, calls it with the lowest offset. */
-  followTruncation(follow: (offset: number) => void): void {
-    if (this.#lowestTruncation !== undefined) follow(this.#lowestTruncation)
+  /** If the log was truncated, calls `truncateCopy` with the lowest offset. The truncation is then forgotten, unless that call throws. */
+  followTruncation(truncateCopy: (offset: number) => void): void {
+    if (this.#lowestTruncation !== undefined) truncateCopy(this.#lowestTruncation)
     this.#lowestTruncation = undefined
   }
 }

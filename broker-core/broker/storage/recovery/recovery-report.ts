@@ -1,11 +1,12 @@
 import type { Clock } from '../../../kafka/env/clock.ts'
 import type { RecoveryProgress } from '../directory/log-directory-port.ts'
 
-/** Recovery works in blocks of milliseconds, but people only need a few figures a second. */
+/** Recovery makes progress every few milliseconds, but a progress display needs only a few updates a second. */
 const reportEveryMs = 250
 
 export interface PartitionToScan {
   readonly partition: string
+  /** How many bytes of its log have to be scanned. */
   readonly bytes: number
 }
 
@@ -13,7 +14,7 @@ export interface PartitionToScan {
 export class RecoveryReport {
   readonly #directory: string
   readonly #clock: Clock
-  readonly #tell: (progress: RecoveryProgress) => void
+  readonly #onProgress: (progress: RecoveryProgress) => void
   readonly #totalBytes: number
   /** Bytes of the partitions that are finished. */
   #finishedBytes = 0
@@ -27,26 +28,27 @@ export class RecoveryReport {
   ) {
     this.#directory = directory
     this.#clock = clock
-    this.#tell = report
-    this.#totalBytes = toScan.reduce((sum, one) => sum + one.bytes, 0)
+    this.#onProgress = report
+    this.#totalBytes = toScan.reduce((sum, it) => sum + it.bytes, 0)
   }
 
-  /** `bytes` of the present partition have been checked so far. */
+  /** Records that `doneBytes` of the current partition have been scanned so far. */
   scanned({ partition, bytes }: PartitionToScan, doneBytes: number): void {
-    this.#say(partition, this.#finishedBytes + Math.min(doneBytes, bytes))
+    this.#reportIfDue(partition, this.#finishedBytes + Math.min(doneBytes, bytes))
   }
 
-  /** Removed bytes count as finished, because they are never read again. */
+  /** Counts all bytes of the partition as done, including any that recovery has truncated instead of scanning them. */
   finished({ partition, bytes }: PartitionToScan): void {
     this.#finishedBytes += bytes
-    this.#say(partition, this.#finishedBytes)
+    this.#reportIfDue(partition, this.#finishedBytes)
   }
 
-  #say(partition: string, doneBytes: number): void {
+  #reportIfDue(partition: string, doneBytes: number): void {
     if (this.#totalBytes === 0) return
     const nowMs = this.#clock.monotonicMs()
+    // The completion is always reported.
     if (nowMs - this.#reportedMs < reportEveryMs && doneBytes < this.#totalBytes) return
     this.#reportedMs = nowMs
-    this.#tell({ directory: this.#directory, doneBytes, totalBytes: this.#totalBytes, partition })
+    this.#onProgress({ directory: this.#directory, doneBytes, totalBytes: this.#totalBytes, partition })
   }
 }

@@ -5,6 +5,7 @@
  */
 const twoTo32 = 4294967296
 
+/** Shifting the first byte to the top and back again extends its sign. */
 export const getInt16 = (bytes: Uint8Array, at: number): number => ((bytes[at]! << 24) >> 16) | bytes[at + 1]!
 
 export const getInt32 = (bytes: Uint8Array, at: number): number =>
@@ -28,6 +29,6 @@ export function setInt32(bytes: Uint8Array, at: number, value: number): void {
 
 export function setInt64(bytes: Uint8Array, at: number, value: number): void {
   setInt32(bytes, at, Math.floor(value / twoTo32))
+  // `value | 0` gives the low 32 bits, even of a larger or a negative number.
   setInt32(bytes, at + 4, value | 0)
-  // `value | 0` is the value modulo 2^32 also beyond 32 bits and for negative numbers (ECMAScript ToInt32).
 }

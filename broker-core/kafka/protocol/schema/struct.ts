@@ -1,6 +1,7 @@
 // Defines the structs of Kafka's protocol. `struct({ id: int32, name: field(string, { since: 2 }) })` returns a codec, which describes the
-// struct in all versions. `codec.layout(wire)` returns the functions that read and write one version. They are generated code where
-// possible (compiled-struct.ts), and otherwise a loop over the fields. Ids such as WIRE-04 refer to docs/rules.
+// struct in all versions. `codec.layout(wire)` returns a *layout*: the functions that read and write one version. `wire` has that version,
+// and says whether it is flexible (KIP-482). The functions are generated code where possible (compiled-struct.ts), and otherwise
+// *interpreted*: a loop over the fields.
 
 import type { Reader } from '../../base/bytes/reader.ts'
 import { FieldNotInVersion, WireFormatError } from '../../base/bytes/wire-format-error.ts'
@@ -157,6 +158,7 @@ function structLayout(versionFields: VersionFields, zero: Value, wire: Wire): La
     sizeBytesMin,
     read,
     write,
+    // The request viewer uses `parts` to show the bytes of each field.
     parts: { plain: versionFields.plain, tagged: versionFields.flexible ? versionFields.tagged : undefined },
   }
 }
@@ -198,6 +200,7 @@ function createInterpretedAccessors(versionFields: VersionFields, zero: Value): 
 function nullableStructLayout(layout: Layout<Value>): Layout<Value | null> {
   return {
     sizeBytesMin: 1,
+    // The layout of what follows the marker, for code that inspects layouts.
     unlessNull: layout,
     read: from => (from.int8() < 0 ? null : layout.read(from)),
     write: (to, value) => {

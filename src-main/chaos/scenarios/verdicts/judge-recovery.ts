@@ -21,20 +21,21 @@ import {
   type ScenarioLag,
 } from './verdict.ts'
 
-/** Until a group's commit interval is known, allow for twice that of Kafka Streams. */
+/** Assumed until a group's commit interval is known. It is twice the default interval of Kafka Streams. */
 export const slowCommitMs = 60_000
 /** How long to wait for a last lag measurement. */
 const measureTimeoutMs = 10_000
 
-/** The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. */
+/** The lag has to stay below its limit until the end. One low sample is not enough: a group that has just become stuck has no lag yet. */
 export function judgeGroupRecovery(expectation: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
   const { group, under: lagLimit } = expectation
   const { endMs, nowMs } = evidence
   const faultsEndMs = lastFaultEndMs(evidence)
   const deadlineMs = findRecoveryDeadline(expectation, evidence)
+  // A `waiting` verdict is provisional: the expectation is judged again later.
   const waitUntilDeadline = (sentence: string) => (nowMs < deadlineMs ? waiting(sentence) : inconclusive(sentence))
 
-  const commits = keepOfGroup(evidence.history.commits, group)
+  const commits = filterByGroup(evidence.history.commits, group)
   const lagSamples = evidence.lags.get(group) ?? []
   const lastSample = lagSamples.at(-1)
   if (lastSample === undefined || commits.length === 0) return waitUntilDeadline(`${group} has committed no offset in this run.`)
@@ -55,20 +56,20 @@ export function judgeGroupRecovery(expectation: ExpectationOf<'group'>, evidence
   return judgeRecoveryTime(expectation, { lagSamples, lastHighSample, firstRecoveredSample, faultsEndMs, deadlineMs })
 }
 
-const keepOfGroup = (events: readonly ClientEvent[], group: string): ClientEvent[] =>
+const filterByGroup = (events: readonly ClientEvent[], group: string): ClientEvent[] =>
   events.filter(it => it.group === nameHash(group))
 
 /** The deadline is `withinMs` after the last fault, plus the delays that even a correct application has. */
 function findRecoveryDeadline({ group, withinMs }: ExpectationOf<'group'>, evidence: Evidence): number {
   const faultsEndMs = lastFaultEndMs(evidence)
-  const transactionWaitMs = findTransactionWait(keepOfGroup(evidence.history.commitRequests, group), faultsEndMs)
+  const transactionWaitMs = findTransactionWait(filterByGroup(evidence.history.commitRequests, group), faultsEndMs)
   return faultsEndMs + withinMs + findCommitDelay(group, evidence) + transactionWaitMs
 }
 
 /** Lag is measured by committed offsets, so a group that may still commit gets one more commit interval. */
 function findCommitDelay(group: string, { history, isApplicationGone }: Evidence): number {
-  const commits = keepOfGroup(history.commits, group)
-  const hasMembers = keepOfGroup(history.assignments, group).length > 0
+  const commits = filterByGroup(history.commits, group)
+  const hasMembers = filterByGroup(history.assignments, group).length > 0
   const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
   return mayCommit ? findCommitInterval(commits) : 0
 }
@@ -91,6 +92,7 @@ const transactionTimeoutMs = 70_000
  */
 function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs: number): number {
   const transactionalRequests = commitRequests.filter(isTransactional)
+  // A request has no `end` if no later request was seen to end its transaction.
   const openProducerIds = transactionalRequests
     .filter(it => it.end === undefined && it.atMs < faultsEndMs)
     .map(it => producerIdOf(it.producer))
@@ -136,6 +138,7 @@ export function judgeWritable(
   { withinMs, topics }: Omit<ExpectationOf<'writable'>, 'kind'>,
   evidence: Evidence,
 ): ScenarioVerdict {
+  // With acks=0, a record is never acknowledged.
   const attempts = evidence.history.produced.filter(it => it.acks !== 0)
   const byPartition = groupedBy(attempts, partitionKey)
   const pauses = evidence.logs.flatMap(log => {

@@ -1,3 +1,5 @@
+// `kafka-client-metrics.sh`: manages the subscriptions that tell clients which metrics to push to the brokers (KIP-714). Each subscription
+// is a config resource. `context.given` has the values of the options.
 import { randomBytes } from 'node:crypto'
 import { alterConfigs, type ConfigChange, describeConfigs } from '../../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -21,7 +23,8 @@ const options = {
 type Context = CommandContext<typeof options>
 
 const actions = { list, describe, alter, delete: remove }
-const settings = { interval: 'interval.ms', match: 'match', metrics: 'metrics' } as const
+/** The config that each option sets. */
+const configNames = { interval: 'interval.ms', match: 'match', metrics: 'metrics' } as const
 
 export const clientMetrics = command({
   summary: 'Configures which metrics clients send to the brokers.',
@@ -38,7 +41,8 @@ async function list(context: Context): Promise<void> {
   await context.io.write(context.given.json ? `${JSON.stringify(names, null, 2)}\n` : `${names.join('\n')}\n`)
 }
 
-const valuesOf = async (client: KafkaClient, name: string) => {
+/** Returns the configs of a subscription, sorted by name. */
+const fetchConfigs = async (client: KafkaClient, name: string) => {
   const [described] = await describeConfigs(client, [{ type: 'clientMetrics', name }])
   return [...(described?.configs ?? [])].sort((a, b) => (a.name < b.name ? -1 : 1))
 }
@@ -47,39 +51,40 @@ async function describe(context: Context): Promise<void> {
   const { given, io } = context
   const client = await context.connect()
   const names = given.name === undefined ? await clientMetricsNames(client) : [given.name]
-  const all = await Promise.all(names.map(async name => ({ name, values: await valuesOf(client, name) })))
+  const subscriptions = await Promise.all(names.map(async name => ({ name, values: await fetchConfigs(client, name) })))
   if (given.json) {
-    const rows = all.map(({ name, values }) => ({ name, ...Object.fromEntries(values.map(it => [it.name, it.value])) }))
+    const rows = subscriptions.map(({ name, values }) => ({ name, ...Object.fromEntries(values.map(it => [it.name, it.value])) }))
     return io.write(`${JSON.stringify(rows, null, 2)}\n`)
   }
-  const parts = all.map(
+  const sections = subscriptions.map(
     ({ name, values }) => `Client metrics configs for ${name} are:\n${values.map(it => `  ${it.name}=${it.value}\n`).join('')}`,
   )
-  await io.write(parts.join(''))
+  await io.write(sections.join(''))
 }
 
 async function alter(context: Context): Promise<void> {
   const { given, io } = context
   const name = given.name ?? (given['generate-name'] ? randomBytes(16).toString('base64url') : undefined)
   if (name === undefined) throw new UsageFailure('One of --name or --generate-name must be specified with --alter.')
-  const changes = (Object.keys(settings) as (keyof typeof settings)[]).flatMap((option): ConfigChange[] => {
+  const changes = (Object.keys(configNames) as (keyof typeof configNames)[]).flatMap((option): ConfigChange[] => {
     const value = given[option]
     if (value === undefined) return []
     return [
       value === ''
-        ? { name: settings[option], operation: 'remove', value: null }
-        : { name: settings[option], operation: 'set', value },
+        ? { name: configNames[option], operation: 'remove', value: null }
+        : { name: configNames[option], operation: 'set', value },
     ]
   })
   expectDone(await alterConfigs(await context.connect(), { type: 'clientMetrics', name }, changes))
   await io.write(`Altered client metrics config for ${name}.\n`)
 }
 
+/** A subscription is deleted by removing all of its configs. */
 async function remove(context: Context): Promise<void> {
   const { name } = context.given
   if (name === undefined) throw new UsageFailure('A client metrics resource must be specified with --delete: give --name')
   const client = await context.connect()
-  const changes = (await valuesOf(client, name)).map(it => ({ name: it.name, operation: 'remove' as const, value: null }))
+  const changes = (await fetchConfigs(client, name)).map(it => ({ name: it.name, operation: 'remove' as const, value: null }))
   if (changes.length > 0) expectDone(await alterConfigs(client, { type: 'clientMetrics', name }, changes))
   await context.io.write(`Deleted client metrics config for ${name}.\n`)
 }

@@ -38,7 +38,7 @@ export const lag = command({
   async run(context) {
     const { given: options, io } = context
     const client = await context.connect()
-    // The running app only adds explanations, which the JSON output does not have.
+    // If the Brokerbench app is running this cluster, it can improve the explanations. The JSON output has none, so it does without.
     const runningApp = options.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
     const diagnoses = new GroupDiagnoses(client, runningApp)
     // Groups that the user has named each get their own line.
@@ -84,6 +84,7 @@ async function fetchRows(
   isFirstRefresh: boolean,
 ): Promise<TopicLag[]> {
   const listsAll = requestedGroups.length === 0
+  // Streams groups are listed together with the consumer groups.
   const groups = listsAll ? await listConsumerGroups(client, ['streams']) : requestedGroups
   const deniedGroups: string[] = []
   const rows: (readonly TopicLag[])[] = []
@@ -101,6 +102,7 @@ async function fetchRows(
     }
   if (deniedGroups.length > 0 && isFirstRefresh)
     io.printError(`not shown, because this user may not describe them: ${deniedGroups.sort().join(', ')}`)
+  // `refresh(null)` loads the metadata of all topics. It shows which partitions of `__consumer_offsets` have no leader.
   const offlineCoordinators = listsAll ? findOfflineCoordinators(await client.refresh(null)) : []
   for (const [brokerId, state] of offlineCoordinators)
     io.printError(`not shown: the groups of broker ${brokerId}, which ${state}`)
@@ -178,8 +180,8 @@ const indexTopicLags = ({ topicLags }: GroupDiagnosis): ReadonlyMap<string, Lag>
 const classifyVerdict = ({ finding, main }: Verdict): string => finding?.id ?? main.replaceAll(/\d[\d,.]*/g, '#')
 
 /**
- * Returns one line per group. Of the groups with the same kind of explanation, only the `similarMax` with the highest lag get their own line.
- * If several remain, they share one, such as "billing and 4 similar groups".
+ * Returns one line per group. Of the groups with the same kind of explanation, only the `similarMax` with the highest lag get their own
+ * line. If several remain, they share one, such as "billing and 4 similar groups".
  */
 function formatReasons(diagnoses: ReadonlyMap<string, GroupDiagnosis>, similarMax: number): string[] {
   const explanations = [...diagnoses].map(([group, { verdict, lag }]) => ({ group, verdict, records: knownRecords(lag) ?? 0 }))

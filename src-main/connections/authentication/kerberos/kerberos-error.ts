@@ -15,17 +15,20 @@ export class KerberosError extends Error {
   override readonly name = 'KerberosError'
   readonly problem: KerberosProblem | undefined
 
-  /** `codes` are the library's status codes, most specific first. Programs have only their message. */
+  /** `codes` are the library's status codes, most specific first. A program such as kinit reports only a message. */
   constructor(message: string, codes: readonly number[] = []) {
     super(message)
+    // `>>> 0` makes a code unsigned, as it is in `signatures`.
     const byCode = codes.map(code => signatures.find(it => it.codes.includes(code >>> 0))).find(it => it !== undefined)
     this.problem = (byCode ?? signatures.find(it => it.text.test(message)))?.problem
   }
 }
 
-/** The codes of krb5_err.et. The first 128 are the protocol's (RFC 4120, section 7.5.9). */
+/** Returns the status code of the error with this index in krb5_err.et. The first 128 are the protocol's (RFC 4120, section 7.5.9). */
 const krb5 = (index: number): number => (-1_765_328_384 + index) >>> 0
+/** Major status codes of GSS-API (RFC 2744). */
 export const gssStatus = { noCredentials: 7 << 16, credentialsExpired: 11 << 16 }
+/** Status codes of Windows' SSPI. */
 const sspi = {
   targetUnknown: 0x8009_0303,
   noCredentials: 0x8009_030e,
@@ -34,6 +37,7 @@ const sspi = {
   timeSkew: 0x8009_0324,
 }
 
+/** How each problem is recognized: by one of its status codes, or else by its message. The first entry that matches wins. */
 const signatures: readonly { readonly problem: KerberosProblem; readonly codes: readonly number[]; readonly text: RegExp }[] = [
   { problem: 'clock-skew', codes: [krb5(33), krb5(37), krb5(148), sspi.timeSkew], text: /clock skew|time skew|not yet valid/i },
   {

@@ -1,3 +1,4 @@
+// Parses the JSON of an Avro schema into a tree of `AvroType`s, and validates it as strictly as the caller's `AvroRules` demand.
 import { bytesLogical, numberLogical } from './avro-logical.ts'
 import {
   namespaceOf,
@@ -20,18 +21,27 @@ import { parseWithBigInts } from '../../json/exact-json.ts'
 /** Types by full name. A schema can use all of them, and adds its own. */
 export type AvroNames = Map<string, AvroNamed>
 
+/**
+ * How strictly a schema is validated. Decoding accepts any schema that can be interpreted (`none`). Registered schemas may break rules
+ * that older parsers did not enforce (`old`). New schemas must follow every rule (`new`).
+ */
+type AvroRules = 'none' | 'old' | 'new'
+
 /** Deeper schemas are rejected, to avoid a stack overflow. */
 const schemaDepthMax = 200
 
+/** Matches a JSON string, a line comment or a block comment. Strings are matched so that a `//` inside of one is left alone. */
+const stringOrComment = /"(?:[^"\\\n]|\\.)*"|\/\/[^\n\r]*|\/\*[^]*?\*\//g
+
 /** Parses the JSON of a schema. Like Avro's own parser, it allows comments. Throws SyntaxError. */
 export function parseSchemaJson(text: string): unknown {
-  const characters = text.replace(/^\ufeff/, '')
+  const withoutBom = text.replace(/^\ufeff/, '')
   try {
-    return parseWithBigInts(characters)
+    return parseWithBigInts(withoutBom)
   } catch (error) {
-    const bare = characters.replace(/"(?:[^"\\\n]|\\.)*"|\/\/[^\n\r]*|\/\*[^]*?\*\//g, part => (part[0] === '/' ? ' ' : part))
-    if (bare === characters) throw error
-    return parseWithBigInts(bare)
+    const withoutComments = withoutBom.replace(stringOrComment, part => (part[0] === '/' ? ' ' : part))
+    if (withoutComments === withoutBom) throw error
+    return parseWithBigInts(withoutComments)
   }
 }
 
@@ -52,77 +62,90 @@ interface Scope {
 }
 
 /** Throws an Error that explains what is wrong. */
-export const parseAvro = (schema: unknown, scope: Omit<Scope, 'depth'>): AvroType => typeOf(schema, { ...scope, depth: 0 })
+export const parseAvro = (schema: unknown, scope: Omit<Scope, 'depth'>): AvroType => parseType(schema, { ...scope, depth: 0 })
 
-function typeOf(schema: unknown, outer: Scope): AvroType {
+function parseType(schema: unknown, outer: Scope): AvroType {
   const scope = { ...outer, depth: outer.depth + 1 }
   if (scope.depth > schemaDepthMax) throw new Error(`it is nested more than ${schemaDepthMax} levels deep`)
-  if (typeof schema === 'string') return primitiveOf(schema, {}) ?? namedType(schema, scope)
-  if (Array.isArray(schema)) return unionOf(schema, scope)
+  if (typeof schema === 'string') return parsePrimitive(schema, {}) ?? resolveName(schema, scope)
+  if (Array.isArray(schema)) return parseUnion(schema, scope)
   if (typeof schema !== 'object' || schema === null) throw new Error(`${JSON.stringify(schema) ?? 'nothing'} is not a type`)
   const members = schema as AvroAttributes
   const { type } = members
   if (type === undefined) throw new Error('a type has no "type"')
-  if (typeof type === 'string') return primitiveOf(type, members) ?? complexTypeOf(type, members, scope) ?? namedType(type, scope)
+  if (typeof type === 'string')
+    return parsePrimitive(type, members) ?? parseComplexType(type, members, scope) ?? resolveName(type, scope)
   if (scope.rules === 'new') throw new Error(`"type" must be a name, but is ${JSON.stringify(type).slice(0, 100)}`)
-  return typeOf(type, scope)
+  // Older schemas may nest a whole type there, as in `{ "type": { "type": "string" } }`.
+  return parseType(type, scope)
 }
 
 const typeAttributes = new Set('type name namespace doc aliases fields symbols size items values'.split(' '))
 const enumAttributes = new Set([...typeAttributes, 'default'])
 const fieldAttributes = new Set('name type doc default order aliases'.split(' '))
 
-const otherThan = (known: ReadonlySet<string>, members: AvroAttributes): AvroAttributes =>
+/** Returns the members that Avro itself does not define here, such as `logicalType` or those of an application. */
+const omitKnown = (known: ReadonlySet<string>, members: AvroAttributes): AvroAttributes =>
   Object.fromEntries(Object.entries(members).filter(([name]) => !known.has(name)))
 
-function primitiveOf(kind: string, members: AvroAttributes): AvroPrimitive | undefined {
+function parsePrimitive(kind: string, members: AvroAttributes): AvroPrimitive | undefined {
   switch (kind) {
     case 'null':
     case 'boolean':
     case 'float':
     case 'double':
     case 'string':
-      return { kind, attributes: otherThan(typeAttributes, members) }
+      return { kind, attributes: omitKnown(typeAttributes, members) }
     case 'int':
     case 'long':
-      return { kind, attributes: otherThan(typeAttributes, members), logical: numberLogical(kind, members) }
+      return { kind, attributes: omitKnown(typeAttributes, members), logical: numberLogical(kind, members) }
     case 'bytes':
-      return { kind, attributes: otherThan(typeAttributes, members), logical: bytesLogical(undefined, members) }
+      return { kind, attributes: omitKnown(typeAttributes, members), logical: bytesLogical(undefined, members) }
     default:
       return undefined
   }
 }
 
-function complexTypeOf(kind: string, members: AvroAttributes, scope: Scope): AvroType | undefined {
+function parseComplexType(kind: string, members: AvroAttributes, scope: Scope): AvroType | undefined {
   switch (kind) {
     case 'array':
-      return { kind, items: typeOf(required(members, 'items', kind), scope), attributes: otherThan(typeAttributes, members) }
+      return {
+        kind,
+        items: parseType(requireMember(members, 'items', kind), scope),
+        attributes: omitKnown(typeAttributes, members),
+      }
     case 'map':
-      return { kind, values: typeOf(required(members, 'values', kind), scope), attributes: otherThan(typeAttributes, members) }
+      return {
+        kind,
+        values: parseType(requireMember(members, 'values', kind), scope),
+        attributes: omitKnown(typeAttributes, members),
+      }
     case 'record':
     case 'error':
-      return recordOf(members, scope)
+      return parseRecord(members, scope)
     case 'enum':
-      return enumOf(members, scope)
+      return parseEnum(members, scope)
     case 'fixed':
-      return fixedOf(members, scope)
+      return parseFixed(members, scope)
     default:
       return undefined
   }
 }
 
-function unionOf(schema: readonly unknown[], scope: Scope): AvroUnion {
-  const branches = schema.map(branch => typeOf(branch, scope))
+function parseUnion(schema: readonly unknown[], scope: Scope): AvroUnion {
+  const branches = schema.map(branch => parseType(branch, scope))
   checkBranches(branches, scope.rules)
   return { kind: 'union', branches }
 }
 
-function recordOf(members: AvroAttributes, scope: Scope): AvroRecord {
-  const definition = definitionOf(members, scope)
+function parseRecord(members: AvroAttributes, scope: Scope): AvroRecord {
+  const definition = parseDefinition(members, scope)
   const fields: AvroField[] = []
+  // The record is defined before its fields are parsed, so that they can refer to it.
   const record = define<AvroRecord>({ ...definition, kind: 'record', isError: members['type'] === 'error', fields }, scope)
-  const inner = { ...scope, namespace: namespaceOf(definition.name) }
-  for (const field of listOf(members, 'fields', `record ${definition.name}`)) fields.push(fieldOf(field, inner, definition.name))
+  const fieldScope = { ...scope, namespace: namespaceOf(definition.name) }
+  for (const field of requireList(members, 'fields', `record ${definition.name}`))
+    fields.push(parseField(field, fieldScope, definition.name))
   checkUnique(
     fields.map(({ name }) => name),
     `${definition.name} has the field`,
@@ -131,7 +154,7 @@ function recordOf(members: AvroAttributes, scope: Scope): AvroRecord {
   return record
 }
 
-function fieldOf(field: unknown, scope: Scope, record: string): AvroField {
+function parseField(field: unknown, scope: Scope, record: string): AvroField {
   if (typeof field !== 'object' || field === null) throw new Error(`a field of ${record} is not an object`)
   const members = field as AvroAttributes
   const { name, doc, order } = members
@@ -141,81 +164,77 @@ function fieldOf(field: unknown, scope: Scope, record: string): AvroField {
   return {
     name,
     order,
-    doc: textOf(doc),
-    type: typeOf(required(members, 'type', `${record}.${name}`), scope),
+    doc: asText(doc),
+    type: parseType(requireMember(members, 'type', `${record}.${name}`), scope),
     fallback: members['default'],
-    aliases: aliasesIn(members, scope),
-    attributes: otherThan(fieldAttributes, members),
+    aliases: parseAliases(members, scope),
+    attributes: omitKnown(fieldAttributes, members),
   }
 }
 
-function enumOf(members: AvroAttributes, scope: Scope): AvroEnum {
-  const definition = { ...definitionOf(members, scope), attributes: otherThan(enumAttributes, members) }
-  const symbols = listOf(members, 'symbols', `enum ${definition.name}`)
-  const fallback = members['default'] ?? undefined
-  checkSymbols(symbols, definition.name, fallback, scope.rules)
-  const text = fallback === undefined ? undefined : String(fallback)
-  return define<AvroEnum>({ ...definition, kind: 'enum', symbols: symbols.map(String), fallback: text }, scope)
+function parseEnum(members: AvroAttributes, scope: Scope): AvroEnum {
+  const definition = { ...parseDefinition(members, scope), attributes: omitKnown(enumAttributes, members) }
+  const symbols = requireList(members, 'symbols', `enum ${definition.name}`)
+  const defaultSymbol = members['default'] ?? undefined
+  checkSymbols(symbols, definition.name, defaultSymbol, scope.rules)
+  const fallback = defaultSymbol === undefined ? undefined : String(defaultSymbol)
+  return define<AvroEnum>({ ...definition, kind: 'enum', symbols: symbols.map(String), fallback }, scope)
 }
 
-function fixedOf(members: AvroAttributes, scope: Scope): AvroFixed {
-  const definition = definitionOf(members, scope)
+function parseFixed(members: AvroAttributes, scope: Scope): AvroFixed {
+  const definition = parseDefinition(members, scope)
   const { size } = members
   if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0)
     throw new Error(`fixed ${definition.name} needs a whole number as "size"`)
   return define<AvroFixed>({ ...definition, kind: 'fixed', sizeBytes: size, logical: bytesLogical(size, members) }, scope)
 }
 
-function definitionOf(members: AvroAttributes, scope: Scope): AvroDefinition {
-  const { name: short, namespace, doc } = members
-  if (typeof short !== 'string' || short === '') throw new Error('a record, enum or fixed type has no "name"')
-  const name = qualified(short, typeof namespace === 'string' ? namespace : scope.namespace)
+/** Parses what records, enums and fixed types have in common: the full name, the documentation and the aliases. */
+function parseDefinition(members: AvroAttributes, scope: Scope): AvroDefinition {
+  const { name: declaredName, namespace, doc } = members
+  if (typeof declaredName !== 'string' || declaredName === '') throw new Error('a record, enum or fixed type has no "name"')
+  const name = qualifyName(declaredName, typeof namespace === 'string' ? namespace : scope.namespace)
   checkFullName(name, scope.rules)
-  if (scope.rules !== 'none' && primitiveOf(name, {}) !== undefined)
+  if (scope.rules !== 'none' && parsePrimitive(name, {}) !== undefined)
     throw new Error(`${name} is the name of one of Avro's own types`)
-  const aliases = aliasesIn(members, scope).map(alias => qualified(alias, namespaceOf(name)))
-  return { name, doc: textOf(doc), aliases, attributes: otherThan(typeAttributes, members) }
+  const aliases = parseAliases(members, scope).map(alias => qualifyName(alias, namespaceOf(name)))
+  return { name, doc: asText(doc), aliases, attributes: omitKnown(typeAttributes, members) }
 }
 
+/** Adds the type to the scope's `names`, and returns it. */
 function define<T extends AvroNamed>(type: T, { names, rules }: Scope): T {
   if (rules !== 'none' && names.has(type.name)) throw new Error(`${type.name} is defined twice`)
   names.set(type.name, type)
   return type
 }
 
-function required(members: AvroAttributes, name: string, of: string): unknown {
-  if (members[name] === undefined) throw new Error(`${of} has no "${name}"`)
+function requireMember(members: AvroAttributes, name: string, owner: string): unknown {
+  if (members[name] === undefined) throw new Error(`${owner} has no "${name}"`)
   return members[name]
 }
 
-function listOf(members: AvroAttributes, name: string, of: string): readonly unknown[] {
+function requireList(members: AvroAttributes, name: string, owner: string): readonly unknown[] {
   const list = members[name]
-  if (!Array.isArray(list)) throw new Error(`${of} needs a list of "${name}"`)
+  if (!Array.isArray(list)) throw new Error(`${owner} needs a list of "${name}"`)
   return list
 }
 
-const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined)
+const asText = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined)
 
-function aliasesIn({ aliases }: AvroAttributes, { rules }: Scope): readonly string[] {
+function parseAliases({ aliases }: AvroAttributes, { rules }: Scope): readonly string[] {
   checkAliases(aliases, rules)
   return Array.isArray(aliases) ? aliases.map(String) : []
 }
 
-const qualified = (name: string, namespace: string): string =>
+const qualifyName = (name: string, namespace: string): string =>
   name.includes('.') || namespace === '' ? name : `${namespace}.${name}`
 
 /** Looks for a name in the enclosing namespace, then without one. */
-function namedType(name: string, { names, namespace }: Scope): AvroNamed {
-  const found = names.get(qualified(name, namespace)) ?? names.get(name)
+function resolveName(name: string, { names, namespace }: Scope): AvroNamed {
+  const found = names.get(qualifyName(name, namespace)) ?? names.get(name)
   if (found === undefined) throw new Error(`the type ${JSON.stringify(name)} is not defined`)
   return found
 }
-
-/**
- * How strictly a schema is validated. Decoding accepts any schema that can be interpreted (`none`). Registered schemas may break rules
- * that older parsers did not enforce (`old`). New schemas must follow every rule (`new`).
- */
-type AvroRules = 'none' | 'old' | 'new'
 
 function checkName(name: string, rules: AvroRules): void {
   // Older parsers allowed letters of all languages.
@@ -223,6 +242,7 @@ function checkName(name: string, rules: AvroRules): void {
   if (rules !== 'none' && !allowed.test(name)) throw new Error(`${JSON.stringify(name)} is not a name that Avro allows`)
 }
 
+/** Only a new schema also needs a valid namespace. */
 const checkFullName = (name: string, rules: AvroRules): void => {
   for (const part of rules === 'new' ? name.split('.') : [shortNameOf(name)]) checkName(part, rules)
 }
@@ -233,9 +253,9 @@ function checkBranches(branches: readonly AvroType[], rules: AvroRules): void {
   checkUnique(branches.map(branchName), 'a union has', rules)
 }
 
-function checkUnique(names: readonly string[], of: string, rules: AvroRules): void {
-  const twice = rules === 'none' ? undefined : names.find((name, index) => names.indexOf(name) < index)
-  if (twice !== undefined) throw new Error(`${of} ${twice} twice`)
+function checkUnique(names: readonly string[], messageStart: string, rules: AvroRules): void {
+  const duplicate = rules === 'none' ? undefined : names.find((name, index) => names.indexOf(name) < index)
+  if (duplicate !== undefined) throw new Error(`${messageStart} ${duplicate} twice`)
 }
 
 function checkOrder(order: unknown, field: string, rules: AvroRules): void {
@@ -243,14 +263,14 @@ function checkOrder(order: unknown, field: string, rules: AvroRules): void {
     throw new Error(`the order of ${field} is not ascending, descending or ignore`)
 }
 
-function checkSymbols(given: readonly unknown[], name: string, fallback: unknown, rules: AvroRules): void {
+function checkSymbols(given: readonly unknown[], name: string, defaultSymbol: unknown, rules: AvroRules): void {
   if (rules === 'none') return
   if (rules === 'new' && given.some(symbol => typeof symbol !== 'string'))
     throw new Error(`a symbol of enum ${name} is not a text`)
   const symbols = given.map(String)
   for (const symbol of symbols) checkName(symbol, rules)
   if (new Set(symbols).size < symbols.length) throw new Error(`enum ${name} has a symbol twice`)
-  if (fallback !== undefined && !symbols.includes(String(fallback)))
+  if (defaultSymbol !== undefined && !symbols.includes(String(defaultSymbol)))
     throw new Error(`the default of enum ${name} is none of its symbols`)
 }
 

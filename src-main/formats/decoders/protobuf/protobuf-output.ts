@@ -1,27 +1,32 @@
 import type { WireType } from './proto-source.ts'
 
+const varintBytesMax = 10
+
 /** Writes Protobuf's wire format. */
 export class ProtobufOutput {
   #bytes = Buffer.allocUnsafe(256)
   #at = 0
 
+  /** Returns a copy of the bytes written so far. */
   written(): Uint8Array {
     return Uint8Array.from(this.#bytes.subarray(0, this.#at))
   }
 
-  tag(number: number, wireType: WireType | 4): void {
-    this.varint(number * 8 + wireType)
+  /** Writes a field's tag, whose three lowest bits are the wire type. Wire type 4 ends a group. */
+  tag(fieldNumber: number, wireType: WireType | 4): void {
+    this.varint(fieldNumber * 8 + wireType)
   }
 
-  /** `value` must not be negative. */
+  /** Writes seven bits per byte, lowest first. The top bit (0x80) says that another byte follows. `value` must not be negative. */
   varint(value: number | bigint): void {
-    const from = this.#reserve(10)
-    let at = from
+    let at = this.#reserve(varintBytesMax)
     let rest = value
+    // A large bigint is shifted until the rest fits a number.
     for (; typeof rest === 'bigint' && rest > 0x7fffffffn; rest >>= 7n) this.#bytes[at++] = Number(rest & 0x7fn) | 0x80
-    let small = Number(rest)
-    for (; small >= 0x80; small = Math.floor(small / 128)) this.#bytes[at++] = (small % 128) | 0x80
-    this.#bytes[at++] = small
+    let restAsNumber = Number(rest)
+    // This divides instead of shifting, because `>>` would cut the number to 32 bits.
+    for (; restAsNumber >= 0x80; restAsNumber = Math.floor(restAsNumber / 128)) this.#bytes[at++] = (restAsNumber % 128) | 0x80
+    this.#bytes[at++] = restAsNumber
     this.#at = at
   }
 

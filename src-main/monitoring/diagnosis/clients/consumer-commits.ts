@@ -1,3 +1,6 @@
+// Checks how consumers commit: one offset too low, backwards, or never. Each check returns drafts of findings from what the brokers have
+// observed. An `OffsetActivity` has one client's commits for one group and topic, and a `ConsumedTopic` has its fetches from that topic.
+// Each of their `counts` has a `total`, and the times of its first and last occurrence, which are 0 if there was none.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
@@ -15,27 +18,36 @@ import {
   toOccurrences,
 } from './client-context.ts'
 
+/** This many commits that are off by one are no coincidence. */
 const offByOneCommitsMin = 5
-/** Longer than the usual commit interval of 5 s. */
+/** An offset that has not changed for this long is the consumer's final commit. It is longer than the usual commit interval of 5 s. */
 const settledMs = 8_000
-/** A consumer that commits while it crashes stops fetching sooner than this. */
+/** A consumer that still fetches this long after a commit has not crashed while it was committing. */
 const survivedMs = 3_000
+/** A consumer counts as fetching if its last fetch was this recent. */
 const fetchingWithinMs = 15_000
-/** Most clients commit every 5 s, and Kafka Streams every 30 s. */
+/** A consumer without a commit is reported after this long. Most clients commit every 5 s, and Kafka Streams every 30 s. */
 const neverCommitsMs = 35_000
-/** Kafka Connect commits once a minute. */
+/** Kafka Connect and Kafka Streams get longer before they are reported. Connect commits once a minute. */
 const frameworkNeverCommitsMs = 150_000
+/** A consumer that has received the same records again this often is rewinding, rather than making progress. */
+const rewindingRepeatsMin = 3
 
+/** Reports consumers that commit the offset of the last record, such as 41, instead of the offset after it, 42. */
 export const commitOffByOne: Check = context =>
   context.activity.offsets.flatMap(row => {
     const consumed = findConsumedTopic(context, row)
-    const { atLastRecord, afterLastRecord, steps } = row.counts
-    if (consumed === undefined || afterLastRecord.lastMs > 0) return []
-    const isHabit = atLastRecord.total >= offByOneCommitsMin && steps.lastMs - atLastRecord.lastMs < 1_000
-    const short = findShortCommits(context, row, consumed)
-    if (!isHabit && short.length === 0) return []
+    const { atLastRecord: offByOneCommits, afterLastRecord: correctCommits, steps: advancingCommits } = row.counts
+    const hasCommittedCorrectly = correctCommits.lastMs > 0
+    if (consumed === undefined || hasCommittedCorrectly) return []
+    const isLatestCommitOffByOne = advancingCommits.lastMs - offByOneCommits.lastMs < 1_000
+    const isHabit = offByOneCommits.total >= offByOneCommitsMin && isLatestCommitOffByOne
+    const shortCommits = findShortCommits(context, row, consumed)
+    if (!isHabit && shortCommits.length === 0) return []
+    const [firstShort] = shortCommits
     const example =
-      short[0] && ` In partition ${short[0].partition}, it committed ${formatCount(short[0].offset)} after receiving that record.`
+      firstShort &&
+      ` In partition ${firstShort.partition}, it committed ${formatCount(firstShort.offset)} after receiving that record.`
     return clientDraft([context.clientOf(row)], {
       id: 'commit-off-by-one',
       sharedCause: `${row.groupId} ${row.topic}`,
@@ -47,36 +59,57 @@ export const commitOffByOne: Check = context =>
       cure: 'Commit the offset of the next record to consume: the offset of the processed record plus 1.',
       groups: [row.groupId],
       topics: [row.topic],
-      occurrences: Math.max(atLastRecord.total, short.length),
+      occurrences: Math.max(offByOneCommits.total, shortCommits.length),
     })
   })
 
-/** Finds the partitions whose last commit followed their last delivery and stopped one short of it. Empty if another one is exact. */
-function findShortCommits({ activity }: ClientContext, row: OffsetActivity, consumed: ConsumedTopic) {
+/** A partition's committed offset, together with the consumer's fetch position in it. */
+type CommitAndPosition = OffsetActivity['partitions'][number] & { readonly position: ConsumedTopic['positions'][number] }
+
+/** `deliveredEnd` is the offset after the last delivered record, which is what a correct consumer commits in the end. */
+const isOneShort = ({ offset, position }: CommitAndPosition): boolean => offset === position.deliveredEnd - 1
+
+/** Finds the partitions whose final commit is one too low. Returns none if the commit of any partition is correct. */
+function findShortCommits({ activity }: ClientContext, row: OffsetActivity, consumed: ConsumedTopic): CommitAndPosition[] {
   const positions = new Map(consumed.positions.map(it => [it.partition, it]))
-  const compared = row.partitions.flatMap(committed => {
+  const partitions = row.partitions.flatMap(committed => {
     const position = positions.get(committed.partition)
+    // `deliveredEnd` is -1 if it is unknown.
     return position === undefined || position.deliveredEnd <= 0 ? [] : [{ ...committed, position }]
   })
-  if (compared.some(it => it.offset >= it.position.deliveredEnd)) return []
+  if (partitions.some(it => it.offset >= it.position.deliveredEnd)) return []
   // A consumer that closes may leave one prefetched record behind by chance, but hardly in every partition.
-  const isShortEverywhere = compared.length > 1 && compared.every(it => it.offset === it.position.deliveredEnd - 1)
+  const isShortEverywhere = partitions.length > 1 && partitions.every(isOneShort)
   const commits = rowsOfGroup(activity.commits, row.groupId).filter(it => it.client === row.client)
-  return compared.filter(({ offset, sinceMs, resumedAt, position }) => {
-    const { deliveredMs, repeat, requestedMs } = position
-    const isShort = offset === position.deliveredEnd - 1
-    // After each restart it receives only the last record, commits the same offset again, and carries on.
-    if (isShort && repeat?.offset === offset && repeat.reconnects === repeat.times && position.offset > offset)
-      return commits.some(it => it.lastMs >= (deliveredMs ?? 0) && requestedMs - it.lastMs >= survivedMs)
-    const followsDelivery = sinceMs >= (deliveredMs ?? 0) && !resumedAt.includes(offset)
-    // A consumer that hangs in the last record stops fetching, and one that fails on it fetches it again.
-    const isIdle = position.isConnected && activity.asOfMs - requestedMs < fetchingWithinMs
-    const isSettled = isIdle ? activity.asOfMs - sinceMs >= settledMs : !position.isConnected && isShortEverywhere
-    return isShort && followsDelivery && isSettled && repeat === null
+  return partitions.filter(isOneShort).filter(partition => {
+    if (!isRedeliveredOnlyAfterRestarts(partition)) return isFinalCommit(partition, activity.asOfMs, isShortEverywhere)
+    // The bug is proven if the consumer commits after receiving that record again, and then keeps fetching instead of crashing.
+    const { deliveredMs, requestedMs: lastFetchMs } = partition.position
+    return commits.some(it => it.lastMs >= (deliveredMs ?? 0) && lastFetchMs - it.lastMs >= survivedMs)
   })
 }
 
-/** A consumer that seeks back and then commits does so on purpose. */
+/** Whether the record at the committed offset was delivered again, each time to a new connection, and the consumer has fetched past it. */
+function isRedeliveredOnlyAfterRestarts({ offset, position }: CommitAndPosition): boolean {
+  const { repeat: redelivery } = position
+  return redelivery?.offset === offset && redelivery.reconnects === redelivery.times && position.offset > offset
+}
+
+/** Whether the consumer has committed after its last delivery, and no further commit is to be expected. */
+function isFinalCommit(partition: CommitAndPosition, nowMs: number, isShortEverywhere: boolean): boolean {
+  // `resumedAt` are the offsets that OffsetFetch has returned to the client. It has not committed those since its start.
+  const { offset, sinceMs: committedMs, resumedAt, position } = partition
+  const followsDelivery = committedMs >= (position.deliveredMs ?? 0) && !resumedAt.includes(offset)
+  // If the last record is fetched again, the consumer is failing on it, and is right not to commit past it.
+  const wasRedelivered = position.repeat !== null
+  if (!followsDelivery || wasRedelivered) return false
+  if (!position.isConnected) return isShortEverywhere
+  // A consumer that has stopped fetching may be hanging in the last record.
+  const isFetching = nowMs - position.requestedMs < fetchingWithinMs
+  return isFetching && nowMs - committedMs >= settledMs
+}
+
+/** Reports commits of a lower offset than before. As many as the consumer has had rewinds are allowed, since those are deliberate. */
 export const commitsGoBackwards: Check = context =>
   context.activity.offsets.flatMap(row => {
     const { backwards } = row.counts
@@ -97,18 +130,24 @@ export const commitsGoBackwards: Check = context =>
     })
   })
 
+/** Reports group members that keep consuming new records without ever committing. */
 export const neverCommits: Check = context =>
   context.activity.members.flatMap(member => {
     const { activity, clientOf, seesAllClients } = context
     const client = clientOf(member)
     const consumed = findUncommittedTopics(context, member)
     const receivedMs = Math.min(...consumed.map(it => Math.max(it.counts.deliveries.firstMs, findFirstDeliveryMs(it, member))))
+    // The time without a commit counts from when the member joined, first received records, or the brokers resumed after a sleep.
     const sinceMs = Math.max(member.firstMs, activity.resumedMs, receivedMs)
     const isFramework = isStreamsMember(member) || client.clientId.startsWith('connector-consumer-')
-    if (consumed.length === 0 || member.lastMs - sinceMs < (isFramework ? frameworkNeverCommitsMs : neverCommitsMs)) return []
-    // A transactional producer commits on behalf of the member, possibly past a proxy.
+    const thresholdMs = isFramework ? frameworkNeverCommitsMs : neverCommitsMs
+    if (consumed.length === 0 || member.lastMs - sinceMs < thresholdMs) return []
+    // A transactional producer may commit on behalf of the member.
     const commits = rowsOfGroup(activity.commits, member.groupId).filter(it => it.client === member.client || it.isTransactional)
-    if (isTool(client) || commits.some(it => it.lastMs >= member.firstMs) || (!seesAllClients && isFramework)) return []
+    const hasCommitted = commits.some(it => it.lastMs >= member.firstMs)
+    // If clients are observed through a proxy, a framework's producer may bypass it.
+    const mayCommitUnseen = !seesAllClients && isFramework
+    if (isTool(client) || hasCommitted || mayCommitUnseen) return []
     return clientDraft([client], {
       id: 'never-commits',
       sharedCause: member.groupId,
@@ -126,7 +165,7 @@ export const neverCommits: Check = context =>
     })
   })
 
-/** Deliveries are tracked by client id, so they include those to earlier members. Infinity if this member has received nothing. */
+/** Returns when this member first received records, or Infinity if never. Deliveries to earlier members with its client id don't count. */
 const findFirstDeliveryMs = ({ positions }: ConsumedTopic, member: ObservedMember): number =>
   positions.reduce(
     (first, it) => ((it.deliveredMs ?? -1) >= member.firstMs ? Math.min(first, it.receivingSinceMs) : first),
@@ -135,11 +174,11 @@ const findFirstDeliveryMs = ({ positions }: ConsumedTopic, member: ObservedMembe
 
 /** The assigned topics in which the member keeps fetching new records. A member that has stopped or keeps rewinding has other findings. */
 function findUncommittedTopics({ activity }: ClientContext, member: ObservedMember): ConsumedTopic[] {
-  return rowsOfClient(activity.consumed, member.client).filter(
-    ({ topic, counts, positions }) =>
-      counts.offsets.lastMs > 0 &&
-      member.assigned?.some(it => it.topic === topic) &&
-      positions.some(it => member.lastMs - it.requestedMs < fetchingWithinMs) &&
-      positions.every(it => (it.repeat?.times ?? 0) < 3),
-  )
+  return rowsOfClient(activity.consumed, member.client).filter(({ topic, counts, positions }) => {
+    const hasAdvanced = counts.offsets.lastMs > 0
+    const isAssigned = member.assigned?.some(it => it.topic === topic)
+    const isFetching = positions.some(it => member.lastMs - it.requestedMs < fetchingWithinMs)
+    const isRewinding = positions.some(it => (it.repeat?.times ?? 0) >= rewindingRepeatsMin)
+    return hasAdvanced && isAssigned && isFetching && !isRewinding
+  })
 }

@@ -1,5 +1,7 @@
 // Checks what consumers fetch: aborted records, records that they skip, and batches that they cannot decompress.
-// Each check goes through the topics of each consumer, as the brokers have observed them, and returns drafts of findings.
+// Each check goes through the topics of each consumer, as the brokers have observed them, and returns drafts of findings. In a draft, `of`
+// tells findings with the same id apart, `harm` is the proof that raises a risk to a problem, and `settings` are the suggested fix.
+// A `Position` is a consumer's fetch position in one partition. Its `repeat` is set if the same records have been delivered again.
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -22,6 +24,7 @@ import {
 const listGroupIds = (context: ClientContext, consumed: ConsumedTopic): string[] =>
   distinct(listGroupOffsets(context, consumed).map(it => it.groupId))
 
+/** Reports consumers that have received records of aborted transactions. Command-line tools, such as kcat, are ignored. */
 export const abortedRecordsRead: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const client = context.clientOf(consumed)
@@ -46,6 +49,7 @@ export const abortedRecordsRead: Check = context =>
 /** Reports offset resets after OFFSET_OUT_OF_RANGE. Example: retention has deleted offset 100, so the consumer continues at 500. */
 export const positionLost: Check = context =>
   context.activity.consumed.flatMap(consumed => {
+    // A *jump* is such a reset to a later offset.
     if (consumed.counts.jumps.total === 0) return []
     const resets = consumed.positions.flatMap(position => findUnintendedReset(context, consumed, position) ?? [])
     const [firstReset] = resets
@@ -77,6 +81,7 @@ function findUnintendedReset(context: ClientContext, consumed: ConsumedTopic, { 
   return reset.wasReading || wasResumedFromGroup() ? { ...reset, partition } : undefined
 }
 
+/** Reports consumers that seem to be stuck at a compressed batch, because their library lacks the package for its codec. */
 export const missingCodec: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const unreadCodec = findUnreadCodec(context, consumed)
@@ -114,6 +119,7 @@ interface UnreadCodec {
 function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic): UnreadCodec | undefined {
   const library = identifyLibrary(context.clientOf(consumed))?.library
   if (library === undefined) return undefined
+  // `codecPackage` says, for each library that lacks the codec, what to install.
   const needsPackage = (codec: UnreadCodec['codec']) => library in settings.codecPackage(codec)
   const hasReceivedRecords = consumed.counts.deliveries.total > 0
   const positions = consumed.positions.filter(it => it.isConnected || hasReceivedRecords)
@@ -150,6 +156,7 @@ function mayHaveStoppedAtBatch({ activity }: ClientContext, library: Library, { 
 /** A consumer looks up the latest offset soon after it has learned that its group has none. */
 const resetWithinMs = 10_000
 
+/** Reports groups that have skipped existing records, because they had no committed offset and `auto.offset.reset` was `latest`. */
 export const startedAtEnd: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const client = context.clientOf(consumed)

@@ -38,8 +38,10 @@ function describePace(context: ContextWithTrend): Pick<Slowness, 'sentence' | 'e
   const { consumeRate, name, produceRate, trend, trendPerSecond } = context
   if (consumeRate === null || produceRate === null) return undefined
   const lag = describeLag(context)
+  // `totals` is the recent history of the group's total lag.
   const totals = context.totals ?? []
   const isConsumingSlower = isClearlyFaster(produceRate, consumeRate)
+  // For example, "It consumes 40 of 100 records/s".
   const slowerText = `It consumes ${formatRate(consumeRate).replace('/s', '')} of ${formatRecordRate(produceRate)}, with a lag of ${lag}.`
   const sameRateText = `It consumes only as fast as records arrive, ${formatRecordRate(consumeRate)}, with a lag of ${lag}.`
   switch (trend) {

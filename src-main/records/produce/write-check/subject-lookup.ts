@@ -7,7 +7,7 @@ import { HttpError } from '../../../connections/http/http-error.ts'
 import { registryClient } from '../../../connections/registry/client.ts'
 import { schemaReader, type VersionedSchema } from '../../../connections/registry/schema-reader.ts'
 
-/** The subject that is named after a topic. It has neither a schema nor a problem if the registry says that it does not exist. */
+/** The subject for a topic's keys or values. If the registry says that it does not exist, both `latest` and `problem` are absent. */
 export interface SubjectOfPart {
   readonly name: string
   readonly latest?: VersionedSchema
@@ -53,5 +53,5 @@ class SubjectLookup {
   }
 }
 
-/** A connection has one registry, and gets a new client when its settings change. */
+/** Returns one lookup per Kafka client, and so per connection. Changing the registry's settings creates a new client, and a new lookup. */
 export const getSubjectLookup = oncePer((_client: KafkaClient) => new SubjectLookup())

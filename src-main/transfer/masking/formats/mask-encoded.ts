@@ -27,6 +27,7 @@ const isMllpFrame = (bytes: Buffer): boolean =>
   bytes.toString('latin1', 0, mllpMessageStart.length) === mllpMessageStart &&
   bytes.toString('latin1', bytes.length - mllpEnd.length) === mllpEnd
 
+/** Matches the start of a JSON object (`{"`) or a list of them (`[{"`), of XML (`<?x`, `<order`), or of an HL7 message (`MSH|`). */
 const jsonXmlOrHl7Start = /^\s*(?:\[?\s*\{\s*"|<[?\w]{2}|MSH\|)/
 
 const inspectedStartChars = 100
@@ -37,7 +38,7 @@ const latin1CharsMin = 12
 function looksLikeLatin1(text: string): boolean {
   // Any bytes can be read as Latin-1 and written back unchanged, so these formats can be masked even if the real encoding is another.
   if (jsonXmlOrHl7Start.test(text.slice(0, inspectedStartChars))) return true
-  // In other text, each byte beyond ASCII must be a letter. Masking keeps symbols, so those bytes would stay.
+  // In other text, each byte beyond ASCII must be a letter. Masking replaces only letters and digits, so other bytes would stay readable.
   const hasOnlyAsciiAndLetters = !/[^\t\r\n -~À-ÿ]/.test(text)
   return hasOnlyAsciiAndLetters && text.length >= latin1CharsMin && /[a-z]{3}/i.test(text)
 }
@@ -54,6 +55,7 @@ export function maskEncoded(bytes: Buffer, maskContent: (content: Buffer) => Uin
   if (decoded === undefined) return undefined
   const content = Buffer.from(decoded.content)
   const masked = maskContent(content)
+  // `maskContent` returns its argument if it has changed nothing.
   return masked === content ? bytes : decoded.encode(Buffer.from(masked))
 }
 

@@ -1,3 +1,4 @@
+// Runs the test of a connection's settings, and lists its steps, from the DNS lookup to the brokers' advertised addresses.
 import { useEffect, useRef, useState } from 'react'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
@@ -10,6 +11,7 @@ const words = dialogTexts.test
 
 type StepState = ConnectionTestStep['state'] | 'not-reached'
 
+/** One row of the result. A failed step may have an `offer`: a change to the tunnel settings that would fix it. */
 export interface TestStep extends Pick<ConnectionTestStep, 'offer'> {
   readonly step: ConnectionTestStep['step']
   readonly title: string
@@ -18,10 +20,11 @@ export interface TestStep extends Pick<ConnectionTestStep, 'offer'> {
   readonly durationMs: number
 }
 
+/** The steps for the cluster itself, in order, each with its title. */
 const allTitles = (['tunnel', 'dns', 'tcp', 'tls', 'sasl', 'api-versions', 'metadata', 'advertised'] as const).map(
   step => [step, words.steps[step]] as const,
 )
-/** These steps are independent of the cluster's, and run only if the service is configured. */
+/** Whether the step tests a schema registry or Kafka Connect. It runs only if that is configured, whatever the cluster's steps yield. */
 const isService = (step: TestStep['step']): step is Service | 'glue' =>
   step === 'registry' || step === 'glue' || step === 'connect'
 
@@ -30,14 +33,15 @@ const isService = (step: TestStep['step']): step is Service | 'glue' =>
  * result, and the following steps are marked as not reached.
  */
 export function listTestSteps(steps: readonly ConnectionTestStep[]): TestStep[] {
-  const titles = allTitles.filter(([step]) => step !== 'tunnel' || steps.some(it => it.step === step))
+  const hasTunnel = steps.some(it => it.step === 'tunnel')
+  const titles = allTitles.filter(([step]) => step !== 'tunnel' || hasTunnel)
   const failed = steps.find(step => step.state === 'failed' && !isService(step.step))
-  const failedAt = titles.findIndex(([step]) => step === failed?.step)
+  const failedIndex = titles.findIndex(([step]) => step === failed?.step)
   const serviceSteps = steps.filter(({ step }) => isService(step)).map(step => ({ ...step, title: words.steps[step.step] }))
-  const clusterSteps = titles.map(([step, title], at): TestStep => {
-    const reported = at === failedAt ? failed : steps.find(candidate => candidate.step === step)
-    if (reported === undefined || (failedAt !== -1 && at > failedAt))
-      return { step, title, state: 'not-reached', detail: '', durationMs: 0 }
+  const clusterSteps = titles.map(([step, title], index): TestStep => {
+    const reported = index === failedIndex ? failed : steps.find(candidate => candidate.step === step)
+    const isAfterFailure = failedIndex !== -1 && index > failedIndex
+    if (reported === undefined || isAfterFailure) return { step, title, state: 'not-reached', detail: '', durationMs: 0 }
     return { ...reported, title }
   })
   return [...clusterSteps, ...serviceSteps]

@@ -10,10 +10,11 @@ import { searchToUrlState } from '../scan/search.ts'
 import { useOpenView } from '../views/open-view.tsx'
 import type { RowSource } from './use-row-source.ts'
 
-/** The page that contains the Messages view. */
+/** The state of the topic page around the Messages view. Its `at` is the position in the topic at which the tab was opened, if any. */
 export interface TopicPageState extends TopicTab {
+  /** Whether the record inspector is open. */
   readonly isInspecting: boolean
-  /** The view state from the URL. See `useInitialState` for when it takes precedence over the tab's own. */
+  /** The view state from the URL. */
   readonly shown: MessagesShown | undefined
   /** Writes the view state to the URL. */
   readonly onShown: (shown: MessagesShown | undefined) => void
@@ -27,6 +28,7 @@ interface ListState {
 
 /** Saves the user's choices twice: in the URL, for links, and in the tab's state, for returning to the tab. */
 export function useSavedChoices(props: TopicPageState, source: RowSource, { selected, isFollowing }: ListState) {
+  // `openView` is the saved view that the user has opened, if any. `choice` says where in the topic reading starts.
   const [openView] = useOpenView()
   const { choice, partitions, isolation, showControl, sorting } = source.reading
   const { search, fieldFilters } = source.searching
@@ -34,6 +36,7 @@ export function useSavedChoices(props: TopicPageState, source: RowSource, { sele
   const urlState = viewToUrlState(userChoices, props.at)
   useUrlSync(urlState, searchToUrlState(search), props)
 
+  // The pager has the loaded rows, and the read session in the main process that they come from.
   const { session: openedSession, window: rowWindow } = source.pager
   const onTopRow = useTabState(props, topRow => {
     const isScrolled = !isFollowing && topRow !== undefined && openedSession !== null
@@ -55,8 +58,8 @@ function useUrlSync(urlState: MessagesShown | undefined, search: object, props: 
   const isTyping = useDebounced(search, typingPauseMs) === null
   const stateJson = isTyping ? null : JSON.stringify(urlState ?? null)
   const onShown = useLatestValue(props.onShown)
-  // If the URL names a saved view, it counts as not written yet. The name is then replaced with the view's state at once, so that
-  // opening that view again changes the URL.
+  // A URL may have just the name of a saved view. Starting with null makes the effect replace that name with the view's state at once.
+  // Otherwise, opening the same view again would not change the URL, and so would have no effect.
   const lastWrittenJson = useRef(props.shown?.view === undefined ? stateJson : null)
   useEffect(() => {
     if (stateJson === null || lastWrittenJson.current === stateJson) return

@@ -1,3 +1,5 @@
+// Starts and tracks transfers: exports of a topic to a file, imports from a file, and copies to another topic. Each runs as a background
+// task, so it continues when its dialog is closed. An interrupted import or copy can be resumed.
 import { create } from 'zustand'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
@@ -39,13 +41,14 @@ let lastId = 0
 
 export function startTransfer(request: TransferRequest): number {
   const id = (lastId += 1)
-  const run = `${id}-${Math.random().toString(36).slice(2)}`
+  // The main process knows a copy by this token, which is also unique across windows.
+  const runToken = `${id}-${Math.random().toString(36).slice(2)}`
   const isCopy = request.kind === 'copy'
   void runTask({
     title: words.task[request.kind](request.topic),
-    run: signal => openStream(request, run, signal),
+    run: signal => openStream(request, runToken, signal),
     // A copy is stopped gracefully, so that its last report says where to resume.
-    stop: isCopy ? () => void bridge.call('transfer.stopCopy', { run }).catch(() => undefined) : undefined,
+    stop: isCopy ? () => void bridge.call('transfer.stopCopy', { run: runToken }).catch(() => undefined) : undefined,
     status: progress => ({
       fraction: computeFraction(progress),
       detail: isCopy ? words.records(progress.records) : rateText(progress),
@@ -53,9 +56,9 @@ export function startTransfer(request: TransferRequest): number {
     onChange(task) {
       const wasStopped = isCopy && task.phase === 'done' && task.progress?.done !== true
       const next: TransferRun = { ...task, id, request, isDismissed: false, phase: wasStopped ? 'cancelled' : task.phase }
-      if (next.phase === 'running' && next.progress === null)
-        useTransferRuns.setState(({ runs }) => ({ runs: [next, ...dropOldest(runs)] }))
-      else patch(id, next)
+      const hasJustStarted = next.phase === 'running' && next.progress === null
+      if (hasJustStarted) useTransferRuns.setState(({ runs }) => ({ runs: [next, ...dropOldest(runs)] }))
+      else updateRun(id, next)
       if (next.phase === 'done') showSuccess(request, next.progress)
       if (next.failure !== null) showFailure(request, next.failure)
     },
@@ -63,32 +66,35 @@ export function startTransfer(request: TransferRequest): number {
   return id
 }
 
+/** Makes room for one more transfer by dropping the oldest ones that have ended. */
 const dropOldest = (runs: readonly TransferRun[]): readonly TransferRun[] => {
+  if (runs.length < runsMax) return runs
+  const excessCount = runs.length + 1 - runsMax
   const ended = runs.filter(run => run.phase !== 'running')
-  const dropped = new Set(ended.slice(Math.max(0, ended.length - (runs.length + 1 - runsMax))))
-  return runs.length < runsMax ? runs : runs.filter(run => !dropped.has(run))
+  const dropped = new Set(ended.slice(Math.max(0, ended.length - excessCount)))
+  return runs.filter(run => !dropped.has(run))
 }
 
 /** Returns the request that resumes an interrupted import or copy, if it had started writing. */
-function resumeRequest({ request, phase, progress, failure }: TransferRun): TransferRequest | undefined {
+function buildResumeRequest({ request, phase, progress, failure }: TransferRun): TransferRequest | undefined {
   if (phase === 'running' || phase === 'done' || request.kind === 'export') return undefined
   if (failure?.reason === 'CLUSTER_REPLACED') return undefined
   if (request.kind === 'import') return progress?.position && { ...request, continueFrom: progress.position }
-  // A copy reports progress before it writes, so without a report its position is unchanged.
+  // `rest` is the position at which a copy has stopped. A copy reports progress before it writes, so without a report nothing was copied.
   const continueFrom = progress === null ? request.continueFrom : progress.rest
   return continueFrom && { ...request, continueFrom }
 }
 
-export const canContinue = (run: TransferRun): boolean => resumeRequest(run) !== undefined
+export const canContinue = (run: TransferRun): boolean => buildResumeRequest(run) !== undefined
 
 export function continueTransfer(run: TransferRun): number {
   dismissTransfer(run.id)
-  return startTransfer(resumeRequest(run) ?? run.request)
+  return startTransfer(buildResumeRequest(run) ?? run.request)
 }
 
-export const dismissTransfer = (id: number): void => patch(id, { isDismissed: true })
+export const dismissTransfer = (id: number): void => updateRun(id, { isDismissed: true })
 
-// Resuming would skip the records that a restore or a reset has removed from the target.
+// Once the local cluster has been restored or reset, its transfers must not be resumed: that would skip the records that were removed.
 onLocalReplaced(() => {
   for (const { id, request } of useTransferRuns.getState().runs)
     if (request.connection === 'local' || (request.kind === 'copy' && request.to.connection === 'local')) dismissTransfer(id)
@@ -102,12 +108,12 @@ export const unfinishedTransfer = (kind: 'import' | 'copy', connection: string, 
   return last !== undefined && !last.isDismissed && canContinue(last) ? last : undefined
 }
 
-const patch = (id: number, change: Partial<TransferRun>): void =>
+const updateRun = (id: number, change: Partial<TransferRun>): void =>
   useTransferRuns.setState(({ runs }) => ({ runs: runs.map(run => (run.id === id ? { ...run, ...change } : run)) }))
 
-function openStream(request: TransferRequest, run: string, signal: AbortSignal): AsyncIterable<Progress> {
+function openStream(request: TransferRequest, runToken: string, signal: AbortSignal): AsyncIterable<Progress> {
   const { kind, ...input } = request
-  if (kind === 'copy') return bridge.stream('transfer.copy', { ...(input as InputOf<'transfer.copy'>), run }, signal)
+  if (kind === 'copy') return bridge.stream('transfer.copy', { ...(input as InputOf<'transfer.copy'>), run: runToken }, signal)
   return kind === 'export'
     ? bridge.stream('transfer.export', input as InputOf<'transfer.export'>, signal)
     : bridge.stream('transfer.import', input as InputOf<'transfer.import'>, signal)
@@ -142,9 +148,11 @@ function showFailure(request: TransferRequest, failure: Failure): void {
 export function computeFraction(progress: Progress | null): number | null {
   if (progress === null || progress.recordsTotal === null) return null
   if (progress.done || progress.recordsTotal === 0) return 1
+  // A sorted export first reads all records. While it is writing them, `sorted` is the number written so far.
   if (progress.sorted !== undefined) return progress.sorted / Math.max(1, progress.records)
   return Math.min(1, progress.scanned / progress.recordsTotal)
 }
 
+/** Empty during the first moments, when the rate would be meaningless. */
 export const rateText = (progress: Progress): string =>
   progress.tookMs < 50 ? '' : formatRate((progress.scanned * 1_000) / progress.tookMs)

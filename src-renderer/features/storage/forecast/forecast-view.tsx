@@ -1,3 +1,6 @@
+// The Retention tab of a topic's Storage view. There are up to two forecasts: `now` under the topic's current settings, and `tried` under
+// the what-if settings that the user has typed (null without any). A *lane* draws the segments of a replica along a time axis. A *pass*
+// is one run of the log cleaner, and its result lists the records that it would remove.
 import { useState } from 'react'
 import type { CompactionForecast, ReplicaForecast, StorageForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { exactText } from '../../../common/records/bytes-text.ts'
@@ -33,23 +36,26 @@ interface ForecastViewProps {
 export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
   const { connection, topic } = replica
   const [typed, setTyped] = useState<TypedSettings>({})
+  // The last roll, retention check or compaction that the user has run with the buttons.
   const [finished, setFinished] = useState<FinishedTask | null>(null)
   const isLocal = useConnection(connection)?.kind === 'local'
-  const readOnly = useReadOnlyReason(connection)
+  const readOnlyReason = useReadOnlyReason(connection)
   const forecasts = useForecasts(replica, typed)
-  const { state, read, now, tried, pass, triedPass } = forecasts
-  const done = (next: FinishedTask) => {
+  // `whatIf.set` has those typed settings that are valid and differ from the current ones.
+  const { state, read: whatIf, now, tried, pass, triedPass } = forecasts
+  const onTaskDone = (next: FinishedTask) => {
     setFinished(next)
     forecasts.reload()
   }
-  const review = () => {
-    setConfigDraft(connection, topic, read.set)
+  // Opens the topic's Settings view with the what-if settings as pending changes.
+  const reviewInSettings = () => {
+    setConfigDraft(connection, topic, whatIf.set)
     openPage({ kind: 'topic', connection, topic, view: 'config' })
   }
   const aside = (
     <span className={styles.actions}>
       {!isLocal && <span className="muted">{texts.maintenance.onlyLocal}</span>}
-      {isLocal && now !== null && <MaintenanceButtons of={replica} forecast={now} pass={pass.result} onDone={done} />}
+      {isLocal && now !== null && <MaintenanceButtons of={replica} forecast={now} pass={pass.result} onDone={onTaskDone} />}
     </span>
   )
   const onType = (name: string, text: string) => setTyped(before => ({ ...before, [name]: text }))
@@ -63,7 +69,7 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
               partitionCount={partitionCount}
               asOfMs={asOfMs}
               current={now.settings}
-              set={read.set}
+              set={whatIf.set}
               changed={finished}
               onLimit={text => onType('retention.ms', text)}
             />
@@ -78,12 +84,12 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
                   <ForecastComparison forecasts={forecasts} />
                   <WhatIf
                     typed={typed}
-                    read={read}
-                    readOnly={readOnly}
+                    read={whatIf}
+                    readOnly={readOnlyReason}
                     onType={onType}
                     current={now.settings}
                     onClear={() => setTyped({})}
-                    onReview={review}
+                    onReview={reviewInSettings}
                   />
                 </div>
                 <CompactionGauge now={now} tried={tried} />
@@ -100,6 +106,7 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
 interface StepsListProps {
   readonly forecast: ReplicaForecast
   readonly asOfMs: number
+  /** The intervals at which the brokers check retention and run the log cleaner. */
   readonly checks: StorageForecast['checks']
 }
 
@@ -130,6 +137,7 @@ const words = texts.compaction
 /** Narrower parts have no room for a label. */
 const labelledShare = 0.06
 
+/** The parts of a compacted log. `waiting` cannot be compacted yet, such as the active segment. */
 const parts = ['clean', 'dirty', 'waiting'] as const
 
 interface CompactionGaugeProps {
@@ -182,6 +190,7 @@ function GaugeBar({ forecast: { compaction, segments } }: { readonly forecast: R
             </span>
           ),
       )}
+      {/* The mark for `min.cleanable.dirty.ratio`. */}
       <u style={{ left: `${shares.limit * 100}%` }} />
     </div>
   )
@@ -191,16 +200,20 @@ type Removed = CompactionForecast['examples'][number]
 
 /** Lists the first records that a compaction pass would remove, each with the newer record that replaces it. */
 function RemovedRecords({ pass }: { readonly pass: PassResult }) {
+  // `pass` is 'none' if there is nothing to compact, and undefined until the whole log has been read.
   if (typeof pass !== 'object' || pass.examples.length === 0) return null
-  const { kept, firstDueMs } = pass.tombstones
-  const inMs = firstDueMs === null ? null : firstDueMs - pass.asOfMs
+  // A pass keeps a tombstone until its `delete.retention.ms` has expired. `firstDueMs` is when that happens for the first of them.
+  const { kept: keptTombstones, firstDueMs } = pass.tombstones
+  const dueInMs = firstDueMs === null ? null : firstDueMs - pass.asOfMs
   const reasons = (Object.keys(texts.removed.reasons) as Removed['why'][]).filter(why => pass.removed[why] > 0)
   return (
     <section aria-label={texts.removed.title}>
       <h3>{texts.removed.title}</h3>
       <p className="muted">{reasons.map(why => texts.removed.reasons[why](pass.removed[why])).join(' · ')}</p>
-      {kept > 0 && (
-        <p className="muted">{texts.removed.tombstones(kept, inMs === null || inMs <= 0 ? null : formatDuration(inMs))}</p>
+      {keptTombstones > 0 && (
+        <p className="muted">
+          {texts.removed.tombstones(keptTombstones, dueInMs === null || dueInMs <= 0 ? null : formatDuration(dueInMs))}
+        </p>
       )}
       <ul className={styles.removed} tabIndex={0} aria-label={texts.removed.first(pass.examples.length)}>
         {pass.examples.map(record => (

@@ -25,24 +25,27 @@ export interface FinishedTask {
 }
 
 export interface MaintenanceButtonsProps {
+  /** The partition that the buttons act on. */
   readonly of: { readonly connection: string; readonly topic: string; readonly partition: number }
   readonly forecast: ReplicaForecast
+  /** What a compaction pass would remove. It is 'none' if there is nothing to compact, and undefined until the whole log has been read. */
   readonly pass: PassResult
   readonly onDone: (finished: FinishedTask) => void
 }
 
 /** Buttons that roll, apply retention or compact on all of a partition's replicas. Those that delete records ask for confirmation. */
-export function MaintenanceButtons({ of, forecast, pass, onDone }: MaintenanceButtonsProps) {
+export function MaintenanceButtons({ of: target, forecast, pass, onDone }: MaintenanceButtonsProps) {
   const [confirming, setConfirming] = useState<'retention' | 'compaction' | null>(null)
+  // `deletion` is what retention would delete now.
   const { deletion, segments } = forecast
-  const expected = { roll: null, retention: deletion.records, compaction: removedBy(pass) }
+  const expectedRemovals = { roll: null, retention: deletion.records, compaction: countRemovedRecords(pass) }
   const start = async (task: MaintenanceButton) => {
-    const { connection, topic, partition } = of
+    const { connection, topic, partition } = target
     const run = await bridge.call(calls[task], { connection, topic, partition })
-    onDone({ task, run, forecastRecords: expected[task] })
+    onDone({ task, run, forecastRecords: expectedRemovals[task] })
   }
   const roll = useAction(() => start('roll'))
-  const name = partitionName(of)
+  const name = partitionName(target)
   return (
     <>
       {roll.failure !== undefined && <FailureText failure={roll.failure} />}
@@ -61,7 +64,11 @@ export function MaintenanceButtons({ of, forecast, pass, onDone }: MaintenanceBu
       >
         {words.retention}
       </Button>
-      <Button disabledReason={noPassReason(forecast)} title={words.hints.compaction} onClick={() => setConfirming('compaction')}>
+      <Button
+        disabledReason={explainWhyNotCompactable(forecast)}
+        title={words.hints.compaction}
+        onClick={() => setConfirming('compaction')}
+      >
         {words.compaction}
       </Button>
       <ConfirmDialog
@@ -92,10 +99,11 @@ export function MaintenanceButtons({ of, forecast, pass, onDone }: MaintenanceBu
   )
 }
 
-function noPassReason({ compaction, segments }: ReplicaForecast): string | undefined {
+/** Says why the partition cannot be compacted now, or returns undefined if it can. */
+function explainWhyNotCompactable({ compaction, segments }: ReplicaForecast): string | undefined {
   if (compaction === null) return words.notCompacted
   return compaction.dirtyBytes > 0 ? undefined : (describeCompactionBlockers(segments, Date.now()) ?? words.nothingDirty)
 }
 
-const removedBy = (pass: PassResult): number | null =>
+const countRemovedRecords = (pass: PassResult): number | null =>
   typeof pass === 'object' ? pass.before.records - pass.after.records : null

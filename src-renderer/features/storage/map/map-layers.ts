@@ -1,3 +1,6 @@
+// The partition map draws a partition's log files as one horizontal strip of bytes. Each row, or layer, divides the same bytes more finely:
+// into segments, batches, records and fields. This file builds the layers: each item's position in bytes, its colour (`tone`), its texts,
+// and the `StoragePart` that a click selects, such as `{ partition: 0, segment: 88000, batch: 4096 }`.
 import type {
   BatchDetail,
   BatchView,
@@ -45,6 +48,7 @@ interface LayerText {
   readonly labels: readonly string[]
   /** Candidates for the line below the label. */
   readonly notes?: readonly string[]
+  /** The title and the lines of the item's tooltip. */
   readonly title: string
   readonly lines: readonly string[]
 }
@@ -79,27 +83,34 @@ export function buildSegmentLayer({ segments }: PartitionStorage, items: readonl
   }
 }
 
-export function buildBatchLayer({ segment, start, window }: LoadedBatches, partition: StoragePart): Layer {
+export function buildBatchLayer({ segment, start: segmentStart, window }: LoadedBatches, partition: StoragePart): Layer {
   const { batches } = window
   return {
     name: 'batches',
-    items: batches.map(batch => ({ start: start + batch.position, size: batch.sizeBytes, tone: batchKind(batch) })),
+    items: batches.map(batch => ({ start: segmentStart + batch.position, size: batch.sizeBytes, tone: batchKind(batch) })),
     partOf: index => ({ ...partition, segment, batch: batches[index]?.position ?? 0 }),
     textOf: index => {
       const batch = batches[index]
       if (batch === undefined) return { labels: [], title: '', lines: [] }
       if (batch.header?.isControl === true && batch.outcome !== undefined)
-        return markerText(batch, batch.header.producerId, batch.outcome)
+        return describeMarker(batch, batch.header.producerId, batch.outcome)
       const { header, baseOffset, lastOffset, position, sizeBytes, problem } = batch
+      // `header` is null for a damaged batch.
       const kind = texts.segment.kinds[batchKind(batch)]
       const count = header === null ? kind : plural(header.recordCount, 'record')
       const codec = header === null ? '' : formatCodec(header.codec)
       const content = header === null ? kind : `${count} · ${kind} · ${codec}`
-      const isOne = baseOffset === lastOffset
-      const full = isOne ? words.offset(baseOffset) : words.offsets(baseOffset, lastOffset)
-      const range = isOne ? full : words.range(baseOffset, lastOffset)
+      const hasOneOffset = baseOffset === lastOffset
+      const longRange = hasOneOffset ? words.offset(baseOffset) : words.offsets(baseOffset, lastOffset)
+      const shortRange = hasOneOffset ? longRange : words.range(baseOffset, lastOffset)
       return {
-        labels: [`${full} · ${content}`, `${full} · ${count}`, `${range} · ${count}`, range, formatCount(baseOffset)],
+        labels: [
+          `${longRange} · ${content}`,
+          `${longRange} · ${count}`,
+          `${shortRange} · ${count}`,
+          shortRange,
+          formatCount(baseOffset),
+        ],
         title: words.batch(baseOffset, lastOffset),
         lines: [content, ...(problem === undefined ? [] : [problem]), words.bytesAt(sizeBytes, position)],
       }
@@ -107,7 +118,8 @@ export function buildBatchLayer({ segment, start, window }: LoadedBatches, parti
   }
 }
 
-function markerText(
+/** Describes a control batch, which has the commit or abort marker of a transaction. */
+function describeMarker(
   { baseOffset, sizeBytes, position }: BatchView,
   producerId: number,
   outcome: 'committed' | 'aborted',
@@ -122,40 +134,46 @@ function markerText(
 
 /** A batch whose header and records have been loaded. */
 export interface OpenBatch {
+  /** The base offset of its segment. */
   readonly segment: number
+  /** The position of the batch in the strip. */
   readonly start: number
   readonly detail: BatchDetail
 }
 
-const computeScale = ({ detail: { codec, sizeBytes, uncompressedBytes, header } }: OpenBatch): number =>
-  codec === 'none' || uncompressedBytes === null ? 1 : (sizeBytes - header.length / 2) / Math.max(1, uncompressedBytes)
+/** Headers and records arrive as hex text, with two digits per byte. */
+const countBytes = (hex: string): number => hex.length / 2
 
-/** Record positions are relative to the start of the batch or, in a compressed batch, to the end of the header. */
-const recordStart = (batch: OpenBatch, at: number): number =>
-  batch.start + (batch.detail.codec === 'none' ? at : batch.detail.header.length / 2 + at * computeScale(batch))
+/** Compressed records are drawn to fit the space that they take in the file. Returns the file bytes per uncompressed byte. */
+const computeScale = ({ detail: { codec, sizeBytes, uncompressedBytes, header } }: OpenBatch): number =>
+  codec === 'none' || uncompressedBytes === null ? 1 : (sizeBytes - countBytes(header)) / Math.max(1, uncompressedBytes)
+
+/** Returns a record's position in the strip. `at` counts from the start of the batch or, if compressed, from the end of its header. */
+const locateRecord = (batch: OpenBatch, at: number): number =>
+  batch.start + (batch.detail.codec === 'none' ? at : countBytes(batch.detail.header) + at * computeScale(batch))
 
 export function buildRecordLayer(batch: OpenBatch, partition: StoragePart): Layer {
   const { segment, detail, start } = batch
   const part = { ...partition, segment, batch: detail.position }
-  const headerBytes = detail.header.length / 2
+  const headerSize = countBytes(detail.header)
   const scale = computeScale(batch)
   const items = detail.records.map(({ at, sizeBytes }) => ({
-    start: recordStart(batch, at),
+    start: locateRecord(batch, at),
     size: sizeBytes * scale,
     tone: 'record',
   }))
-  // Only the first page of records starts right after the header.
+  // Records are loaded in pages. The batch header is drawn only with the first page, as item 0.
   const hasHeader = detail.records[0] === undefined || detail.records[0].index === 0
   return {
     name: 'records',
-    items: hasHeader ? [{ start, size: headerBytes, tone: 'header' }, ...items] : items,
+    items: hasHeader ? [{ start, size: headerSize, tone: 'header' }, ...items] : items,
     partOf: index => {
       const record = detail.records[hasHeader ? index - 1 : index]
       return record === undefined ? part : { ...part, record: record.index }
     },
     textOf: index => {
       const record = detail.records[hasHeader ? index - 1 : index]
-      if (record === undefined) return { labels: [words.header], title: batchTexts.bytes.header, lines: [`${headerBytes} bytes`] }
+      if (record === undefined) return { labels: [words.header], title: batchTexts.bytes.header, lines: [`${headerSize} bytes`] }
       const { offset, keyBytes, valueBytes, sizeBytes } = record
       return {
         labels: [`${words.offset(offset)} · ${formatBytes(sizeBytes)}`, words.offset(offset), formatCount(offset)],
@@ -193,7 +211,7 @@ export function layOutRecordBytes(
   const record = batch.detail.records.find(it => it.index === index)
   if (record === undefined) return undefined
   return {
-    start: recordStart(batch, record.at),
+    start: locateRecord(batch, record.at),
     scale: computeScale(batch),
     hex: bytes.bytes,
     fields: bytes.fields,
@@ -201,20 +219,21 @@ export function layOutRecordBytes(
   }
 }
 
-const colours = 6
+/** The fields cycle through this many colours. */
+const fieldColourCount = 6
 
 export function buildFieldLayer({ start, scale, hex, fields, part }: OpenBytes): Layer {
-  const shown = fields.filter(({ at, length }) => at + length <= hex.length / 2)
+  const loadedFields = fields.filter(({ at, length }) => at + length <= countBytes(hex))
   return {
     name: 'fields',
-    items: shown.map(({ at, length }, index) => ({
+    items: loadedFields.map(({ at, length }, index) => ({
       start: start + at * scale,
       size: length * scale,
-      tone: `field-${index % colours}`,
+      tone: `field-${index % fieldColourCount}`,
     })),
     partOf: () => part,
     textOf: index => {
-      const { name = '', value = null, length = 0, at = 0 } = shown[index] ?? {}
+      const { name = '', value = null, length = 0, at = 0 } = loadedFields[index] ?? {}
       return {
         labels: [name],
         title: name,

@@ -12,7 +12,7 @@ import { buildAlterInput, findUnapplied, type ChangeLine } from './config-change
 import {
   type Effect,
   describeAgeEffect,
-  counting,
+  counting as countingPlaceholder,
   findDeletionChange,
   describeDeletionEffect,
   estimateEffect,
@@ -28,13 +28,16 @@ const words = texts.review
 export interface ReviewConfigProps {
   readonly connection: string
   readonly topic: string
+  /** The topic's current configs. */
   readonly entries: readonly ConfigEntryView[]
+  /** The pending changes, one per property, with the values before and after. */
   readonly lines: readonly ChangeLine[]
   readonly onClose: () => void
   readonly onDiscard: (name: string) => void
   readonly onApplied: () => void
 }
 
+/** The broker's verdict on one request. `key` is that request as JSON, so that a verdict on earlier changes can be ignored. */
 type Validation = { readonly key: string; readonly failure: Failure | undefined }
 
 /** Lists the pending changes for review. The broker validates them first, and the new values are read back after applying. */
@@ -48,15 +51,16 @@ export function ReviewConfigDialog(props: ReviewConfigProps) {
   useEffect(() => {
     const abort = new AbortController()
     const validate = async () => {
-      const failure = await validationFailure(JSON.parse(key) as typeof input, abort.signal)
+      const failure = await findValidationFailure(JSON.parse(key) as typeof input, abort.signal)
       if (!abort.signal.aborted) setValidation({ key, failure })
     }
     void validate()
     return () => abort.abort()
   }, [key])
-  const current = validation?.key === key ? validation : null
+  const currentValidation = validation?.key === key ? validation : null
+  const canApply = !isRunning && currentValidation !== null && currentValidation.failure === undefined
   const apply = async () => {
-    if (isRunning || current === null || current.failure !== undefined) return
+    if (!canApply) return
     setRunning(true)
     try {
       await bridge.call('topics.alterConfig', input)
@@ -75,11 +79,11 @@ export function ReviewConfigDialog(props: ReviewConfigProps) {
       onClose={onClose}
       widthPx={680}
       onSubmit={() => void apply()}
-      note={<ValidationNote validation={current} />}
+      note={<ValidationNote validation={currentValidation} />}
       actions={
         <>
           <Button onClick={onClose}>{words.back}</Button>
-          <Button tone="primary" submits disabled={isRunning || current === null || current.failure !== undefined}>
+          <Button tone="primary" submits disabled={!canApply}>
             {words.apply(lines.length)}
           </Button>
         </>
@@ -100,7 +104,7 @@ export function ReviewConfigDialog(props: ReviewConfigProps) {
   )
 }
 
-async function validationFailure(input: Parameters<typeof bridge.call<'topics.alterConfig'>>[1], signal: AbortSignal) {
+async function findValidationFailure(input: Parameters<typeof bridge.call<'topics.alterConfig'>>[1], signal: AbortSignal) {
   try {
     await bridge.call('topics.alterConfig', { ...input, validateOnly: true }, signal)
     return undefined
@@ -147,13 +151,14 @@ function ChangeRow({ line, effects, onDiscard }: ChangeRowProps) {
 /** Polls until the cluster reports the new values, because the change reaches brokers at different times. */
 async function readBack(connection: string, topic: string, lines: readonly ChangeLine[]): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
-    const left = findUnapplied(await bridge.call('topics.config', { connection, topic }), lines)
-    if (left.length === 0) return toast({ level: 'info', title: words.applied(lines.length), detail: words.appliedDetail(topic) })
+    const unappliedNames = findUnapplied(await bridge.call('topics.config', { connection, topic }), lines)
+    if (unappliedNames.length === 0)
+      return toast({ level: 'info', title: words.applied(lines.length), detail: words.appliedDetail(topic) })
     if (attempt === readBackMax)
       return toast({
         level: 'warning',
         title: words.notYet,
-        detail: words.notYetDetail(left.join(', ')),
+        detail: words.notYetDetail(unappliedNames.join(', ')),
       })
     await new Promise(resolve => setTimeout(resolve, readBackEveryMs))
   }
@@ -172,25 +177,29 @@ interface ConfigReview {
 function useConfigEffects({ connection, topic, entries, lines }: ConfigReview): ReadonlyMap<string, readonly Effect[]> {
   const partitions = useCall('topics.detail', { connection, topic }).data?.partitions
   const forecast = useForecast(connection, topic, lines)
-  const deletedBy = findDeletionChange(lines)
+  // The combined effect of the changes to retention and cleanup is shown next to just one of those properties.
+  const retentionProperty = findDeletionChange(lines)
   // Without access to the log files, estimate the effect from the timestamps and sizes that brokers report.
-  const change = forecast === null ? findRetentionChange(lines, entries) : undefined
-  const older = useOlderRecords(connection, topic, change?.retentionMs)
+  const shorterRetention = forecast === null ? findRetentionChange(lines, entries) : undefined
+  const expiredCount = useOlderRecords(connection, topic, shorterRetention?.retentionMs)
   const effects = new Map<string, Effect[]>()
   const add = (name: string, effect: Effect | undefined) => {
     if (effect !== undefined) effects.set(name, [...(effects.get(name) ?? []), effect])
   }
-  if (change !== undefined) add(change.name, describeAgeEffect(change, older))
-  if (forecast !== null && deletedBy !== undefined)
-    add(deletedBy, forecast === undefined ? counting : describeDeletionEffect(forecast))
+  if (shorterRetention !== undefined) add(shorterRetention.name, describeAgeEffect(shorterRetention, expiredCount))
+  if (forecast !== null && retentionProperty !== undefined)
+    add(retentionProperty, forecast === undefined ? countingPlaceholder : describeDeletionEffect(forecast))
   for (const line of lines) {
-    const isForecast = forecast !== null && line.name === 'retention.bytes'
-    if (partitions !== undefined && !isForecast) add(line.name, estimateEffect(line, entries, partitions))
+    const isCoveredByForecast = forecast !== null && line.name === 'retention.bytes'
+    if (partitions !== undefined && !isCoveredByForecast) add(line.name, estimateEffect(line, entries, partitions))
   }
   return effects
 }
 
-/** Forecasts from the topic's log files. Returns undefined while loading, and null unless all files are on this machine. */
+/**
+ * Forecasts from the topic's log files what the changes would delete. Returns undefined while loading. Returns null if there is no such
+ * forecast: no retention property has changed, the call has failed, or not all files are on this machine (`basis` is then `offsets`).
+ */
 function useForecast(connection: string, topic: string, lines: readonly ChangeLine[]): TopicForecast | null | undefined {
   const isEnabled = findDeletionChange(lines) !== undefined
   const { data, failure } = useCall('storage.topicForecast', isEnabled ? { connection, topic, ...buildAlterInput(lines) } : null)
@@ -198,19 +207,19 @@ function useForecast(connection: string, topic: string, lines: readonly ChangeLi
   return data?.basis === 'offsets' ? null : data
 }
 
-/** Returns undefined while counting, and null if counting failed. */
-function useOlderRecords(connection: string, topic: string, thanMs: number | undefined): number | null | undefined {
+/** Counts the records that are older than `ageMs`. Returns undefined while counting, and null if counting failed. */
+function useOlderRecords(connection: string, topic: string, ageMs: number | undefined): number | null | undefined {
   const [found, setFound] = useState<{ readonly key: string; readonly count: number | null } | undefined>()
-  const key = `${connection} ${topic} ${thanMs}`
+  const key = `${connection} ${topic} ${ageMs}`
   useEffect(() => {
-    if (thanMs === undefined) return undefined
+    if (ageMs === undefined) return undefined
     const abort = new AbortController()
-    void countOlder({ connection, topic, atMs: Date.now() - thanMs }, abort.signal).then(
+    void countOlder({ connection, topic, atMs: Date.now() - ageMs }, abort.signal).then(
       count => !abort.signal.aborted && setFound({ key, count }),
       () => !abort.signal.aborted && setFound({ key, count: null }),
     )
     return () => abort.abort()
-  }, [key, connection, topic, thanMs])
+  }, [key, connection, topic, ageMs])
   return found?.key === key ? found.count : undefined
 }
 
@@ -220,7 +229,7 @@ interface OlderThan {
   readonly atMs: number
 }
 
-/** Counts by offsets, from the start of the topic to the first record at that time. */
+/** Counts the offsets before `atMs`. Opening a read session for that range returns their number, so no record has to be fetched. */
 async function countOlder({ connection, topic, atMs }: OlderThan, signal: AbortSignal): Promise<number> {
   const start = { kind: 'oldest' } as const
   const input = { connection, topic, partitions: null, isolation: 'read-uncommitted', start, untilMs: Math.max(1, atMs) } as const
