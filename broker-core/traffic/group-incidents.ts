@@ -4,6 +4,7 @@
 // - A member exceeds its session timeout, and gets UNKNOWN_MEMBER_ID.
 // - An eager rebalance stops a member from consuming.
 // A timeout is not counted if this process itself was suspended meanwhile, as when the computer slept.
+// An `Exchange` is one request with its client and connection. An observer's `answered` is called once the response is known.
 
 import { errorCode } from '../kafka/model/kafka-errors.ts'
 import type { Api, ResponseOf } from '../kafka/protocol/api.ts'
@@ -47,6 +48,7 @@ export interface GroupIncidents {
 type IncidentFields = Omit<GroupIncidents, 'client' | 'counts'>
 type IncidentRow = { -readonly [Name in keyof IncidentFields]: IncidentFields[Name] } & {
   readonly client: Client
+  /** The running counters, from which `counts` is read. */
   readonly tallies: Tallies<(typeof countNames)[number]>
 }
 

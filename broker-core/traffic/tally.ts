@@ -1,3 +1,4 @@
+// Counters for what a broker observes about its clients, such as requests or bytes. Time is divided into periods of 15 seconds.
 /** `recent`: the last 15 to 30 seconds. `all`: since the start, or since the activity was last reset. */
 export type Scope = 'recent' | 'all'
 
@@ -19,54 +20,60 @@ const periodMs = 15_000
 export const recentMs = 2 * periodMs
 
 /** Most counts are zero. Structured clone copies a shared object only once, which makes sending them to another thread cheaper. */
-const never: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
+const zeroCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
 
 /** A counter that does not allocate. Its recent value covers the current and the previous period. */
 export class Tally {
   #total = 0
-  #seconds = 0
+  #activeSeconds = 0
   #firstMs = 0
   #lastMs = 0
-  #second = -1
-  #period = -1
-  // The two sums at the start of the current period, and at the start of the previous one.
-  #totalAtPeriod = 0
-  #secondsAtPeriod = 0
-  #totalBefore = 0
-  #secondsBefore = 0
+  #currentSecond = -1
+  #currentPeriod = -1
+  // The total and the active seconds at the start of the current period, and of the previous one. Growth since the latter is recent.
+  #totalAtPeriodStart = 0
+  #secondsAtPeriodStart = 0
+  #totalAtPreviousStart = 0
+  #secondsAtPreviousStart = 0
 
   add(nowMs: number, amount = 1): void {
     const second = Math.floor(nowMs / 1000)
-    if (second !== this.#second) this.#beginSecond(second, nowMs)
+    if (second !== this.#currentSecond) this.#beginSecond(second, nowMs)
     this.#total += amount
     this.#lastMs = nowMs
   }
 
   count(scope: Scope, nowMs: number): Count {
-    if (this.#seconds === 0) return never
+    if (this.#activeSeconds === 0) return zeroCount
     const firstMs = this.#firstMs
     const lastMs = this.#lastMs
-    if (scope === 'all') return { total: this.#total, seconds: this.#seconds, firstMs, lastMs }
-    this.#enterPeriodOf(nowMs)
-    return { total: this.#total - this.#totalBefore, seconds: this.#seconds - this.#secondsBefore, firstMs, lastMs }
+    if (scope === 'all') return { total: this.#total, seconds: this.#activeSeconds, firstMs, lastMs }
+    this.#advancePeriod(nowMs)
+    return {
+      total: this.#total - this.#totalAtPreviousStart,
+      seconds: this.#activeSeconds - this.#secondsAtPreviousStart,
+      firstMs,
+      lastMs,
+    }
   }
 
   #beginSecond(second: number, nowMs: number): void {
-    this.#enterPeriodOf(nowMs)
-    if (this.#seconds === 0) this.#firstMs = nowMs
-    this.#second = second
-    this.#seconds += 1
+    this.#advancePeriod(nowMs)
+    if (this.#activeSeconds === 0) this.#firstMs = nowMs
+    this.#currentSecond = second
+    this.#activeSeconds += 1
   }
 
-  #enterPeriodOf(nowMs: number): void {
+  #advancePeriod(nowMs: number): void {
     const period = Math.floor(nowMs / periodMs)
-    if (period === this.#period) return
-    const isNext = period === this.#period + 1
-    this.#totalBefore = isNext ? this.#totalAtPeriod : this.#total
-    this.#secondsBefore = isNext ? this.#secondsAtPeriod : this.#seconds
-    this.#totalAtPeriod = this.#total
-    this.#secondsAtPeriod = this.#seconds
-    this.#period = period
+    if (period === this.#currentPeriod) return
+    // If periods were skipped, the previous one was empty, so the sums at its start are the current ones.
+    const followsDirectly = period === this.#currentPeriod + 1
+    this.#totalAtPreviousStart = followsDirectly ? this.#totalAtPeriodStart : this.#total
+    this.#secondsAtPreviousStart = followsDirectly ? this.#secondsAtPeriodStart : this.#activeSeconds
+    this.#totalAtPeriodStart = this.#total
+    this.#secondsAtPeriodStart = this.#activeSeconds
+    this.#currentPeriod = period
   }
 }
 
@@ -85,6 +92,7 @@ export function mergeCounts(one: Count, other: Count): Count {
   return {
     total: one.total + other.total,
     seconds: Math.max(one.seconds, other.seconds),
+    // The earlier of the two times, ignoring a 0.
     firstMs: Math.min(one.firstMs || other.firstMs, other.firstMs || one.firstMs),
     lastMs: Math.max(one.lastMs, other.lastMs),
   }

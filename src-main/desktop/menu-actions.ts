@@ -1,3 +1,4 @@
+// Builds the desktop app's native menus from its current state, and implements what their items do.
 import { Menu, app, clipboard, dialog, nativeImage, shell } from 'electron'
 import { writeFileSync } from 'node:fs'
 import { release } from 'node:os'
@@ -13,13 +14,15 @@ import { escapeMenuLabel, menuTemplate, type MenuActions, toClusterMenuState } f
 import type { DesktopStateStore } from './desktop-state.ts'
 import { connectionHash } from './shown-connection.ts'
 import { installCommand, newIssueUrl, licenceText } from './help-menu.ts'
-import { ownImage, ownProgram, startProgram } from '../base/process/installation.ts'
+import { ownImage as findAppImage, ownProgram, startProgram } from '../base/process/installation.ts'
 import type { Updates } from './updates.ts'
 
 export interface MenuParts {
+  /** The backend, with the local cluster if there is one. Its `notices` are shown to the user. */
   readonly running: RunningApp
   readonly window: MainWindow
   readonly connections: KnownConnections
+  /** The preferences of the desktop app that are kept between runs, such as the recent connections. */
   readonly memory: DesktopStateStore
   /** Only set in release builds. */
   readonly releasePage: string | undefined
@@ -50,14 +53,14 @@ export function refreshMenus(parts: MenuParts): void {
   if (process.platform === 'win32') showInJumpList(recent)
 }
 
-type Recent = { readonly id: string; readonly name: string }
+type RecentConnection = { readonly id: string; readonly name: string }
 
-/** Saved connections, the most recently shown first. */
-const recentConnections = ({ memory, connections }: MenuParts): Recent[] =>
+/** Lists the saved connections to other clusters than the local one (`foreign`), the most recently shown first. */
+const recentConnections = ({ memory, connections }: MenuParts): RecentConnection[] =>
   memory.value.recent.flatMap(id => connections.list.filter(connection => connection.id === id && connection.kind === 'foreign'))
 
 /** Windows launches the app again for a jump list item. That instance forwards its request to the running one. */
-function showInJumpList(recent: readonly Recent[]): void {
+function showInJumpList(recent: readonly RecentConnection[]): void {
   const items = recent.map(({ id, name }) => ({
     type: 'task' as const,
     title: name,
@@ -73,30 +76,31 @@ function showInJumpList(recent: readonly Recent[]): void {
 function menuActions(parts: MenuParts): MenuActions {
   const { window, memory, running, releasePage, updates } = parts
   const host = running.cluster?.host
-  const change: DesktopStateStore['change'] = patch => {
+  const changePreferences: DesktopStateStore['change'] = patch => {
     memory.change(patch)
     refreshMenus(parts)
   }
-  const tryTo = (what: string, action: () => Promise<void> | undefined) =>
-    void action()?.catch((error: unknown) => running.notices.add('error', what, messageOf(error), localConnection))
+  const runOrReport = (errorTitle: string, action: () => Promise<void> | undefined) =>
+    void action()?.catch((error: unknown) => running.notices.add('error', errorTitle, messageOf(error), localConnection))
   return {
+    // `press` sends a keyboard shortcut to the page.
     press: window.press,
     show(page) {
       const connection = window.connection ?? parts.connections.list[0]?.id ?? localConnection
       window.show(page === 'settings' || page === 'connections' ? `#/${page}` : connectionHash(connection, page))
     },
     showConnection: id => window.show(connectionHash(id)),
-    startCluster: () => tryTo('Could not start the cluster', () => host?.start()),
-    stopCluster: () => tryTo('Could not stop the cluster', () => host?.stop()),
+    startCluster: () => runOrReport('Could not start the cluster', () => host?.start()),
+    stopCluster: () => runOrReport('Could not stop the cluster', () => host?.stop()),
     openWindow: window.openAnother,
-    openFolder: () => tryTo('Could not open the folder', () => openFolder(parts.dataDirectory)),
+    openFolder: () => runOrReport('Could not open the folder', () => openFolder(parts.dataDirectory)),
     showManual: () => showManual(),
-    showLicences: () => tryTo('Could not open the licences', showLicences),
-    showAbout: () => tryTo('Could not open the licences', () => showAbout(parts)),
+    showLicences: () => runOrReport('Could not open the licences', showLicences),
+    showAbout: () => runOrReport('Could not open the licences', () => showAbout(parts)),
     ...helpActions(parts),
     copyAddress: () => host !== undefined && void clipboard.writeText(host.bootstrap),
-    chooseOnClose: onClose => change({ onClose }),
-    setUpdateCheck: checksForUpdates => change({ looksForVersions: checksForUpdates }),
+    chooseOnClose: onClose => changePreferences({ onClose }),
+    setUpdateCheck: checksForUpdates => changePreferences({ looksForVersions: checksForUpdates }),
     checkForUpdates: () => void updates?.check(),
     downloadUpdate: () => void updates?.download(),
     installUpdate: () => void updates?.install(),
@@ -105,10 +109,10 @@ function menuActions(parts: MenuParts): MenuActions {
 }
 
 /**
- * Lets the user choose a log directory, and opens it in a separate instance, because it is read without a cluster. `data` is the
- * directory of the settings.
+ * Lets the user choose a log directory, and opens it in a separate instance, because it is read without a cluster.
+ * `dataDirectory` has the app's settings.
  */
-async function openFolder(data: string): Promise<void> {
+async function openFolder(dataDirectory: string): Promise<void> {
   const { filePaths } = await dialog.showOpenDialog({
     title: 'Open a log directory',
     message: 'Choose a Kafka broker’s log directory. It is opened read-only.',
@@ -118,8 +122,9 @@ async function openFolder(data: string): Promise<void> {
   if (folder === undefined) return
   // Throws for a folder without partitions. The new instance would have no way to report that.
   openDirectoryFiles(folder)
+  // The new instance needs the same Electron switches. In development, it also needs the path of the app.
   const switches = process.argv.slice(1).filter(argument => /^--(no-sandbox|user-data-dir=)/.test(argument))
-  startProgram([...switches, ...(app.isPackaged ? [] : [app.getAppPath()]), 'open', folder, '--data', data])
+  startProgram([...switches, ...(app.isPackaged ? [] : [app.getAppPath()]), 'open', folder, '--data', dataDirectory])
 }
 
 interface HelpParts {
@@ -129,14 +134,14 @@ interface HelpParts {
   readonly logPath: string
 }
 
-/** The actions of the Help menu that don't involve the UI. */
+/** The actions of the Help menu that don't involve the UI. An action is undefined if this build does not offer it. */
 function helpActions({
   running,
   version,
   releasePage,
   logPath,
 }: HelpParts): Pick<MenuActions, 'showLogs' | 'reportIssue' | 'installCommand'> {
-  const issue = releasePage === undefined ? undefined : newIssueUrl(releasePage, getSystemInfo(version))
+  const issueUrl = releasePage === undefined ? undefined : newIssueUrl(releasePage, getSystemInfo(version))
   const install = async () => {
     try {
       const path = await installCommand(ownProgram(), process.platform)
@@ -145,11 +150,11 @@ function helpActions({
       running.notices.add('error', 'Could not install the command', messageOf(error))
     }
   }
+  const canInstallCommand = app.isPackaged && (findAppImage() !== undefined || process.platform === 'darwin')
   return {
     showLogs: () => shell.showItemInFolder(logPath),
-    reportIssue: issue === undefined ? undefined : () => void shell.openExternal(issue),
-    installCommand:
-      app.isPackaged && (ownImage() !== undefined || process.platform === 'darwin') ? () => void install() : undefined,
+    reportIssue: issueUrl === undefined ? undefined : () => void shell.openExternal(issueUrl),
+    installCommand: canInstallCommand ? () => void install() : undefined,
   }
 }
 

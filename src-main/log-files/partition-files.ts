@@ -1,3 +1,6 @@
+// Reads a partition straight from Kafka's segment and index files, without a broker.
+// A span is a range of bytes in a segment file: a batch, messages in a format from before Kafka 0.11, or damaged bytes. Only a batch has a
+// `header`. `batchSpans` lists the spans from a position on, and `asBatches` converts a span's bytes to batches, skipping damaged ones.
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs'
 import { batchLastOffset, batchMaxTimestamp } from '../../broker-core/kafka/records/batch-header.ts'
 import { decodeTransactionIndex } from '../../broker-core/broker/storage/segments/transaction-index.ts'
@@ -7,7 +10,7 @@ import {
   type BatchSpan,
   type SegmentFile,
   asBatches,
-  newestMsOf,
+  newestMsOf as getMaxTimestamp,
   readValidBatches,
 } from './batch-spans.ts'
 import { offsetEntries, searchEntries, timeEntries, isValidTimeEntry, findLastValidEntry } from './index-files.ts'
@@ -38,6 +41,7 @@ export interface PartitionFiles {
   newest(): { readonly batch: Uint8Array; readonly timestampMs: number } | undefined
   /** Yields the valid batches, starting with the one that contains `offset`. Each buffer is only usable until the next is read. */
   batches(offset: number): Generator<Uint8Array>
+  /** Lists the aborted transactions that overlap the offsets from `from` up to `to`. */
   aborted(from: number, to: number): readonly { readonly producerId: number; readonly firstOffset: number }[]
 }
 
@@ -58,6 +62,7 @@ export interface BatchPosition {
 
 /** The entry of the offset index that was used. */
 interface IndexPosition {
+  /** The number of entries in the index. */
   readonly entries: number
   /** Starts at 1. 0 means that no entry is before the offset, so that reading starts with the segment. */
   readonly entry: number
@@ -73,12 +78,12 @@ interface FoundBatch {
 export function partitionFiles(directory: string, logStartOffset: () => number | undefined): PartitionFiles {
   const segments = () => listSegments(directory).segments
   /** Recomputed when the last segment has grown. */
-  let knownEnd: { readonly path: string; readonly size: number; readonly end: number } | undefined
-  const find = (offset: number): FoundBatch | undefined => {
+  let cachedEnd: { readonly path: string; readonly size: number; readonly end: number } | undefined
+  const findBatch = (offset: number): FoundBatch | undefined => {
     const all = segments()
-    const first = all.findLastIndex(segment => segment.baseOffset <= offset)
-    for (const segment of all.slice(Math.max(0, first)))
-      for (const span of batchSpans(segment, indexedPosition(segment, offset).position))
+    const firstIndex = all.findLastIndex(segment => segment.baseOffset <= offset)
+    for (const segment of all.slice(Math.max(0, firstIndex)))
+      for (const span of batchSpans(segment, findIndexEntry(segment, offset).position))
         if (span.lastOffset >= offset) return { segment, span }
     return undefined
   }
@@ -89,26 +94,27 @@ export function partitionFiles(directory: string, logStartOffset: () => number |
       const last = segments().at(-1)
       if (last === undefined) return 0
       const sizeNow = fileSizeOf(last.path)
-      if (knownEnd?.path === last.path && knownEnd.size === sizeNow) return knownEnd.end
+      if (cachedEnd?.path === last.path && cachedEnd.size === sizeNow) return cachedEnd.end
+      // Scan from the last index entry to the end of the segment.
       let end = last.baseOffset
-      for (const { lastOffset } of batchSpans(last, indexedPosition(last, Number.MAX_SAFE_INTEGER).position)) end = lastOffset + 1
-      knownEnd = { path: last.path, size: sizeNow, end }
+      for (const { lastOffset } of batchSpans(last, findIndexEntry(last, Number.MAX_SAFE_INTEGER).position)) end = lastOffset + 1
+      cachedEnd = { path: last.path, size: sizeNow, end }
       return end
     },
     sizeBytes: () => segments().reduce((sum, segment) => sum + (segmentStats(segment)?.sizeBytes ?? 0), 0),
     read(offset, bytesMax) {
-      const found = find(offset)
+      const found = findBatch(offset)
       return found === undefined ? new Uint8Array(0) : readFrom(found, bytesMax)
     },
     locate: offset => locate(segments(), offset),
     batchAt(timestampMs) {
       const all = segments()
       for (const [index, segment] of all.entries()) {
-        const start = startByTime(segment, timestampMs, index === all.length - 1)
+        const start = findStartPositionByTime(segment, timestampMs, index === all.length - 1)
         if (start === undefined) continue
         for (const span of batchSpans(segment, start)) {
-          if (newestMsOf(span) < timestampMs) continue
-          const batches = asBatches(readFrom({ segment, span }, 0), span)
+          if (getMaxTimestamp(span) < timestampMs) continue
+          const batches = asBatches(readSpan({ segment, span }), span)
           const found = batches.find(batch => batchMaxTimestamp(batch, 0) >= timestampMs)
           if (found !== undefined) return found
         }
@@ -116,14 +122,15 @@ export function partitionFiles(directory: string, logStartOffset: () => number |
       return undefined
     },
     newest() {
-      const damaged = new Set<string>()
+      // The newest span is found by headers alone. If its records turn out to be damaged, it is excluded, and the search is repeated.
+      const damagedSpans = new Set<string>()
       for (;;) {
-        const best = newestSpan(segments(), damaged)
-        if (best === undefined) return undefined
-        const { timestampMs, span } = best
-        const batch = asBatches(readFrom(best, 0), span).find(it => batchMaxTimestamp(it, 0) === timestampMs)
+        const newestSpan = findNewestSpan(segments(), damagedSpans)
+        if (newestSpan === undefined) return undefined
+        const { timestampMs, span } = newestSpan
+        const batch = asBatches(readSpan(newestSpan), span).find(it => batchMaxTimestamp(it, 0) === timestampMs)
         if (batch !== undefined) return { batch, timestampMs }
-        damaged.add(positionOf(best))
+        damagedSpans.add(toSpanKey(newestSpan))
       }
     },
     batches: offset => batchesFrom(segments(), offset),
@@ -135,27 +142,27 @@ export function partitionFiles(directory: string, logStartOffset: () => number |
   }
 }
 
-const positionOf = ({ segment, span }: FoundBatch): string => `${segment.path} ${span.position}`
+const toSpanKey = ({ segment, span }: FoundBatch): string => `${segment.path} ${span.position}`
 
 function* batchesFrom(segments: readonly SegmentFile[], offset: number): Generator<Uint8Array> {
-  const first = segments.findLastIndex(segment => segment.baseOffset <= offset)
-  for (const segment of segments.slice(Math.max(0, first)))
-    for (const batch of readValidBatches(segment, indexedPosition(segment, offset).position))
+  const firstIndex = segments.findLastIndex(segment => segment.baseOffset <= offset)
+  for (const segment of segments.slice(Math.max(0, firstIndex)))
+    for (const batch of readValidBatches(segment, findIndexEntry(segment, offset).position))
       if (batchLastOffset(batch, 0) >= offset) yield batch
 }
 
-function newestSpan(
+function findNewestSpan(
   segments: readonly SegmentFile[],
-  damaged: ReadonlySet<string>,
+  damagedSpans: ReadonlySet<string>,
 ): (FoundBatch & { readonly timestampMs: number }) | undefined {
-  let best: (FoundBatch & { readonly timestampMs: number }) | undefined
+  let newestSpan: (FoundBatch & { readonly timestampMs: number }) | undefined
   for (const segment of segments)
     for (const span of batchSpans(segment, 0)) {
-      const timestampMs = newestMsOf(span)
-      if (timestampMs <= (best?.timestampMs ?? -1) || damaged.has(positionOf({ segment, span }))) continue
-      best = { segment, span, timestampMs }
+      const timestampMs = getMaxTimestamp(span)
+      if (timestampMs <= (newestSpan?.timestampMs ?? -1) || damagedSpans.has(toSpanKey({ segment, span }))) continue
+      newestSpan = { segment, span, timestampMs }
     }
-  return best
+  return newestSpan
 }
 
 export function readIfExists(path: string): Uint8Array {
@@ -167,10 +174,10 @@ export function readIfExists(path: string): Uint8Array {
 }
 
 function locate(segments: readonly SegmentFile[], offset: number): BatchPosition | undefined {
-  const at = segments.findLastIndex(segment => segment.baseOffset <= offset)
-  const segment = segments[at]
+  const segmentIndex = segments.findLastIndex(segment => segment.baseOffset <= offset)
+  const segment = segments[segmentIndex]
   if (segment === undefined) return undefined
-  const index = indexedPosition(segment, offset)
+  const index = findIndexEntry(segment, offset)
   let scannedBatches = 0
   for (const { position, sizeBytes, firstOffset, lastOffset } of batchSpans(segment, index.position)) {
     scannedBatches += 1
@@ -178,7 +185,7 @@ function locate(segments: readonly SegmentFile[], offset: number): BatchPosition
     return {
       segmentPath: segment.path,
       segmentBytes: fileSizeOf(segment.path),
-      isLastSegment: at === segments.length - 1,
+      isLastSegment: segmentIndex === segments.length - 1,
       segmentCount: segments.length,
       position,
       sizeBytes,
@@ -191,8 +198,8 @@ function locate(segments: readonly SegmentFile[], offset: number): BatchPosition
   return undefined
 }
 
-/** The last index entry at or before the offset. */
-function indexedPosition(segment: SegmentFile, offset: number): IndexPosition {
+/** Returns the last valid entry of the offset index at or before the offset. */
+function findIndexEntry(segment: SegmentFile, offset: number): IndexPosition {
   const entries = offsetEntries(segment)
   return { entries: entries.count, ...findLastValidEntry(segment, entries, it => it.offset <= offset).used }
 }
@@ -201,20 +208,22 @@ function indexedPosition(segment: SegmentFile, offset: number): IndexPosition {
  * The position in the segment at which to start looking for a time. Undefined if all records are older, which is only known for a
  * closed segment: the last entry of its index is its largest timestamp.
  */
-function startByTime(segment: SegmentFile, timestampMs: number, isActive: boolean): number | undefined {
-  const times = timeEntries(segment)
-  const isValid = (entry: TimeEntry) => isValidTimeEntry(segment, entry, indexedPosition(segment, entry.offset).position)
-  const newest = times.count === 0 ? undefined : times.at(times.count - 1)
-  if (!isActive && newest !== undefined && newest.timestampMs < timestampMs && isValid(newest)) return undefined
-  const { found } = searchEntries(times.count, index => times.at(index).timestampMs < timestampMs)
-  const before = found === 0 ? undefined : times.at(found - 1)
-  return before === undefined || !isValid(before) ? 0 : indexedPosition(segment, before.offset).position
+function findStartPositionByTime(segment: SegmentFile, timestampMs: number, isActive: boolean): number | undefined {
+  const timeIndex = timeEntries(segment)
+  const isValid = (entry: TimeEntry) => isValidTimeEntry(segment, entry, findIndexEntry(segment, entry.offset).position)
+  const lastEntry = timeIndex.count === 0 ? undefined : timeIndex.at(timeIndex.count - 1)
+  if (!isActive && lastEntry !== undefined && lastEntry.timestampMs < timestampMs && isValid(lastEntry)) return undefined
+  const { found: olderEntryCount } = searchEntries(timeIndex.count, index => timeIndex.at(index).timestampMs < timestampMs)
+  const lastOlderEntry = olderEntryCount === 0 ? undefined : timeIndex.at(olderEntryCount - 1)
+  return lastOlderEntry === undefined || !isValid(lastOlderEntry) ? 0 : findIndexEntry(segment, lastOlderEntry.offset).position
 }
 
-/** Reads the batch and what follows it in the same segment. */
+const readSpan = (found: FoundBatch): Uint8Array => readFrom(found, 0)
+
+/** Reads the whole span, and continues in the same segment up to a total of `bytesMax`. */
 function readFrom({ segment, span }: FoundBatch, bytesMax: number): Uint8Array {
-  const first = Math.min(span.sizeBytes, span.header === undefined ? damagedBytesMax : batchBytesMax)
-  const length = Math.min(Math.max(first, bytesMax), fileSizeOf(segment.path) - span.position)
+  const spanBytes = Math.min(span.sizeBytes, span.header === undefined ? damagedBytesMax : batchBytesMax)
+  const length = Math.min(Math.max(spanBytes, bytesMax), fileSizeOf(segment.path) - span.position)
   const bytes = new Uint8Array(length)
   const file = openSync(segment.path, 'r')
   try {

@@ -1,3 +1,5 @@
+// Compares two polls of a cluster's metadata, and describes the differences as events for the user, such as "broker 2 went down".
+// As in Kafka's metadata, a negative broker id means that there is no leader or no known controller.
 import type { ClusterMetadata, PartitionMetadata, TopicMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
 import { groupedBy } from '../../broker-core/kafka/base/grouped-by.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
@@ -19,33 +21,33 @@ const separateEventsMax = 10
 /** The failure of a local cluster that the user has stopped. */
 export const clusterStopped: Failure = { code: 'UNREACHABLE', message: 'the cluster was stopped', retriable: true }
 
-/** Returns the events between two polls. Large numbers of partition changes are combined. */
+/** Returns the events between two polls. Large numbers of similar changes are combined. */
 export function diffCluster(before: ClusterInRound, after: ClusterInRound): ClusterChange[] {
   if (after.failure !== null) {
     const { message } = after.failure
     const text = after.failure === clusterStopped ? message : `the cluster cannot be reached: ${message}`
-    return before.failure === null ? [change('unreachable', text)] : []
+    return before.failure === null ? [createChange('unreachable', text)] : []
   }
-  const back = before.failure === null ? [] : [change('reachable', 'the cluster can be reached again')]
-  return [...back, ...brokerChanges(before, after), ...combined(topicChanges(before.cluster, after.cluster))]
+  const reconnection = before.failure === null ? [] : [createChange('reachable', 'the cluster can be reached again')]
+  return [...reconnection, ...brokerChanges(before, after), ...combineChanges(topicChanges(before.cluster, after.cluster))]
 }
 
-function change(kind: ClusterChange['kind'], text: string, about: Partial<ClusterChange> = {}): ClusterChange {
-  return { kind, text, reason: null, topic: null, partition: null, brokerId: null, count: 1, ...about }
+function createChange(kind: ClusterChange['kind'], text: string, details: Partial<ClusterChange> = {}): ClusterChange {
+  return { kind, text, reason: null, topic: null, partition: null, brokerId: null, count: 1, ...details }
 }
 
 function brokerChanges(before: ClusterInRound, after: ClusterInRound): ClusterChange[] {
-  const was = before.cluster.brokers
-  const is = after.cluster.brokers
-  const gone = [...was.keys()].filter(brokerId => !is.has(brokerId))
-  const came = [...is.keys()].filter(brokerId => !was.has(brokerId))
-  const isOtherController = before.controllerId !== after.controllerId && after.controllerId >= 0 && before.controllerId >= 0
+  const brokersBefore = before.cluster.brokers
+  const brokersAfter = after.cluster.brokers
+  const stoppedIds = [...brokersBefore.keys()].filter(brokerId => !brokersAfter.has(brokerId))
+  const startedIds = [...brokersAfter.keys()].filter(brokerId => !brokersBefore.has(brokerId))
+  const hasControllerMoved = before.controllerId !== after.controllerId && after.controllerId >= 0 && before.controllerId >= 0
   return [
-    ...gone.map(brokerId => change('broker-gone', `broker ${brokerId} went down`, { brokerId })),
-    ...came.map(brokerId => change('broker-came', `broker ${brokerId} came up`, { brokerId })),
-    ...(isOtherController
+    ...stoppedIds.map(brokerId => createChange('broker-gone', `broker ${brokerId} went down`, { brokerId })),
+    ...startedIds.map(brokerId => createChange('broker-came', `broker ${brokerId} came up`, { brokerId })),
+    ...(hasControllerMoved
       ? [
-          change('controller-changed', `the controller moved from broker ${before.controllerId} to ${after.controllerId}`, {
+          createChange('controller-changed', `the controller moved from broker ${before.controllerId} to ${after.controllerId}`, {
             brokerId: after.controllerId,
           }),
         ]
@@ -56,16 +58,19 @@ function brokerChanges(before: ClusterInRound, after: ClusterInRound): ClusterCh
 function topicChanges(before: ClusterMetadata, after: ClusterMetadata): ClusterChange[] {
   if (before.topics === after.topics) return []
   const changes: ClusterChange[] = []
-  for (const topic of before.topics.values())
+  for (const topic of before.topics.values()) {
+    // A topic with the same name but another id was deleted and created again.
     if (after.topics.get(topic.name)?.topicId !== topic.topicId)
-      changes.push(change('topic-deleted', `topic ${topic.name} was deleted`, { topic: topic.name }))
+      changes.push(createChange('topic-deleted', `topic ${topic.name} was deleted`, { topic: topic.name }))
+  }
   for (const topic of after.topics.values()) {
-    const known = before.topics.get(topic.name)
-    if (known === topic) continue
-    if (known?.topicId === topic.topicId) for (const it of partitionChanges(known, topic, after.brokers)) changes.push(it)
+    const topicBefore = before.topics.get(topic.name)
+    if (topicBefore === topic) continue
+    if (topicBefore?.topicId === topic.topicId)
+      for (const it of partitionChanges(topicBefore, topic, after.brokers)) changes.push(it)
     else {
       const text = `topic ${topic.name} was created with ${topic.partitions.length} partitions`
-      changes.push(change('topic-created', text, { topic: topic.name }))
+      changes.push(createChange('topic-created', text, { topic: topic.name }))
     }
   }
   return changes
@@ -76,81 +81,94 @@ function partitionChanges(before: TopicMetadata, after: TopicMetadata, brokers: 
   const changes: ClusterChange[] = []
   if (after.partitions.length > before.partitions.length) {
     const text = `topic ${topic}: ${before.partitions.length} → ${after.partitions.length} partitions`
-    changes.push(change('partitions-added', text, { topic }))
+    changes.push(createChange('partitions-added', text, { topic }))
   }
-  for (const now of after.partitions) {
-    const was = before.partitions[now.partition]
-    if (was === undefined) continue
-    const about = { topic, partition: now.partition }
-    const reasonFor = (id: number) => (id < 0 || brokers.has(id) ? null : `broker ${id} went down`)
-    if (was.leaderId !== now.leaderId) changes.push(leaderChange(was, now, { ...about, reason: reasonFor(was.leaderId) }))
-    changes.push(...isrChanges(was, now, about, reasonFor))
-    if (!sameMembers(was.replicas, now.replicas)) {
-      const text = `${topic}-${now.partition}: replicas ${list(was.replicas)} → ${list(now.replicas)}`
-      changes.push(change('replicas-changed', text, about))
+  for (const current of after.partitions) {
+    const previous = before.partitions[current.partition]
+    if (previous === undefined) continue
+    const details = { topic, partition: current.partition }
+    const reasonIfDown = (id: number) => (id < 0 || brokers.has(id) ? null : `broker ${id} went down`)
+    if (previous.leaderId !== current.leaderId)
+      changes.push(leaderChange(previous, current, { ...details, reason: reasonIfDown(previous.leaderId) }))
+    changes.push(...isrChanges(previous, current, details, reasonIfDown))
+    if (!haveSameIds(previous.replicas, current.replicas)) {
+      const text = `${topic}-${current.partition}: replicas ${formatIds(previous.replicas)} → ${formatIds(current.replicas)}`
+      changes.push(createChange('replicas-changed', text, details))
     }
   }
   return changes
 }
 
 function leaderChange(
-  was: PartitionMetadata,
-  now: PartitionMetadata,
-  about: TopicPartition & { readonly reason: string | null },
+  previous: PartitionMetadata,
+  current: PartitionMetadata,
+  details: TopicPartition & { readonly reason: string | null },
 ): ClusterChange {
-  const name = `${about.topic}-${about.partition}`
-  if (now.leaderId < 0)
-    return change('leader-lost', `${name} has no leader (was broker ${was.leaderId})`, { ...about, brokerId: was.leaderId })
-  const from = was.leaderId < 0 ? 'none' : String(was.leaderId)
-  return change('leader-elected', `${name}: leader ${from} → ${now.leaderId}`, { ...about, brokerId: now.leaderId })
+  const name = `${details.topic}-${details.partition}`
+  if (current.leaderId < 0)
+    return createChange('leader-lost', `${name} has no leader (was broker ${previous.leaderId})`, {
+      ...details,
+      brokerId: previous.leaderId,
+    })
+  const from = previous.leaderId < 0 ? 'none' : String(previous.leaderId)
+  return createChange('leader-elected', `${name}: leader ${from} → ${current.leaderId}`, {
+    ...details,
+    brokerId: current.leaderId,
+  })
 }
 
 function isrChanges(
-  was: PartitionMetadata,
-  now: PartitionMetadata,
-  about: TopicPartition,
-  reasonFor: (brokerId: number) => string | null,
+  previous: PartitionMetadata,
+  current: PartitionMetadata,
+  details: TopicPartition,
+  reasonIfDown: (brokerId: number) => string | null,
 ): ClusterChange[] {
-  const left = was.isr.filter(brokerId => !now.isr.includes(brokerId))
-  const joined = now.isr.filter(brokerId => !was.isr.includes(brokerId))
-  const name = `${about.topic}-${about.partition}`
+  const left = previous.isr.filter(brokerId => !current.isr.includes(brokerId))
+  const joined = current.isr.filter(brokerId => !previous.isr.includes(brokerId))
+  const name = `${details.topic}-${details.partition}`
   return [
     ...left.map(brokerId =>
-      change('isr-shrunk', `${name}: broker ${brokerId} is out of sync (in sync: ${list(now.isr)})`, {
-        ...about,
+      createChange('isr-shrunk', `${name}: broker ${brokerId} is out of sync (in sync: ${formatIds(current.isr)})`, {
+        ...details,
         brokerId,
-        reason: reasonFor(brokerId),
+        reason: reasonIfDown(brokerId),
       }),
     ),
     ...joined.map(brokerId =>
-      change('isr-grown', `${name}: broker ${brokerId} is back in sync (in sync: ${list(now.isr)})`, { ...about, brokerId }),
+      createChange('isr-grown', `${name}: broker ${brokerId} is back in sync (in sync: ${formatIds(current.isr)})`, {
+        ...details,
+        brokerId,
+      }),
     ),
   ]
 }
 
-const list = (ids: readonly number[]): string => (ids.length === 0 ? 'none' : ids.join(', '))
+const formatIds = (ids: readonly number[]): string => (ids.length === 0 ? 'none' : ids.join(', '))
 
-const sameMembers = (left: readonly number[], right: readonly number[]): boolean =>
+const haveSameIds = (left: readonly number[], right: readonly number[]): boolean =>
   left.length === right.length && left.every(brokerId => right.includes(brokerId))
 
-const combined = (changes: readonly ClusterChange[]): ClusterChange[] =>
-  [...groupedBy(changes, one => `${one.kind} ${one.brokerId}`).values()].flatMap(combinedOfOneKind)
+const combineChanges = (changes: readonly ClusterChange[]): ClusterChange[] =>
+  [...groupedBy(changes, change => `${change.kind} ${change.brokerId}`).values()].flatMap(combineSimilarChanges)
 
 /**
- * Combines changes topic by topic, largest first, until few enough events remain, so that small topics stay visible. If that is not
- * enough, combines all of them.
+ * Limits the number of events for changes of the same kind and broker. The changes of one topic after another are replaced by a summary,
+ * starting with the topic that has the most, so that small topics stay visible. If too many events remain, one summary replaces all.
  */
-function combinedOfOneKind(group: readonly ClusterChange[]): readonly ClusterChange[] {
-  const topics = [...groupedBy(group, one => one.topic).values()].sort((left, right) => right.length - left.length)
+function combineSimilarChanges(group: readonly ClusterChange[]): readonly ClusterChange[] {
+  const changesPerTopic = [...groupedBy(group, change => change.topic).values()].sort((left, right) => right.length - left.length)
   let eventCount = group.length
-  let summed = 0
-  for (; eventCount > separateEventsMax && (topics[summed]?.length ?? 0) > 1; summed++)
-    eventCount -= (topics[summed]?.length ?? 0) - 1
-  if (eventCount > separateEventsMax) return [summaryOf(group)]
-  return [...topics.slice(0, summed).map(summaryOf), ...topics.slice(summed).flat()]
+  let summarizedTopicCount = 0
+  for (const topicGroup of changesPerTopic) {
+    if (eventCount <= separateEventsMax || topicGroup.length <= 1) break
+    eventCount -= topicGroup.length - 1
+    summarizedTopicCount += 1
+  }
+  if (eventCount > separateEventsMax) return [summarize(group)]
+  return [...changesPerTopic.slice(0, summarizedTopicCount).map(summarize), ...changesPerTopic.slice(summarizedTopicCount).flat()]
 }
 
-const summaries: Readonly<Partial<Record<ClusterChange['kind'], (count: number, brokerId: number | null) => string>>> = {
+const summaryTexts: Readonly<Partial<Record<ClusterChange['kind'], (count: number, brokerId: number | null) => string>>> = {
   'leader-elected': (count, brokerId) => `broker ${brokerId} now leads ${count} more partitions`,
   'leader-lost': (count, brokerId) => `${count} partitions lost their leader, broker ${brokerId}`,
   'isr-shrunk': (count, brokerId) => `broker ${brokerId} is out of sync for ${count} partitions`,
@@ -161,11 +179,17 @@ const summaries: Readonly<Partial<Record<ClusterChange['kind'], (count: number, 
   'partitions-added': count => `partitions were added to ${count} topics`,
 }
 
-function summaryOf(group: readonly ClusterChange[]): ClusterChange {
+/** Merges changes of the same kind and broker into one. It has a topic or a reason only if all of them share it. */
+function summarize(group: readonly ClusterChange[]): ClusterChange {
   const { kind, brokerId, text, topic } = group[0] as ClusterChange
-  const count = group.reduce((sum, one) => sum + one.count, 0)
-  const isOfOne = topic !== null && group.every(one => one.topic === topic)
-  const summary = summaries[kind]?.(count, brokerId) ?? text
-  const reason = group.every(one => one.reason === group[0]?.reason) ? (group[0]?.reason ?? null) : null
-  return change(kind, isOfOne ? `${topic}: ${summary}` : summary, { brokerId, count, reason, topic: isOfOne ? topic : null })
+  const count = group.reduce((sum, change) => sum + change.count, 0)
+  const isAboutOneTopic = topic !== null && group.every(change => change.topic === topic)
+  const summary = summaryTexts[kind]?.(count, brokerId) ?? text
+  const reason = group.every(change => change.reason === group[0]?.reason) ? (group[0]?.reason ?? null) : null
+  return createChange(kind, isAboutOneTopic ? `${topic}: ${summary}` : summary, {
+    brokerId,
+    count,
+    reason,
+    topic: isAboutOneTopic ? topic : null,
+  })
 }

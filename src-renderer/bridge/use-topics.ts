@@ -16,6 +16,7 @@ export const useTopics = (connection: string | null): WatchedTopics | undefined 
 export const useTopicSummaries = (connection: string | null): WatchedTopics['topics'] | undefined =>
   useTopicList(connection, list => list?.topics)
 
+/** The properties of a topic that rarely change. */
 export type TopicOutline = Pick<WatchedTopics['topics'][number], 'name' | 'internal' | 'cleanupPolicy'>
 
 /** Like `useTopicSummaries`, but ignores changes to counts and sizes, which in a large cluster occur with every poll. */
@@ -57,7 +58,7 @@ export function useTopicNames(connection: string | null): readonly string[] {
 export const useTopicSummary = (connection: string, topic: string): WatchedTopics['topics'][number] | undefined =>
   useTopicList(connection, list => list?.topics.find(({ name }) => name === topic))
 
-/** Components in a hidden tab keep their last value. */
+/** Selects a value from the shared topic list. Updates are paused while the tab is not active, so its components keep their last value. */
 const useTopicList = <T>(connection: string | null, select: (list: WatchedTopics | undefined) => T): T =>
   useSharedList(sharedTopics, connection, select, !useIsActiveTab())
 

@@ -17,61 +17,70 @@ export const lowerBoundKey = (index: number) => `b${index}` as const
  * per bucket, so that no peak is lost. The nearest point on each side of the range is included, so that lines reach the edges.
  */
 export function chartRows(series: readonly ChartSeries[], range: TimeRange, rowsMax: number): readonly ChartRow[] {
-  const stepMs = Math.max(1, (range.toMs - range.fromMs) / Math.max(1, rowsMax))
-  const stepOf = (atMs: number) => Math.floor((atMs - range.fromMs) / stepMs)
-  const times = new Map<number, number>()
+  const bucketMs = Math.max(1, (range.toMs - range.fromMs) / Math.max(1, rowsMax))
+  const toBucket = (atMs: number) => Math.floor((atMs - range.fromMs) / bucketMs)
+  // The first point that falls into a bucket determines the time of its row.
+  const timeByBucket = new Map<number, number>()
   const lines = series.map(({ points }) => {
     const values = new Map<number, number | null>()
     const lowerBounds = new Set<number>()
-    const last = firstAtOrAfter(points, range.toMs)
-    for (let at = Math.max(0, firstAtOrAfter(points, range.fromMs) - 1); at <= last && at < points.length; at += 1) {
-      const { atMs, value, isLowerBound } = points[at] as ChartPoint
-      // Move a long gap to the next step if its own step has a value already, or the gap would be lost.
-      const isPushed = value === null && values.has(stepOf(atMs)) && stepOf(points[at + 1]?.atMs ?? atMs) > stepOf(atMs) + 1
-      const step = stepOf(atMs) + (isPushed ? 1 : 0)
-      if (!times.has(step)) times.set(step, isPushed ? range.fromMs + step * stepMs : atMs)
-      const known = values.get(step)
-      // A step counts as a gap only if it has no value at all.
-      values.set(step, value === null ? (known ?? null) : Math.max(value, known ?? value))
-      if (isLowerBound === true) lowerBounds.add(step)
+    const lastIndex = firstAtOrAfter(points, range.toMs)
+    const firstIndex = Math.max(0, firstAtOrAfter(points, range.fromMs) - 1)
+    for (let index = firstIndex; index <= lastIndex && index < points.length; index += 1) {
+      const { atMs, value, isLowerBound } = points[index] as ChartPoint
+      // A null value starts a gap in the line. If its bucket already has a value, the gap would be lost. So it moves to the next bucket,
+      // provided that no point of this line falls into that one.
+      const isHiddenGap = value === null && values.has(toBucket(atMs))
+      const movesToNextBucket = isHiddenGap && toBucket(points[index + 1]?.atMs ?? atMs) > toBucket(atMs) + 1
+      const bucket = toBucket(atMs) + (movesToNextBucket ? 1 : 0)
+      if (!timeByBucket.has(bucket)) timeByBucket.set(bucket, movesToNextBucket ? range.fromMs + bucket * bucketMs : atMs)
+      const maxSoFar = values.get(bucket)
+      // A bucket counts as a gap only if it has no value at all.
+      values.set(bucket, value === null ? (maxSoFar ?? null) : Math.max(value, maxSoFar ?? value))
+      if (isLowerBound === true) lowerBounds.add(bucket)
     }
     return { values, lowerBounds }
   })
-  const steps = [...times].sort(([a], [b]) => a - b)
-  const rows = steps.map(([, atMs]): MutableRow => ({ atMs, x: (atMs - range.fromMs) / (range.toMs - range.fromMs) }))
-  for (const [index, line] of lines.entries()) fillLine(rows, steps, { index, ...line })
-  // Otherwise recharts freezes each row.
+  const buckets = [...timeByBucket].sort(([a], [b]) => a - b)
+  const rows = buckets.map(([, atMs]): MutableRow => ({ atMs, x: (atMs - range.fromMs) / (range.toMs - range.fromMs) }))
+  for (const [index, line] of lines.entries()) writeLine(rows, buckets, { index, ...line })
+  // Unless the array is already frozen, Recharts freezes each of its rows.
   return Object.freeze(rows)
 }
 
-interface SteppedLine {
+interface BucketedLine {
+  /** The index of the series. */
   readonly index: number
+  /** The maximum in each bucket that has a point, or null for a gap. */
   readonly values: ReadonlyMap<number, number | null>
+  /** The buckets whose value is only a lower bound. */
   readonly lowerBounds: ReadonlySet<number>
 }
 
-/** Interpolates a line in the rows that only other lines have a value for, so that it stays straight. */
-function fillLine(
+/** Writes a line's values into `rows`, which has one row per bucket. It interpolates in rows where only other lines have a point. */
+function writeLine(
   rows: MutableRow[],
-  steps: readonly (readonly [step: number, atMs: number])[],
-  { index, values, lowerBounds }: SteppedLine,
+  buckets: readonly (readonly [bucket: number, atMs: number])[],
+  { index, values, lowerBounds }: BucketedLine,
 ): void {
   const key = valueKey(index)
-  let before = -1
-  for (const [at, [step]] of steps.entries()) {
-    const value = values.get(step)
-    const row = rows[at]
+  // The last row in which this line had a point, or -1 before the first.
+  let previousIndex = -1
+  for (const [rowIndex, [bucket]] of buckets.entries()) {
+    const value = values.get(bucket)
+    const row = rows[rowIndex]
     if (row === undefined) continue
     row[key] = value ?? null
     if (value === undefined) continue
-    if (lowerBounds.has(step)) for (const it of rows.slice(before + 1, at + 1)) it[lowerBoundKey(index)] = true
-    const from = before < 0 ? null : (rows[before]?.[key] ?? null)
-    if (from !== null && value !== null) {
-      const startMs = rows[before]?.atMs ?? 0
+    // A lower bound also applies to the interpolated rows that lead up to it.
+    if (lowerBounds.has(bucket)) for (const it of rows.slice(previousIndex + 1, rowIndex + 1)) it[lowerBoundKey(index)] = true
+    const previousValue = previousIndex < 0 ? null : (rows[previousIndex]?.[key] ?? null)
+    if (previousValue !== null && value !== null) {
+      const startMs = rows[previousIndex]?.atMs ?? 0
       const endMs = row.atMs
-      for (const between of rows.slice(before + 1, at))
-        between[key] = from + ((value - from) * (between.atMs - startMs)) / (endMs - startMs)
+      for (const between of rows.slice(previousIndex + 1, rowIndex))
+        between[key] = previousValue + ((value - previousValue) * (between.atMs - startMs)) / (endMs - startMs)
     }
-    before = at
+    previousIndex = rowIndex
   }
 }

@@ -1,3 +1,5 @@
+// What a KRaft node does while it leads the metadata quorum (KIP-595): it appends records, serves the fetches of the other nodes,
+// advances the high watermark, and resigns when it loses its majority. `core` is the node's state, with its log, clock and timers.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
@@ -25,28 +27,32 @@ export interface Leading {
   readonly epoch: number
   /** Offset of the LeaderChange record that opens the epoch. */
   readonly epochStartOffset: number
+  /** Tracks how far each replica has fetched, which determines the committed offset. */
   readonly progress: LeaderProgress
-  /** At most one per replica; see delayedMax. */
+  /** The fetches that are waiting for new records, by replica. */
   readonly delayed: Map<string, DelayedFetch>
   /** With kraft.version 0: what voters reported about themselves in this epoch (UpdateRaftVoter), for an upgrade. */
   readonly reportedVoters: Map<number, Voter>
-  /** A change of the voters is in progress. */
+  /** Whether a change of the voter set is in progress. */
   isChanging: boolean
+  /** Set while a flush of the log is scheduled. */
   cancelFlush: CancelTimer | undefined
+  /** When this node began to wait for fetches from a majority: at its election, or after it was paused. */
   sinceMs: number
 }
 
 interface DelayedFetch {
-  /** Answers with what is available now. Has an effect only once. */
+  /** Ends the wait if there is something new for this fetch, or if this node no longer leads. */
   complete(): void
 }
 
-/** Fetches that wait at the same time. Further ones get an empty response at once. */
-const delayedMax = 64
+/** At most this many fetches wait at the same time. Further ones get an empty response at once. */
+const delayedFetchesMax = 64
 
 export function enterLeader(core: Core, role: Leader): void {
   const { log, clock } = core.options
-  const records = firstRecords(core, role)
+  const records = createEpochStartRecords(core, role)
+  // `appendControl` returns the offset of the last record.
   const epochStartOffset = log.appendControl(records, role.epoch) - (records.length - 1)
   core.leading = {
     epoch: role.epoch,
@@ -58,17 +64,18 @@ export function enterLeader(core: Core, role: Leader): void {
     cancelFlush: undefined,
     sinceMs: clock.monotonicMs(),
   }
+  // This applies any change of the voters in those records.
   core.onAppend()
   for (const voter of core.otherVoters) announceTo(core, voter)
   watchMajority(core)
-  appended(core)
+  replicateAndFlush(core)
 }
 
 /**
- * The leader change. With kraft.version 1 also the voters, if the log does not name them yet (first leader after formatting) or
- * is wrong about this node.
+ * Returns the control records that open an epoch. The first is always a LeaderChange. With kraft.version 1, the voter set follows if the
+ * log does not contain it yet (this is the first leader after formatting), or if this node's entry in it is outdated.
  */
-function firstRecords(core: Core, role: Leader): ControlRecord[] {
+function createEpochStartRecords(core: Core, role: Leader): ControlRecord[] {
   const { kraftVersion, voters, votersOffset } = core.members.latest
   const first: ControlRecord = {
     kind: 'leader-change',
@@ -77,13 +84,14 @@ function firstRecords(core: Core, role: Leader): ControlRecord[] {
     granting: role.granting,
   }
   if (kraftVersion === 0) return [first]
-  const own = ownVoter(core)
-  const current = (own && withUpdatedVoter(voters, own)) ?? voters
+  const ownEntry = ownVoter(core)
+  const updatedVoters = (ownEntry && withUpdatedVoter(voters, ownEntry)) ?? voters
   // A removed voter may lead because its log alone may contain the removal. It does not add itself again.
-  const known = own !== undefined && core.isVoter ? voters.get(own.id) : undefined
-  const isRight = own === undefined || known === undefined || isSameVoter(known, own)
-  if (votersOffset < 0) return [first, { kind: 'kraft-version', level: kraftVersion }, { kind: 'voters', voters: current }]
-  return isRight ? [first] : [first, { kind: 'voters', voters: current }]
+  const loggedEntry = ownEntry !== undefined && core.isVoter ? voters.get(ownEntry.id) : undefined
+  const isEntryUpToDate = ownEntry === undefined || loggedEntry === undefined || isSameVoter(loggedEntry, ownEntry)
+  // A negative offset means that the voters come from the configuration or from formatting, and not from the log.
+  if (votersOffset < 0) return [first, { kind: 'kraft-version', level: kraftVersion }, { kind: 'voters', voters: updatedVoters }]
+  return isEntryUpToDate ? [first] : [first, { kind: 'voters', voters: updatedVoters }]
 }
 
 export function leaveLeader(core: Core): void {
@@ -98,7 +106,7 @@ export function leaveLeader(core: Core): void {
 export function append(core: Core, values: readonly Uint8Array[], epoch: number): number | undefined {
   if (core.stopped || core.leading === undefined || core.leading.epoch !== epoch) return undefined
   const lastOffset = core.options.log.appendValues(values, epoch)
-  appended(core)
+  replicateAndFlush(core)
   return lastOffset
 }
 
@@ -107,54 +115,55 @@ export function appendToQuorum(core: Core, leading: Leading, records: readonly C
   const lastOffset = core.options.log.appendControl(records, leading.epoch)
   core.onAppend()
   watchMajority(core)
-  appended(core)
+  replicateAndFlush(core)
   return lastOffset
 }
 
 /**
- * Followers get the records at once. All appends of one turn of the event loop share a flush, and only then does the leader count
- * itself.
+ * Called after every append. Waiting followers get the records at once. All appends of one turn of the event loop share a flush, and
+ * only after it does the leader's own log count towards the majority.
  */
-function appended(core: Core): void {
+function replicateAndFlush(core: Core): void {
   const { leading } = core
   if (leading === undefined) return
-  completeDelayed(leading)
+  completeDelayedFetches(leading)
   leading.cancelFlush ??= core.options.timers.soon(() => {
     leading.cancelFlush = undefined
     if (core.leading !== leading) return
     core.options.log.flush()
     leading.progress.recordOwn(core.options.log.flushedOffset)
-    advance(core, leading)
+    updateHighWatermark(core, leading)
   })
 }
 
-function advance(core: Core, leading: Leading): void {
+function updateHighWatermark(core: Core, leading: Leading): void {
   const committed = leading.progress.committedOffset()
   if (committed === undefined || committed <= core.highWatermark) return
   core.advanceHighWatermark(committed)
-  completeDelayed(leading)
-  // Later, so that the request that removed this leader is answered first.
+  completeDelayedFetches(leading)
+  // A removed leader resigns. That is deferred, so that the request that removed it is answered first.
   if (hasLeft(core)) core.options.timers.soon(() => core.leading === leading && hasLeft(core) && core.spawn(resign(core)))
 }
 
 /** This leader is no longer a voter, and its removal is committed. */
 const hasLeft = (core: Core): boolean => !core.isVoter && core.highWatermark > core.members.latest.votersOffset
 
-function completeDelayed(leading: Leading): void {
+function completeDelayedFetches(leading: Leading): void {
   for (const delayed of [...leading.delayed.values()]) delayed.complete()
 }
 
-/** Sends BeginQuorumEpoch until the voter fetches. watchMajority repeats it for a voter that is down. */
+/** Sends BeginQuorumEpoch to a voter. `watchMajority` repeats it for as long as the voter is not fetching. */
 export const announceTo = (core: Core, voter: Voter): void => core.spawn(announceEpoch(core, voter))
 
 async function announceEpoch(core: Core, voter: Voter): Promise<void> {
   const response = await core.options.peers.beginQuorumEpoch(voter.id, beginRequest(core, voter)).catch(() => undefined)
   if (response === undefined || core.stopped) return
-  const answer = onlyPartition(response.topics)
-  if (isForAnother(response.errorCode) || isForAnother(answer?.errorCode)) core.options.peers.misdirected(voter.id)
-  if (answer === undefined) return
-  learnLeader(core, answer.leaderId, response.nodeEndpoints)
-  core.observeEpoch(answer.leaderEpoch, answer.leaderId < 0 ? undefined : answer.leaderId)
+  const partitionResponse = onlyPartition(response.topics)
+  // If another node has responded at this address, `misdirected` makes the next request try a different one.
+  if (isForAnother(response.errorCode) || isForAnother(partitionResponse?.errorCode)) core.options.peers.misdirected(voter.id)
+  if (partitionResponse === undefined) return
+  learnLeader(core, partitionResponse.leaderId, response.nodeEndpoints)
+  core.observeEpoch(partitionResponse.leaderEpoch, partitionResponse.leaderId < 0 ? undefined : partitionResponse.leaderId)
 }
 
 /** A leader that a majority has not fetched from for 1.5 fetch timeouts resigns: the others may have elected another (KIP-595). */
@@ -165,10 +174,10 @@ function watchMajority(core: Core): void {
     const { leading } = core
     if (leading === undefined) return
     const nowMs = core.options.clock.monotonicMs()
-    // This node was paused and has not read yet what the others sent, so it starts its wait again.
+    // A very late timer means that this node was paused and has not yet read what the others sent, so its wait starts again.
     if (lateMs > core.timeouts.fetchTimeoutMs * lateTimerShare) leading.sinceMs = nowMs
-    const sinceMs = nowMs - core.timeouts.fetchTimeoutMs * 1.5
-    if (leading.sinceMs < sinceMs && !leading.progress.hasMajoritySince(sinceMs)) {
+    const cutoffMs = nowMs - core.timeouts.fetchTimeoutMs * 1.5
+    if (leading.sinceMs < cutoffMs && !leading.progress.hasMajoritySince(cutoffMs)) {
       core.options.logger.write('warn', 'raft.majority-lost', { node: core.nodeId, epoch: leading.epoch })
       core.become({ kind: 'resigned', epoch: leading.epoch })
       return
@@ -189,12 +198,13 @@ export async function answerFetch(core: Core, request: RequestOf<typeof fetch>):
   const isMetadata = request.topics[0]?.topicId === metadataTopicId
   if (requested === undefined || requested.partition !== 0 || !isMetadata) return fetchFailure('INVALID_REQUEST')
   // Without an epoch the leader cannot tell whether the follower's log is a prefix of its own, so the offset must not count.
-  const isPossible =
+  const isValid =
     request.maxWaitMs >= 0 &&
     requested.fetchOffset >= 0 &&
     requested.lastFetchedEpoch >= 0 &&
     requested.lastFetchedEpoch <= requested.currentLeaderEpoch
-  if (!isPossible) return fetchResponse(core, 'INVALID_REQUEST', {})
+  if (!isValid) return fetchResponse(core, 'INVALID_REQUEST', {})
+  // The replica id is in one of two fields, depending on the version. The other one is -1.
   const replica = replicaKeyOf(Math.max(request.replicaId, request.replicaState.replicaId), requested.replicaDirectoryId)
   if (requested.currentLeaderEpoch < core.role.epoch) return fetchResponse(core, 'FENCED_LEADER_EPOCH', {})
   if (requested.currentLeaderEpoch > core.role.epoch) return fetchResponse(core, 'UNKNOWN_LEADER_EPOCH', {})
@@ -203,17 +213,17 @@ export async function answerFetch(core: Core, request: RequestOf<typeof fetch>):
   // Another node has the same id, perhaps because a disk was copied. Its position must not count for this node.
   if (replica.id === core.nodeId) return fetchResponse(core, 'UNKNOWN_SERVER_ERROR', {})
 
-  const position = positionOf(core, requested.fetchOffset, requested.lastFetchedEpoch)
-  if (position !== undefined) return fetchResponse(core, 'NONE', position)
-  noteFetch(core, leading, replica, requested.fetchOffset)
+  const mismatch = findLogMismatch(core, requested.fetchOffset, requested.lastFetchedEpoch)
+  if (mismatch !== undefined) return fetchResponse(core, 'NONE', mismatch)
+  recordReplicaFetch(core, leading, replica, requested.fetchOffset)
   const hasNews = () =>
     core.leading !== leading || core.options.log.endOffset > requested.fetchOffset || core.highWatermark > requested.highWatermark
-  if (!hasNews() && request.maxWaitMs > 0 && leading.delayed.size < delayedMax)
+  if (!hasNews() && request.maxWaitMs > 0 && leading.delayed.size < delayedFetchesMax)
     await delayFetch(core, leading, keyText(replica), request.maxWaitMs, hasNews)
   if (core.leading !== leading) return fetchResponse(core, 'NOT_LEADER_OR_FOLLOWER', {})
   const { log } = core.options
-  const isBehind = requested.fetchOffset < log.startOffset
-  if (isBehind) return fetchResponse(core, 'NONE', { snapshotId: log.latestSnapshot() ?? { endOffset: 0, epoch: 0 } })
+  const isBeforeLogStart = requested.fetchOffset < log.startOffset
+  if (isBeforeLogStart) return fetchResponse(core, 'NONE', { snapshotId: log.latestSnapshot() ?? { endOffset: 0, epoch: 0 } })
   const records =
     requested.fetchOffset < log.endOffset
       ? log.readRecords(requested.fetchOffset, Math.max(1, requested.partitionMaxBytes))
@@ -225,7 +235,7 @@ export async function answerFetch(core: Core, request: RequestOf<typeof fetch>):
  * Returns undefined when the follower's log is a prefix of ours. Otherwise it must first load a snapshot (KIP-630) or truncate
  * (KIP-595).
  */
-function positionOf(
+function findLogMismatch(
   core: Core,
   fetchOffset: number,
   lastFetchedEpoch: number,
@@ -234,13 +244,15 @@ function positionOf(
   const snapshot = log.latestSnapshot()
   if (snapshot !== undefined && fetchOffset < log.startOffset) return { snapshotId: snapshot }
   if (fetchOffset === 0 && lastFetchedEpoch === 0) return undefined
+  // Where the follower's last epoch, or the closest earlier one, ends in our own log. Its epoch is negative if there is none.
   const own = log.endOffsetOfEpoch(lastFetchedEpoch)
   if (own.epoch < 0) return snapshot === undefined ? { divergingEpoch: { epoch: 0, endOffset: 0 } } : { snapshotId: snapshot }
   if (own.epoch !== lastFetchedEpoch || own.endOffset < fetchOffset) return { divergingEpoch: own }
   return undefined
 }
 
-function noteFetch(core: Core, leading: Leading, replica: ReplicaKey, fetchOffset: number): void {
+function recordReplicaFetch(core: Core, leading: Leading, replica: ReplicaKey, fetchOffset: number): void {
+  // A negative id is a client that only reads the log, whose progress is not tracked.
   if (replica.id < 0) return
   const { clock, log } = core.options
   leading.progress.recordFetch(replica, fetchOffset, {
@@ -248,10 +260,10 @@ function noteFetch(core: Core, leading: Leading, replica: ReplicaKey, fetchOffse
     wallMs: clock.nowMs(),
     leaderEndOffset: log.endOffset,
   })
-  advance(core, leading)
+  updateHighWatermark(core, leading)
 }
 
-/** Resolves when there is something new, at the deadline, or when the same replica sends another fetch. */
+/** Resolves when there is something new, or at the deadline. A later fetch of the same replica replaces this one in `delayed`. */
 function delayFetch(core: Core, leading: Leading, replica: string, maxWaitMs: number, hasNews: () => boolean): Promise<void> {
   return new Promise(resolve => {
     const finish = () => {

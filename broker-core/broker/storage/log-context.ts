@@ -5,14 +5,17 @@ import type { StorageEnv } from './directory/log-directory-port.ts'
 import type { MissingRecords } from './recovery/missing-records.ts'
 import type { TailBudget } from './tail-cache.ts'
 
-/** What a log needs from its directory. */
+/** What a partition's log needs from its log directory, above all the checkpoint files that all logs of the directory share. */
 export interface LogContext {
   readonly files: DirectoryFiles
   readonly env: StorageEnv
+  /** Limits the memory with which all logs of the directory cache their newest batches. */
   readonly tailBudget: TailBudget
+  /** Notes each new segment's first record, so that a loss of records can be detected after a crash. */
   readonly journal: LogEndJournal
+  /** Remembers such losses, until the records have been fetched again or reported as lost. */
   readonly missingRecords: MissingRecords
-  /** An unused path for a `-stray` directory of this partition. */
+  /** Returns an unused path for a `-stray` directory, in which files of this partition are set aside. */
   newStrayPath(partition: TopicPartition): string
   /** `producer.id.expiration.ms` (IDEM-08). */
   producerIdExpirationMs(): number
@@ -20,16 +23,17 @@ export interface LogContext {
   removeLater(path: string, delayMs: number): void
   /** Makes the names of recently created partition directories durable; one sync covers all of them. */
   makeNamesDurable(): void
-  /** Rewrites the checkpoint at once. Needed after a recovery point was lowered, and before compaction leaves gaps below one. */
+  /** Rewrites the checkpoint of recovery points at once. Needed after one was lowered, and before compaction leaves gaps below one. */
   writeRecoveryPoints(): void
   /** These three rewrite their checkpoints at once, after a truncation has lowered an offset. */
   writeHighWatermarks(): void
   writeCleanerOffsets(): void
   writeLogStartOffsets(): void
+  /** Marks the checkpoint of log start offsets as outdated, without writing it. */
   noteLogStartMoved(): void
-  /** Writes the log starts if one has moved since they were last flushed. */
+  /** Writes the checkpoint of log start offsets, if one has moved since they were last flushed. */
   flushLogStartOffsets(): void
-  /** See `DirectoryCheckpoints`. */
+  /** Returns the log's first leader epoch after a snapshot of the local cluster was restored, or undefined if none ever was. */
   restoredEpoch(log: { readonly topicId: string; readonly partition: number }): number | undefined
 }
 

@@ -59,7 +59,7 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number
 }
 
-/** Where a share group stands in a partition. */
+/** A share group's progress in a partition. A record is done once it has been acknowledged or archived. */
 export interface SharePartitionOffset extends TopicPartition {
   /** All records before it are done. Null while the brokers have stored none. */
   readonly startOffset: number | null

@@ -11,9 +11,12 @@ export interface RecordsToDelete extends TopicPartition {
 }
 
 export interface RecordsDeleted extends TopicPartition, Outcome {
-  /** The log start offset afterwards. */
+  /** The log start offset after the deletion, or -1 if it failed. */
   readonly logStartOffset: number
 }
+
+/** The client waits this much longer than the request's own timeout, so that the broker's response can still arrive. */
+const responseGraceMs = 5_000
 
 /** Deletes records by moving the start of each partition forward. Cannot be undone. */
 export function deleteRecords(
@@ -24,6 +27,7 @@ export function deleteRecords(
   return Promise.all(partitions.map(it => deleteBefore(client, it, options)))
 }
 
+/** Deletes the records of one partition. A Kafka error is returned in the result, unless the call was cancelled or the client closed. */
 async function deleteBefore(
   client: KafkaClient,
   { topic, partition, beforeOffset }: RecordsToDelete,
@@ -33,22 +37,29 @@ async function deleteBefore(
   const body = { topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: beforeOffset }] }], timeoutMs }
   try {
     return await client.retry(async () => {
-      const sendOptions = { timeoutMs: timeoutMs + 5_000, connectionName: changesConnection, ...signalOf(options) }
+      // Admin changes use a separate connection, so that a slow one does not delay other requests.
+      const sendOptions = { timeoutMs: timeoutMs + responseGraceMs, connectionName: changesConnection, ...signalOf(options) }
       const reply = await client.send(deleteRecordsApi, body, { to: 'leader', topic, partition }, sendOptions)
       const result = reply.topics[0]?.partitions[0]
-      const failure = new KafkaClientError(errorName(result?.errorCode ?? -1), { api: deleteRecordsApi.name, topic, partition })
-      if (failure.retriable) throw failure
+      const partitionError = new KafkaClientError(errorName(result?.errorCode ?? -1), {
+        api: deleteRecordsApi.name,
+        topic,
+        partition,
+      })
+      // Throwing causes another attempt. Success (NONE) and permanent errors are returned.
+      if (partitionError.retriable) throw partitionError
       return { topic, partition, logStartOffset: result?.lowWatermark ?? -1, ...outcomeOf(result?.errorCode ?? -1) }
     }, options)
   } catch (error) {
     if (!(error instanceof KafkaClientError) || ['CANCELLED', 'CLOSED'].includes(error.code)) throw error
-    const last = error.cause instanceof KafkaClientError ? error.cause : error
-    return { topic, partition, logStartOffset: -1, error: errorNameOf(last), message: error.message }
+    // When the retries time out, the error of the last attempt is the cause.
+    const lastError = error.cause instanceof KafkaClientError ? error.cause : error
+    return { topic, partition, logStartOffset: -1, error: toKafkaErrorName(lastError), message: error.message }
   }
 }
 
 /** Converts connection errors to the names that Kafka's own clients use. */
-function errorNameOf(error: KafkaClientError): Outcome['error'] {
+function toKafkaErrorName(error: KafkaClientError): Outcome['error'] {
   if (error.code === 'CONNECTION_FAILED') return 'NETWORK_EXCEPTION'
   return error.code === 'TIMED_OUT' || error.code === 'OVERLOADED' ? 'REQUEST_TIMED_OUT' : (error.code as Outcome['error'])
 }

@@ -22,26 +22,29 @@ export class ProducerBatch {
   readonly builder: BatchBuilder
   /** The part of `buffer.memory` that the batch uses. */
   heldBytes = 0
+  /** Why the batch accepts no more records, such as `full` or `linger`. Undefined while it is open. */
   closedFor: CloseReason | undefined
   /**
-   * Set when the batch is sent for the first time. A retry has to use the same stamp, so that the broker recognizes the batch.
+   * The producer id, epoch and base sequence, set when the batch is first sent. A retry has to use the same ones, so that the broker
+   * recognizes a duplicate.
    */
   stamp: BatchStamp | undefined
   encoded: Uint8Array | undefined
   attempts = 0
+  /** The end of the backoff before the next attempt, in monotonic time. */
   notBeforeMs = 0
   lastError: KafkaClientError | undefined
   #callbacks: DeliveryCallback[] = []
   #timestamps: number[] = []
 
   constructor(
-    at: { readonly topic: string; readonly partition: number; readonly number: number; readonly createdAtMs: number },
+    identity: { readonly topic: string; readonly partition: number; readonly number: number; readonly createdAtMs: number },
     builder: BatchBuilder,
   ) {
-    this.topic = at.topic
-    this.partition = at.partition
-    this.number = at.number
-    this.createdAtMs = at.createdAtMs
+    this.topic = identity.topic
+    this.partition = identity.partition
+    this.number = identity.number
+    this.createdAtMs = identity.createdAtMs
     this.builder = builder
   }
 
@@ -77,22 +80,22 @@ export class ProducerBatch {
   split(): readonly [ProducerBatch, ProducerBatch] {
     const [first, second] = this.builder.split()
     const firstBytes = Math.floor(this.heldBytes / 2)
-    return [this.#half(first, 0, firstBytes), this.#half(second, first.recordCount, this.heldBytes - firstBytes)]
+    return [this.#createHalf(first, 0, firstBytes), this.#createHalf(second, first.recordCount, this.heldBytes - firstBytes)]
   }
 
-  #half(builder: BatchBuilder, from: number, heldBytes: number): ProducerBatch {
+  #createHalf(builder: BatchBuilder, firstRecordIndex: number, heldBytes: number): ProducerBatch {
     const half = new ProducerBatch(this, builder)
-    const to = from + builder.recordCount
-    half.#callbacks = this.#callbacks.slice(from, to)
-    half.#timestamps = this.#timestamps.slice(from, to)
+    const endRecordIndex = firstRecordIndex + builder.recordCount
+    half.#callbacks = this.#callbacks.slice(firstRecordIndex, endRecordIndex)
+    half.#timestamps = this.#timestamps.slice(firstRecordIndex, endRecordIndex)
     half.heldBytes = heldBytes
     half.closedFor = 'full'
     half.attempts = this.attempts + 1
     const { stamp } = this
-    if (stamp !== undefined) half.stamp = { ...stamp, baseSequence: numberAfter(stamp.baseSequence, from) }
+    if (stamp !== undefined) half.stamp = { ...stamp, baseSequence: numberAfter(stamp.baseSequence, firstRecordIndex) }
     return half
   }
 }
 
-/** -1 means that there are no sequence numbers. */
+/** Advances a sequence number by `count` records. The -1 of a producer without idempotence stays as it is. */
 export const numberAfter = (sequence: number, count: number): number => (sequence < 0 ? sequence : sequenceAfter(sequence, count))

@@ -6,19 +6,21 @@ import { openRecords, recordsOf } from './record-reader.ts'
 const compressionMask = 0x07
 const codecBits: Record<CompressionName, number> = { none: 0, gzip: 1, snappy: 2, lz4: 3, zstd: 4 }
 
-/** PROD-06: the same batch with its records compressed by another codec. Throws CorruptRecords or CompressionError. */
+/** Returns the same batch with its records compressed by another codec (PROD-06). Throws CorruptRecords or CompressionError. */
 export function recompressBatch(
   batch: Uint8Array,
   codec: CompressionName,
   level: number | undefined,
   codecs: BatchCodecs,
 ): Uint8Array {
-  const records = openRecords(batch, 0, codecs.compression)
-  const plain = records.bytes.subarray(records.end, records.bytes === batch ? batch.length : records.bytes.length)
-  const block = codecs.compression.compress(codec, plain, level)
+  const cursor = openRecords(batch, 0, codecs.compression)
+  // The cursor's `bytes` are the decompressed records, or the batch itself if it is not compressed. Before the first record is read,
+  // `end` is where the records start.
+  const uncompressedRecords = cursor.bytes.subarray(cursor.end, cursor.bytes === batch ? batch.length : cursor.bytes.length)
+  const compressedRecords = codecs.compression.compress(codec, uncompressedRecords, level)
   const header = readBatchHeader(batch)
-  const bytes = new Uint8Array(batchHeaderBytes + block.length)
-  bytes.set(block, batchHeaderBytes)
+  const bytes = new Uint8Array(batchHeaderBytes + compressedRecords.length)
+  bytes.set(compressedRecords, batchHeaderBytes)
   writeBatchHeader(bytes, 0, {
     ...header,
     sizeBytes: bytes.length,
@@ -28,7 +30,7 @@ export function recompressBatch(
   return bytes
 }
 
-/** Like `recompressBatch`, but encodes the records of a client's batch again, which numbers them from 0. Much slower. */
+/** Like `recompressBatch`, but encodes every record again, so that the offset deltas count up from 0. This is much slower. */
 export function renumberBatch(
   batch: Uint8Array,
   codec: CompressionName,

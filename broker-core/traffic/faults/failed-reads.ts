@@ -1,3 +1,5 @@
+// Injects an error into the broker's real response to a Fetch, Metadata or OffsetFetch, for a fault that the user has set up.
+// `response.zero` is an API's response with default values in all fields.
 import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { Api, ResponseOf } from '../../kafka/protocol/api.ts'
 import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
@@ -9,13 +11,14 @@ import type { TopicPart } from './topic-parts.ts'
 interface InjectedError {
   readonly error: KafkaErrorName
   readonly version: number
+  /** Whether the fault applies to this topic entry of the response. */
   matchesTopic(topic: TopicPart): boolean
 }
 
 /** Puts an error into a response. Returns undefined if the response has nothing that the error applies to. */
-type FailRead<A extends Api = Api> = (response: ResponseOf<A>, failing: InjectedError) => ResponseOf<A> | undefined
+type FailRead<A extends Api = Api> = (response: ResponseOf<A>, injected: InjectedError) => ResponseOf<A> | undefined
 
-const unread = {
+const unknownPartitionState = {
   highWatermark: -1,
   lastStableOffset: -1,
   logStartOffset: -1,
@@ -25,39 +28,44 @@ const unread = {
 const noRecords = { chunks: [], sizeBytes: 0 }
 
 const failFetch: FailRead<typeof fetch> = (response, { error, matchesTopic }) => {
+  // A session error fails the whole response. It does not apply to a fetch without a session, whose id is 0.
   if (fetchSessionErrors.includes(error))
     return response.sessionId === 0 ? undefined : { ...fetch.response.zero, errorCode: errorCode(error) }
   if (!response.responses.some(matchesTopic)) return undefined
-  const failed = { ...unread, errorCode: errorCode(error), records: noRecords }
+  const errorFields = { ...unknownPartitionState, errorCode: errorCode(error), records: noRecords }
   return {
     ...response,
-    responses: response.responses.map(topic => (matchesTopic(topic) ? withPartitions(topic, failed) : topic)),
+    responses: response.responses.map(topic => (matchesTopic(topic) ? withPartitions(topic, errorFields) : topic)),
   }
 }
 
 const failMetadata: FailRead<typeof metadata> = (response, { error, matchesTopic }) => {
   if (error === 'REBOOTSTRAP_REQUIRED') return { ...metadata.response.zero, errorCode: errorCode(error) }
   if (!response.topics.some(matchesTopic)) return undefined
-  const failed = { errorCode: errorCode(error), partitions: [] }
-  return { ...response, topics: response.topics.map(topic => (matchesTopic(topic) ? { ...topic, ...failed } : topic)) }
+  const errorFields = { errorCode: errorCode(error), partitions: [] }
+  return { ...response, topics: response.topics.map(topic => (matchesTopic(topic) ? { ...topic, ...errorFields } : topic)) }
 }
 
 const failOffsetFetch: FailRead<typeof offsetFetch> = (response, { error, version, matchesTopic }) => {
-  const ofGroup = { errorCode: errorCode(error), topics: [] }
+  const groupErrorFields = { errorCode: errorCode(error), topics: [] }
+  // Since v2, most errors are reported for the whole group, and not per partition. Since v8, a response has a list of groups.
   if (version >= 2 && !offsetPartitionErrors.includes(error))
-    return version < 8 ? { ...response, ...ofGroup } : { ...response, groups: response.groups.map(it => ({ ...it, ...ofGroup })) }
+    return version < 8
+      ? { ...response, ...groupErrorFields }
+      : { ...response, groups: response.groups.map(it => ({ ...it, ...groupErrorFields })) }
   if (![response, ...response.groups].some(({ topics }) => topics.some(matchesTopic))) return undefined
-  const failed = { errorCode: errorCode(error), committedOffset: -1, committedLeaderEpoch: -1, metadata: '' }
-  const failedIn = <Topic extends TopicPart & Partitioned>(topics: readonly Topic[]) =>
-    topics.map(topic => (matchesTopic(topic) ? withPartitions(topic, failed) : topic))
-  const groups = response.groups.map(group => ({ ...group, topics: failedIn(group.topics) }))
-  return { ...response, topics: failedIn(response.topics), groups }
+  const errorFields = { errorCode: errorCode(error), committedOffset: -1, committedLeaderEpoch: -1, metadata: '' }
+  const failMatchingTopics = <Topic extends TopicPart & Partitioned>(topics: readonly Topic[]) =>
+    topics.map(topic => (matchesTopic(topic) ? withPartitions(topic, errorFields) : topic))
+  const groups = response.groups.map(group => ({ ...group, topics: failMatchingTopics(group.topics) }))
+  return { ...response, topics: failMatchingTopics(response.topics), groups }
 }
 
 interface Partitioned {
   readonly partitions: readonly object[]
 }
 
+/** Sets `fields` in every partition of the topic. */
 const withPartitions = <Topic extends Partitioned>(topic: Topic, fields: object): Topic => ({
   ...topic,
   partitions: topic.partitions.map(partition => ({ ...partition, ...fields })),

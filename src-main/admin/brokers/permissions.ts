@@ -1,3 +1,5 @@
+// Converts the brokers' report on a local cluster's security into the view that the UI shows: which permissions clients have used or
+// were denied, who is connected, and which security fault (such as an expired certificate) the user has injected to test a client.
 import { aclOperation, aclResource, implies, operationName, resourceTypeName } from '../../../broker-core/kafka/model/acls.ts'
 import { deniedPermission, type Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { ClientAccess } from '../../../broker-core/traffic/authentications.ts'
@@ -9,7 +11,9 @@ import { refusalReason } from '../../local-cluster/security/secured-properties.t
 import { administratorClientId } from './secured-clients.ts'
 
 interface PermissionContext {
+  /** `own` is the user with which Brokerbench itself authenticates. Undefined if the cluster has no secured listeners. */
   readonly security: Pick<ClusterSecurity, 'own'> | undefined
+  /** The security fault that is active, or else the most recent one. */
   readonly injected: InjectedFault | undefined
   readonly isOwnClientId: (clientId: string) => boolean
 }
@@ -20,12 +24,12 @@ export const toLocalPermissions = (
 ): LocalPermissions => ({
   learning,
   isComplete,
-  used: used.map(viewOf),
-  smallest: smallestSet(used).map(viewOf),
-  refused: smallestSet(refused)
+  used: used.map(toPermissionView),
+  smallest: dropImpliedPermissions(used).map(toPermissionView),
+  refused: dropImpliedPermissions(refused)
     .toSorted((a, b) => b.lastMs - a.lastMs)
-    .map(({ clientId, count, firstMs, host, isDenied, lastMs, ...rest }) => ({
-      ...viewOf(rest),
+    .map(({ clientId, count, firstMs, host, isDenied, lastMs, ...permission }) => ({
+      ...toPermissionView(permission),
       clientId,
       count,
       firstMs,
@@ -33,12 +37,13 @@ export const toLocalPermissions = (
       isDenied,
       lastMs,
     })),
-  clients: clients.filter(it => it.user !== security?.own.name && it.clientId !== administratorClientId).map(clientOf),
+  // Both lists have only the user's applications. `plainClients` are those on the plaintext listener.
+  clients: clients.filter(it => it.user !== security?.own.name && it.clientId !== administratorClientId).map(toClientView),
   plainClients: countConnections(
     connected.filter(({ clientId }) => !isOwnClientId(clientId) && !internalClientIds.test(clientId)),
   ),
   rehearsal:
-    injected === undefined ? null : { mishap: faultView(injected.fault), sinceMs: injected.sinceMs, untilMs: injected.untilMs },
+    injected === undefined ? null : { mishap: toFaultView(injected.fault), sinceMs: injected.sinceMs, untilMs: injected.untilMs },
 })
 
 /** The client ids of brokers and of the schema registry. */
@@ -56,41 +61,47 @@ function countConnections(connected: readonly ConnectedClient[]): LocalPermissio
 const { idempotentWrite, write } = aclOperation
 
 /** Drops permissions that others imply: WRITE on a topic implies DESCRIBE, and also IDEMPOTENT_WRITE (KIP-679). */
-function smallestSet<T extends UsedPermission>(used: readonly T[]): readonly T[] {
-  const keyOf = ({ principal, resource, resourceType }: T) => JSON.stringify([principal, resourceType, resource])
-  const operations = new Map<string, number[]>()
-  for (const one of used) operations.set(keyOf(one), [...(operations.get(keyOf(one)) ?? []), one.operation])
-  const producers = new Set(
+function dropImpliedPermissions<T extends UsedPermission>(used: readonly T[]): readonly T[] {
+  const toResourceKey = ({ principal, resource, resourceType }: T) => JSON.stringify([principal, resourceType, resource])
+  const operationsByResource = new Map<string, number[]>()
+  for (const permission of used)
+    operationsByResource.set(toResourceKey(permission), [
+      ...(operationsByResource.get(toResourceKey(permission)) ?? []),
+      permission.operation,
+    ])
+  const producerPrincipals = new Set(
     used.filter(it => it.resourceType === aclResource.topic && it.operation === write).map(it => it.principal),
   )
-  return used.filter(one =>
-    one.operation === idempotentWrite
-      ? !producers.has(one.principal)
-      : operations.get(keyOf(one))?.some(other => implies(other, one.operation)) !== true,
-  )
+  const isImplied = (permission: T): boolean => {
+    if (permission.operation === idempotentWrite) return producerPrincipals.has(permission.principal)
+    return operationsByResource.get(toResourceKey(permission))?.some(other => implies(other, permission.operation)) === true
+  }
+  return used.filter(permission => !isImplied(permission))
 }
 
-const viewOf = ({ operation, principal, resource, resourceType }: UsedPermission): PermissionView => ({
+const toPermissionView = ({ operation, principal, resource, resourceType }: UsedPermission): PermissionView => ({
   principal,
   resource,
   operation: operationName(operation),
   resourceType: resourceTypeName(resourceType),
 })
 
-function clientOf({ refusal, ...client }: ClientAccess): ClientView {
+function toClientView({ refusal, ...client }: ClientAccess): ClientView {
   if (refusal === null) return { ...client, refusal }
   return { ...client, refusal: { ...refusal, reason: refusalReason(refusal.listener, refusal.reason) } }
 }
 
-function faultView(fault: Fault): SecurityFaultView {
+function toFaultView(fault: Fault): SecurityFaultView {
   if (fault.deny !== undefined) return { kind: 'removed-permission', permission: deniedPermission(fault) }
   if (fault.password !== undefined) return { kind: 'changed-password', user: fault.user ?? '' }
   return { kind: fault.certificate === 'expired' ? 'expired-certificate' : 'wrong-host-name' }
 }
 
+/** The reverse of `toFaultView`: returns the fault that the brokers must inject. */
 export function toSecurityFault(view: SecurityFaultView): Fault {
   if (view.kind === 'changed-password') return { password: 'changed', user: view.user }
   if (view.kind !== 'removed-permission') return { certificate: view.kind === 'expired-certificate' ? 'expired' : 'wrong-host' }
   const { operation, principal, resource, resourceType } = view.permission
+  // `User:alice` becomes `alice`. Any other principal, and one whose name contains a colon, is kept whole.
   return { deny: operation, user: principal.replace(/^User:(?=[^:]*$)/, ''), resource: `${resourceType}:${resource}` }
 }

@@ -8,7 +8,10 @@ type LagCall = 'groups.lagLines' | 'groups.fetchLags' | 'groups.stands' | 'group
 
 const firstPollTimeoutMs = 5_000
 
-/** Handlers for lag over time. Without a time range, they return the last 15 minutes from memory. With one, they read the history on disk. */
+/**
+ * Handlers for lag over time. Each connection has a `sampler`, which polls the cluster and keeps the last 15 minutes in memory, and a
+ * `lagStore`, which has the history on disk. A call reads from the disk only if it has a time range, or asks for stalls.
+ */
 export function lagHandlers({ host, monitors, nowMs }: Workbench): Pick<Handlers, LagCall> {
   return {
     // One chart line for each of the groups with the highest lag.
@@ -17,7 +20,7 @@ export function lagHandlers({ host, monitors, nowMs }: Workbench): Pick<Handlers
       if (fromMs === null && toMs === null) return lagStore.liveLines(max, sampler.group)
       return await lagStore.lines({ fromMs: fromMs ?? 0, toMs: toMs ?? nowMs(), max })
     },
-    // The lag of consumers that never commit, from their fetch offsets. Only the local brokers see those.
+    // The lag of consumers that never commit, from their fetch offsets. Only the brokers of the local cluster (`host`) see those.
     async 'groups.fetchLags'({ connection }) {
       if (connection !== localConnection || host === undefined) return []
       const { sampler } = monitors.of(connection)
@@ -30,6 +33,7 @@ export function lagHandlers({ host, monitors, nowMs }: Workbench): Pick<Handlers
     async 'groups.lagHistory'({ connection, group, fromMs, toMs }) {
       const { sampler, lagStore } = monitors.of(connection)
       if (fromMs !== null || toMs !== null) return await lagStore.read(group, { fromMs: fromMs ?? 0, toMs: toMs ?? nowMs() })
+      // For a very large group, only the partitions with the highest lag are returned.
       return limitPartitions(sampler.group(group)?.history ?? { group, partitions: [], samples: [], restartsAtMs: [] })
     },
   }

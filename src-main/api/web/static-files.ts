@@ -43,6 +43,7 @@ export async function readStaticFile(root: string, pathname: string): Promise<St
   }
 }
 
+/** Returns the path without its leading slash, or undefined if a segment is empty, starts with a dot or has an unusual character. */
 export function safeRelativePath(pathname: string): string | undefined {
   const parts = pathname.split('/').slice(1)
   const isPlain = parts.every(part => /^[A-Za-z0-9_@~+-][A-Za-z0-9._@~+-]*$/.test(part))
@@ -51,16 +52,16 @@ export function safeRelativePath(pathname: string): string | undefined {
 
 /**
  * Headers of every page and file, in the desktop window and in browsers. Inline styles are allowed because Monaco and the
- * component library need them; inline scripts are not. `connect` is the WebSocket address of the browser workbench.
+ * component library need them; inline scripts are not. `webSocketUrl` is where the UI connects to when it runs in a browser.
  */
-export function pageHeaders(connect: string | undefined): Readonly<Record<string, string>> {
+export function pageHeaders(webSocketUrl: string | undefined): Readonly<Record<string, string>> {
   const policy = [
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self' 'unsafe-inline'",
     "img-src 'self' data:",
     "font-src 'self'",
-    `connect-src 'self'${connect === undefined ? '' : ` ${connect}`}`,
+    `connect-src 'self'${webSocketUrl === undefined ? '' : ` ${webSocketUrl}`}`,
     "worker-src 'self' blob:",
     "base-uri 'none'",
     "form-action 'none'",

@@ -9,11 +9,12 @@ import { inBackground } from './time.ts'
 export function abortAfter(timers: Timers, timeoutMs: number, parent: AbortSignal): AbortSignal {
   if (parent.aborted) return parent
   const controller = new AbortController()
-  const stopWaiting = onCancel(parent, () => controller.abort(parent.reason))
+  const stopListeningToParent = onCancel(parent, () => controller.abort(parent.reason))
   const expire = () => {
-    stopWaiting()
+    stopListeningToParent()
     controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
   }
+  // A background timer does not keep the process alive.
   timers.after(timeoutMs, expire, inBackground)
   return controller.signal
 }

@@ -1,12 +1,13 @@
-// Collects the OAuth settings of Kafka, Strimzi, librdkafka and Azure, and derives from them how to get a token. This takes two
-// steps, because the meaning of an option depends on the others:
+// A user can create a connection by pasting a client's configuration, which is read into a `ConnectionDraft`. This file collects the
+// OAuth settings of Kafka, Strimzi, librdkafka and Azure, and derives from them how to get a token. This takes two steps,
+// because the meaning of an option depends on the others:
 // 1. The handlers in `oauthSettings` only store each pasted option in `draft.oauthOptions`.
 // 2. `resolveOauth` reads those options. It and its helpers write their results into the draft, and add errors to `draft.problems`.
 // Example: Strimzi's `oauth.token.endpoint.uri` and `oauth.refresh.token` result in the mechanism OAUTHBEARER, `oauth.tokenUrl`,
 // and the method `refresh-token`. An undefined `oauth.method` means the default, which is client credentials.
 import { toFailure } from '../../base/failures.ts'
 import { type AssertionSettings, defaultAssertionSettings, type OauthMethod } from '../../contract/views/app.ts'
-import { eventHubsAuthority, isGoogleKafkaHost } from '../authentication/cloud-hosts.ts'
+import { eventHubsAuthority as findEntraHost, isGoogleKafkaHost } from '../authentication/cloud-hosts.ts'
 import { decryptPemKey } from '../key-store.ts'
 import { type ConnectionDraft, type SettingHandler, createSetter } from './connection-draft.ts'
 
@@ -69,7 +70,8 @@ const hasAzureOptions = ({ oauthOptions }: ConnectionDraft): boolean =>
 function inferMechanism(draft: ConnectionDraft, host: string): void {
   const { security, oauthOptions } = draft
   if (security.username !== undefined) return
-  if (hasAzureOptions(draft) && eventHubsAuthority(host) !== undefined) {
+  // Only an Event Hubs host has a Microsoft Entra host, which issues its tokens.
+  if (hasAzureOptions(draft) && findEntraHost(host) !== undefined) {
     security.mechanism ??= 'OAUTHBEARER'
     security.protocol ??= 'sasl-tls'
   }
@@ -218,7 +220,7 @@ const findUnsupported = (options: ReadonlyMap<string, string>): string[] =>
     .filter(([name, value]) => Object.hasOwn(supportedValues, name) && supportedValues[name]?.test(value) === false)
     .map(([name, value]) => `${name}=${value} is not supported. Enter a command that prints a token instead.`)
 
-const isCloudHost = (host: string): boolean => isGoogleKafkaHost(host) || eventHubsAuthority(host) !== undefined
+const isCloudHost = (host: string): boolean => isGoogleKafkaHost(host) || findEntraHost(host) !== undefined
 
 /** Azure's instance metadata service (IMDS). */
 const imdsUrl = 'http://169.254.169.254/metadata/identity/oauth2/token'
@@ -244,7 +246,7 @@ function resolveCloud(draft: ConnectionDraft, host: string): void {
   if (security.mechanism !== 'OAUTHBEARER') return
   const isGoogle = isGoogleKafkaHost(host) || handler.endsWith('.GcpLoginCallbackHandler')
   if (isGoogle) oauth.method = 'gcloud'
-  else if (eventHubsAuthority(host) !== undefined || azureCallbackClass.test(handler)) resolveAzure(draft, host)
+  else if (findEntraHost(host) !== undefined || azureCallbackClass.test(handler)) resolveAzure(draft, host)
 }
 
 const azureCallbackClass = /\.(AzureEntraLogin|KafkaOAuth2Authenticate)CallbackHandler$/
@@ -254,7 +256,7 @@ function resolveAzure(draft: ConnectionDraft, host: string): void {
   const { oauthOptions: options } = draft
   const secret = options.get('azure.credential.client.secret')
   const enablesManagedIdentity = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
-  const isEventHubsHost = eventHubsAuthority(host) !== undefined
+  const isEventHubsHost = findEntraHost(host) !== undefined
   if (secret !== undefined) applyAzureSecret(draft, host, secret)
   else if (enablesManagedIdentity && isEventHubsHost) applyManagedIdentity(draft, host)
   else applyAzureCli(draft)
@@ -267,7 +269,7 @@ function applyAzureSecret(
 ): void {
   const clientId = oauthOptions.get('azure.credential.client.id')
   const tenant = oauthOptions.get('azure.profile.tenant.id')
-  const authority = eventHubsAuthority(host)
+  const authority = findEntraHost(host)
   if (clientId === undefined || tenant === undefined || authority === undefined) {
     problems.push('An Azure client secret also needs the client id, the tenant id and the address of the Event Hubs namespace.')
     return

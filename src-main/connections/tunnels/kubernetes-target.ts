@@ -1,3 +1,5 @@
+// Finds the pod or service behind a broker's host name, so that `kubectl port-forward` can tunnel to it.
+// Example: `kafka-0.brokers.shop.svc.cluster.local` is `pod/kafka-0` in the namespace `shop`.
 import { kubernetesName } from '../../shared/text/tunnel-text.ts'
 
 /** What kubectl forwards to. Both parts are valid Kubernetes names, so neither can be mistaken for an option. */
@@ -8,7 +10,7 @@ export interface KubernetesTarget {
   readonly namespace: string | undefined
 }
 
-/** What the user has entered. */
+/** The settings of the connection, which tell the namespaces that it is expected to use. */
 export interface KubernetesScope {
   readonly namespace: string | null
   readonly bootstrapHosts: readonly string[]
@@ -19,33 +21,35 @@ const domainSuffixes = new Set(['com', 'net', 'org', 'io', 'edu', 'gov', 'local'
 
 /**
  * Parses `POD.SERVICE.NAMESPACE.svc…`, `SERVICE.NAMESPACE.svc…`, and their short forms, in which a first label that ends in a number is a
- * StatefulSet pod.
+ * StatefulSet pod. A name `isQualified` if it has the `svc` label.
  */
 function parseName(host: string): (KubernetesTarget & { readonly isQualified: boolean }) | undefined {
-  const all = host.toLowerCase().replace(/\.$/, '').split('.')
-  const end = all.indexOf('svc', 2)
-  const isQualified = end !== -1
-  const parts = isQualified ? all.slice(0, end) : all
-  const [name = '', second, third] = parts
-  if (parts.length > 3 || name === 'localhost' || !parts.every(part => kubernetesName.test(part))) return undefined
-  const isPod = isQualified ? parts.length === 3 : /-\d+$/.test(name)
+  const allLabels = host.toLowerCase().replace(/\.$/, '').split('.')
+  const svcIndex = allLabels.indexOf('svc', 2)
+  const isQualified = svcIndex !== -1
+  const labels = isQualified ? allLabels.slice(0, svcIndex) : allLabels
+  const [name = '', second, third] = labels
+  if (labels.length > 3 || name === 'localhost' || !labels.every(label => kubernetesName.test(label))) return undefined
+  const isPod = isQualified ? labels.length === 3 : /-\d+$/.test(name)
   if (isPod) return { resource: `pod/${name}`, namespace: third, isQualified }
   return third === undefined ? { resource: `service/${name}`, namespace: second, isQualified } : undefined
 }
 
 /** Undefined for IP addresses, and for host names that have nothing to do with Kubernetes. */
 export function findKubernetesTarget(host: string, scope: KubernetesScope): KubernetesTarget | undefined {
-  const parse = (name: string) => {
+  const parseUnlessDomain = (name: string) => {
     const target = parseName(name)
     const isDomain = target?.isQualified === false && domainSuffixes.has(target.namespace ?? '')
     return isDomain && target.namespace !== scope.namespace ? undefined : target
   }
-  const target = parse(host)
+  const target = parseUnlessDomain(host)
   if (target === undefined) return undefined
   const { resource, namespace, isQualified } = target
   if (!resource.startsWith('pod/') || isQualified) return { resource, namespace: namespace ?? scope.namespace ?? undefined }
-  // Brokers advertise short names only for their own namespace.
-  const known = [scope.namespace, ...scope.bootstrapHosts.map(it => parse(it)?.namespace)].flatMap(it => it ?? [])
-  if (namespace === undefined) return { resource, namespace: known[0] }
-  return known.includes(namespace) ? { resource, namespace } : undefined
+  // This is the short name of a pod. Brokers advertise those only within their own namespace, so it has to be a known one.
+  const knownNamespaces = [scope.namespace, ...scope.bootstrapHosts.map(it => parseUnlessDomain(it)?.namespace)].flatMap(
+    it => it ?? [],
+  )
+  if (namespace === undefined) return { resource, namespace: knownNamespaces[0] }
+  return knownNamespaces.includes(namespace) ? { resource, namespace } : undefined
 }

@@ -1,3 +1,5 @@
+// The building blocks of the app's API, which the UI, the CLI and other clients call: schemas for common inputs, and the functions that
+// declare an operation. For example, `call<TopicDetail>()(onTopic, { writes: false })` declares a read whose input names a topic.
 import { z } from 'zod'
 
 export const offset = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
@@ -46,6 +48,7 @@ export interface Operation<In extends z.ZodType = z.ZodType> extends Required<Po
 /** Returns one response. */
 export interface Call<In extends z.ZodType, Out> extends Operation<In> {
   readonly kind: 'call'
+  /** Never set. Like `item` below, it only carries the type. */
   readonly output?: Out
 }
 /** Yields items, such as progress reports, until it ends or is cancelled. */
@@ -54,13 +57,14 @@ export interface Stream<In extends z.ZodType, Item> extends Operation<In> {
   readonly item?: Item
 }
 
-const transports: readonly Transport[] = ['ui']
+const defaultTransports: readonly Transport[] = ['ui']
 
+/** Declares a call. It takes two steps, so that the output type can be given explicitly while the input type is inferred. */
 export function call<Out>() {
   return <In extends z.ZodType>(input: In, policy: Policy<z.output<In>>): Call<In, Out> => ({
     kind: 'call',
     input,
-    transports,
+    transports: defaultTransports,
     ...policy,
   })
 }
@@ -69,10 +73,10 @@ export function stream<Item>() {
   return <In extends z.ZodType>(input: In, policy: Policy<z.output<In>>): Stream<In, Item> => ({
     kind: 'stream',
     input,
-    transports,
+    transports: defaultTransports,
     ...policy,
   })
 }
 
-/** Marks a read that the user did not ask for. On another cluster, it leaves out what does not fit into the topic's download budget. */
+/** Marks a read that the user did not request. On a remote cluster, such reads skip what exceeds a download limit per topic. */
 export const inBackground = z.boolean().optional()

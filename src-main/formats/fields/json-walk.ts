@@ -1,9 +1,10 @@
 // Reads the fields that a query needs (its paths) straight from the bytes of a JSON object, without parsing it.
 // Example: for the path `user.id`, walking {"user":{"id":7},"note":"…"} reports 7 to the scan and only skips over `note`.
 // The `walk…` and `skip…` functions return the position after the value, or `failed`. The caller then uses the full parser.
+// A `FieldScan` holds the input (`bytes`, up to `to`) and collects the values that are found. A `PathTree` merges all paths by prefix.
 import {
-  afterBlanks,
-  afterMember,
+  afterBlanks as skipWhitespace,
+  afterMember as skipAnyValue,
   closeBrace,
   colon,
   comma,
@@ -41,11 +42,11 @@ export function compileJsonWalk(paths: PathTree): FieldWalk {
     const end = walkObject(scan, members, from)
     if (end === to) return true
     // `bytes` is the whole batch, so the walk may have run past the end of this value. Only white space may follow the object.
-    return end !== failed && end < to && afterBlanks(bytes, end) >= to
+    return end !== failed && end < to && skipWhitespace(bytes, end) >= to
   }
 }
 
-/** Returns undefined if the paths need more of an object than some members that can be found by the bytes of their names. */
+/** Lists the wanted members of an object. Returns undefined if it must be read whole, as for a wildcard or too many members. */
 function compileMembers(path: PathTree): readonly Member[] | undefined {
   if (!namesOnlyMembers(path) || path.children.size > membersMax) return undefined
   const namedChildren = [...path.children].flatMap(([name, child]) => (typeof name === 'string' ? [{ name, child }] : []))
@@ -61,15 +62,15 @@ function compileMembers(path: PathTree): readonly Member[] | undefined {
 function walkObject(scan: FieldScan, members: readonly Member[], from: number): number {
   const { bytes, view, to } = scan
   let seenMemberBits = 0
-  let at = afterBlanks(bytes, from + 1)
+  let at = skipWhitespace(bytes, from + 1)
   if (bytes[at] === closeBrace) return at + 1
   for (;;) {
     if (bytes[at] !== quote) return failed
     const nameEnd = findQuoteOrEscape(view, at + 1, to)
     if (bytes[nameEnd] !== quote) return failed
-    const colonAt = afterBlanks(bytes, nameEnd + 1)
+    const colonAt = skipWhitespace(bytes, nameEnd + 1)
     if (bytes[colonAt] !== colon) return failed
-    const valueAt = afterBlanks(bytes, colonAt + 1)
+    const valueAt = skipWhitespace(bytes, colonAt + 1)
     const index = findWantedMember(members, bytes, at + 1, nameEnd)
     if (index !== notWanted) {
       const bit = 1 << index
@@ -79,9 +80,9 @@ function walkObject(scan: FieldScan, members: readonly Member[], from: number): 
     }
     const end = index === notWanted ? skipValue(scan, valueAt) : walkMember(scan, members[index] as Member, valueAt)
     if (end === failed) return failed
-    at = afterBlanks(bytes, end)
+    at = skipWhitespace(bytes, end)
     if (bytes[at] !== comma) return bytes[at] === closeBrace ? at + 1 : failed
-    at = afterBlanks(bytes, at + 1)
+    at = skipWhitespace(bytes, at + 1)
   }
 }
 
@@ -103,5 +104,5 @@ function walkMember(scan: FieldScan, { path, members }: Member, from: number): n
 /** Tries the fast path for compact JSON, and then the general one. */
 function skipValue({ bytes, view, to }: FieldScan, from: number): number {
   const end = skipCompactValue(bytes, view, from, to)
-  return end === failed ? afterMember(bytes, from) : end
+  return end === failed ? skipAnyValue(bytes, from) : end
 }

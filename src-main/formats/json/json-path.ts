@@ -46,10 +46,10 @@ export function collectExactValues(text: string, tree: PathTree, valuesByPath: r
   collectValues(text, skipWhitespace(text, 0), tree, valuesByPath)
 }
 
-/** Whether the paths need nothing of an object but some members by name. */
+/** Whether the paths only continue into named members. None ends at the object itself, or has a wildcard for its members. */
 export const namesOnlyMembers = ({ ends, children }: PathTree): boolean => ends.length === 0 && !children.has(everyMember)
 
-/** Whether the paths need nothing of an array but each of its elements. */
+/** Whether all paths continue with the wildcard for array elements. None ends at the array itself, or names an index. */
 export const selectsEveryElement = ({ ends, children }: PathTree): boolean =>
   ends.length === 0 && children.size === 1 && children.has(everyElement)
 
@@ -103,9 +103,9 @@ function collectEmbedded(
   valuesByPath: readonly JsonToken[][],
 ): number {
   const to = valueEnd(text, from)
-  const inner = parseString(text.slice(from, to))
-  if (inner !== undefined && /^\s*[{[]/.test(inner) && isJson(inner))
-    collectValues(inner, skipWhitespace(inner, 0), { ends: [], children }, valuesByPath)
+  const embeddedJson = parseString(text.slice(from, to))
+  if (embeddedJson !== undefined && /^\s*[{[]/.test(embeddedJson) && isJson(embeddedJson))
+    collectValues(embeddedJson, skipWhitespace(embeddedJson, 0), { ends: [], children }, valuesByPath)
   return to
 }
 

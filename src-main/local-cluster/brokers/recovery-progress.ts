@@ -1,20 +1,27 @@
+// Tracks the log recovery of a broker that starts after an unclean shutdown, for a progress display and for the log.
 import type { RecoveryProgress } from '../../../broker-core/broker/cluster/broker.ts'
 import { bytesText } from '../../shared/text/amounts.ts'
 import type { RecoveryView } from '../../contract/views/local-cluster.ts'
 
 /** Log directories are recovered one after the other. This adds up the progress of those seen so far. */
-function recoveryOf(directories: ReadonlyMap<string, RecoveryProgress>): RecoveryView | null {
-  const all = [...directories.values()]
-  const newest = all[all.length - 1]
-  if (newest === undefined) return null
-  const sum = (of: (one: RecoveryProgress) => number) => all.reduce((total, one) => total + of(one), 0)
-  return { doneBytes: sum(one => one.doneBytes), totalBytes: sum(one => one.totalBytes), partition: newest.partition }
+function sumProgress(directories: ReadonlyMap<string, RecoveryProgress>): RecoveryView | null {
+  const progresses = [...directories.values()]
+  const lastUpdated = progresses[progresses.length - 1]
+  if (lastUpdated === undefined) return null
+  const sum = (getBytes: (progress: RecoveryProgress) => number) =>
+    progresses.reduce((total, progress) => total + getBytes(progress), 0)
+  return {
+    doneBytes: sum(progress => progress.doneBytes),
+    totalBytes: sum(progress => progress.totalBytes),
+    partition: lastUpdated.partition,
+  }
 }
 
 /** A recovery shorter than this is not logged. */
 const logAfterMs = 1_000
 
 export interface RecoveryTracker {
+  /** The total progress. Null before the first update. */
   readonly view: RecoveryView | null
   update(progress: RecoveryProgress): void
 }
@@ -26,21 +33,22 @@ export function trackRecovery(nowMs: () => number, log: (line: string) => void):
   let isLogged = false
   return {
     get view() {
-      return recoveryOf(directories)
+      return sumProgress(directories)
     },
     update(progress) {
+      // Deleting first moves the directory to the end of the map, which marks it as the last updated.
       directories.delete(progress.directory)
       directories.set(progress.directory, progress)
       startMs ??= nowMs()
       if (isLogged || nowMs() - startMs < logAfterMs) return
       isLogged = true
-      const view = recoveryOf(directories)
-      if (view !== null) log(recoveryLine(view))
+      const view = sumProgress(directories)
+      if (view !== null) log(formatRecoveryLine(view))
     },
   }
 }
 
-function recoveryLine({ doneBytes, totalBytes }: RecoveryView): string {
+function formatRecoveryLine({ doneBytes, totalBytes }: RecoveryView): string {
   const percent = Math.floor((doneBytes / Math.max(1, totalBytes)) * 100)
   return `checking ${bytesText(totalBytes)} of log files after an unclean shutdown (${percent}% done)`
 }

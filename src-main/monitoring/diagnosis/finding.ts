@@ -1,4 +1,4 @@
-// Turns the drafts that the checks return into the findings that users see, in three steps:
+// A finding tells the user about a problem, a risk or a hint. Each diagnostic check returns drafts, which become findings in three steps:
 // 1. Drop each draft that is only an effect of another one about the same client or group. For example, "billing polls too late"
 //    explains "billing keeps retrying offset 42", if both happen at the same time.
 // 2. Sort the rest, worst first, and merge those with the same cause.
@@ -42,6 +42,7 @@ const explainedRoles: Partial<Readonly<Record<Role, readonly Role[]>>> = {
 }
 const effectRoles: ReadonlySet<Role> = new Set(Object.values(explainedRoles).flat())
 
+/** `about` is the client, group or other entity that the draft concerns. `lines` are configuration snippets, one per client library. */
 export interface DraftContent
   extends Pick<Finding, 'sentence' | 'evidence' | 'cure' | 'about'>,
     Partial<Pick<Finding, 'clients' | 'groups' | 'topics' | 'lines' | 'cost' | 'sinceMs' | 'error'>> {
@@ -162,7 +163,7 @@ function mergeDrafts(drafts: readonly Draft[]): Draft {
 
 export const toFindings = (drafts: readonly Draft[], nowMs: number): Finding[] => rankDrafts(drafts, nowMs).map(toFinding)
 
-/** Thousands of groups may keep their drafts from round to round, so each is worded only once. */
+/** Thousands of groups may keep the same draft object from one diagnosis to the next, so the result is cached per draft. */
 export const toFinding: (draft: Draft) => Finding = oncePer(wordFinding)
 
 function wordFinding(draft: Draft): Finding {

@@ -2,6 +2,7 @@
 // They were checked against the sources of librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,
 // kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. Java's were checked against the ConfigDefs of Kafka 4.4.
 // Where the right value is the default, the fix may be to remove the override. A library that lacks the setting has no entry.
+// Values such as MAX_MESSAGE_BYTES and APPLICATION-INSTANCE are placeholders for the user to fill in.
 import { removalPrefix } from '../../shared/wording/findings-text.ts'
 import type { Library } from './libraries.ts'
 
@@ -11,7 +12,7 @@ export type LibrarySettings = Partial<Readonly<Record<Library, string>>>
 const remove = (setting: string, remark = 'use the default'): string => `${removalPrefix}${setting} (${remark})`
 
 /** A setting that Java, librdkafka, the Python libraries and our own client spell alike. */
-function property(name: string, value: string | number): LibrarySettings {
+function commonProperty(name: string, value: string | number): LibrarySettings {
   const literal = typeof value === 'number' ? value : `'${value}'`
   const python = `${name.replaceAll('.', '_')}=${literal}`
   const plain = `${name}=${value}`
@@ -25,7 +26,7 @@ function property(name: string, value: string | number): LibrarySettings {
 }
 
 export const acksAll: LibrarySettings = {
-  ...property('acks', 'all'),
+  ...commonProperty('acks', 'all'),
   kafkajs: 'producer.send({ topic, messages, acks: -1 })',
   'franz-go': 'kgo.RequiredAcks(kgo.AllISRAcks())',
   sarama: 'config.Producer.RequiredAcks = sarama.WaitForAll',
@@ -59,7 +60,7 @@ export const idempotenceAlone: LibrarySettings = {
 export const connectIdempotence: LibrarySettings = { Java: "producer.enable.idempotence=true in the worker's properties" }
 
 export const uniqueTransactionalId: LibrarySettings = {
-  ...property('transactional.id', 'APPLICATION-INSTANCE'),
+  ...commonProperty('transactional.id', 'APPLICATION-INSTANCE'),
   kafkajs: "kafka.producer({ transactionalId: 'APPLICATION-INSTANCE' })",
   'franz-go': 'kgo.TransactionalID("APPLICATION-INSTANCE")',
   sarama: 'config.Producer.Transaction.ID = "APPLICATION-INSTANCE"',
@@ -67,7 +68,7 @@ export const uniqueTransactionalId: LibrarySettings = {
 }
 
 export const transactionTimeout = (ms: number): LibrarySettings => ({
-  ...property('transaction.timeout.ms', ms),
+  ...commonProperty('transaction.timeout.ms', ms),
   kafkajs: `kafka.producer({ transactionTimeout: ${ms} })`,
   'franz-go': `kgo.TransactionTimeout(${ms / 1_000} * time.Second)`,
   sarama: `config.Producer.Transaction.Timeout = ${ms / 1_000} * time.Second`,
@@ -106,7 +107,7 @@ export const asyncSend: LibrarySettings = {
 export const shortBatchTimeout: LibrarySettings = { 'kafka-go': 'kafka.Writer{BatchTimeout: 10 * time.Millisecond}' }
 
 export const linger = (ms: number): LibrarySettings => ({
-  ...property('linger.ms', ms),
+  ...commonProperty('linger.ms', ms),
   kafkajs: 'await producer.send({ topic, messages: collectedMessages })',
   'franz-go': `kgo.ProducerLinger(${ms} * time.Millisecond)`,
   sarama: `config.Producer.Flush.Frequency = ${ms} * time.Millisecond`,
@@ -114,7 +115,7 @@ export const linger = (ms: number): LibrarySettings => ({
 })
 
 export const gzip: LibrarySettings = {
-  ...property('compression.type', 'gzip'),
+  ...commonProperty('compression.type', 'gzip'),
   kafkajs: 'producer.send({ topic, messages, compression: CompressionTypes.GZIP })',
   'franz-go': 'kgo.ProducerBatchCompression(kgo.GzipCompression())',
   sarama: 'config.Producer.Compression = sarama.CompressionGZIP',
@@ -123,7 +124,7 @@ export const gzip: LibrarySettings = {
 }
 
 export const readCommittedSetting: LibrarySettings = {
-  ...property('isolation.level', 'read_committed'),
+  ...commonProperty('isolation.level', 'read_committed'),
   kafkajs: remove('readUncommitted'),
   'franz-go': 'kgo.FetchIsolationLevel(kgo.ReadCommitted())',
   sarama: 'config.Consumer.IsolationLevel = sarama.ReadCommitted',
@@ -131,16 +132,16 @@ export const readCommittedSetting: LibrarySettings = {
 }
 
 export const resetToEarliest: LibrarySettings = {
-  ...property('auto.offset.reset', 'earliest'),
+  ...commonProperty('auto.offset.reset', 'earliest'),
   kafkajs: 'consumer.subscribe({ topics, fromBeginning: true })',
   'franz-go': 'kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())',
   sarama: 'config.Consumer.Offsets.Initial = sarama.OffsetOldest',
 }
 
-export const pollInterval = (ms: number): LibrarySettings => property('max.poll.interval.ms', ms)
+export const pollInterval = (ms: number): LibrarySettings => commonProperty('max.poll.interval.ms', ms)
 
 export const sessionTimeout = (ms: number): LibrarySettings => ({
-  ...property('session.timeout.ms', ms),
+  ...commonProperty('session.timeout.ms', ms),
   kafkajs: 'eachMessage: async ({ message, heartbeat }) => { /* between the steps of long work: */ await heartbeat() }',
   'franz-go': `kgo.SessionTimeout(${ms / 1_000} * time.Second)`,
   sarama: `config.Consumer.Group.Session.Timeout = ${ms / 1_000} * time.Second`,

@@ -1,4 +1,6 @@
-// Describes the clients that fetched the record's partition outside any group, such as kcat or the restore consumer of Kafka Streams.
+// Part of the history of one record, which shows who has consumed it. This file describes the clients that fetched the record's partition
+// outside any group, such as kcat or the restore consumer of Kafka Streams. An `ObservedRecord` has the record's `status` in the log, and
+// the `traffic` that the brokers saw: the connections that fetched its partition (fetchers), and the responses that covered its offset.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { ConsumerHistory } from '../../contract/views/record-history.ts'
@@ -23,6 +25,7 @@ export function listOtherConsumers(record: ObservedRecord, listedResponses: Read
   ]
 }
 
+/** Returns the connections that are not share consumers, and that cannot belong to a member of any known group. */
 function listUngrouped(record: ObservedRecord): FetchConnection[] {
   const { groups } = record.evidence
   const grouped = new Set(groups.flatMap(({ group }) => listConsumers(record, group).flatMap(it => it.candidateConnections)))
@@ -36,15 +39,17 @@ function listUngrouped(record: ObservedRecord): FetchConnection[] {
  * application's group.
  */
 function describeClient({ traffic }: ObservedRecord, { client }: FetchConnection): string {
-  // The application model links such a consumer to the group as a `sibling`.
+  // The evidence `sibling` means that the client was recognized as such a part of the group's application.
   const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
   return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
 }
 
+/** Describes one client that was sent the record, from all its responses. */
 function describeReceiver(record: ObservedRecord, responses: readonly RecordResponse[]): ConsumerHistory[] {
   const { status } = record
   const fetcher = responses[0]?.fetcher
   if (fetcher === undefined) return []
+  // A read_committed client is sent aborted records too, but drops them before the application sees them.
   const isCertain = (response: RecordResponse) =>
     response.isKnownToContainRecord && response.isKnownToHaveArrived && !mayBeDroppedByClient(status, response)
   const visibleResponses = responses.filter(it => !isDroppedByClient(status, it))
@@ -55,6 +60,7 @@ function describeReceiver(record: ObservedRecord, responses: readonly RecordResp
   const fetchedText = visibleResponses.every(it => it.isKnownToContainRecord) ? 'fetched it' : 'may have fetched it'
   const action =
     visibleResponses.length > 0 ? `${fetchedText} ${formatTimes(visibleResponses.length)}` : 'uses read_committed, which hides it'
+  // `isFullyObserved` means that no request since the record was produced has been missed. Otherwise there is no upper bound.
   const history = {
     clientKey: fetcher.client.key,
     clientId: fetcher.client.clientId,

@@ -1,14 +1,18 @@
+// The last step in checking that the records of a first topic have arrived in a second one, such as a mirror: it turns the counts into
+// a result with notes. Records are matched by their "link", which is the key or a chosen field. An `extra` record is only in the second
+// topic. A record is `paired` if its counterpart is certain, and `inFlight` if it may still arrive.
 import { formatCount, formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { Comparison } from '../../contract/views/comparison.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import { deletionMarginMs } from './linked-topic.ts'
 
 interface Observations {
-  /** In ascending order. */
+  /** The timestamp differences between records and their counterparts, in milliseconds and in ascending order. */
   readonly delays: Float64Array
   readonly hints: readonly string[]
+  /** Whether whole records are compared, rather than keys or fields. Only then does an extra record count as a difference. */
   readonly comparesContent: boolean
-  /** The whole logs. */
+  /** The offset range of each partition's whole log. */
   readonly ranges: Readonly<Record<'first' | 'second', readonly OffsetRange[]>>
   /** The age of the oldest listed record that is possibly in flight. Negative if there is none. */
   readonly inFlightAgeMs: number
@@ -24,42 +28,55 @@ export function concludeComparison(
   counted: Figures,
   { delays, hints, comparesContent, ranges, inFlightAgeMs }: Observations,
 ): Comparison {
-  // Timestamps tell the counterparts of deleted records from foreign records only if the delay is known to be short.
-  const mayLag = (delays.at(-1) ?? Infinity) > deletionMarginMs
-  const doubtful = mayLag && ranges.first.some(isTruncated) ? (counted.counts.extra ?? 0) : 0
-  const figures = doubtful > 0 ? omitExtra(counted) : counted
+  // If old records of the first topic were deleted, their copies look like extra records. Timestamps can tell the two apart, but only
+  // if the delay is known to be short. Otherwise all extra records are doubtful, and are left out.
+  const mayHaveLongDelay = (delays.at(-1) ?? Infinity) > deletionMarginMs
+  const doubtfulExtraCount = mayHaveLongDelay && ranges.first.some(isTruncated) ? (counted.counts.extra ?? 0) : 0
+  const figures = doubtfulExtraCount > 0 ? omitExtra(counted) : counted
   const { first, second, counts, paired } = figures
-  const extra = comparesContent ? (counts.extra ?? 0) : 0
-  const isDifferent = counts.missing + counts.duplicated + counts.outOfOrder + extra > 0
-  const unchecked = counts.inFlight + counts.unverified + first.withoutLink + (comparesContent ? doubtful : 0)
-  const isIncomplete = first.records === 0 || unchecked + first.coverage.gaps.length + second.coverage.gaps.length > 0
-  const at = (share: number) => delays[Math.max(0, Math.ceil(share * delays.length) - 1)]!
-  const keepsTimestamps = delays.lastIndexOf(0) - delays.indexOf(0) + 1 > delays.length / 2 && delays.includes(0)
+  const extraCount = comparesContent ? (counts.extra ?? 0) : 0
+  const isDifferent = counts.missing + counts.duplicated + counts.outOfOrder + extraCount > 0
+  const uncheckedCount = counts.inFlight + counts.unverified + first.withoutLink + (comparesContent ? doubtfulExtraCount : 0)
+  // A gap in the coverage is a part of a topic that could not be read.
+  const isIncomplete = first.records === 0 || uncheckedCount + first.coverage.gaps.length + second.coverage.gaps.length > 0
+  const delayPercentile = (share: number) => delays[Math.max(0, Math.ceil(share * delays.length) - 1)]!
+  const zeroDelayCount = delays.includes(0) ? delays.lastIndexOf(0) - delays.indexOf(0) + 1 : 0
+  const keepsTimestamps = zeroDelayCount > delays.length / 2
   const hasDelay = delays.length > 0 && !keepsTimestamps
   const notes = [
     first.records === 0 && `No records of ${first.topic} were selected, so nothing was compared.`,
     describeTruncation('first', ranges.first),
     describeTruncation('second', ranges.second),
-    doubtful > 0 && `The second topic has ${plural(doubtful, 'record')} whose source may be among the deleted ones.`,
+    doubtfulExtraCount > 0 &&
+      `The second topic has ${plural(doubtfulExtraCount, 'record')} whose source may be among the deleted ones.`,
     keepsTimestamps && 'The delay is unknown: the records keep their timestamps, as in a mirror.',
-    hasDelay && at(0) < 0 && 'Some delays are negative: the clocks differ, or the timestamps are event times.',
+    hasDelay && delayPercentile(0) < 0 && 'Some delays are negative: the clocks differ, or the timestamps are event times.',
     paired > 0 && paired < first.records && `Order and delay cover the ${plural(paired, 'record')} whose counterpart is certain.`,
     paired === 0 && first.records > 0 && 'Order and delay are unknown, because no record has a certain counterpart.',
     counts.inFlight > 0 && 'A record counts as in flight until later ones have overtaken it, unless the topics are settled.',
     inFlightAgeMs > notableAgeMs &&
       `The oldest listed record that is possibly in flight is ${formatDuration(inFlightAgeMs)} old.`,
     counts.unverified > 0 && 'Deleted, compacted, unreadable or unselected records may explain what is not verifiable.',
-    extra > 0 && counts.missing + counts.inFlight > 0 && 'A record whose content has changed is listed once for each topic.',
+    extraCount > 0 && counts.missing + counts.inFlight > 0 && 'A record whose content has changed is listed once for each topic.',
     ...hints,
   ]
   return {
     state: isDifferent ? 'different' : isIncomplete ? 'incomplete' : 'equal',
     ...figures,
-    delay: hasDelay ? { pairs: delays.length, minMs: at(0), medianMs: at(0.5), p99Ms: at(0.99), maxMs: at(1) } : null,
+    delay: hasDelay
+      ? {
+          pairs: delays.length,
+          minMs: delayPercentile(0),
+          medianMs: delayPercentile(0.5),
+          p99Ms: delayPercentile(0.99),
+          maxMs: delayPercentile(1),
+        }
+      : null,
     notes: notes.filter(note => note !== false),
   }
 }
 
+/** Whether the oldest records of the partition have been deleted. */
 const isTruncated = ({ fromOffset }: OffsetRange): boolean => fromOffset > 0
 
 const omitExtra = (figures: Figures): Figures => ({

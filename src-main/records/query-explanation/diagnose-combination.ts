@@ -11,7 +11,7 @@ import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 
 const implicitAndNote = 'Terms next to each other must all match.'
 
-/** For an empty result: finds neighbouring terms that were probably meant as alternatives, as in Lucene. */
+/** Returns the first suggestion that applies. `query` also has the scan's observations of each term: any match, and sample values. */
 export function diagnoseCombination(query: WatchedQuery): TermDiagnosis | undefined {
   const terms = flattenQuery(query.root)
   for (const [index, { term, isNegated }] of terms.entries()) {
@@ -36,6 +36,7 @@ function suggestOrForConditions({ text: query }: WatchedQuery, first: Condition,
   const field = formatField(first.field)
   if (field !== formatField(second.field) || !namesValues(first) || !namesValues(second)) return undefined
   if (!spaceOrAnd.test(query.slice(first.source.to, second.source.from))) return undefined
+  // A group is a list of operands in parentheses that share one field.
   const correction = isInGroup(first) ? joinGroupWithOr(query, first, second) : joinConditionsWithOr(query, first, second)
   return { summary: `No record has both values in ${field}. ${implicitAndNote}`, correction, isSuspicious: true }
 }

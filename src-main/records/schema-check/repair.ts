@@ -1,3 +1,5 @@
+// Helps a user whose draft of a schema is incompatible with an earlier version: it marks the problems in the draft's text, and suggests
+// a compatible draft. An `IncompatibleWith` has the earlier version's text (`schema`), the `problems`, and which one is the `reader`.
 import type {
   IncompatibleWith,
   RepairStep,
@@ -21,18 +23,18 @@ import { createProblemLocator } from '../../formats/outline/locate-problem.ts'
  * Locates a draft's compatibility problems in its text. If a problem's path refers to the earlier version, the same field of the draft is
  * marked, or the start of the draft if it has no such field.
  */
-export function locateProblems(type: SchemaType, draft: string, reason: IncompatibleWith): readonly LocatedProblem[] {
-  const inDraft = createProblemLocator(type, draft)
-  const inEarlier = createProblemLocator(type, reason.schema)
+export function locateProblems(type: SchemaType, draft: string, incompatibility: IncompatibleWith): readonly LocatedProblem[] {
+  const locateInDraft = createProblemLocator(type, draft)
+  const locateInEarlier = createProblemLocator(type, incompatibility.schema)
   const fields = fieldsByPath(type, draft)
-  return reason.problems.map(({ rule, path, text: message }) => {
-    const own = inDraft(path)
-    const earlier = inEarlier(path)
-    // Decide which schema the path refers to. In Avro it is always the reader's. Other formats name a field that only one schema
-    // may have.
-    const isEarlier = type === 'AVRO' ? reason.reader === 'earlier' : earlier.field.startsWith(own.field)
-    const { field } = isEarlier ? earlier : own
-    const { from, to } = own.field === field ? own : (fields.get(field) ?? { from: 0, to: 1 })
+  return incompatibility.problems.map(({ rule, path, text: message }) => {
+    const inDraft = locateInDraft(path)
+    const inEarlier = locateInEarlier(path)
+    // Decide which schema the path refers to. In Avro it is always the reader's. In other formats, a path is followed only as far as a
+    // schema has it, so the draft counts only if the path gets further there.
+    const refersToEarlier = type === 'AVRO' ? incompatibility.reader === 'earlier' : inEarlier.field.startsWith(inDraft.field)
+    const { field } = refersToEarlier ? inEarlier : inDraft
+    const { from, to } = inDraft.field === field ? inDraft : (fields.get(field) ?? { from: 0, to: 1 })
     return { field, from, to, rule, path, message }
   })
 }
@@ -50,6 +52,7 @@ function parseLocation(draft: string, message: string): Pick<LocatedProblem, 'fr
   const line = /\bline (\d+)/.exec(message)?.[1]
   if (line === undefined) return undefined
   const lines = draft.split('\n')
+  // Every line but the first starts after a line break.
   const from = lines.slice(0, Number(line) - 1).join('\n').length + (line === '1' ? 0 : 1)
   return { from, to: from + (lines[Number(line) - 1]?.length ?? 0) }
 }
@@ -58,7 +61,7 @@ function parseLocation(draft: string, message: string): Pick<LocatedProblem, 'fr
 const stepsMax = 12
 const charsMax = 100_000
 
-/** Edits a draft field by field until `findIncompatibility` finds no problem. Returns null if that fails, so that no useless fix is suggested. */
+/** Edits a draft field by field until `findIncompatibility` finds no problem. Returns null if it does not get there. */
 export async function suggestRepair(
   type: SchemaType,
   draft: string,
@@ -67,9 +70,9 @@ export async function suggestRepair(
   if (draft.length > charsMax) return null
   const steps: RepairStep[] = []
   for (let schema = draft; steps.length <= stepsMax; ) {
-    const reason = await findIncompatibility(schema)
-    if (reason === null) return { schema: formatSchema(type, schema), steps }
-    const next = nextStep(type, schema, reason)
+    const incompatibility = await findIncompatibility(schema)
+    if (incompatibility === null) return { schema: formatSchema(type, schema), steps }
+    const next = fixFirstProblem(type, schema, incompatibility)
     if (next?.schema === undefined || next.schema === schema) return null
     steps.push(next.step)
     schema = next.schema
@@ -79,40 +82,48 @@ export async function suggestRepair(
 
 interface Edit {
   readonly step: RepairStep
+  /** The edited text. Undefined if the edit is not possible. */
   readonly schema: string | undefined
 }
 
 /** Fixes the first problem, keeping the draft's additions wherever possible. */
-function nextStep(type: SchemaType, draft: string, reason: IncompatibleWith): Edit | undefined {
-  const [problem] = locateProblems(type, draft, { ...reason, problems: reason.problems.slice(0, 1) })
+function fixFirstProblem(type: SchemaType, draft: string, incompatibility: IncompatibleWith): Edit | undefined {
+  const [problem] = locateProblems(type, draft, { ...incompatibility, problems: incompatibility.problems.slice(0, 1) })
   if (problem === undefined || problem.field === '') return undefined
   const { field, rule } = problem
   const fields = fieldsByPath(type, draft)
-  const now = fields.get(field)
-  const before = fieldsByPath(type, reason.schema).get(field)
+  const draftField = fields.get(field)
+  const earlierField = fieldsByPath(type, incompatibility.schema).get(field)
   const edit = (kind: RepairStep['kind'], schema: string | undefined, values: readonly string[] = []): Edit => ({
     step: { kind, field, values },
     schema,
   })
-  if (rule === 'REQUIRED_ATTRIBUTE_ADDED' && reason.reader === 'new') return edit('optional', withoutPart(type, draft, problem))
-  if (before === undefined) {
-    if (now === undefined) return undefined
-    if (type === 'AVRO') return edit('optional', replaceRange(draft, now, optionalAvroField(textAt(draft, now))))
-    if (rule !== 'REQUIRED_FIELD_ADDED') return edit('drop', withoutPart(type, draft, now))
-    return edit('optional', replaceRange(draft, now, textAt(draft, now).replace(/^required/, 'optional')))
+  // JSON Schema: the problem marks a name in `required`, so removing that name makes the property optional.
+  if (rule === 'REQUIRED_ATTRIBUTE_ADDED' && incompatibility.reader === 'new')
+    return edit('optional', withoutPart(type, draft, problem))
+  // The field is new. Make it optional if that helps, and otherwise drop it.
+  if (earlierField === undefined) {
+    if (draftField === undefined) return undefined
+    if (type === 'AVRO') return edit('optional', replaceRange(draft, draftField, optionalAvroField(textAt(draft, draftField))))
+    if (rule !== 'REQUIRED_FIELD_ADDED') return edit('drop', withoutPart(type, draft, draftField))
+    return edit('optional', replaceRange(draft, draftField, textAt(draft, draftField).replace(/^required/, 'optional')))
   }
-  const earlier = textAt(reason.schema, before)
-  if (now === undefined) {
-    const sibling = lastSibling(fields, field)
-    return edit('keep', sibling && insertAfter(type, draft, sibling, earlier))
+  const earlierText = textAt(incompatibility.schema, earlierField)
+  // The field was removed, so bring it back.
+  if (draftField === undefined) {
+    const sibling = findLastSibling(fields, field)
+    return edit('keep', sibling && insertAfter(type, draft, sibling, earlierText))
   }
-  const lost = before.values.filter(value => !now.values.includes(value))
-  if (rule === 'MISSING_ENUM_SYMBOLS' && reason.reader === 'new')
-    return edit('keepValues', withValues(draft, problem, lost), lost)
-  return edit('restore', replaceRange(draft, now, earlier))
+  // The field was changed. Add its lost enum symbols again, or else restore its earlier text.
+  const lostSymbols = earlierField.values.filter(value => !draftField.values.includes(value))
+  if (rule === 'MISSING_ENUM_SYMBOLS' && incompatibility.reader === 'new')
+    return edit('keepValues', withValues(draft, problem, lostSymbols), lostSymbols)
+  return edit('restore', replaceRange(draft, draftField, earlierText))
 }
 
-function lastSibling(fields: ReadonlyMap<string, SchemaField>, path: string): SchemaField | undefined {
+/** Returns the last field that has the same parent as `path`, such as the last one of `items` for `items.price`. */
+function findLastSibling(fields: ReadonlyMap<string, SchemaField>, path: string): SchemaField | undefined {
   const parent = fields.get(path.slice(0, Math.max(0, path.lastIndexOf('.'))))
-  return (parent?.fields ?? [...fields.values()].filter(it => it.path === it.name)).at(-1)
+  const isTopLevel = (field: SchemaField) => field.path === field.name
+  return (parent?.fields ?? [...fields.values()].filter(isTopLevel)).at(-1)
 }

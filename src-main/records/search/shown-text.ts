@@ -22,7 +22,10 @@ export interface TextTest {
 /** Proves, without decoding a key or value, that no decoded form of it can match. `raw` is its bytes as UTF-8. */
 type AbsenceTest = (part: 'key' | 'value', record: LogRecord, raw: string) => boolean
 
-/** `needle` is a text that every match contains. The test passes if neither the raw text nor any decoded field has it. */
+/**
+ * `needle` is a text that every match contains. The test passes if neither the raw text nor any decoded field has it. `fields` can check
+ * the latter by walking the encoded bytes. A search for several needles identifies each by a bit, and a result of 0 means none was found.
+ */
 export function createAbsenceTest(needle: Needle | undefined, fields: RecordFields): AbsenceTest | undefined {
   if (needle === undefined) return undefined
   const text = Buffer.from(needle.bytes).toString()
@@ -30,6 +33,7 @@ export function createAbsenceTest(needle: Needle | undefined, fields: RecordFiel
   const rawSearch = new Needles()
   rawSearch.add(text)
   const isAbsentFromRaw = (raw: string) => rawSearch.findIn(raw) === 0
+  // `read` returns false if it cannot walk this part, and then nothing is proven.
   return (part, record, raw) =>
     fields[part].read(record) && !fields[part].mayContainWhenDecoded(needleBits[part]) && isAbsentFromRaw(raw)
 }

@@ -1,6 +1,7 @@
 // A "tail" is the live view of a topic: it follows the end of every partition, and streams the new records that match a filter.
 // A background task fetches the records and adds the matches to a shared state. Every 100 ms, `tail` takes them out and yields one item.
 // Example: 5,000 records arrive in one interval, and the limit is 100 → an item with 100 rows, `seen: 5000` and a note on the rest.
+// Such a note is a `Gap`, and an item's `coverage` collects all gaps. A `Cut` is a list of offsets, one for each partition.
 import { setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -42,6 +43,7 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
   const columns = rowColumns(request, decoding)
   const reader = new TopicReader(client, request)
   const { partitions, startOffsets, latePartitions } = await resolveTailStart(reader, context)
+  // The background task removes a partition from this set once it has found its start offset.
   const unstartedPartitions = new Set(latePartitions)
   yield { kind: 'ready', partitions, from: startOffsets }
   let previous: TailPosition = { partitions, next: startOffsets }

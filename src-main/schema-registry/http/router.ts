@@ -1,3 +1,4 @@
+// Routes the HTTP requests of the built-in schema registry. A context is a namespace for subjects, and `.` is the default one.
 import { RegistryError } from '../registry-error.ts'
 
 export interface RegistryRequest {
@@ -12,6 +13,7 @@ export interface RegistryRequest {
 
 /** The result is sent as JSON. A string is already JSON. */
 export type RouteHandler = (request: RegistryRequest) => unknown
+/** The handlers by method and path template, such as `GET /subjects/{subject}/versions`. */
 export type Routes = Readonly<Record<string, RouteHandler>>
 
 /** The response to a batch, with one result per request. Sent with status 207. */
@@ -37,9 +39,9 @@ export class RegistryRouter {
   constructor(routes: Routes) {
     for (const [name, handler] of Object.entries(routes)) {
       const [method = '', template = ''] = name.split(' ')
-      const parts = partsOf(template)
-      const others = this.#routes.get(shapeOf(parts)) ?? []
-      this.#routes.set(shapeOf(parts), [...others, { method, parts, handler }])
+      const parts = splitPath(template)
+      const routesWithSameKey = this.#routes.get(toLookupKey(parts)) ?? []
+      this.#routes.set(toLookupKey(parts), [...routesWithSameKey, { method, parts, handler }])
     }
   }
 
@@ -48,29 +50,29 @@ export class RegistryRouter {
     method: string,
     pathname: string,
   ): { readonly handler: RouteHandler; readonly path: RegistryRequest['path']; readonly context: string } {
-    const all = partsOf(pathname).map(decodeSegment)
-    const isInContext = all[0] === 'contexts' && all.length > 2
-    const parts = isInContext ? all.slice(2) : all
-    const context = isInContext ? contextName(all[1] ?? '') : '.'
+    const allParts = splitPath(pathname).map(decodeSegment)
+    const isInContext = allParts[0] === 'contexts' && allParts.length > 2
+    const parts = isInContext ? allParts.slice(2) : allParts
+    const context = isInContext ? contextName(allParts[1] ?? '') : '.'
     const routeMethod = method === 'HEAD' ? 'GET' : method
-    const known = new Set<string>()
-    for (const route of this.#routes.get(shapeOf(parts)) ?? []) {
-      const path = match(route.parts, parts)
+    const allowedMethods = new Set<string>()
+    for (const route of this.#routes.get(toLookupKey(parts)) ?? []) {
+      const path = matchTemplate(route.parts, parts)
       if (path !== undefined && route.method === routeMethod) return { handler: route.handler, path, context }
-      if (path !== undefined) known.add(route.method)
+      if (path !== undefined) allowedMethods.add(route.method)
     }
-    if (known.size === 0) throw new RegistryError(404, 'HTTP 404 Not Found')
+    if (allowedMethods.size === 0) throw new RegistryError(404, 'HTTP 404 Not Found')
     if (method !== 'OPTIONS') throw new RegistryError(405, 'HTTP 405 Method Not Allowed')
-    return { handler: () => [...known, 'OPTIONS'].join(', '), path: {}, context }
+    return { handler: () => [...allowedMethods, 'OPTIONS'].join(', '), path: {}, context }
   }
 }
 
 /** Context names start with a dot. In a path, the dot and the surrounding colons are optional. */
-export const contextName = (given: string): string => `.${given.replace(/^:|:$/g, '').replace(/^\./, '')}`
+export const contextName = (name: string): string => `.${name.replace(/^:|:$/g, '').replace(/^\./, '')}`
 
-const shapeOf = (parts: readonly string[]): string => `${parts.length} ${parts[0] ?? ''}`
+const toLookupKey = (parts: readonly string[]): string => `${parts.length} ${parts[0] ?? ''}`
 
-const partsOf = (path: string): readonly string[] => path.split('/').filter(part => part !== '')
+const splitPath = (path: string): readonly string[] => path.split('/').filter(part => part !== '')
 
 function decodeSegment(part: string): string {
   if (!part.includes('%')) return part
@@ -81,13 +83,14 @@ function decodeSegment(part: string): string {
   }
 }
 
-function match(template: readonly string[], parts: readonly string[]): Readonly<Record<string, string>> | undefined {
+/** Returns the values of the template's variables, or undefined if the path does not match. */
+function matchTemplate(template: readonly string[], parts: readonly string[]): Readonly<Record<string, string>> | undefined {
   if (template.length !== parts.length) return undefined
-  const path: Record<string, string> = {}
+  const variables: Record<string, string> = {}
   for (const [index, expected] of template.entries()) {
     const part = parts[index] as string
-    if (expected.startsWith('{')) path[expected.slice(1, -1)] = part
+    if (expected.startsWith('{')) variables[expected.slice(1, -1)] = part
     else if (expected !== part) return undefined
   }
-  return path
+  return variables
 }

@@ -1,3 +1,5 @@
+// Measures the progress of taking a slice, which is an extract of a cluster whose records may be masked (anonymized) on the way.
+// The progress includes a recent record, before and after masking, so that the user can see what is being copied.
 import type { ClientEnv } from '../../../broker-core/client/client-options.ts'
 import { recordsOf, type RecordView } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { SliceContents } from '../../contract/slice-contents.ts'
@@ -40,7 +42,7 @@ export class SliceMeter {
     this.#report({})
   }
 
-  /** Masking reads all records once before it writes any. */
+  /** Begins the survey: a first pass in which masking reads all records before it writes any. */
   beginSurvey(offsetsTotal: number): void {
     this.#reading = { sinceMs: this.#env.clock.monotonicMs(), offsets: 0, offsetsTotal }
   }
@@ -51,6 +53,7 @@ export class SliceMeter {
     this.#report({ phase: 'reading', fraction: 0, bytes: 0, recordsTotal: takesAll ? offsetsTotal : null })
   }
 
+  /** Begins the last phase, which fetches the schemas and builds the table of contents. */
   beginDescribing(): void {
     this.#report({ phase: 'describing', fraction: null })
   }
@@ -64,7 +67,7 @@ export class SliceMeter {
     return seconds * 1_000 - (this.#env.clock.monotonicMs() - this.#reading.sinceMs)
   }
 
-  /** `masked` has one batch for each batch in `taken`. */
+  /** Counts batches that were read from one partition, of which `records` were kept. `masked` has the masked form of each batch. */
   async add(taken: TakenBatches, records: number, masked: readonly Uint8Array[] | undefined): Promise<void> {
     const before = this.#progress
     const offsets = (this.#reading.offsets += taken.readOffsets)
@@ -74,7 +77,7 @@ export class SliceMeter {
     const isFirstRecord = before.records === 0 && records > 0
     if (nowMs - this.#reportedAtMs < reportIntervalMs && !isFirstRecord) return
     this.#reportedAtMs = nowMs
-    this.#report({ recent: (await this.#recent(taken, masked)) ?? before.recent })
+    this.#report({ recent: (await this.#pickRecentRecord(taken, masked)) ?? before.recent })
   }
 
   #report(changes: Partial<SliceProgress>): void {
@@ -82,13 +85,14 @@ export class SliceMeter {
     this.#options.onProgress?.(this.#progress)
   }
 
-  async #recent(taken: TakenBatches, masked: readonly Uint8Array[] | undefined): Promise<RecentRecord | undefined> {
+  async #pickRecentRecord(taken: TakenBatches, masked: readonly Uint8Array[] | undefined): Promise<RecentRecord | undefined> {
     const { topic, partition, batches } = taken
     const decoding = this.#options.decodingOf?.(topic)
     const index = (masked ?? batches).findLastIndex(batch => countDataRecords(batch) > 0)
     if (decoding === undefined || index === -1) return undefined
-    const after = this.#recordIn(masked?.[index], 0)
-    const before = this.#recordIn(batches[index], after?.offset ?? 0)
+    // Masking may drop records, so the first masked record is chosen, and then the original with its offset.
+    const after = this.#findFirstRecord(masked?.[index], 0)
+    const before = this.#findFirstRecord(batches[index], after?.offset ?? 0)
     if (before === undefined) return undefined
     const { offset } = before
     return {
@@ -100,10 +104,10 @@ export class SliceMeter {
     }
   }
 
-  #recordIn(batch: Uint8Array | undefined, from: number): RecordView | undefined {
+  #findFirstRecord(batch: Uint8Array | undefined, minOffset: number): RecordView | undefined {
     try {
       for (const record of batch === undefined ? [] : recordsOf(batch, this.#env.compression))
-        if (record.offset >= from) return record
+        if (record.offset >= minOffset) return record
     } catch (error) {
       if (!isUnreadable(error)) throw error
     }
@@ -111,17 +115,18 @@ export class SliceMeter {
   }
 }
 
-const wholeBytesMax = 16_384
+/** A larger key or value is only shown as a one-line preview. */
+const fullyDecodedBytesMax = 16_384
 
-async function decodeForDisplay({ key, value, headers: given }: RecordView, decoding: Decoding): Promise<ShownRecord> {
-  const record = { key, value, headers: given.map(it => ({ name: it.key, value: it.value })) }
+async function decodeForDisplay({ key, value, headers: rawHeaders }: RecordView, decoding: Decoding): Promise<ShownRecord> {
+  const record = { key, value, headers: rawHeaders.map(it => ({ name: it.key, value: it.value })) }
   await decoding.prepare([record])
-  const textOf = (part: 'key' | 'value', bytes: Uint8Array | null) => {
+  const decodePart = (part: 'key' | 'value', bytes: Uint8Array | null) => {
     if (bytes === null) return null
-    const whole = bytes.length > wholeBytesMax ? null : decoding.whole(part, bytes, record).text
-    return whole?.slice(0, 4 * wholeBytesMax) ?? decoding.preview(part, bytes, record).text
+    const whole = bytes.length > fullyDecodedBytesMax ? null : decoding.whole(part, bytes, record).text
+    return whole?.slice(0, 4 * fullyDecodedBytesMax) ?? decoding.preview(part, bytes, record).text
   }
-  return { key: textOf('key', key), value: textOf('value', value) }
+  return { key: decodePart('key', key), value: decodePart('value', value) }
 }
 
 export const summarizeSlice = ({

@@ -1,3 +1,6 @@
+// The record inspector's expandable tree of JSON fields, with actions to filter by a field, add it as a column or copy it.
+// Many children are grouped under range nodes. A range node has no value (`json` is empty) and no `field` that a query could name.
+// A node `isCut` if its value continues beyond the text that was loaded.
 import { type KeyboardEvent, useContext, useId, useMemo, useState } from 'react'
 import { ChevronRight, Ellipsis, ZoomIn, ZoomOut } from 'lucide-react'
 import { toColumnPath } from '../../../src-main/shared/fields/column-path.ts'
@@ -18,8 +21,9 @@ import styles from './field-tree.module.css'
 
 const words = texts.tree
 
-/** Owned by the inspector, so that it outlasts a record. */
+/** The inspector holds this state, so that it is kept when the user selects another record. */
 export interface TreeOptions {
+  /** By node id, whether the user has expanded or collapsed the node. */
   readonly expanded: ReadonlyMap<string, boolean>
   readonly onExpand: (id: string, isExpanded: boolean) => void
   readonly onStats: ShowStats | undefined
@@ -30,27 +34,29 @@ interface FieldTreeProps extends TreeOptions {
   readonly roots: readonly FieldTreeNode[]
 }
 
-const pageRows = 10
+const rowsPerPage = 10
 
 /** The fields of a key, a value or the headers. The tree itself keeps the focus, because its rows change with the record. */
 export function FieldTreeView({ label, roots, expanded, onExpand, onStats }: FieldTreeProps) {
   const actions = useContext(FieldActionsContext)
   const rows = useMemo(() => listTreeRows(roots, expanded), [roots, expanded])
   const [activeId, setActiveId] = useState('')
-  const activeAt = Math.max(
+  const activeIndex = Math.max(
     0,
     rows.findIndex(row => row.node.id === activeId),
   )
-  const active = rows[activeAt] as TreeRow
+  const active = rows[activeIndex] as TreeRow
   const treeId = useId()
   const onKeyDown = (event: KeyboardEvent) => {
     // React also bubbles the keys of the menu, which is rendered in a portal.
     if (event.target !== event.currentTarget || event.altKey || event.ctrlKey || event.metaKey) return
     const { key, currentTarget } = event
     const { node, isExpanded } = active
-    const target = findTarget(key, rows, activeAt)
-    if (key === 'Enter' || key === 'ContextMenu' || (key === 'F10' && event.shiftKey)) openMenu(currentTarget.children[activeAt])
-    else if (node.children !== null && key === (isExpanded ? 'ArrowLeft' : 'ArrowRight')) onExpand(node.id, !isExpanded)
+    const target = findTargetRow(key, rows, activeIndex)
+    const isMenuKey = key === 'Enter' || key === 'ContextMenu' || (key === 'F10' && event.shiftKey)
+    const toggleKey = isExpanded ? 'ArrowLeft' : 'ArrowRight'
+    if (isMenuKey) openMenu(currentTarget.children[activeIndex])
+    else if (node.children !== null && key === toggleKey) onExpand(node.id, !isExpanded)
     else if (target === undefined) return
     else {
       setActiveId(rows[target]?.node.id ?? node.id)
@@ -63,7 +69,7 @@ export function FieldTreeView({ label, roots, expanded, onExpand, onStats }: Fie
       <div
         role="tree"
         aria-label={label}
-        aria-activedescendant={`${treeId}${activeAt}`}
+        aria-activedescendant={`${treeId}${activeIndex}`}
         tabIndex={0}
         className={styles.tree}
         onKeyDown={onKeyDown}
@@ -77,7 +83,7 @@ export function FieldTreeView({ label, roots, expanded, onExpand, onStats }: Fie
             aria-posinset={position}
             aria-setsize={siblingCount}
             aria-expanded={node.children === null ? undefined : isExpanded}
-            aria-selected={index === activeAt}
+            aria-selected={index === activeIndex}
             className={styles.row}
             style={{ paddingLeft: `min(${level * 14 - 6}px, 50%)` }}
             onPointerDown={() => setActiveId(node.id)}
@@ -94,11 +100,11 @@ export function FieldTreeView({ label, roots, expanded, onExpand, onStats }: Fie
 }
 
 /** Returns the row that a key moves to. Left goes to the parent, and right to the first child. */
-function findTarget(key: string, rows: readonly TreeRow[], at: number): number | undefined {
-  const { level, isExpanded } = rows[at] as TreeRow
-  if (key === 'ArrowLeft') return rows.findLastIndex((row, index) => index < at && row.level < level)
-  if (key === 'ArrowRight') return isExpanded ? at + 1 : at
-  const target = keyTarget(key, at, pageRows, rows.length)
+function findTargetRow(key: string, rows: readonly TreeRow[], activeIndex: number): number | undefined {
+  const { level, isExpanded } = rows[activeIndex] as TreeRow
+  if (key === 'ArrowLeft') return rows.findLastIndex((row, index) => index < activeIndex && row.level < level)
+  if (key === 'ArrowRight') return isExpanded ? activeIndex + 1 : activeIndex
+  const target = keyTarget(key, activeIndex, rowsPerPage, rows.length)
   return target === undefined ? undefined : Math.min(target, rows.length - 1)
 }
 
@@ -114,8 +120,10 @@ function NodeText({ node }: { readonly node: FieldTreeNode }) {
   const timeZone = useTimeZone()
   const { json, children, field, isCut } = node
   const isString = json.startsWith('"')
+  // An expandable node shows the number of its children instead of its value. A string with children contains embedded JSON.
   const summary = children && words.summary(children.kind, children.count, { isCut, isEmbedded: isString })
   const text = json.slice(0, shownCharsMax) + (isCut || json.length > shownCharsMax ? '…' : '')
+  // A number that looks like a Unix timestamp is also shown as a date.
   const epochMs = detectEpochMs(field === null ? node.label : formatField(field), text.replace(/^"|"$/g, ''))
   return (
     <span className={styles.text}>
@@ -133,7 +141,8 @@ function NodeText({ node }: { readonly node: FieldTreeNode }) {
 
 /** Shortcuts for the pointer. Keyboards and screen readers have the same actions in the menu. */
 function NodeButtons({ node, addTerm }: { readonly node: FieldTreeNode; readonly addTerm: FieldActions['addTerm'] }) {
-  const filter = (prefix: string) => {
+  // A term is a condition in the search query. The prefix `-` negates it.
+  const addFilter = (prefix: string) => {
     const term = formatNodeTerm(node)
     if (term !== undefined) addTerm?.(prefix + term)
   }
@@ -146,10 +155,10 @@ function NodeButtons({ node, addTerm }: { readonly node: FieldTreeNode; readonly
     >
       {addTerm !== undefined && node.field !== null && (
         <>
-          <IconButton tabIndex={-1} label={words.filter} onClick={() => filter('')}>
+          <IconButton tabIndex={-1} label={words.filter} onClick={() => addFilter('')}>
             <ZoomIn />
           </IconButton>
-          <IconButton tabIndex={-1} label={words.exclude} onClick={() => filter('-')}>
+          <IconButton tabIndex={-1} label={words.exclude} onClick={() => addFilter('-')}>
             <ZoomOut />
           </IconButton>
         </>
@@ -169,7 +178,8 @@ function listMenuEntries(node: FieldTreeNode, { addTerm, addColumn }: FieldActio
     run: () => void copyText(readNodeText(node), texts.copy.copied(texts.copy.value)),
   }
   if (field === null) return [copyValue]
-  const general = withAnyElement(field)
+  // Columns and statistics apply to all elements of an array: `lines[2].sku` becomes `lines[*].sku`.
+  const anyElementField = withAnyElement(field)
   const term = formatNodeTerm(node)
   const disabledReason = term === undefined ? words.longPath : undefined
   return [
@@ -179,10 +189,10 @@ function listMenuEntries(node: FieldTreeNode, { addTerm, addColumn }: FieldActio
           { label: words.filter, disabledReason, run: () => addTerm(`${term}`) },
           { label: words.exclude, disabledReason, run: () => addTerm(`-${term}`) },
         ]),
-    ...(addColumn === undefined || toColumnPath(general) === undefined
+    ...(addColumn === undefined || toColumnPath(anyElementField) === undefined
       ? []
-      : [{ label: words.addColumn, run: () => addColumn(general) }]),
-    ...(onStats === undefined ? [] : statsEntries(formatField(general), onStats)),
+      : [{ label: words.addColumn, run: () => addColumn(anyElementField) }]),
+    ...(onStats === undefined ? [] : statsEntries(formatField(anyElementField), onStats)),
     { label: words.copyPath, run: () => void copyText(formatField(field), words.copiedPath) },
     copyValue,
   ]

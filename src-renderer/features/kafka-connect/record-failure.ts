@@ -107,6 +107,7 @@ export function pickFirstPerPartition(failingRecords: readonly FailingRecord[]):
  */
 export type FailureExtent = 'some' | 'every' | 'settings' | 'unknown'
 
+/** Matches unsuitable converter or transform settings, network and TLS errors, and a schema registry that denies access or fails. */
 const configErrorPattern =
   /schemas\.enable requires|Only (Struct|Map) objects supported|java\.net\.\w+Exception|javax\.net\.ssl\.|RestClientException: [^\n]*error code: (401|403|5\d\d)/
 

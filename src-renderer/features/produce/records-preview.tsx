@@ -17,13 +17,17 @@ interface RecordsPreviewProps {
   readonly form: ProduceForm
   /** The parts that are generated from their schema. */
   readonly generate: readonly KeyOrValue[]
+  /** Makes the random values repeatable. */
   readonly seed: number | null
 }
 
-/** The first keys or values. Undefined if the part is null or empty. */
-function usePartPreview(name: KeyOrValue, { connection, topic, form, generate, seed }: RecordsPreviewProps) {
-  const part = form[name]
-  const isGenerated = generate.includes(name)
+/**
+ * Previews one part (the key or the value) of the first records. The part is either generated from its schema, or its text is expanded
+ * as a template. Returns undefined if it is null or empty. Only one of the two calls is made, because `useCall` skips a null input.
+ */
+function usePartPreview(partName: KeyOrValue, { connection, topic, form, generate, seed }: RecordsPreviewProps) {
+  const part = form[partName]
+  const isGenerated = generate.includes(partName)
   const text = useDeferredValue(part.isNull ? '' : part.text)
   const templatePreview = useCall(
     'records.previewTemplate',
@@ -31,7 +35,7 @@ function usePartPreview(name: KeyOrValue, { connection, topic, form, generate, s
   )
   const generatedPreview = useCall(
     'records.previewGenerated',
-    isGenerated ? { connection, topic, name, typed: generatedInput(part), count: sampleCount, seed } : null,
+    isGenerated ? { connection, topic, name: partName, typed: generatedInput(part), count: sampleCount, seed } : null,
   )
   if (isGenerated) return generatedPreview
   return text === '' ? undefined : templatePreview
@@ -42,7 +46,7 @@ function formatSample(preview: ReturnType<typeof usePartPreview>, index: number)
   return preview.data?.[index] ?? '…'
 }
 
-/** Shows the first records without sending them. */
+/** When the user is about to produce many records, shows the first few without sending them. */
 export function RecordsPreview(props: RecordsPreviewProps) {
   const keys = usePartPreview('key', props)
   const values = usePartPreview('value', props)

@@ -18,22 +18,27 @@ const byTime: Sorting = { column: 'time', descending: true }
 const rowKey = (request: RecordedRequestView): string => String(request.id)
 
 interface RequestListProps {
+  /** The stream of requests. While it is frozen, the rows stay as they are, and `newer` counts the requests that have arrived since. */
   readonly live: LiveRequests
   /** Newest first. */
   readonly rows: readonly RecordedRequestView[]
   readonly columns: readonly Column<RecordedRequestView>[]
+  /** The text to show if there are no rows. */
   readonly nothing: string
+  /** The request whose details are shown. */
   readonly opened: RecordedRequestView | undefined
   readonly onOpen: (request: RecordedRequestView) => void
   /** The footer below the rows. */
   readonly children: ReactNode
 }
 
+/** A live table of the Kafka requests that brokers have received. A click or scrolling freezes it, so that rows don't move away. */
 export function RequestList({ children, columns, live, nothing, onOpen, opened, rows }: RequestListProps) {
   const [sorting, setSorting] = useState(byTime)
-  const [frame, widthPx] = useWidth()
-  const choice = useColumnLayout('wire', columns, widthPx - scrollBarPx)
-  const ordered = useMemo(() => (sorting === byTime ? rows : sortRows(rows, columns, sorting)), [rows, columns, sorting])
+  const [containerRef, widthPx] = useWidth()
+  // `wire` is the key under which the user's choice of columns is stored.
+  const columnLayout = useColumnLayout('wire', columns, widthPx - scrollBarPx)
+  const sortedRows = useMemo(() => (sorting === byTime ? rows : sortRows(rows, columns, sorting)), [rows, columns, sorting])
   const freezeOnRowClick = ({ target }: SyntheticEvent) =>
     (target as Element).closest('[role="rowgroup"]') !== null && live.freeze()
   const showNewer = ({ currentTarget }: SyntheticEvent) => {
@@ -42,7 +47,7 @@ export function RequestList({ children, columns, live, nothing, onOpen, opened, 
   }
   return (
     <div
-      ref={frame}
+      ref={containerRef}
       className={styles.list}
       onPointerDownCapture={freezeOnRowClick}
       onScrollCapture={({ target }) => (target as Element).scrollTop > 0 && live.freeze()}
@@ -50,9 +55,9 @@ export function RequestList({ children, columns, live, nothing, onOpen, opened, 
       <TableRows
         name={words.name}
         rowNoun={words.noun}
-        rows={ordered}
+        rows={sortedRows}
         rowKey={rowKey}
-        choice={choice}
+        choice={columnLayout}
         sorting={sorting}
         onSort={column => setSorting({ column, descending: sorting.column !== column || !sorting.descending })}
         selectedKey={opened === undefined ? null : rowKey(opened)}
@@ -73,16 +78,17 @@ export function RequestList({ children, columns, live, nothing, onOpen, opened, 
 
 /** Shows how many requests are listed, and why others are missing. */
 export function RequestCounts({ live: { isPaused, log }, listed }: { readonly live: LiveRequests; readonly listed: number }) {
-  const forgotten = log.received - log.requests.length
-  const missing = [
+  // The page keeps only the newest requests. The `dropped` ones came too fast to be recorded, and `interrupted` lists brokers with a gap.
+  const discardedCount = log.received - log.requests.length
+  const omissionNotes = [
     log.dropped > 0 && words.dropped(log.dropped),
-    forgotten > 0 && words.forgotten(forgotten),
+    discardedCount > 0 && words.forgotten(discardedCount),
     log.interrupted.length > 0 && words.interrupted(log.interrupted),
   ].filter(it => it !== false)
   return (
     <span className="grow" title={log.dropped > 0 ? words.droppedHint : undefined}>
       {isPaused && <b role="status">{words.paused} </b>}
-      {[plural(listed, words.noun), ...missing].join('; ')}
+      {[plural(listed, words.noun), ...omissionNotes].join('; ')}
     </span>
   )
 }
@@ -93,6 +99,7 @@ interface RoutineSwitchProps {
   readonly onChange: (isShown: boolean) => void
 }
 
+/** A checkbox that shows the routine requests, such as heartbeats and empty fetches. Its label says how many there are. */
 export function RoutineSwitch({ log, isShown, onChange }: RoutineSwitchProps) {
   const counts = Object.entries(words.routineNouns).flatMap(([kind, noun]) => {
     const count = log.receivedRoutine[kind as keyof typeof words.routineNouns]

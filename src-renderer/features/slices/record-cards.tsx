@@ -5,6 +5,7 @@ import { shortField } from '../../common/masking/anonymize.ts'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 
+/** The heading of a card: where the record comes from, or where it goes. */
 export interface SliceSide {
   readonly name: string
   readonly note: string
@@ -14,12 +15,13 @@ export interface SliceSide {
 interface RecordCardsProps {
   readonly source: SliceSide
   readonly target: SliceSide
+  /** Each field has its original value (`before`) and its masked value (`after`), which is null if it is not masked. */
   readonly fields: readonly PreviewedField[]
   /** Shown between the two cards. */
   readonly children?: ReactNode
 }
 
-/** Shows one record twice: as it is in the source, and as it is written to the target. */
+/** Shows one record of a slice (an extract of a cluster) twice: as it is in the source, and as it is written to the target. */
 export const RecordCards = ({ source, target, fields, children }: RecordCardsProps) => (
   <div className={styles.flow} data-wide={children !== undefined}>
     <Card {...source} fields={fields} isSource />
@@ -46,11 +48,11 @@ function Card({
           {note}
         </span>
       </p>
-      {fields.map(({ field, before, after }, at) => {
+      {fields.map(({ field, before, after }, index) => {
         const text = isSource ? before : (after ?? before)
         return (
           // oxlint-disable-next-line react/no-array-index-key -- the items of a list share one name
-          <div key={at} data-replaced={!isSource && after !== null}>
+          <div key={index} data-replaced={!isSource && after !== null}>
             <span className="cut" title={field}>
               {shortField(field)}
             </span>

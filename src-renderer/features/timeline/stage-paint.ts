@@ -1,10 +1,12 @@
+// Paints the canvas of the cluster's timeline. From top to bottom, it has one track of height `trackPx` per category of events, the lag
+// chart from `lagY`, and the time axis from `timesY`. `scale` maps times to x positions, with the present at the right edge.
 import { firstAtOrAfter, type TimeRange } from '../../charts/series.ts'
 import { formatChartCount, ticksThatFit, valueTicks, axisTicks } from '../../charts/ticks.ts'
 import type { TimelineBrush } from '../../timeline/paint.ts'
 import { xOfTime, type TrackScale } from '../../timeline/track-marks.ts'
 import { nearbyWindowMs } from './nearby-events.ts'
 import type { LagPoints } from './lag-points.ts'
-import { endPx, timesPx, type StageLayout } from './stage-layout.ts'
+import { endPx as rightMarginPx, timesPx as timeAxisHeightPx, type StageLayout } from './stage-layout.ts'
 
 interface Frame extends StageLayout {
   readonly scale: TrackScale
@@ -32,15 +34,16 @@ export function paintBackground(
   context.fillStyle = colour('--line-strong')
   context.fillRect(0, timesY, widthPx, 1)
   const ticks = axisTicks(scale.range, timeZone, Math.max(2, widthPx / tickSpacePx))
-  const textOf = (atMs: number) => ticks.get(atMs) ?? ''
-  const shown = ticksThatFit([...ticks.keys()], textOf, { xOf: x, widthPx })
-  for (const atMs of shown) context.fillRect(Math.round(x(atMs)), timesY, 1, 4)
+  const getTickLabel = (atMs: number) => ticks.get(atMs) ?? ''
+  const visibleTicks = ticksThatFit([...ticks.keys()], getTickLabel, { xOf: x, widthPx })
+  for (const atMs of visibleTicks) context.fillRect(Math.round(x(atMs)), timesY, 1, 4)
   context.fillStyle = colour('--faint')
   context.textAlign = 'center'
-  for (const atMs of shown) context.fillText(textOf(atMs), x(atMs), timesY + timesPx / 2 + 2)
+  for (const atMs of visibleTicks) context.fillText(getTickLabel(atMs), x(atMs), timesY + timeAxisHeightPx / 2 + 2)
   context.textAlign = 'start'
 }
 
+/** Highlights the period that the user has selected. */
 export function paintPeriod({ context, colour }: TimelineBrush, { scale, heightPx }: Frame, { fromMs, toMs }: TimeRange): void {
   const left = xOfTime(fromMs, scale)
   const right = xOfTime(toMs, scale)
@@ -62,32 +65,34 @@ export function paintSelected({ context, colour }: TimelineBrush, { scale, times
   context.fillRect(Math.round(xOfTime(atMs, scale)), 0, 1, timesY)
 }
 
-/** Paints the lag as an area chart, with its axis labels to the right of the present. */
-export function paintLag(brush: TimelineBrush, { scale, lagY, timesY }: Frame, parts: readonly LagPoints[]): void {
+/** Paints the lag as an area chart, with its axis labels in the right margin. Each of the `stretches` between gaps is a separate line. */
+export function paintLag(brush: TimelineBrush, { scale, lagY, timesY }: Frame, stretches: readonly LagPoints[]): void {
   const { context, colour } = brush
-  const lines = parts.map(part => lagLine(part, scale)).filter(line => line.length > 0)
+  const lines = stretches.map(stretch => toVisiblePoints(stretch, scale)).filter(line => line.length > 0)
   if (lines.length === 0) return
-  const highest = lines.reduce((most, line) => line.reduce((more, { lag }) => Math.max(more, lag), most), 1)
-  const top = valueTicks(highest).at(-1) ?? 1
-  const yOf = (lag: number) => timesY - (lag / top) * (timesY - lagY - lagGapPx)
-  const values = Number.isInteger(top / 2) ? [top / 2, top] : [top]
+  const highestLag = lines.flat().reduce((highest, { lag }) => Math.max(highest, lag), 1)
+  const axisMax = valueTicks(highestLag).at(-1) ?? 1
+  const toY = (lag: number) => timesY - (lag / axisMax) * (timesY - lagY - lagGapPx)
+  const gridValues = Number.isInteger(axisMax / 2) ? [axisMax / 2, axisMax] : [axisMax]
   context.fillStyle = colour('--grid')
-  for (const lag of values) context.fillRect(0, Math.round(yOf(lag)), scale.widthPx, 1)
+  for (const lag of gridValues) context.fillRect(0, Math.round(toY(lag)), scale.widthPx, 1)
   for (const line of lines)
     paintLagLine(
       brush,
-      line.map(({ x, lag }) => [x, yOf(lag)]),
+      line.map(({ x, lag }) => [x, toY(lag)]),
       timesY,
     )
-  context.clearRect(scale.widthPx, lagY, endPx, timesY - lagY + 1)
+  // Erase any part of a line that reaches into the margin.
+  context.clearRect(scale.widthPx, lagY, rightMarginPx, timesY - lagY + 1)
   context.fillStyle = colour('--faint')
-  for (const lag of [0, ...values]) context.fillText(formatChartCount(lag, top), scale.widthPx + 8, yOf(lag))
+  for (const lag of [0, ...gridValues]) context.fillText(formatChartCount(lag, axisMax), scale.widthPx + 8, toY(lag))
 }
 
 /** Returns the visible part of the line. Of points less than two pixels apart, only the highest is kept. */
-function lagLine(points: LagPoints, scale: TrackScale): readonly { readonly x: number; readonly lag: number }[] {
+function toVisiblePoints(points: LagPoints, scale: TrackScale): readonly { readonly x: number; readonly lag: number }[] {
   const line: { x: number; lag: number }[] = []
   if ((points.at(-1)?.atMs ?? 0) < scale.range.fromMs) return line
+  // One point on each side of the range is included, so that the line reaches the edges.
   const first = Math.max(0, firstAtOrAfter(points, scale.range.fromMs) - 1)
   for (let at = first; at < points.length; at += 1) {
     const { atMs, value } = points[at] as LagPoints[number]
@@ -103,17 +108,21 @@ function lagLine(points: LagPoints, scale: TrackScale): readonly { readonly x: n
 }
 
 /** A thick line with more points than this takes longer than one frame to draw. */
-const widePointsMax = 250
+const thickLinePointsMax = 250
 
-function paintLagLine({ context, colour }: TimelineBrush, points: readonly (readonly [number, number])[], floor: number): void {
+function paintLagLine(
+  { context, colour }: TimelineBrush,
+  points: readonly (readonly [number, number])[],
+  baselineY: number,
+): void {
   context.beginPath()
   for (const [x, y] of points) context.lineTo(x, y)
   context.strokeStyle = colour('--behind')
-  context.lineWidth = points.length > widePointsMax ? 1 : 2
+  context.lineWidth = points.length > thickLinePointsMax ? 1 : 2
   context.lineJoin = 'round'
   context.stroke()
-  context.lineTo(points.at(-1)?.[0] ?? 0, floor)
-  context.lineTo(points[0]?.[0] ?? 0, floor)
+  context.lineTo(points.at(-1)?.[0] ?? 0, baselineY)
+  context.lineTo(points[0]?.[0] ?? 0, baselineY)
   context.fillStyle = colour('--behind')
   context.globalAlpha = 0.16
   context.fill()

@@ -4,10 +4,10 @@ import type { allocateProducerIds } from '../../../kafka/protocol/messages/67-al
 import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { replyOnly, brokerEpochProblem } from './decision.ts'
 
-/** IDEM-01. */
+/** A broker gets this many producer ids at a time, which it then hands out to producers (IDEM-01). */
 const blockSize = 1000
 
-/** AllocateProducerIds (67): returns the next block, and no block twice. */
+/** AllocateProducerIds (67): gives a broker the next block of ids. The metadata record ensures that no block is given out twice. */
 export function decideAllocateProducerIds(
   state: ControllerState,
   request: RequestOf<typeof allocateProducerIds>,

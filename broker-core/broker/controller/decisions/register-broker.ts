@@ -1,5 +1,6 @@
 // The controller's handling of BrokerRegistration. A request is a first registration, a restart (a registered broker id with a
-// new incarnation id), or a repeated registration of the same process. Ids such as DISK-38 refer to docs/rules.
+// new incarnation id), or a repeated registration of the same process. The decision consists of the metadata records to
+// append and the response. `state.image` is the current cluster metadata.
 
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { isSameEndpoint } from '../../../kafka/env/network.ts'
@@ -59,6 +60,7 @@ export function decideBrokerRegistration(state: ControllerState, request: Reques
  */
 function mayOldProcessBeRunning(state: ControllerState, registered: BrokerRegistration, request: Request): boolean {
   if (registered.fenced || !state.sessions.hasSession(request.brokerId)) return false
+  // The old process must have ended if the new one has its ports, or if the new one is running this very controller.
   const isActiveController = request.incarnationId === state.defaults.ownIncarnationId
   const hasReplacedOldProcess = hasSamePorts(registered, request) || isActiveController
   return !hasReplacedOldProcess
@@ -81,6 +83,7 @@ function cleanRestartRecords(state: ControllerState, registered: BrokerRegistrat
   const offlineRecords =
     missingDirectoryIds.length === 0 ? [] : offlineDirectoryRecords(state, registered.brokerId, new Set(missingDirectoryIds))
   if (registered.fenced) return offlineRecords
+  // `withoutBroker` must see the metadata with `offlineRecords` applied. The last argument keeps the offset and epoch of the image.
   const image = offlineRecords.length === 0 ? state.image : evolveImage(state.image, offlineRecords, state.image)
   return [...offlineRecords, ...withoutBroker({ ...state, image }, registered.brokerId)]
 }

@@ -1,10 +1,11 @@
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 
 /**
- * The interface of every coordinator. `decide` reads the state and changes nothing. Only `evolve` changes it, in place, and it
- * must never fail. Facts that `encode` turns into a record are replicated before a client sees their effect. The others are soft
- * state that a new coordinator gets again from its clients (a member that waits in the join phase). Loading applies `evolve` to
- * the decoded log.
+ * The state machine of a coordinator, such as the group or the transaction coordinator.
+ * - A command is a request or an expired timer, such as an offset commit. `decide` handles it without changing the state.
+ * - A fact is a change that `decide` returns, such as "this offset is now 42". `evolve` applies it in place, and must never fail.
+ * - A fact that `encode` turns into a record is replicated before a client sees its effect. Loading applies `evolve` to the decoded log.
+ * - Any other fact is soft state, such as a member waiting in the join phase. A new coordinator learns it again from its clients.
  */
 export interface Machine<State, Command, Fact, Effect> {
   initial(): State
@@ -14,30 +15,31 @@ export interface Machine<State, Command, Fact, Effect> {
   encode(fact: Fact): PersistedFact | undefined
   /** Undefined for a record of an unknown type, which is skipped (INT-03). */
   decode(persisted: PersistedFact, timestampMs: number): Fact | undefined
-  /** Called once after loading: returns timers and unfinished work from the log. */
+  /** Called once after the log has been loaded. Restarts the timers, and resumes unfinished work. */
   loaded(state: State, nowMs: number): Decision<Command, Fact, Effect>
-  /** After a restore of the local cluster, the timers of `loaded` with such a command run before any request. */
+  /** If the cluster was just restored from a snapshot, a timer from `loaded` fires at once if this returns true for its command. */
   isDueAfterRestore?(command: Command): boolean
 }
 
+/** The result of handling a command. */
 export interface Decision<Command, Fact, Effect = never> {
   readonly facts: readonly Fact[]
   /** Sent when these facts and all earlier ones are committed. */
   readonly replies: readonly TicketReply[]
   readonly timers: readonly TimerChange<Command>[]
-  /** The part of `timers` that applies even if the log refuses the facts, because a member has been in contact. */
+  /** The `timers` that renew a member's session. They apply even if the facts cannot be appended, since the member was in contact. */
   readonly renewals?: readonly TimerChange<Command>[]
   /** Work outside of the state, done when the facts are committed. */
   readonly effects: readonly Effect[]
 }
 
-/** The stored form. Markers are control batches; records with a producer are transactional batches. */
+/** A fact as it is stored in the log. A transaction marker is a control batch, and a record with a producer is transactional. */
 export type PersistedFact = PersistedRecord | PersistedMarker
 
 export interface PersistedRecord {
   readonly kind: 'record'
   readonly key: Uint8Array
-  /** Null: tombstone. */
+  /** Null for a tombstone. */
   readonly value: Uint8Array | null
   readonly producer?: FactProducer
 }
@@ -54,7 +56,10 @@ export interface FactProducer {
   readonly producerEpoch: number
 }
 
-/** Stands for a client that waits for a response. A request waits as long as its ticket is in the state. */
+/**
+ * A number that identifies a request which is waiting for its response. The state can keep it, so that a later decision replies to it.
+ * The `awaited` property exists only for the type checker, which uses it to tie the ticket to the type of its response.
+ */
 export type Ticket<Value> = number & { readonly [awaited]?: (value: Value) => void }
 declare const awaited: unique symbol
 
@@ -73,11 +78,13 @@ export type TimerChange<Command> =
   | { readonly key: string; readonly delayMs: number; readonly command: Command }
   | { readonly key: string; readonly cancel: true }
 
-/** Turns an error of the shard into a response: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, and so on. */
+/** Builds the response to a request that cannot be handled, with an error such as NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
 export type RefusalOf<Value> = (error: KafkaErrorName) => Value
 
+/** A decision that does nothing. */
 export const nothing: Decision<never, never> = { facts: [], replies: [], timers: [], effects: [] }
 
+/** A decision that only responds to a request. */
 export const answer = <Value>(ticket: Ticket<Value>, value: Value): Decision<never, never> => ({
   ...nothing,
   replies: [replyTo(ticket, value)],

@@ -16,64 +16,77 @@ interface DeleteRecordsDeps extends PartitionDirectory {
 
 type PartitionResult = ResponseOf<typeof deleteRecords>['topics'][number]['partitions'][number]
 
-/** A partition whose start has moved here, and must also move at the live followers. */
-interface Waiting {
+/** A partition whose log start offset has moved to `offset` at the leader. The request waits until the live followers have caught up. */
+interface PendingDeletion {
   readonly replica: Partition
   readonly leaderEpoch: number
   readonly offset: number
 }
 
-/** DeleteRecords v0-2: RET-08, REPL-09. */
+/** DeleteRecords v0-2 (RET-08, REPL-09). The `state` of each partition is a pending deletion, or a string: the name of an error. */
 export function deleteRecordsHandler(deps: DeleteRecordsDeps): Handler<typeof deleteRecords> {
   return handler(deleteRecords, request => {
     const requested = request.topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex, offset }) => ({
         partitionIndex,
-        state: begin(deps, name, partitionIndex, offset),
+        state: startDeletion(deps, name, partitionIndex, offset),
       })),
     }))
-    const all = requested.flatMap(topic => topic.partitions)
-    for (const one of all)
-      if (typeof one.state !== 'string' && !one.state.replica.flushLogStartOffset()) one.state = 'KAFKA_STORAGE_ERROR'
-    const waiting = all.flatMap(({ state }) => (typeof state === 'string' ? [] : [state]))
-    const answer = () => ({
+    const allPartitions = requested.flatMap(topic => topic.partitions)
+    // Store the new log start offsets, so that the records stay deleted after a crash.
+    for (const partition of allPartitions) {
+      if (typeof partition.state === 'string') continue
+      const isFlushed = partition.state.replica.flushLogStartOffset()
+      if (!isFlushed) partition.state = 'KAFKA_STORAGE_ERROR'
+    }
+    const pendingDeletions = allPartitions.flatMap(({ state }) => (typeof state === 'string' ? [] : [state]))
+    const buildResponse = () => ({
       throttleTimeMs: 0,
       topics: requested.map(({ name, partitions }) => ({
         name,
-        partitions: partitions.map(({ partitionIndex, state }) => resultOf(partitionIndex, state)),
+        partitions: partitions.map(({ partitionIndex, state }) => toPartitionResult(partitionIndex, state)),
       })),
     })
-    if (waiting.length === 0) return answer()
-    const isOver = () => waiting.every(one => checkDeletion(one) !== 'REQUEST_TIMED_OUT')
-    const lists = waiting.map(one => one.replica.lowWatermarkMoved)
-    return waitForPartitions(isOver, lists, request.timeoutMs, deps.timers).then(answer)
+    if (pendingDeletions.length === 0) return buildResponse()
+    const isFinished = () => pendingDeletions.every(deletion => checkDeletion(deletion) !== 'REQUEST_TIMED_OUT')
+    const watchLists = pendingDeletions.map(deletion => deletion.replica.lowWatermarkMoved)
+    return waitForPartitions(isFinished, watchLists, request.timeoutMs, deps.timers).then(buildResponse)
   })
 }
 
-function begin(deps: DeleteRecordsDeps, topic: string, partition: number, offset: number): Waiting | KafkaErrorName {
+function startDeletion(
+  deps: DeleteRecordsDeps,
+  topic: string,
+  partition: number,
+  offset: number,
+): PendingDeletion | KafkaErrorName {
   const replica = findReplica(deps, { topic, topicId: '', partition, byId: false })
   if (replica === 'UNKNOWN_TOPIC_OR_PARTITION') return replica
-  // Coordinators store their state there, whatever the topic's policy says.
+  // Internal topics hold the state of the coordinators, so they are protected whatever their cleanup policy is.
   if (isInternalTopic(topic)) return 'INVALID_TOPIC_EXCEPTION'
   if (typeof replica === 'string') return replica
+  // Only the leader may delete: -1 skips the check of the leader epoch, and `false` rules out followers.
   const refusal = replica.accessRefusal(-1, false)
   if (refusal !== undefined) return refusal
   if (isCompactedOnly(deps.cleanupPolicy(topic))) return 'POLICY_VIOLATION'
-  const target = replica.deleteRecordsBefore(offset)
-  return typeof target === 'string' ? target : { replica, leaderEpoch: replica.leaderEpoch, offset: target }
+  const newStartOffset = replica.deleteRecordsBefore(offset)
+  return typeof newStartOffset === 'string'
+    ? newStartOffset
+    : { replica, leaderEpoch: replica.leaderEpoch, offset: newStartOffset }
 }
 
-/** Without any policy, only this request can make the log smaller. */
+/** An empty policy does not count as compacted, because DeleteRecords is then the only way to make the log smaller. */
 const isCompactedOnly = (policy: readonly string[]): boolean => policy.includes('compact') && !policy.includes('delete')
 
-function checkDeletion({ replica, leaderEpoch, offset }: Waiting): KafkaErrorName {
+/** REQUEST_TIMED_OUT means that the deletion is still pending. The low watermark is the lowest log start offset of the live replicas. */
+function checkDeletion({ replica, leaderEpoch, offset }: PendingDeletion): KafkaErrorName {
   if (replica.isOffline) return 'KAFKA_STORAGE_ERROR'
   if (!replica.isLeader || replica.leaderEpoch !== leaderEpoch) return 'NOT_LEADER_OR_FOLLOWER'
   return replica.lowWatermark >= offset ? 'NONE' : 'REQUEST_TIMED_OUT'
 }
 
-function resultOf(partitionIndex: number, state: Waiting | KafkaErrorName): PartitionResult {
+function toPartitionResult(partitionIndex: number, state: PendingDeletion | KafkaErrorName): PartitionResult {
   const error = typeof state === 'string' ? state : checkDeletion(state)
   const isDone = error === 'NONE' && typeof state !== 'string'
   return { partitionIndex, errorCode: errorCode(error), lowWatermark: isDone ? state.replica.lowWatermark : -1 }

@@ -11,13 +11,14 @@ export class FieldNotInVersion extends WireFormatError {
   /** The later version that adds the field; undefined if the field was removed. */
   readonly addedIn: number | undefined
 
+  /** `since` is the first version that has the field. */
   constructor(field: string, version: number, since = 0) {
     super(`version ${version} has no field ${field}`)
     this.addedIn = since > version ? since : undefined
   }
 }
 
-/** Undefined for bytes that are not well formed. */
+/** Returns the result of `read`, or undefined if it throws a WireFormatError. */
 export function unlessMalformed<T>(read: () => T): T | undefined {
   try {
     return read()

@@ -1,3 +1,7 @@
+// On Windows, a file cannot be renamed, removed or written while another program, such as a virus scanner, has it open. This disk hides
+// such refusals from the broker by postponing the change. A `Change` renames `from` to `to`, or removes `from` if `to` is undefined.
+// Callers use paths as if all changes were done. `locate` translates such a path to where the file really is at the moment, and
+// `queue.locate` returns undefined if the pending changes leave nothing at that path.
 import type { CancelTimer } from '../clock.ts'
 import { type Disk, type DiskFile, type DiskLock, DiskError, isBusy, type LockWait, withLockWait } from '../disk.ts'
 import type { Env } from '../env.ts'
@@ -19,11 +23,11 @@ export const lastingRefusalMs = 600_000
 const changesMax = 4_096
 /** Each finished change costs two syncs, so a long queue is worked off in rounds, between which the broker serves requests. */
 const changesPerRoundMax = 16
-/** One process runs several brokers, and needs most of its descriptors for sockets. */
+/** The share of the process's file descriptors that one directory may use. Other brokers in the process and sockets need the rest. */
 const descriptorShare = 1 / 8
 const copyBlockBytes = 1_048_576
 
-const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'))
+const getParentPath = (path: string): string => path.slice(0, path.lastIndexOf('/'))
 
 /**
  * The disk of one log directory, on which a file in use never stops a rename, a removal or a write (DISK-39). A refused change is noted
@@ -32,9 +36,12 @@ const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'))
 export class PostponingDisk extends SettledView implements Disk {
   readonly #env: PostponingEnv
   readonly #journal: ChangeJournal
+  /** The open files, which it can close and reopen unnoticed. `withDescriptor` retries a call that runs out of file descriptors. */
   readonly #handles: FileHandles
   readonly #onFailure: (error: DiskError) => void
+  /** For how long each change has been refused. */
   readonly #refusedMs = new WeakMap<Change, number>()
+  /** Called after the next round of retries. */
   #waiters: ((waitedMs: number) => void)[] = []
   #retryMs = firstRetryMs
   #cancelRetry: CancelTimer | undefined
@@ -54,7 +61,7 @@ export class PostponingDisk extends SettledView implements Disk {
       {
         open: (path, mode) => this.#openAt(this.locate(path), mode),
         replaceByCopy: path => this.#replaceByCopy(path),
-        // The next sync may begin at once, so a timer might never find a busy directory without an open file.
+        // A background sync has just closed its file. Retry right now, because the next sync may open it again before a timer fires.
         closedAfterSync: () => {
           if (this.hasPostponedChanges && !this.#isClosed) this.#retryOrFail(0)
         },
@@ -62,8 +69,8 @@ export class PostponingDisk extends SettledView implements Disk {
       Math.ceil((disk.openFilesLimit?.() ?? Number.POSITIVE_INFINITY) * descriptorShare),
     )
     try {
-      // Until this is noted, paths are looked up where they no longer are.
-      for (const change of findUnnotedChanges(this.queue, disk)) this.#retry(change, 0)
+      // An earlier run may have made changes without marking them as done. That is caught up first, or `locate` would be wrong.
+      for (const change of findUnnotedChanges(this.queue, disk)) this.#retryChange(change, 0)
       this.#retryChanges(0)
     } catch (error) {
       this.close()
@@ -99,8 +106,9 @@ export class PostponingDisk extends SettledView implements Disk {
   makeDirectory(path: string): void {
     const location = this.queue.locate(path)
     if (location !== undefined) return this.disk.makeDirectory(location)
-    this.makeDirectory(parentOf(path))
-    const temporary = this.#temporaryBeside(path)
+    // The name is still taken by something whose rename or removal is pending, so the directory gets a temporary name for now.
+    this.makeDirectory(getParentPath(path))
+    const temporary = this.#createTemporaryPath(path)
     this.disk.makeDirectory(this.locate(temporary))
     this.#postpone(temporary, path)
   }
@@ -117,7 +125,7 @@ export class PostponingDisk extends SettledView implements Disk {
 
   /** Needs no journal and never fails because of a file in use: the next start removes such files by their suffix. */
   async removeInBackground(path: string): Promise<void> {
-    for (let waitedMs = 0; waitedMs < lastingRefusalMs && !this.#isClosed; waitedMs += await this.#nextRetry()) {
+    for (let waitedMs = 0; waitedMs < lastingRefusalMs && !this.#isClosed; waitedMs += await this.#waitForNextRetry()) {
       if (this.queue.affects(path)) continue
       try {
         return await this.disk.removeInBackground(path)
@@ -147,7 +155,7 @@ export class PostponingDisk extends SettledView implements Disk {
   async settle(timeoutMs: number): Promise<void> {
     this.#retryMs = firstRetryMs
     let waitedMs = 0
-    while (waitedMs < timeoutMs && this.hasPostponedChanges && !this.#isClosed) waitedMs += await this.#nextRetry()
+    while (waitedMs < timeoutMs && this.hasPostponedChanges && !this.#isClosed) waitedMs += await this.#waitForNextRetry()
   }
 
   /** Changes that are still postponed stay in the journal for the next run. */
@@ -176,9 +184,9 @@ export class PostponingDisk extends SettledView implements Disk {
     }
   }
 
-  /** For a file whose own name is still taken. */
+  /** Creates a file whose own name is still taken: it gets a temporary name, and the rename to `path` is postponed. */
   #createUnderTemporaryName(path: string, fill?: (file: DiskFile) => void): DiskFile {
-    const temporary = this.#temporaryBeside(path)
+    const temporary = this.#createTemporaryPath(path)
     const file = this.#openAt(this.locate(temporary), 'create')
     try {
       fill?.(file)
@@ -190,9 +198,10 @@ export class PostponingDisk extends SettledView implements Disk {
     }
   }
 
+  /** Makes a file writable that another program has locked, by putting a copy in its place. */
   #replaceByCopy(path: string): DiskFile {
     const location = this.locate(path)
-    this.#handles.release(open => this.queue.isWithin(open, location))
+    this.#handles.release(openPath => this.queue.isWithin(openPath, location))
     const source = this.#openAt(location, 'read')
     try {
       return this.#createUnderTemporaryName(path, copy => copyContent(source, copy))
@@ -201,18 +210,18 @@ export class PostponingDisk extends SettledView implements Disk {
     }
   }
 
-  #temporaryBeside(path: string): string {
+  #createTemporaryPath(path: string): string {
     const hex = [...this.#env.random.bytes(8)].map(byte => byte.toString(16).padStart(2, '0')).join('')
-    return `${parentOf(path)}/.${hex}.tmp`
+    return `${getParentPath(path)}/.${hex}.tmp`
   }
 
-  /** Returns false if the change has to wait. */
+  /** Makes the change at once if possible. Returns false if a file is in use, or if a pending change concerns the same path. */
   #changeNow(from: string, to: string | undefined): boolean {
-    return !this.queue.affects(from) && !this.queue.affects(to) && this.#attempt(from, to) === undefined
+    return !this.queue.affects(from) && !this.queue.affects(to) && this.#tryChange(from, to) === undefined
   }
 
-  /** Returns the error if a file is in use. */
-  #attempt(from: string, to: string | undefined): DiskError | undefined {
+  /** Makes the change on the real disk. Returns the error if a file is in use, and undefined on success. */
+  #tryChange(from: string, to: string | undefined): DiskError | undefined {
     try {
       if (to === undefined) this.disk.remove(from, { waits: false })
       else this.disk.rename(from, to, { waits: false })
@@ -228,14 +237,14 @@ export class PostponingDisk extends SettledView implements Disk {
     if (this.queue.changes.length >= changesMax)
       throw new DiskError('busy', from, `${changesMax} changes are waiting for files in use`)
     // The journal must never name a file that a loss of power can still take away.
-    this.syncDirectory(parentOf(from))
+    this.syncDirectory(getParentPath(from))
     this.queue.add(this.#handles.withDescriptor(() => this.#journal.add(from, to)))
     if (this.#cancelRetry === undefined) this.#retryMs = firstRetryMs
     this.#scheduleRetry()
   }
 
   /** Resolves after the next round of retries, with its delay. */
-  #nextRetry(): Promise<number> {
+  #waitForNextRetry(): Promise<number> {
     if (this.#isClosed) return Promise.resolve(0)
     this.#scheduleRetry()
     return new Promise(resolve => this.#waiters.push(resolve))
@@ -262,26 +271,32 @@ export class PostponingDisk extends SettledView implements Disk {
     }
   }
 
+  /** Retries the changes that don't depend on an earlier one. `waitedMs` is the pause before this round, and counts as refusal time. */
   #retryChanges(waitedMs: number): void {
     const countBefore = this.queue.changes.length
     for (const change of this.queue.changes) {
-      if (this.queue.isIndependent(change)) this.#retry(change, waitedMs)
-      if (countBefore - this.queue.changes.length < changesPerRoundMax) continue
-      this.#retryMs = firstRetryMs
-      break
+      if (this.queue.isIndependent(change)) this.#retryChange(change, waitedMs)
+      const finishedCount = countBefore - this.queue.changes.length
+      if (finishedCount >= changesPerRoundMax) {
+        this.#retryMs = firstRetryMs
+        break
+      }
     }
     this.#hasWarned &&= this.hasPostponedChanges
-    if (this.hasPostponedChanges || !this.#handles.withDescriptor(() => this.#journal.clear())) this.#scheduleRetry()
+    // Once all changes are done, the journal is deleted. Its files can be in use too, which calls for another round.
+    const isFinished = !this.hasPostponedChanges && this.#handles.withDescriptor(() => this.#journal.clear())
+    if (!isFinished) this.#scheduleRetry()
   }
 
-  #retry(change: Change, waitedMs: number): void {
+  #retryChange(change: Change, waitedMs: number): void {
     const { from, to } = change
-    this.#handles.release(open => this.queue.isWithin(open, from) || this.queue.isWithin(open, to ?? from))
+    // Our own open files would block the change too.
+    this.#handles.release(openPath => this.queue.isWithin(openPath, from) || this.queue.isWithin(openPath, to ?? from))
     // If the file is gone, an earlier run did the change and ended before it could note that.
-    const refusal = this.disk.exists(from) ? this.#attempt(from, to) : undefined
+    const refusal = this.disk.exists(from) ? this.#tryChange(from, to) : undefined
     if (refusal !== undefined) return this.#countRefusal(change, refusal, waitedMs)
     this.#handles.withDescriptor(() => {
-      if (this.disk.exists(parentOf(from))) this.disk.syncDirectory(parentOf(from))
+      if (this.disk.exists(getParentPath(from))) this.disk.syncDirectory(getParentPath(from))
       this.#journal.markDone(change)
     })
     this.queue.delete(change)

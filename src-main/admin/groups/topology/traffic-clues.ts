@@ -2,6 +2,7 @@
 // task, so subtopologies can only be ruled out: by the thread's tasks, by the timing of its writes, or by the keys of its records.
 //
 // Example: a thread first produced to `alerts` at 10:00:05, but got the first input of subtopology 1 at 10:00:30. That rules out 1.
+// Each `match…` function returns a `ProducerFilter`, which takes the id of a subtopology and says whether it could be the producer.
 import type { ProducerFilter, TopologyEvidence, ObservedKey, ObservedOutput, ObservedThread } from './evidence.ts'
 
 /** One thread's writes to one topic. */

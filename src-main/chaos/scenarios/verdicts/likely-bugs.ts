@@ -1,6 +1,6 @@
 import type { Explanation } from '../../../contract/views/scenarios.ts'
 
-/** The bugs that an explanation can name, each with its fix. */
+/** When an application fails a chaos scenario, the report names the likely bug. These are the bugs that it can name, with their fixes. */
 export const likelyBugs = {
   earlyCommit: {
     cause:
@@ -120,7 +120,7 @@ export const likelyBugs = {
 
 export type LikelyBug = Pick<Explanation, 'cause' | 'fix'>
 
-/** For evidence that does not tell these bugs apart. */
+/** Combines several bugs into one numbered list, for a failure whose evidence does not tell them apart. */
 export function listCandidates(...bugs: readonly LikelyBug[]): LikelyBug {
   const list = (part: keyof LikelyBug) => bugs.map((bug, index) => `(${index + 1}) ${bug[part]}`).join(' ')
   return { cause: `The evidence fits more than one. ${list('cause')}`, fix: list('fix') }

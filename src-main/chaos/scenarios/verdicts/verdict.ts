@@ -1,5 +1,5 @@
-// The types that all judges of a scenario share. A judge reads the `Evidence` of a run, and returns a *verdict* on one expectation: a state
-// and a sentence that supports it. That sentence is in the verdict's released field `evidence`.
+// A chaos scenario injects faults while an application is running, and then checks expectations such as "no record is lost". The judge of
+// an expectation reads the `Evidence` of the run, and returns a verdict: a state, and a supporting sentence in its field `evidence`.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ExpectationView } from '../../../contract/views/scenarios.ts'
@@ -14,6 +14,7 @@ export interface ScenarioLag {
 
 /** A fault or poison record that has begun. */
 export interface Disruption {
+  /** Describes it for the report. */
   readonly sentence: string
   /** Undefined for a poison record. */
   readonly planned: PlannedFault | undefined
@@ -30,7 +31,7 @@ export interface Disruption {
   activeMs?: number
   /** Infinite while it lasts. */
   untilMs: number
-  /** Why it did not hit the application. */
+  /** Why it did not hit the application. Undefined unless that is already known. */
   miss: string | undefined
 }
 
@@ -49,7 +50,7 @@ export interface Evidence {
   readonly nowMs: number
   /** Every successful lag measurement by group, oldest first. */
   readonly lags: ReadonlyMap<string, readonly ScenarioLag[]>
-  /** The names of topics, groups and members by their hash. */
+  /** The names of topics, groups and members by their hash, which is all that `history` stores of them. */
   readonly names: ReadonlyMap<number, string>
   /** True if the scenario started the application, and none of its instances is left. */
   readonly isApplicationGone: boolean
@@ -82,7 +83,7 @@ export const timedOut = (sentence: string): ScenarioVerdict => ({ ...failed(sent
 export const inconclusive = (sentence: string): ScenarioVerdict => ({ state: 'unknown', evidence: sentence })
 export const waiting = (sentence: string): ScenarioVerdict => ({ state: 'waiting', evidence: sentence })
 
-/** `missed` is the released name of a failure. */
+/** In reports, the state of a failed expectation is `missed`. */
 export const hasFailed = ({ state }: ScenarioVerdict): boolean => state === 'missed'
 
 /** Marks a verdict that is not final, because at least `pendingCount` records may still arrive. */
@@ -102,6 +103,7 @@ export const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are')
 
 /** Returns an inconclusive verdict if retention or compaction has removed records, in one topic or in any. */
 export function checkGaps(logs: readonly TopicLog[], topic?: string): ScenarioVerdict | undefined {
+  // A log was read from the offset `from` up to `end`. Without gaps, it has a record for each of those offsets.
   const hasGaps = ({ records, from, end }: TopicLog) => records.filter(({ offset }) => offset < end).length < end - from
   const log = logs.find(it => (topic === undefined || it.topic === topic) && hasGaps(it))
   return log && inconclusive(`Records of ${log.topic} were deleted or compacted before they could be compared.`)

@@ -1,3 +1,5 @@
+// Decodes the records of `__remote_log_metadata`, the internal topic of tiered storage (KIP-405), and formats them like the `toString`
+// methods of Kafka's Java classes. The schemas come first, then the formatting, whose field names and order must match Java's.
 import { Reader } from '../../../../broker-core/kafka/base/bytes/reader.ts'
 import { type Message, type MessageOf, message, messageLayout } from '../../../../broker-core/kafka/protocol/message.ts'
 import { array } from '../../../../broker-core/kafka/protocol/schema/array.ts'
@@ -14,7 +16,7 @@ import { field, type StructCodec, struct } from '../../../../broker-core/kafka/p
 
 const topicIdPartition = struct({ name: string, id: uuid, partition: int32 })
 const remoteLogSegmentId = struct({ topicIdPartition, id: uuid })
-const segmentState = { customMetadata: field(nullableBytes, { default: null }), remoteLogSegmentState: int8 }
+const segmentStateFields = { customMetadata: field(nullableBytes, { default: null }), remoteLogSegmentState: int8 }
 const segmentFields = {
   startOffset: int64,
   endOffset: int64,
@@ -23,89 +25,113 @@ const segmentFields = {
   eventTimestampMs: int64,
   segmentLeaderEpochs: array(struct({ leaderEpoch: int32, offset: int64 })),
   segmentSizeInBytes: int32,
-  ...segmentState,
+  ...segmentStateFields,
   txnIndexEmpty: field(bool, { tag: 0 }),
 }
 
-const record = <T>(name: string, key: number, body: StructCodec<T>): Message<T> =>
-  message({ name, key, versions: [0, 0], flexibleSince: 0, body })
+const defineRecord = <T>(name: string, recordType: number, body: StructCodec<T>): Message<T> =>
+  message({ name, key: recordType, versions: [0, 0], flexibleSince: 0, body })
 
-const event = { brokerId: int32, eventTimestampMs: int64 }
-const segment = record('RemoteLogSegmentMetadataRecord', 0, struct({ remoteLogSegmentId, ...segmentFields }))
-const update = record('RemoteLogSegmentMetadataUpdateRecord', 1, struct({ remoteLogSegmentId, ...event, ...segmentState }))
-const deletion = record(
+const eventFields = { brokerId: int32, eventTimestampMs: int64 }
+const segmentRecord = defineRecord('RemoteLogSegmentMetadataRecord', 0, struct({ remoteLogSegmentId, ...segmentFields }))
+const updateRecord = defineRecord(
+  'RemoteLogSegmentMetadataUpdateRecord',
+  1,
+  struct({ remoteLogSegmentId, ...eventFields, ...segmentStateFields }),
+)
+const deletionRecord = defineRecord(
   'RemotePartitionDeleteMetadataRecord',
   2,
-  struct({ topicIdPartition, ...event, remotePartitionDeleteState: int8 }),
+  struct({ topicIdPartition, ...eventFields, remotePartitionDeleteState: int8 }),
 )
-const snapshot = record('RemoteLogSegmentMetadataSnapshotRecord', 3, struct({ segmentId: uuid, ...segmentFields }))
+const snapshotRecord = defineRecord('RemoteLogSegmentMetadataSnapshotRecord', 3, struct({ segmentId: uuid, ...segmentFields }))
 
-const segmentStates = ['COPY_SEGMENT_STARTED', 'COPY_SEGMENT_FINISHED', 'DELETE_SEGMENT_STARTED', 'DELETE_SEGMENT_FINISHED']
-const partitionStates = ['DELETE_PARTITION_MARKED', 'DELETE_PARTITION_STARTED', 'DELETE_PARTITION_FINISHED']
+// The index of a name is the number that is stored in the record.
+const segmentStateNames = ['COPY_SEGMENT_STARTED', 'COPY_SEGMENT_FINISHED', 'DELETE_SEGMENT_STARTED', 'DELETE_SEGMENT_FINISHED']
+const partitionStateNames = ['DELETE_PARTITION_MARKED', 'DELETE_PARTITION_STARTED', 'DELETE_PARTITION_FINISHED']
 
-type Shown = Readonly<Record<string, string | number | boolean | undefined>>
+type PrintedFields = Readonly<Record<string, string | number | boolean | undefined>>
 
-const javaText = (name: string, fields: Shown): string =>
+/** For example `RemoteLogSegmentId{topicIdPartition=…, id=…}`. */
+const formatJavaObject = (name: string, fields: PrintedFields): string =>
   `${name}{${Object.entries(fields)
     .map(([key, value]) => `${key}=${value ?? null}`)
     .join(', ')}}`
 
-const partitionText = ({ id, name, partition }: typeof topicIdPartition.zero): string => `${id}:${name}-${partition}`
+// `typeof schema.zero` is the type of a decoded struct.
+const formatPartition = ({ id, name, partition }: typeof topicIdPartition.zero): string => `${id}:${name}-${partition}`
 
-const idText = ({ topicIdPartition: at, id }: typeof remoteLogSegmentId.zero): string =>
-  javaText('RemoteLogSegmentId', { topicIdPartition: partitionText(at), id })
+const formatSegmentId = ({ topicIdPartition: partition, id }: typeof remoteLogSegmentId.zero): string =>
+  formatJavaObject('RemoteLogSegmentId', { topicIdPartition: formatPartition(partition), id })
 
-const stateOf = ({
+const toStateFields = ({
   customMetadata,
   remoteLogSegmentState,
-}: Pick<MessageOf<typeof update>, keyof typeof segmentState>): Shown => ({
+}: Pick<MessageOf<typeof updateRecord>, keyof typeof segmentStateFields>): PrintedFields => ({
   customMetadata: customMetadata === null ? 'Optional.empty' : `Optional[CustomMetadata{${customMetadata.length} bytes}]`,
-  state: segmentStates[remoteLogSegmentState],
+  state: segmentStateNames[remoteLogSegmentState],
 })
 
-function contentOf(it: Omit<MessageOf<typeof snapshot>, 'segmentId'>): Shown {
-  const epochs = it.segmentLeaderEpochs.toSorted((a, b) => a.leaderEpoch - b.leaderEpoch)
+function toSegmentDetails(data: Omit<MessageOf<typeof snapshotRecord>, 'segmentId'>): PrintedFields {
+  const epochs = data.segmentLeaderEpochs.toSorted((a, b) => a.leaderEpoch - b.leaderEpoch)
   const segmentLeaderEpochs = `{${epochs.map(({ leaderEpoch, offset }) => `${leaderEpoch}=${offset}`).join(', ')}}`
-  return { segmentLeaderEpochs, segmentSizeInBytes: it.segmentSizeInBytes, ...stateOf(it), txnIdxEmpty: it.txnIndexEmpty }
+  return {
+    segmentLeaderEpochs,
+    segmentSizeInBytes: data.segmentSizeInBytes,
+    ...toStateFields(data),
+    txnIdxEmpty: data.txnIndexEmpty,
+  }
 }
 
-const reader =
-  <T>(schema: Message<T>, fieldsOf: (data: T) => Shown) =>
-  (from: Reader, version: number): string =>
-    javaText(schema.name.replace(/Record$/, ''), fieldsOf(messageLayout(schema, version).read(from)))
+/** Creates a function that reads the body of a record and formats it. The Java class is named like the schema, without `Record`. */
+const createFormatter =
+  <T>(schema: Message<T>, toPrintedFields: (data: T) => PrintedFields) =>
+  (reader: Reader, version: number): string =>
+    formatJavaObject(schema.name.replace(/Record$/, ''), toPrintedFields(messageLayout(schema, version).read(reader)))
 
-/** In the order of their types. */
-const readers = [
-  reader(segment, it => {
-    const { startOffset, endOffset, brokerId, maxTimestampMs, eventTimestampMs } = it
-    const id = idText(it.remoteLogSegmentId)
-    return { remoteLogSegmentId: id, startOffset, endOffset, brokerId, maxTimestampMs, eventTimestampMs, ...contentOf(it) }
+/** The index is the record type. */
+const formattersByType = [
+  createFormatter(segmentRecord, data => {
+    const { startOffset, endOffset, brokerId, maxTimestampMs, eventTimestampMs } = data
+    const id = formatSegmentId(data.remoteLogSegmentId)
+    return {
+      remoteLogSegmentId: id,
+      startOffset,
+      endOffset,
+      brokerId,
+      maxTimestampMs,
+      eventTimestampMs,
+      ...toSegmentDetails(data),
+    }
   }),
-  reader(update, it => {
-    const { eventTimestampMs, brokerId } = it
-    return { remoteLogSegmentId: idText(it.remoteLogSegmentId), ...stateOf(it), eventTimestampMs, brokerId }
+  createFormatter(updateRecord, data => {
+    const { eventTimestampMs, brokerId } = data
+    return { remoteLogSegmentId: formatSegmentId(data.remoteLogSegmentId), ...toStateFields(data), eventTimestampMs, brokerId }
   }),
-  reader(deletion, ({ topicIdPartition: at, remotePartitionDeleteState: state, eventTimestampMs, brokerId }) => ({
-    topicPartition: partitionText(at),
-    state: partitionStates[state],
-    eventTimestampMs,
-    brokerId,
-  })),
-  reader(snapshot, it => {
-    const { segmentId, startOffset, endOffset, maxTimestampMs } = it
-    return { segmentId, startOffset, endOffset, maxTimestampMs, ...contentOf(it) }
+  createFormatter(
+    deletionRecord,
+    ({ topicIdPartition: partition, remotePartitionDeleteState: state, eventTimestampMs, brokerId }) => ({
+      topicPartition: formatPartition(partition),
+      state: partitionStateNames[state],
+      eventTimestampMs,
+      brokerId,
+    }),
+  ),
+  createFormatter(snapshotRecord, data => {
+    const { segmentId, startOffset, endOffset, maxTimestampMs } = data
+    return { segmentId, startOffset, endOffset, maxTimestampMs, ...toSegmentDetails(data) }
   }),
 ]
 
-/** A record of `__remote_log_metadata` (tiered storage, KIP-405) as Kafka prints it. Throws WireFormatError for other bytes. */
+/** Formats a record's value as Kafka prints it. Throws WireFormatError if the bytes are not such a record. */
 export function remoteLogMetadataText(value: Uint8Array): string {
-  const from = new Reader(value)
-  const frame = from.unsignedVarint()
-  const type = from.unsignedVarint()
-  const version = from.unsignedVarint()
-  const read = frame === 1 && version === 0 ? readers[type] : undefined
-  if (read === undefined)
-    return from.fail(`no record of tiered storage: frame version ${frame}, type ${type}, version ${version}`)
-  const text = read(from, version)
-  return from.remaining() === 0 ? text : from.fail(`${from.remaining()} bytes after the record`)
+  const reader = new Reader(value)
+  const frameVersion = reader.unsignedVarint()
+  const type = reader.unsignedVarint()
+  const version = reader.unsignedVarint()
+  const format = frameVersion === 1 && version === 0 ? formattersByType[type] : undefined
+  if (format === undefined)
+    return reader.fail(`no record of tiered storage: frame version ${frameVersion}, type ${type}, version ${version}`)
+  const text = format(reader, version)
+  return reader.remaining() === 0 ? text : reader.fail(`${reader.remaining()} bytes after the record`)
 }

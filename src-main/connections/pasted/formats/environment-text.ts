@@ -1,6 +1,7 @@
 // Reads environment variables, as in a `.env` file or the `export`, `set` and `$env:` lines of a shell.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
 
+// The parts of an assignment such as `export NAME="value"; # comment`. Only a double-quoted value has escapes.
 const keyword = String.raw`(?:export[ \t]+|set[ \t]+|\$env:)?`
 const value = String.raw`(?:"(?<doubleQuoted>(?:[^"\\]|\\[\s\S])*)"|'(?<singleQuoted>[^']*)'|(?<unquoted>[^\n]*?))`
 const lineEnd = String.raw`[ \t]*;?(?:[ \t]+#[^\n]*)?(?:\n|$)`
@@ -34,6 +35,7 @@ export function readEnvironment(text: string): Setting[] {
       value: doubleQuoted === undefined ? (singleQuoted ?? unquoted) : resolveEscapes(doubleQuoted),
       paragraphId,
       line: findLine(match.index),
+      // As in a shell, `$name` has no special meaning between single quotes.
       isVerbatim: singleQuoted !== undefined,
     })
   }

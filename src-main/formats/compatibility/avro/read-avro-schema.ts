@@ -4,26 +4,30 @@ import { parseAvro, type AvroNames } from '../../decoders/avro/avro-schema.ts'
 import type { AvroRecord, AvroType } from '../../decoders/avro/avro-type.ts'
 
 /**
- * Throws an Error that explains what is wrong. A new schema must follow every rule of Avro's own parser. A registered one may break rules
- * that older parsers did not enforce.
+ * Parses an Avro schema, or throws an Error that explains what is wrong. A new schema (`isNew`) must follow every rule of Avro's own
+ * parser, while a registered one may break rules that older parsers did not enforce. `names` has the named types of referenced schemas,
+ * and the parser adds those of this schema to it.
  */
 export function readAvroSchema(json: unknown, names: AvroNames = new Map(), isNew = false): AvroType {
-  const known = new Set(names.values())
+  const referencedTypes = new Set(names.values())
   const type = parseAvro(json, { names, namespace: '', rules: isNew ? 'new' : 'old' })
-  if (isNew) for (const named of names.values()) if (named.kind === 'record' && !known.has(named)) checkDefaults(named)
+  if (!isNew) return type
+  for (const named of names.values()) if (named.kind === 'record' && !referencedTypes.has(named)) checkDefaults(named)
   return type
 }
 
-/** Rejects defaults that don't match their field's type, because Java readers would reject the whole schema. */
+/** Rejects a field's default (`fallback`) that doesn't match its type, because Java readers would reject the whole schema. */
 function checkDefaults({ name, fields }: AvroRecord): void {
   for (const field of fields)
     if (field.fallback !== undefined && !matchesType(field.type, field.fallback))
-      throw new Error(`the default of ${name}.${field.name} is not ${nameOf(field.type)}: ${abbreviate(field.fallback)}`)
+      throw new Error(`the default of ${name}.${field.name} is not ${describeType(field.type)}: ${abbreviate(field.fallback)}`)
 }
 
+// A JSON number may have been parsed into an object that keeps its exact digits. `numberTextOf` returns the digits of a number in either
+// form, and undefined for any other value.
 const abbreviate = (value: unknown): string => (numberTextOf(value) ?? JSON.stringify(value)).slice(0, 100)
 
-const nameOf = (type: AvroType): string => ('name' in type ? `a value of ${type.name}` : `of the type ${type.kind}`)
+const describeType = (type: AvroType): string => ('name' in type ? `a value of ${type.name}` : `of the type ${type.kind}`)
 
 /** Follows Avro's Java library: a union's default may match any branch, and any string is valid for an enum or fixed type. */
 function matchesType(type: AvroType, value: unknown): boolean {
@@ -47,14 +51,15 @@ function matchesType(type: AvroType, value: unknown): boolean {
     case 'array':
       return Array.isArray(value) && value.every(item => matchesType(type.items, item))
     case 'map':
-      return isSchemaObject(value) && Object.values(value).every(item => matchesType(type.values, item))
+      return isJsonObject(value) && Object.values(value).every(item => matchesType(type.values, item))
     case 'union':
       return type.branches.some(branch => matchesType(branch, value))
     case 'record':
-      return isSchemaObject(value) && matchesRecord(type, value)
+      return isJsonObject(value) && matchesRecord(type, value)
   }
 }
 
+/** A field that the value omits must have a valid default of its own. */
 function matchesRecord({ fields }: AvroRecord, value: object): boolean {
   const members = new Map<string, unknown>(Object.entries(value))
   return fields.every(field => matchesType(field.type, members.has(field.name) ? members.get(field.name) : field.fallback))
@@ -68,4 +73,4 @@ function isInteger(value: unknown, bits: number): boolean {
 const isNumberText = (text: string): boolean =>
   /^[+-]?(NaN|Infinity)$/.test(text) || (text.trim() !== '' && Number.isFinite(Number(text)))
 
-const isSchemaObject = (value: unknown): value is object => isObject(value) && numberTextOf(value) === undefined
+const isJsonObject = (value: unknown): value is object => isObject(value) && numberTextOf(value) === undefined

@@ -1,3 +1,5 @@
+// Reads a JSON Schema for the registry's compatibility check: it validates the keywords, and indexes the schema so that any `$ref` can be
+// resolved. A `$ref` can name an `$id`, an anchor, a JSON Pointer such as `#/$defs/address`, or another registered schema (a reference).
 import { isObject } from '../../../shared/json/is-object.ts'
 
 /** A schema or a part of one. `true` allows everything, `false` nothing. */
@@ -7,10 +9,11 @@ export type JsonMembers = Readonly<Record<string, unknown>>
 /** A schema together with the schemas it references. */
 export interface JsonSchema {
   readonly root: JsonNode
-  /** Returns the target of a reference. Throws an Error if it is not defined. */
+  /** Returns the target of the `$ref` in `from`. Throws an Error if it is not defined. */
   resolve(from: JsonMembers): JsonNode
 }
 
+/** What the `$ref` of a node is relative to. */
 interface Scope {
   readonly root: JsonNode
   /** The base URI; absolute if the schema has an id. */
@@ -21,33 +24,33 @@ const depthMax = 200
 /** The meta-schemas, which every validator has built in. */
 const metaSchemaUri = /^https?:\/\/json-schema\.org\//
 
-/** Throws an Error that explains what is wrong with the schema. */
+/** Throws an Error that explains what is wrong with the schema. One that is being registered (`isNew`) is checked more strictly. */
 export function readJsonSchema(
   json: unknown,
   references: readonly { readonly name: string; readonly json: unknown }[] = [],
   isNew = false,
 ): JsonSchema {
   const scopes = new WeakMap<object, Scope>()
-  const named = new Map<string, JsonNode>()
-  const index = (value: unknown, scope: Scope, depth: number): void => {
+  const nodesByUri = new Map<string, JsonNode>()
+  const indexNode = (value: unknown, scope: Scope, depth: number): void => {
     if (typeof value !== 'object' || value === null) return
     if (depth > depthMax) throw new Error(`it is nested more than ${depthMax} levels deep`)
-    const own = Array.isArray(value) ? scope : ownScope(value as JsonMembers, scope, named)
-    scopes.set(value, own)
-    for (const part of Object.values(value)) index(part, own, depth + 1)
+    const nodeScope = Array.isArray(value) ? scope : registerNode(value as JsonMembers, scope, nodesByUri)
+    scopes.set(value, nodeScope)
+    for (const child of Object.values(value)) indexNode(child, nodeScope, depth + 1)
   }
-  const root = asNode(json, 'a schema')
+  const root = requireSchema(json, 'a schema')
   for (const reference of references) {
-    const other = asNode(reference.json, `reference ${reference.name}`)
-    named.set(stripEmptyFragment(reference.name), other)
-    index(other, { root: other, base: reference.name }, 0)
+    const referencedRoot = requireSchema(reference.json, `reference ${reference.name}`)
+    nodesByUri.set(stripEmptyFragment(reference.name), referencedRoot)
+    indexNode(referencedRoot, { root: referencedRoot, base: reference.name }, 0)
   }
-  index(root, { root, base: '' }, 0)
+  indexNode(root, { root, base: '' }, 0)
   const schema: JsonSchema = {
     root,
     resolve(from) {
       const ref = String(from['$ref'] ?? from['$dynamicRef'] ?? from['$recursiveRef'])
-      const found = find(ref, scopes.get(from) ?? { root, base: '' }, named)
+      const found = findTarget(ref, scopes.get(from) ?? { root, base: '' }, nodesByUri)
       if (found !== undefined) return found
       if (metaSchemaUri.test(ref)) return true
       throw new Error(`it refers to ${JSON.stringify(ref)}, which neither it nor its references define`)
@@ -57,18 +60,20 @@ export function readJsonSchema(
   return schema
 }
 
-function asNode(value: unknown, what: string): JsonNode {
+function requireSchema(value: unknown, what: string): JsonNode {
   if (typeof value === 'boolean' || isObject(value)) return value
   throw new Error(`${what} must be an object or a boolean`)
 }
 
-function ownScope(node: JsonMembers, { root, base }: Scope, named: Map<string, JsonNode>): Scope {
+/** Adds the node to `nodesByUri` under its id and its anchor, if it has any, and returns the scope that applies within it. */
+function registerNode(node: JsonMembers, { root, base }: Scope, nodesByUri: Map<string, JsonNode>): Scope {
   const id = typeof node['$id'] === 'string' ? node['$id'] : typeof node['id'] === 'string' ? node['id'] : undefined
-  const own = id === undefined ? base : resolveUri(id, base)
-  if (id !== undefined) named.set(stripEmptyFragment(own), node)
+  const uri = id === undefined ? base : resolveUri(id, base)
+  if (id !== undefined) nodesByUri.set(stripEmptyFragment(uri), node)
   const anchor = node['$anchor'] ?? node['$dynamicAnchor']
-  if (typeof anchor === 'string') named.set(`${own.split('#', 1)[0]}#${anchor}`, node)
-  return { root: id === undefined || id.startsWith('#') ? root : node, base: own.split('#', 1)[0] as string }
+  if (typeof anchor === 'string') nodesByUri.set(`${uri.split('#', 1)[0]}#${anchor}`, node)
+  // An id starts a new document, unless it is only a fragment.
+  return { root: id === undefined || id.startsWith('#') ? root : node, base: uri.split('#', 1)[0] as string }
 }
 
 const stripEmptyFragment = (uri: string): string => uri.replace(/#$/, '')
@@ -82,27 +87,28 @@ function resolveUri(ref: string, base: string): string {
   }
 }
 
-function find(ref: string, scope: Scope, named: ReadonlyMap<string, JsonNode>): JsonNode | undefined {
-  const exact = named.get(stripEmptyFragment(ref)) ?? named.get(stripEmptyFragment(resolveUri(ref, scope.base)))
+function findTarget(ref: string, scope: Scope, nodesByUri: ReadonlyMap<string, JsonNode>): JsonNode | undefined {
+  const exact = nodesByUri.get(stripEmptyFragment(ref)) ?? nodesByUri.get(stripEmptyFragment(resolveUri(ref, scope.base)))
   if (exact !== undefined) return exact
   const [document = '', fragment = ''] = ref.split('#', 2)
-  const root = document === '' ? scope.root : (named.get(document) ?? named.get(resolveUri(document, scope.base)))
+  const root = document === '' ? scope.root : (nodesByUri.get(document) ?? nodesByUri.get(resolveUri(document, scope.base)))
   if (root === undefined || (fragment !== '' && !fragment.startsWith('/'))) return undefined
-  return follow(root, fragment)
+  return followPointer(root, fragment)
 }
 
-function follow(root: JsonNode, pointer: string): JsonNode | undefined {
-  let at: unknown = root
+function followPointer(root: JsonNode, pointer: string): JsonNode | undefined {
+  let current: unknown = root
   for (const part of pointer.split('/').slice(1)) {
     const name = decodeURIComponent(part).replaceAll('~1', '/').replaceAll('~0', '~')
-    at = typeof at === 'object' && at !== null && Object.hasOwn(at, name) ? (at as JsonMembers)[name] : undefined
+    current =
+      typeof current === 'object' && current !== null && Object.hasOwn(current, name) ? (current as JsonMembers)[name] : undefined
   }
-  return typeof at === 'boolean' || isObject(at) ? at : undefined
+  return typeof current === 'boolean' || isObject(current) ? current : undefined
 }
 
 const subschemaKeywords = ['not', 'additionalProperties', 'additionalItems', 'contains', 'propertyNames', 'if', 'then', 'else']
 const listKeywords = ['allOf', 'anyOf', 'oneOf', 'prefixItems']
-/** Definitions are only checked when they are referenced. */
+/** `definitions` and `$defs` are not listed, because a definition is only checked when it is referenced. */
 const mapKeywords = ['properties', 'patternProperties', 'dependentSchemas']
 const typeNames = new Set(['null', 'boolean', 'object', 'array', 'number', 'integer', 'string'])
 const countKeywords = ['minLength', 'maxLength', 'minItems', 'maxItems', 'minProperties', 'maxProperties']
@@ -121,18 +127,19 @@ class SchemaValidator {
   check(node: JsonNode): void {
     if (typeof node === 'boolean' || this.#checked.has(node)) return
     this.#checked.add(node)
-    const part = (value: unknown, name: string) => this.check(asNode(value, JSON.stringify(name)))
+    const checkSubschema = (value: unknown, name: string) => this.check(requireSchema(value, JSON.stringify(name)))
     if (typeof node['$ref'] === 'string') this.check(this.#schema.resolve(node))
     checkKeywords(node)
     if (this.#isNew) checkNewKeywords(node)
-    for (const name of subschemaKeywords) if (node[name] !== undefined) part(node[name], name)
-    for (const name of listKeywords) if (node[name] !== undefined) listOf(node[name], name).forEach(it => part(it, name))
-    if (node['items'] !== undefined) [node['items']].flat().forEach(it => part(it, 'items'))
+    for (const name of subschemaKeywords) if (node[name] !== undefined) checkSubschema(node[name], name)
+    for (const name of listKeywords)
+      if (node[name] !== undefined) requireList(node[name], name).forEach(it => checkSubschema(it, name))
+    if (node['items'] !== undefined) [node['items']].flat().forEach(it => checkSubschema(it, 'items'))
     for (const name of mapKeywords) {
-      const parts = node[name]
-      if (parts === undefined) continue
-      if (!isObject(parts)) throw new Error(`"${name}" must be an object`)
-      for (const [key, value] of Object.entries(parts)) part(value, `${name}/${key}`)
+      const subschemas = node[name]
+      if (subschemas === undefined) continue
+      if (!isObject(subschemas)) throw new Error(`"${name}" must be an object`)
+      for (const [key, value] of Object.entries(subschemas)) checkSubschema(value, `${name}/${key}`)
     }
   }
 }
@@ -142,13 +149,13 @@ function checkKeywords(node: JsonMembers): void {
     if (!typeNames.has(type as string)) throw new Error(`${JSON.stringify(type)} is not a type of JSON Schema`)
   for (const name of countKeywords)
     if (node[name] !== undefined && !Number.isInteger(node[name])) throw new Error(`"${name}" must be a whole number`)
-  if (node['required'] !== undefined && typeof node['required'] !== 'boolean') listOf(node['required'], 'required')
-  if (node['enum'] !== undefined) listOf(node['enum'], 'enum')
+  if (node['required'] !== undefined && typeof node['required'] !== 'boolean') requireList(node['required'], 'required')
+  if (node['enum'] !== undefined) requireList(node['enum'], 'enum')
 }
 
 const stringKeywords = ['title', 'description', '$id', 'pattern', 'format']
 
-/** Checks keywords that older releases did not check. */
+/** The checks for new schemas only. Older releases of the app lacked them, so a schema that is already registered may fail them. */
 function checkNewKeywords(node: JsonMembers): void {
   for (const name of stringKeywords)
     if (node[name] !== undefined && typeof node[name] !== 'string') throw new Error(`"${name}" must be a text`)
@@ -162,15 +169,15 @@ function checkNewKeywords(node: JsonMembers): void {
 
 /** Also accepts possessive quantifiers and inline flags, which Java has and JavaScript lacks. */
 function isPattern(pattern: string): boolean {
-  const common = pattern.replace(/([*+?}])\+/g, '$1').replace(/\(\?[a-zA-Z-]+(?=[:)])/g, '(?:')
+  const withoutJavaSyntax = pattern.replace(/([*+?}])\+/g, '$1').replace(/\(\?[a-zA-Z-]+(?=[:)])/g, '(?:')
   try {
-    return new RegExp(common) instanceof RegExp
+    return new RegExp(withoutJavaSyntax) instanceof RegExp
   } catch {
     return false
   }
 }
 
-function listOf(value: unknown, name: string): readonly unknown[] {
+function requireList(value: unknown, name: string): readonly unknown[] {
   if (Array.isArray(value)) return value
   throw new Error(`"${name}" must be a list`)
 }

@@ -1,3 +1,5 @@
+// Runs a custom decoder, which is a JavaScript file of the user that exports `decode` and optionally `encode`, in a worker thread.
+// That way, a call that hangs or uses too much memory can be stopped. The code that runs in the thread comes first, then its caller.
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads'
 import type * as Fs from 'node:fs'
 import type * as Vm from 'node:vm'
@@ -32,11 +34,11 @@ interface ThreadData {
 interface ThreadEnvironment extends ThreadData {
   readonly fs: typeof Fs
   readonly vm: typeof Vm
-  readonly importFile: (url: string) => Promise<Exports>
+  readonly importFile: (url: string) => Promise<DecoderExports>
 }
 
-interface Exports {
-  readonly default?: Exports
+interface DecoderExports {
+  readonly default?: DecoderExports
   readonly decode?: (bytes: Buffer, context: DecoderCallContext) => unknown
   readonly encode?: (value: unknown, context: DecoderCallContext) => unknown
 }
@@ -45,16 +47,16 @@ interface Exports {
  * The source code of a decoder thread. It is assembled from the text of the functions below, so that no build needs a separate file for
  * it. Those functions can therefore use only each other, their arguments and Node's globals.
  */
-const threadProgram = (): string => `
+const buildThreadProgram = (): string => `
   import * as fs from 'node:fs'
   import * as vm from 'node:vm'
   import { workerData } from 'node:worker_threads'
-  ${[serveDecoder, isolateProcessApis, loadDecoder, handleCall, jsonOfResult, failureResponse].join('\n')}
+  ${[serveDecoder, isolateProcessApis, loadDecoder, handleCall, stringifyResult, failureResponse].join('\n')}
   ${serveDecoder.name}({ ...workerData, fs, vm, importFile: url => import(url) })`
 
 function serveDecoder(environment: ThreadEnvironment): void {
-  let decoder: Exports = {}
-  let respond: ((response: ThreadResponse) => void) | undefined
+  let decoder: DecoderExports = {}
+  let respondToRunningCall: ((response: ThreadResponse) => void) | undefined
   const run = async (request: ThreadRequest): Promise<ThreadResponse> => {
     if (request.kind !== 'load') return await handleCall(decoder, request)
     decoder = await loadDecoder(request.url, environment)
@@ -62,21 +64,22 @@ function serveDecoder(environment: ThreadEnvironment): void {
   }
   isolateProcessApis(environment)
   // An error in a callback of the decoder fails the running call, and leaves the thread alive.
-  process.on('uncaughtException', error => respond?.(failureResponse(error)))
+  process.on('uncaughtException', error => respondToRunningCall?.(failureResponse(error)))
   environment.port.on('message', (request: ThreadRequest) => {
     const respondOnce = (response: ThreadResponse) => {
-      if (respond !== respondOnce) return
-      respond = undefined
+      // The call may already have been answered, after an uncaught exception.
+      if (respondToRunningCall !== respondOnce) return
+      respondToRunningCall = undefined
       environment.port.postMessage(response)
       Atomics.store(environment.responded, 0, 1)
       Atomics.notify(environment.responded, 0)
     }
-    respond = respondOnce
+    respondToRunningCall = respondOnce
     run(request).then(respondOnce, (error: unknown) => respondOnce(failureResponse(error)))
   })
 }
 
-/** `browse` and MCP use standard output for their results, so everything that a decoder prints is redirected to standard error. */
+/** Keeps a decoder from exiting, and redirects what it prints to standard error, since the CLI and MCP print their results to stdout. */
 function isolateProcessApis({ fs }: ThreadEnvironment): void {
   const print = (chunk: string | Uint8Array): boolean => {
     try {
@@ -93,7 +96,7 @@ function isolateProcessApis({ fs }: ThreadEnvironment): void {
   }
 }
 
-async function loadDecoder(url: string, { importFile, vm }: ThreadEnvironment): Promise<Exports> {
+async function loadDecoder(url: string, { importFile, vm }: ThreadEnvironment): Promise<DecoderExports> {
   const exported = await importFile(url).catch((error: unknown): never => {
     // Node knows the line of a module's syntax error, but adds it to the stack only when the error leaves a script.
     if (error instanceof SyntaxError) vm.runInNewContext('throw error', { error }, { filename: 'node:brokerbench' })
@@ -105,32 +108,33 @@ async function loadDecoder(url: string, { importFile, vm }: ThreadEnvironment): 
   return found
 }
 
-async function handleCall(decoder: Exports, request: Exclude<ThreadRequest, { kind: 'load' }>): Promise<ThreadResponse> {
-  const buffer = (bytes: Uint8Array) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const headers = request.context.headers?.map(({ name, value }) => ({ name, value: value && buffer(value) }))
+async function handleCall(decoder: DecoderExports, request: Exclude<ThreadRequest, { kind: 'load' }>): Promise<ThreadResponse> {
+  const toBuffer = (bytes: Uint8Array) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const headers = request.context.headers?.map(({ name, value }) => ({ name, value: value && toBuffer(value) }))
   const result = await (request.kind === 'decode'
-    ? decoder.decode?.(buffer(request.bytes), { ...request.context, headers: headers ?? [] })
+    ? decoder.decode?.(toBuffer(request.bytes), { ...request.context, headers: headers ?? [] })
     : decoder.encode?.(request.value, request.context))
   if (result === undefined) throw new Error(`${request.kind} returned nothing`)
   if (typeof result === 'string') return { kind: 'text', text: result }
   if (result instanceof Uint8Array || result instanceof ArrayBuffer) return { kind: 'bytes', bytes: new Uint8Array(result) }
   if (request.kind === 'encode') throw new Error('encode must return a Buffer, a Uint8Array or a string')
-  return { kind: 'json', text: jsonOfResult(result, 0) }
+  return { kind: 'json', text: stringifyResult(result, 0) }
 }
 
 /** Like `JSON.stringify`, but values that it would drop or reject are written the way the other formats show them. */
-function jsonOfResult(value: unknown, depth: number): string {
+function stringifyResult(value: unknown, depth: number): string {
   if (depth > 500) throw new Error('the result of decode contains itself, or is nested too deeply')
   if (typeof value === 'bigint') return String(value)
   if (typeof value === 'number' && !Number.isFinite(value)) return `"${value}"`
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null'
   if (value instanceof Uint8Array) return `"0x${Buffer.from(value).toString('hex')}"`
-  const inner = (part: unknown) => jsonOfResult(part, depth + 1)
-  if ('toJSON' in value && typeof value.toJSON === 'function') return inner((value as { toJSON(): unknown }).toJSON())
-  if (Symbol.iterator in value && !(value instanceof Map)) return `[${Array.from(value as Iterable<unknown>, inner).join(',')}]`
+  const stringifyChild = (part: unknown) => stringifyResult(part, depth + 1)
+  if ('toJSON' in value && typeof value.toJSON === 'function') return stringifyChild((value as { toJSON(): unknown }).toJSON())
+  if (Symbol.iterator in value && !(value instanceof Map))
+    return `[${Array.from(value as Iterable<unknown>, stringifyChild).join(',')}]`
   const fields: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value)
   const shown = fields.filter(([, field]) => field !== undefined && typeof field !== 'function')
-  return `{${shown.map(([name, field]) => `${JSON.stringify(String(name))}:${inner(field)}`).join(',')}}`
+  return `{${shown.map(([name, field]) => `${JSON.stringify(String(name))}:${stringifyChild(field)}`).join(',')}}`
 }
 
 function failureResponse(error: unknown): ThreadResponse {
@@ -161,11 +165,11 @@ const pollIntervalMs = 10
 const callMebibytesMax = 512
 const heapMebibytesMax = 1_024
 
-/** `onWait` is called before each short wait. */
+/** While `send` is blocking, it calls `onWait` once per poll interval. */
 export function startDecoderThread(onWait: () => void): DecoderThread {
   const { port1: port, port2 } = new MessageChannel()
   const responded = new Int32Array(new SharedArrayBuffer(4))
-  const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(threadProgram())}`), {
+  const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(buildThreadProgram())}`), {
     workerData: { port: port2, responded } satisfies ThreadData,
     transferList: [port2],
     execArgv: [],
@@ -193,14 +197,14 @@ export function startDecoderThread(onWait: () => void): DecoderThread {
 
 /** Returns the reason if it gives up. It counts polls instead of measuring time, so that a system sleep does not look like a timeout. */
 function waitForResponse(responded: Int32Array, timeoutMs: number, onWait: () => void): string | undefined {
-  let firstBytes: number | undefined
+  let initialBytes: number | undefined
   for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += pollIntervalMs) {
     onWait()
     Atomics.wait(responded, 0, 0, pollIntervalMs)
     if (Atomics.load(responded, 0) === 1) return undefined
     const bytes = process.memoryUsage.rss()
-    firstBytes ??= bytes
-    if (bytes - firstBytes > callMebibytesMax * 1_048_576) return `took more than ${callMebibytesMax} MiB of memory`
+    initialBytes ??= bytes
+    if (bytes - initialBytes > callMebibytesMax * 1_048_576) return `took more than ${callMebibytesMax} MiB of memory`
   }
   return `did not finish within ${Math.round(timeoutMs / 100) / 10} s`
 }

@@ -36,6 +36,7 @@ const freshMs = 10_000
 const resultsKeptPerStop = 4
 const resultsKeptMin = 1_000
 
+/** A `Stop` is the offset at which a consumer has stopped. `exit` is set if it has disconnected there, and says how it had committed. */
 const toStopKey = ({ topic, partition, offset, exit }: Stop): string => JSON.stringify([topic, partition, offset, exit])
 
 /** Caches the result for each stop. If the records cannot be read in time, `at` says nothing about them. */
@@ -55,6 +56,7 @@ export class RecordInspector implements OddRecords {
     return this.#inspections.get(toStopKey(stop))?.oddRecord
   }
 
+  /** Inspects the stops that are due, and waits at most `withinMs`. Slower inspections continue in the background. */
   async inspect(stops: readonly Stop[], withinMs: number): Promise<void> {
     if (stops.length === 0) return
     // An injected fault may be limited to a number of requests. The fetches here must not use those up.
@@ -66,6 +68,7 @@ export class RecordInspector implements OddRecords {
     })
     const distinctStops = [...new Map(stops.map(stop => [toStopKey(stop), stop])).values()]
     const cacheSize = Math.max(resultsKeptMin, resultsKeptPerStop * distinctStops.length)
+    // `setNewest` adds an entry, and evicts the oldest beyond `cacheSize`.
     for (const stop of this.#listDue(distinctStops))
       setNewest(this.#inspections, toStopKey(stop), this.#startInspection(stop, openReader), cacheSize)
     const pending = distinctStops.flatMap(stop => this.#inspections.get(toStopKey(stop))?.done ?? [])

@@ -10,7 +10,8 @@ type PartitionRow = { -readonly [Field in keyof GroupPartition]: GroupPartition[
 
 /**
  * Builds the same view of a group as the call `groups.detail`, but from the group's last sample, without a request. It has a row
- * for each partition that has a committed offset, is known to lack one, or is assigned to a member.
+ * for each partition that has a committed offset, is known to lack one, or is assigned to a member. A sample is the result of the
+ * `sampler`'s periodic poll of the cluster, and `tracker.now` has the lags that were computed from the latest one.
  */
 export function buildSampledDetail(
   { topicDetails, sampler }: Pick<ConnectionMonitor, 'topicDetails' | 'sampler'>,
@@ -39,6 +40,7 @@ export function buildSampledDetail(
   )
   // The members of a share group share its partitions, so none of them is the owner.
   const owners = group.type === 'share' ? [] : members
+  // `committedRows` is in the same order as `lags.partitions`.
   const findCommittedRow = (partition: TopicPartition): PartitionRow | undefined => {
     const index = findPartitionIndex(tracker.now.lags.partitions, partition)
     return index === -1 ? undefined : committedRows[index]

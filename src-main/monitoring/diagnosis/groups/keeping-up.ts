@@ -1,5 +1,6 @@
 // Decides whether a group keeps up with its producers.
 // Example: 100 records arrive per second, and 400 are waiting. That is less than 5 s of traffic, so "The group is keeping up."
+// Such a sentence is a `Verdict`: the headline of the group's page. `waitingRecords` is the lag, or 0 if only transaction markers are left.
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
@@ -57,6 +58,7 @@ function findCommitSchedule({ members, unassigned, progress }: GroupContext): Co
 function commitsOnTime({ partitions, commitIntervalMs }: Committer): boolean {
   return partitions.every(({ waitingRecords, stalledMs, progress }) => {
     if (waitingRecords <= fewRecords) return true
+    // There is a backlog if the last commit left records behind that were already waiting. `stalledMs` is the current wait for a commit.
     const hasNoBacklog = progress?.backlogSinceMs === null
     return hasNoBacklog && commitIntervalMs !== null && stalledMs <= commitJitterFactor * commitIntervalMs + commitSlackMs
   })

@@ -1,3 +1,5 @@
+// Cleans up after a crash during the import of a slice (an extract of another cluster). An import notes each step in a journal file,
+// and keeps its topics closed to producers (`max.message.bytes=0`). After the last record, it notes an `open` step and opens them.
 import { z } from 'zod'
 import { describeTopics, deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -24,25 +26,26 @@ export async function recoverImport(
 ): Promise<string[]> {
   const { client, registry } = target
   const steps = await readImportJournal(journalPath)
-  const { unfinished, inUse } = await findTopics(client, steps)
-  const [opening] = stepsOfKind(steps, 'open')
-  if (opening !== undefined) {
-    const closed = opening.topics.filter(({ name }) => unfinished.includes(name))
-    for (const { name, settings } of closed) await openToProducers(client, name, settings)
+  const { unfinished, inUse } = await classifyTopics(client, steps)
+  const [openStep] = stepsOfKind(steps, 'open')
+  if (openStep !== undefined) {
+    const closedTopics = openStep.topics.filter(({ name }) => unfinished.includes(name))
+    for (const { name, settings } of closedTopics) await openToProducers(client, name, settings)
     await removePath(journalPath)
-    return closed.map(({ name }) => `All records of ${name} had arrived, so the topic is now open to producers.`)
+    return closedTopics.map(({ name }) => `All records of ${name} had arrived, so the topic is now open to producers.`)
   }
   await removeTopics(client, unfinished)
   const groups = await removeGroups(client, steps, unfinished)
   if (registry !== undefined) await restoreModes(registry, steps)
   // A topic that was imported again or opened manually still needs the schemas.
   const subjects = registry === undefined || inUse.length > 0 ? [] : await removeSchemas(registry, steps)
+  // A `mode` step means that the import has changed the schema registry. Without a registry, that cannot be undone yet.
   const needsRegistry = registry === undefined && stepsOfKind(steps, 'mode').length > 0
   if (!needsRegistry) await removePath(journalPath)
   const removed = [
-    ...listOf('topic', unfinished),
-    ...listOf('group', groups),
-    ...listOf('new schema versions of subject', subjects),
+    ...describeNames('topic', unfinished),
+    ...describeNames('group', groups),
+    ...describeNames('new schema versions of subject', subjects),
   ]
   if (removed.length === 0) return []
   return [
@@ -51,16 +54,18 @@ export async function recoverImport(
   ]
 }
 
-const listOf = (kind: string, names: readonly string[]): string[] =>
+const describeNames = (kind: string, names: readonly string[]): string[] =>
   names.length === 0 ? [] : [`${kind}${names.length === 1 ? '' : 's'} ${names.join(', ')}`]
 
-/** A topic belongs to the import only if it has the journaled id and is still closed to producers. */
-async function findTopics(client: KafkaClient, steps: readonly ImportStep[]) {
-  const ids = new Map(stepsOfKind(steps, 'topic').map(step => [step.name, step.topicId]))
+/** A topic is `unfinished` if it has the journaled id and is still closed to producers. Any other is `inUse`, and must be kept. */
+async function classifyTopics(client: KafkaClient, steps: readonly ImportStep[]) {
+  const journaledIds = new Map(stepsOfKind(steps, 'topic').map(step => [step.name, step.topicId]))
   const unfinished: string[] = []
   const inUse: string[] = []
-  for (const { name, topicId } of ids.size === 0 ? [] : await describeTopics(client, [...ids.keys()])) {
-    const isUnfinished = (ids.get(name) ?? topicId) === topicId && (await isClosedToProducers(client, name))
+  for (const { name, topicId } of journaledIds.size === 0 ? [] : await describeTopics(client, [...journaledIds.keys()])) {
+    // The journal has no id if the crash happened while the topic was being created.
+    const isSameTopic = (journaledIds.get(name) ?? topicId) === topicId
+    const isUnfinished = isSameTopic && (await isClosedToProducers(client, name))
     if (isUnfinished) unfinished.push(name)
     else inUse.push(name)
   }
@@ -82,13 +87,13 @@ export async function removeGroups(
 ): Promise<string[]> {
   const unused: string[] = []
   for (const { name, isShare } of stepsOfKind(steps, 'group')) {
-    const offsets = await (isShare ? shareOffsets(client, name) : committedOffsets(client, name)).catch(unlessNoGroup)
+    const offsets = await (isShare ? shareOffsets(client, name) : committedOffsets(client, name)).catch(ignoreMissingGroup)
     if (offsets.every(({ topic }) => topics.includes(topic))) unused.push(name)
   }
   return (await deleteGroups(client, unused)).filter(({ error }) => error === 'NONE').map(({ groupId }) => groupId)
 }
 
-function unlessNoGroup(error: unknown): [] {
+function ignoreMissingGroup(error: unknown): [] {
   if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return []
   throw error
 }
@@ -96,8 +101,8 @@ function unlessNoGroup(error: unknown): [] {
 /** Takes subjects out of import mode, in which producers cannot register schemas. */
 export async function restoreModes(registry: RegistryClient, steps: readonly ImportStep[]): Promise<void> {
   for (const { subject, before } of stepsOfKind(steps, 'mode')) {
-    const now = await unlessMissing(registry.request(modePath(subject)), z.object({ mode: z.string() }))
-    if (now?.mode === 'IMPORT') await restoreMode(registry, subject, before)
+    const current = await unlessMissing(registry.request(modePath(subject)), z.object({ mode: z.string() }))
+    if (current?.mode === 'IMPORT') await restoreMode(registry, subject, before)
   }
 }
 

@@ -48,6 +48,7 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
   const [centerId, setCenterId] = useState(problem?.subtopologies[0])
   const [selectedId, setSelectedId] = useState<string | undefined>()
   const selectedSubtopology = subtopologies.find(it => it.id === selectedId)
+  // Only a limited number of subtopologies fit into the drawing. If some are left out, a search box lets the user reach them.
   const drawnSubtopologies = useMemo(() => chooseDrawn(subtopologies, centerId), [subtopologies, centerId])
   const isPartial = drawnSubtopologies.length < subtopologies.length
   const select = (id: string | undefined) => {
@@ -103,6 +104,7 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
  */
 function chooseHeadline(problem: TopologyProblem | undefined, diagnosis: GroupDiagnosis | undefined) {
   if (diagnosis === undefined) return problem
+  // The `verdict` is the headline of the diagnosis. Its `tone` is the severity, and `bad` is worse than `warn`.
   const { tone, main, rest: note } = diagnosis.verdict
   const isDiagnosisWorse = problem?.tone === 'warn' && tone === 'bad'
   return problem === undefined || isDiagnosisWorse ? { tone, main, note } : problem
@@ -110,6 +112,8 @@ function chooseHeadline(problem: TopologyProblem | undefined, diagnosis: GroupDi
 
 /** Builds the caption, which says what the drawing has inferred and what it cannot know. */
 function explainDrawing(topology: StreamsTopology, group: string): string {
+  // An application on the classic protocol does not report its topology, which is then inferred. `isObserved` says that the inference
+  // could use the application's requests. The `unattributed` topics are those whose producing subtopology is unknown.
   const { subtopologies, repartitionTopics, unattributed = [], isInferred, isObserved = false, rateWindowMs } = topology
   const hasProcessors = subtopologies.some(it => it.processors.length > 0)
   const processorsNote = hasProcessors ? texts.processorsHint : texts.noProcessors

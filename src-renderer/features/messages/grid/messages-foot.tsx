@@ -1,3 +1,5 @@
+// The footer of a topic's Messages view. That view gets its rows in one of three ways: from a search (`scan`), from following new
+// records (`live`), or page by page from the `pager`, whose `window` is the range of rows that is currently loaded.
 import { useTopicSummary } from '../../../bridge/use-topics.ts'
 import { recordsText, type RecordCount } from '../../../common/topics/topic-amounts.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
@@ -65,13 +67,14 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
   )
 }
 
-/** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, buttons load more, since scrolling doesn't. */
+/** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, only buttons load more. */
 function LoadedRange({ isSorted, ...messages }: Messages & { readonly isSorted: boolean }) {
   const { context, pager, unsubmittedText } = messages
   const { atStart, atEnd } = pager.window
   const zone = useTimeZone()
   const topicCount = useTopicSummary(context.connection, context.topic)
   if (pager.session === null) return pager.isLoading && <span>{words.loading}</span>
+  // Text that is typed into the search box, but not yet submitted, filters the loaded rows.
   const isFiltered = unsubmittedText.trim() !== ''
   // A search never looks before its start, so earlier rows are only offered when it runs backwards from the newest record.
   const offersEarlier = isFiltered ? context.start.kind === 'newest' : isSorted
@@ -131,6 +134,7 @@ const isWholeTopicLoaded = (pager: Pager): boolean =>
 function findTimeRangeStart({ session, window }: Pager): number | null {
   const startMs = session?.startedAtMs ?? null
   if (startMs === null) return null
+  // A row that stands for damaged bytes has no usable timestamp.
   const hasNoOlderRows = window.rows.every(row => row.damage !== undefined || row.timestampMs >= startMs)
   return hasNoOlderRows ? startMs : null
 }

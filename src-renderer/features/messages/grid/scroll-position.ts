@@ -56,7 +56,7 @@ export function openingTop(opensAt: 'start' | 'end' | number, rowCount: number, 
 export interface MeasuredFrame {
   readonly topPx: number
   readonly heightPx: number
-  /** The `firstIndex` at that time (see `RowsToShow`). Null before any row was shown. */
+  /** A counter for the first row, whose change reveals how many rows were prepended or dropped. Null before any row was shown. */
   readonly firstIndex: number | null
 }
 
@@ -97,6 +97,7 @@ interface OpeningInput {
   readonly isFiltered: boolean
   /** Whether matches, of a search or of a typed query, open at the newest one. */
   readonly opensAtNewestMatch: boolean
+  /** Says where reading has started, and in which direction. Null until the topic has been opened. */
   readonly session: RecordSession | null
   /** The row that was selected last. The list returns there when the order changes, or a filter is switched off. */
   readonly lastSelectedKey: string | null

@@ -1,3 +1,6 @@
+// The columns of the Keys view, which has one row per key. A row's `record` is the key's latest record. If the user compares with an
+// earlier time (`isCompared`), the row also has the record from `before`, the `changes` of its fields, and a `state` such as `added`.
+// Most columns are adapted from the Messages view, including the field columns, each of which shows one field of the record.
 import type { StreamsLayout } from '../../../../src-main/contract/decoders.ts'
 import type { FieldChange, KeyRow } from '../../../../src-main/contract/views/keys.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
@@ -33,14 +36,14 @@ export type SortedColumn = (typeof sortedColumns)[number]
 
 export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[] {
   const { isCompared, highlight, fieldsReplaceValue, mayLackEarlierValues } = options
-  const ofRecords = new Map(
+  const messageColumnsById = new Map(
     messageColumns({ ...options, firstFields: [], order: words.timeHint }).map(column => [column.id, column]),
   )
-  const fromRecord = (id: string, more: Partial<Column<KeyRow>> = {}): Column<KeyRow>[] => {
-    const column = ofRecords.get(id)
-    return column === undefined ? [] : [{ ...toKeyColumn(column), ...more }]
+  const adaptMessageColumn = (id: string, overrides: Partial<Column<KeyRow>> = {}): Column<KeyRow>[] => {
+    const column = messageColumnsById.get(id)
+    return column === undefined ? [] : [{ ...toKeyColumn(column), ...overrides }]
   }
-  const value = (id: string, title: string, recordOf: (row: KeyRow) => RecordRow | null): Column<KeyRow> => ({
+  const createValueColumn = (id: string, title: string, selectRecord: (row: KeyRow) => RecordRow | null): Column<KeyRow> => ({
     id,
     title,
     hint: words.sortHint,
@@ -48,15 +51,15 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
     grows: true,
     mono: true,
     hiddenAtFirst: isCompared || fieldsReplaceValue,
-    value: row => recordOf(row)?.value?.text ?? null,
-    render: row => <PastValue row={row} record={recordOf(row)} highlight={highlight} />,
+    value: row => selectRecord(row)?.value?.text ?? null,
+    render: row => <KeyValueCell row={row} record={selectRecord(row)} highlight={highlight} />,
   })
-  const change = {
+  const changeCellColumn = {
     ...changeColumn,
     hiddenAtFirst: fieldsReplaceValue,
     render: (row: KeyRow) => <ChangeCell row={row} highlight={highlight} />,
   }
-  const field = (path: string, index: number): Partial<Column<KeyRow>> =>
+  const createFieldOverrides = (path: string, index: number): Partial<Column<KeyRow>> =>
     isCompared
       ? {
           widthPx: 140,
@@ -64,17 +67,19 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
         }
       : {}
   return [
-    ...fromRecord('key', { widthPx: 150, render: row => <KeyName row={row} highlight={options.keyHighlight} /> }),
+    ...adaptMessageColumn('key', { widthPx: 150, render: row => <KeyName row={row} highlight={options.keyHighlight} /> }),
     ...(options.layout === null ? [] : [windowColumn(options.layout, options.timeZone)]),
-    ...(isCompared ? [stateColumn(mayLackEarlierValues), change, value('before', words.before, row => row.before)] : []),
+    ...(isCompared
+      ? [stateColumn(mayLackEarlierValues), changeCellColumn, createValueColumn('before', words.before, row => row.before)]
+      : []),
     ...options.fields.flatMap((path, index) =>
-      fromRecord(`field ${path}`, { hint: words.sortHint, grows: true, ...field(path, index) }),
+      adaptMessageColumn(`field ${path}`, { hint: words.sortHint, grows: true, ...createFieldOverrides(path, index) }),
     ),
-    value('value', isCompared ? words.now : words.value, row => row.record),
+    createValueColumn('value', isCompared ? words.now : words.value, row => row.record),
     versionsColumn(options.onHistory),
-    ...fromRecord('time', { title: words.time, hint: words.timeHint }),
+    ...adaptMessageColumn('time', { title: words.time, hint: words.timeHint }),
     partitionColumn,
-    ...fromRecord('offset', { hiddenAtFirst: isCompared || fieldsReplaceValue }),
+    ...adaptMessageColumn('offset', { hiddenAtFirst: isCompared || fieldsReplaceValue }),
   ]
 }
 
@@ -92,6 +97,7 @@ function KeyName({ row, highlight }: { readonly row: KeyRow; readonly highlight:
       </span>
     )
   if (key.sizeBytes === 0) return <span className="faint">{words.emptyKey}</span>
+  // For a windowed key of Kafka Streams, `inner` is the key without its window.
   return (
     <b className={styles.key}>
       <Marked text={key.streamsKey?.inner ?? previewText(key)} highlight={highlight} />
@@ -99,14 +105,16 @@ function KeyName({ row, highlight }: { readonly row: KeyRow; readonly highlight:
   )
 }
 
-interface PastValueProps {
+interface KeyValueCellProps {
   readonly row: KeyRow
   readonly record: RecordRow | null
   readonly highlight: RegExp | null
 }
 
-function PastValue({ row, record, highlight }: PastValueProps) {
+/** Shows the value of `record`, which is either the row's latest record or its earlier one. */
+function KeyValueCell({ row, record, highlight }: KeyValueCellProps) {
   if (record === null) return <span className="faint">{row.state === 'added' ? words.absent : ''}</span>
+  // `isGone` means that the latest record was deleted after the table was read.
   if (row.isGone && record === row.record)
     return (
       <span className="faint" title={words.goneHint}>
@@ -138,17 +146,21 @@ interface FieldCellProps extends ChangeCellProps {
   readonly isNew: boolean
 }
 
-/** One field at both moments. Its cell is coloured if they differ. */
+/** Shows one field, with its earlier and its latest value if they differ. */
 function FieldCell({ row: { state, record, before, changes }, path, index, isNew, highlight }: FieldCellProps) {
   const old = before?.fields[index] ?? null
   const now = record.fields[index] ?? null
   if (state === 'removed') return <del className={styles.before}>{old}</del>
   // Cell texts are truncated, so a change in a long field may show up only in `changes`.
-  const inner = changes?.filter(change => change.path.startsWith(`${path}.`) || change.path.startsWith(`${path}[`)) ?? []
+  const nestedChanges = changes?.filter(change => change.path.startsWith(`${path}.`) || change.path.startsWith(`${path}[`)) ?? []
   const isChanged =
     state === 'changed' && before !== null && (old !== now || changes?.some(change => change.path === path) === true)
-  if (inner.length > 0 || isChanged)
-    return <span data-cell="changed">{inner.length > 0 ? <Changes changes={inner} /> : <Change before={old} now={now} />}</span>
+  if (nestedChanges.length > 0 || isChanged)
+    return (
+      <span data-cell="changed">
+        {nestedChanges.length > 0 ? <Changes changes={nestedChanges} /> : <Change before={old} now={now} />}
+      </span>
+    )
   return (
     <span data-cell={state === 'added' && isNew ? 'new' : undefined}>
       <Marked text={now ?? ''} highlight={highlight} />
@@ -175,6 +187,7 @@ const windowColumn = (layout: StreamsLayout, timeZone: string): Column<KeyRow> =
   value: ({ record: { key } }) => (key?.streamsKey === undefined ? null : formatWindow(key.streamsKey, timeZone)),
 })
 
+/** The number of records that the topic has for the key. A click opens the key's history. */
 const versionsColumn = (onHistory: KeyColumnOptions['onHistory']): Column<KeyRow> => ({
   id: 'versions',
   title: words.versions,
@@ -226,6 +239,7 @@ function ChangeCell({ row, highlight }: ChangeCellProps) {
       </del>
     )
   if (state !== 'changed' || before === null) return <ValueCell row={record} highlight={highlight} />
+  // There are no `changes` unless both values are JSON objects.
   if (changes === undefined) return <Change before={readValueText(before)} now={readValueText(record)} />
   if (changes.length === 0) return <span className="faint">{words.sameFields}</span>
   return <Changes changes={changes} />

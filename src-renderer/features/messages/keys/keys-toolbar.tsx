@@ -1,3 +1,5 @@
+// The View menu and the Export button of the Keys view, which lists the latest record of each key. A `Moment` is a point in the topic's
+// history, given as a time or as offsets. The view shows the keys `at` one moment, and can show what has changed `since` another.
 import { useState, type ReactNode } from 'react'
 import { Download, SlidersHorizontal } from 'lucide-react'
 import { Popover } from 'radix-ui'
@@ -5,7 +7,7 @@ import type { Moment } from '../../../../src-main/contract/views/keys.ts'
 import type { KeyMoments } from '../../../navigation/topic-address.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Select, type SelectOption } from '../../../widgets/controls/select.tsx'
-import { texts as messages } from '../texts.ts'
+import { texts as messagesTexts } from '../texts.ts'
 import { FileExport, type ExportRequest } from '../transfer/file-export.tsx'
 import styles from './keys.module.css'
 import toolbar from '../toolbar/toolbar.module.css'
@@ -17,9 +19,9 @@ import { TimeField } from '../toolbar/time-field.tsx'
 
 const words = texts.toolbar
 
-const isolations = [
-  { value: 'read-committed', label: messages.view.committed },
-  { value: 'read-uncommitted', label: messages.view.uncommitted },
+const isolationOptions = [
+  { value: 'read-committed', label: messagesTexts.view.committed },
+  { value: 'read-uncommitted', label: messagesTexts.view.uncommitted },
 ] as const
 
 interface KeysViewMenuProps {
@@ -32,25 +34,26 @@ interface KeysViewMenuProps {
 }
 
 /**
- * Selects the point in time, an earlier one to compare with, and the columns. A badge counts the settings that the time axis cannot show.
+ * Selects the two moments, the isolation level and the columns. A badge on the button counts the settings that are otherwise invisible
+ * while the menu is closed. A moment that is a time doesn't count, because the view's time axis shows it.
  */
 export function KeysViewMenu({ moments, onMoments, isolation, onIsolation, children }: KeysViewMenuProps) {
-  const withMoment = (name: keyof KeyMoments, moment: Moment | undefined) => {
+  const setMoment = (name: keyof KeyMoments, moment: Moment | undefined) => {
     const { [name]: _before, ...others } = moments
     onMoments(moment === undefined ? others : { ...others, [name]: moment })
   }
-  const chips = [
+  const badgeLabels = [
     isOffset(moments.at) && words.atOffset,
     isOffset(moments.since) && words.sinceOffset,
-    isolation === 'read-uncommitted' && messages.view.uncommitted,
-  ].filter(chip => chip !== false)
+    isolation === 'read-uncommitted' && messagesTexts.view.uncommitted,
+  ].filter(label => label !== false)
   return (
     <Popover.Root>
       <Popover.Trigger asChild>
-        <Button aria-label={words.view} title={chips.join(', ') || words.view}>
+        <Button aria-label={words.view} title={badgeLabels.join(', ') || words.view}>
           <SlidersHorizontal aria-hidden />
           <span className={styles.wide}>{words.view}</span>
-          {chips.length > 0 && <span className={styles.chip}>{chips.length}</span>}
+          {badgeLabels.length > 0 && <span className={styles.chip}>{badgeLabels.length}</span>}
         </Button>
       </Popover.Trigger>
       <Popover.Portal>
@@ -61,7 +64,7 @@ export function KeysViewMenu({ moments, onMoments, isolation, onIsolation, child
             none="now"
             titles={words.ats}
             moment={moments.at}
-            onChange={at => withMoment('at', at)}
+            onChange={at => setMoment('at', at)}
           />
           <MomentFields
             label={words.since}
@@ -69,10 +72,10 @@ export function KeysViewMenu({ moments, onMoments, isolation, onIsolation, child
             none="none"
             titles={words.sinces}
             moment={moments.since}
-            onChange={since => withMoment('since', since)}
+            onChange={since => setMoment('since', since)}
           />
           <div className={toolbar.labelled}>
-            <Select label={messages.view.isolation} value={isolation} options={isolations} onChange={onIsolation} />
+            <Select label={messagesTexts.view.isolation} value={isolation} options={isolationOptions} onChange={onIsolation} />
           </div>
           <div className={toolbar.between}>{children}</div>
         </Popover.Content>
@@ -99,14 +102,15 @@ export function KeysExport({ request, total }: { readonly request: ExportRequest
   )
 }
 
-type Kind<None extends string> = None | 'time' | 'offset'
+type MomentKind<None extends string> = None | 'time' | 'offset'
 
 interface MomentFieldsProps<None extends string> {
   readonly label: string
   readonly timeLabel: string
-  /** The option for no moment. */
+  /** The value of the option that selects no moment: `now` for `at`, and `none` for `since`. */
   readonly none: None
-  readonly titles: Readonly<Record<Kind<None>, string>>
+  /** The label of each option. */
+  readonly titles: Readonly<Record<MomentKind<None>, string>>
   readonly moment: Moment | undefined
   readonly onChange: (moment: Moment | undefined) => void
 }
@@ -116,8 +120,8 @@ const defaultAgoMs = 900_000
 /** Selects a point in the topic's history: a time, an offset, or the `none` option, which needs no input. */
 function MomentFields<None extends string>(props: MomentFieldsProps<None>) {
   const { label, timeLabel, none, titles, moment, onChange } = props
-  const options = Object.entries(titles).map(([value, title]) => ({ value, label: title }) as SelectOption<Kind<None>>)
-  const choose = (next: Kind<None>) => {
+  const options = Object.entries(titles).map(([value, title]) => ({ value, label: title }) as SelectOption<MomentKind<None>>)
+  const choose = (next: MomentKind<None>) => {
     if (next === 'time') onChange({ kind: 'time', timestampMs: Date.now() - defaultAgoMs })
     else onChange(next === 'offset' ? { kind: 'offset', offset: 0 } : undefined)
   }
@@ -140,7 +144,7 @@ function MomentFields<None extends string>(props: MomentFieldsProps<None>) {
 
 const isOffset = (moment: Moment | undefined): moment is OffsetChoice => moment?.kind === 'offset' || moment?.kind === 'offsets'
 
-function classifyMoment<None extends string>(moment: Moment | undefined, none: None): Kind<None> {
+function classifyMoment<None extends string>(moment: Moment | undefined, none: None): MomentKind<None> {
   if (moment === undefined || moment.kind === 'now') return none
   return moment.kind === 'time' ? 'time' : 'offset'
 }

@@ -30,8 +30,9 @@ const words = texts.row
 export interface RowMenuOptions {
   readonly context: ReadContext
   readonly row: RecordRow
-  /** The cell under the pointer. */
+  /** The cell under the pointer: its `column`, and the position (`at`) of the pointer in the value's text. */
   readonly part: RowPart | null
+  /** The paths of the fields that have a column of their own. */
   readonly fields: readonly string[]
   readonly readOnlyReason: string | undefined
   readonly setFields: (fields: readonly string[]) => void
@@ -41,19 +42,21 @@ export interface RowMenuOptions {
   readonly onCopyTo?: () => void
 }
 
-/** The context menu of a row. */
+/** Builds the context menu of a record in the Messages view. */
 export function rowMenu(options: RowMenuOptions): readonly MenuEntry[] {
   const { context, row } = options
   const { connection, topic } = context
   const record = { connection, topic, partition: row.partition, offset: row.offset }
   if (row.damage !== undefined) return damagedEntries(row, row.damage)
+  // The user can mark two records to compare them.
   const isMarked = useComparePair.getState().records.some(marked => isSameRecord(marked, record))
   return [
-    ...fieldEntries(options),
+    ...clickedFieldEntries(options),
     ...copyEntries(context, row),
     { kind: 'separator' },
     { label: words.resend, disabledReason: options.readOnlyReason, run: () => void resend(context, row) },
     ...(options.onCopyTo === undefined ? [] : [{ label: words.copyTo, run: options.onCopyTo }]),
+    // These entries make a group skip or replay the record. They are not offered for a transaction marker (`control`).
     ...(row.control === null ? recordResetEntries(record, options.readOnlyReason) : []),
     keyEntry(options, record),
     { label: commonTexts.recordHistory, run: () => openRecordHistory(connection, record) },
@@ -74,18 +77,18 @@ export function rowMenu(options: RowMenuOptions): readonly MenuEntry[] {
       hint: words.compareKey,
       run: () => markForCompare(record),
     },
-    ...otherFieldEntries(options),
+    ...addColumnEntries(options),
   ]
 }
 
 /** The submenu for the record's key: search, history and the Keys view. */
 function keyEntry({ context, row, onScan }: RowMenuOptions, record: RecordId): MenuEntry {
   const { connection, topic } = context
-  const noKey = row.key === null ? words.noKey : undefined
+  const noKeyReason = row.key === null ? words.noKey : undefined
   const entries: MenuEntry[] = [
     {
       label: words.sameKey,
-      disabledReason: noKey,
+      disabledReason: noKeyReason,
       run: () =>
         void showErrors(words.sameKeyFailed, async () => {
           requestScan(connection, topic, await sameKeyQuery(row, rowReader(context, [])))
@@ -94,28 +97,30 @@ function keyEntry({ context, row, onScan }: RowMenuOptions, record: RecordId): M
     },
     {
       label: words.keyHistory,
-      disabledReason: noKey,
+      disabledReason: noKeyReason,
       run: () => showKeyHistory(record),
     },
     {
       label: words.keysThen,
       disabledReason: row.timestampMs < 0 ? words.noTime : undefined,
-      // The state at a time includes only earlier records, so choose a time just after this one.
-      run: () => openPage({ kind: 'topic', connection, topic, view: 'keys', moments: { at: stateAfter(row.timestampMs) } }),
+      // The Keys view at a time includes only earlier records, so choose a time just after this one.
+      run: () => openPage({ kind: 'topic', connection, topic, view: 'keys', moments: { at: justAfter(row.timestampMs) } }),
     },
   ]
   return { kind: 'group', label: words.keys, entries }
 }
 
-const stateAfter = (timestampMs: number) => ({ kind: 'time', timestampMs: timestampMs + 1 }) as const
+const justAfter = (timestampMs: number) => ({ kind: 'time', timestampMs: timestampMs + 1 }) as const
 
+/** The submenu that searches all topics for related records. */
 function traceEntry(connection: string, row: RecordRow): MenuEntry {
-  const starts = listRelatedSearches(row)
-  if (starts.length === 0) return { label: words.trace, disabledReason: words.noTrace, run: () => undefined }
-  const entries = starts.map(({ label, search }) => ({ label, run: () => openPage({ kind: 'trace', connection, search }) }))
+  const searches = listRelatedSearches(row)
+  if (searches.length === 0) return { label: words.trace, disabledReason: words.noTrace, run: () => undefined }
+  const entries = searches.map(({ label, search }) => ({ label, run: () => openPage({ kind: 'trace', connection, search }) }))
   return { kind: 'group', label: words.trace, entries }
 }
 
+/** A damaged row stands for bytes of the log that cannot be read, so its menu only offers to copy a report. */
 function damagedEntries(row: RecordRow, damage: DamagedRecords): readonly MenuEntry[] {
   const text = [words.damage(damagedOffsets(row.offset, damage), row.partition, damage.reason), damagedPosition(damage)]
   const run = () => void copyText(text.filter(Boolean).join('; '), words.copied(words.damageReport))
@@ -124,10 +129,10 @@ function damagedEntries(row: RecordRow, damage: DamagedRecords): readonly MenuEn
 
 function copyEntries(context: ReadContext, row: RecordRow): MenuEntry[] {
   const bootstrap = findBootstrapServers(context.connection)
-  const entry = (label: string, textOf: (record: RecordWithBytes) => string, disabledReason?: string): MenuEntry => ({
+  const entry = (label: string, toText: (record: RecordWithBytes) => string, disabledReason?: string): MenuEntry => ({
     label: words.copy(label),
     disabledReason,
-    run: () => void copy(context, row, label, textOf),
+    run: () => void copy(context, row, label, toText),
   })
   return [
     entry(words.asJson, recordEnvelope),
@@ -153,21 +158,30 @@ const findBootstrapServers = (connection: string): string =>
     .connections.find(one => one.id === connection)
     ?.bootstrap.join(',') ?? 'localhost:9092'
 
-function fieldEntries({ row, part, fields, setFields }: RowMenuOptions): MenuEntry[] {
-  const shown = part?.column.startsWith('field ') === true ? part.column.slice('field '.length) : null
-  if (shown !== null)
+/** Offers to remove the clicked field column, whose id is `field PATH`, or to add a column for the clicked field of the value. */
+function clickedFieldEntries({ row, part, fields, setFields }: RowMenuOptions): MenuEntry[] {
+  const columnPath = part?.column.startsWith('field ') === true ? part.column.slice('field '.length) : null
+  if (columnPath !== null)
     return [
-      { label: words.removeField(formatColumnTitle(shown)), run: () => setFields(fields.filter(path => path !== shown)) },
+      {
+        label: words.removeField(formatColumnTitle(columnPath)),
+        run: () => setFields(fields.filter(path => path !== columnPath)),
+      },
       { kind: 'separator' },
     ]
-  const under = part?.column === 'value' && part.at !== null && row.value !== null ? pathAt(row.value.text, part.at) : undefined
-  const canAdd = fields.length < columnsMax && under !== undefined && !fields.includes(under)
+  // The path of the JSON field under the pointer, if that is in the value.
+  const clickedPath =
+    part?.column === 'value' && part.at !== null && row.value !== null ? pathAt(row.value.text, part.at) : undefined
+  const canAdd = fields.length < columnsMax && clickedPath !== undefined && !fields.includes(clickedPath)
   return canAdd
-    ? [{ label: words.addField(formatColumnTitle(under)), run: () => setFields([...fields, under]) }, { kind: 'separator' }]
+    ? [
+        { label: words.addField(formatColumnTitle(clickedPath)), run: () => setFields([...fields, clickedPath]) },
+        { kind: 'separator' },
+      ]
     : []
 }
 
-function otherFieldEntries({ row, fields, setFields }: RowMenuOptions): MenuEntry[] {
+function addColumnEntries({ row, fields, setFields }: RowMenuOptions): MenuEntry[] {
   const paths = columnPaths(row).filter(path => !fields.includes(path))
   if (paths.length === 0) return []
   const disabledReason = fields.length < columnsMax ? undefined : words.tooManyColumns(columnsMax)
@@ -179,11 +193,12 @@ async function copy(
   context: ReadContext,
   row: RecordRow,
   what: string,
-  textOf: (record: RecordWithBytes) => string,
+  toText: (record: RecordWithBytes) => string,
 ): Promise<void> {
-  await showErrors(words.copyFailed, async () => await copyText(textOf(await exactRecord(context, row)), words.copied(what)))
+  await showErrors(words.copyFailed, async () => await copyText(toText(await loadWholeRecord(context, row)), words.copied(what)))
 }
 
+/** Opens the Produce page with a copy of the record. */
 async function resend(context: ReadContext, row: RecordRow): Promise<void> {
   await showErrors(words.resendFailed, async () => {
     const { connection, topic, keyDecoder, valueDecoder } = context
@@ -203,7 +218,7 @@ async function showErrors(title: string, work: () => Promise<void>): Promise<voi
 }
 
 /** Loads all bytes of a record, even if the row shows only a part. Throws if the record is too large for the clipboard. */
-async function exactRecord({ connection, topic }: ReadContext, { partition, offset }: RecordRow): Promise<RecordWithBytes> {
+async function loadWholeRecord({ connection, topic }: ReadContext, { partition, offset }: RecordRow): Promise<RecordWithBytes> {
   const record = { connection, topic, partition, offset }
   const detail = await bridge.call('records.detail', record)
   return { ...detail, ...(await readRecordBytes(record, detail)) }

@@ -29,6 +29,7 @@ const words = texts.scanState
 /** Shows a search's progress and what remains, with buttons to continue it. */
 export function SearchProgress({ scan, onWholeTopic }: { readonly scan: ScanResult; readonly onWholeTopic: () => void }) {
   const { state, request } = scan
+  // A search, also called a scan, pauses when it has found its maximum number of matches.
   const isAtLimit = state.phase.kind === 'ended' && state.phase.reason === 'hits-reached'
   const text = progressText(state)
   return (
@@ -49,23 +50,24 @@ export function SearchProgress({ scan, onWholeTopic }: { readonly scan: ScanResu
   )
 }
 
-/** Shows what was searched and how fast, with the parts of each partition drawn to scale. Its child opens it. */
+/** Shows what was searched and how fast, with a progress bar for each partition. A click on `children` opens it. */
 const SearchDetails = ({ scan, children }: { readonly scan: ScanRun; readonly children: ReactElement }) => (
   <Popover.Root>
     <Popover.Trigger asChild>{children}</Popover.Trigger>
     <Popover.Portal>
       <Popover.Content className={styles.popover} side="top" align="start" sideOffset={4} aria-label={words.details}>
-        <Figures {...scan} />
-        <Ranges state={scan.state} />
+        <SearchStatistics {...scan} />
+        <PartitionRangeTable state={scan.state} />
       </Popover.Content>
     </Popover.Portal>
   </Popover.Root>
 )
 
-function Figures({ request, state }: ScanRun) {
+function SearchStatistics({ request, state }: ScanRun) {
   const { scanned, bytes, tookMs } = totals(state)
   const rate = computeRate(state)
   const figures = [words.scanned(scanned), rate !== null && formatRate(rate), formatBytes(bytes), formatDuration(tookMs)]
+  // The figures are shown once the scan has reported what remains, which is null until then.
   return (
     <>
       <p>{words.range(rangeText(request, useTimeZone()))}</p>
@@ -74,7 +76,7 @@ function Figures({ request, state }: ScanRun) {
   )
 }
 
-function Ranges({ state }: { readonly state: ScanState }) {
+function PartitionRangeTable({ state }: { readonly state: ScanState }) {
   const ranges = partitionRanges(state)
   if (ranges.length === 0) return null
   return (
@@ -98,6 +100,7 @@ function Ranges({ state }: { readonly state: ScanState }) {
   )
 }
 
+/** Draws a bar for the offsets of a partition, and covers the ranges that are still to be searched (`open`). */
 function RangeRow({ range }: { readonly range: ScannedRange }) {
   const size = Math.max(1, range.toOffset - range.fromOffset)
   const percent = (offsets: number) => `${(offsets / size) * 100}%`

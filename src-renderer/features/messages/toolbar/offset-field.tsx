@@ -11,11 +11,11 @@ export interface OffsetFieldProps {
   readonly onApply: (offset: OffsetChoice) => void
 }
 
-/** One offset for all partitions, or one for each. */
+/** A text field for one offset for all partitions, or one for each. Enter applies it. A note beside it shows an error or a reminder. */
 export function OffsetField({ offset, onApply }: OffsetFieldProps) {
-  const applied = offset === null ? '' : offsetText(offset)
-  const [text, setText] = useState(applied)
-  const typed = parseOffset(text)
+  const appliedText = offset === null ? '' : offsetText(offset)
+  const [text, setText] = useState(appliedText)
+  const parsed = parseOffset(text)
   return (
     <>
       <div className={styles.offsetField}>
@@ -30,16 +30,18 @@ export function OffsetField({ offset, onApply }: OffsetFieldProps) {
           onKeyDown={event => {
             if (event.key !== 'Enter') return
             event.preventDefault()
-            if ('choice' in typed) onApply(typed.choice)
+            if ('choice' in parsed) onApply(parsed.choice)
           }}
         />
       </div>
-      {'problem' in typed && text !== applied && (
-        <span className={`${styles.understood} bad`} role="alert" title={typed.problem}>
-          {typed.problem}
+      {'problem' in parsed && text !== appliedText && (
+        <span className={`${styles.understood} bad`} role="alert" title={parsed.problem}>
+          {parsed.problem}
         </span>
       )}
-      {'choice' in typed && offsetText(typed.choice) !== applied && <span className={styles.understood}>{words.pressEnter}</span>}
+      {'choice' in parsed && offsetText(parsed.choice) !== appliedText && (
+        <span className={styles.understood}>{words.pressEnter}</span>
+      )}
     </>
   )
 }

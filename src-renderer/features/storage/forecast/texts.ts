@@ -1,7 +1,21 @@
+// The texts of the forecast that shows what retention and compaction will remove from a topic, with its current or with what-if settings.
+// A "check" is the broker's periodic retention check, and a "pass" is one compaction of a log. A `Basis` comment lists the rules of
+// Kafka's behaviour that the texts below it rely on. A duration or size that is passed as a string is already formatted.
 import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import { formatList } from '../../../../src-main/shared/text/lists.ts'
 
 const percent = (share: number): string => `${formatCount(Math.round(share * 100))}%`
+
+interface GroupLoss {
+  readonly group: string
+  readonly unreadRecords: number
+}
+
+/** Describes the first three groups, and counts the others. */
+function listFirstGroups(groups: readonly GroupLoss[], describe: (loss: GroupLoss) => string): string {
+  const listed = groups.slice(0, 3).map(describe).join(', ')
+  return groups.length > 3 ? `${listed}, and ${plural(groups.length - 3, 'more group')}` : listed
+}
 
 export const texts = {
   title: 'Retention and compaction',
@@ -11,9 +25,9 @@ export const texts = {
   topic: {
     theseSettings: 'these settings',
     amount: (records: number, hasGaps: boolean) => `${hasGaps ? 'up to ' : ''}${plural(records, 'record')}`,
-    wouldGo: (tried: string, amount: string) => `With ${tried}, ${amount} would be deleted immediately.`,
+    wouldGo: (settings: string, amount: string) => `With ${settings}, ${amount} would be deleted immediately.`,
     goes: (amount: string) => `The next check will delete ${amount}.`,
-    noneWith: (tried: string) => `With ${tried}, nothing would be deleted yet.`,
+    noneWith: (settings: string) => `With ${settings}, nothing would be deleted yet.`,
     wholeSegments: 'Only whole segments are deleted.',
     nothingDue: 'Nothing is due for deletion.',
     keptFor: (limit: string) => `Records are kept for ${limit}.`,
@@ -38,8 +52,11 @@ export const texts = {
     deleted: 'the next check deletes',
     rolls: 'active segment rolls',
     label: (name: string) => `Segments by deletion time: ${name}`,
-    piece: (offset: number, count: number, bytes: number, when: string) =>
-      `${count === 1 ? `Segment ${formatCount(offset)}` : `${formatCount(count)} segments from offset ${formatCount(offset)}`}, ${formatBytes(bytes)}: ${when}`,
+    piece: (offset: number, count: number, bytes: number, when: string) => {
+      const segments =
+        count === 1 ? `Segment ${formatCount(offset)}` : `${formatCount(count)} segments from offset ${formatCount(offset)}`
+      return `${segments}, ${formatBytes(bytes)}: ${when}`
+    },
     soon: 'deleted by the next check',
     in: (duration: string, isEstimate: boolean) => `deleted in ${isEstimate ? 'about ' : ''}${duration}`,
     kept: 'kept',
@@ -70,10 +87,10 @@ export const texts = {
       empty: 'there are no records',
     },
     rollsNow: 'The active segment rolls with the next record.',
-    rolls: (bytes: number, late: string | null) =>
-      `The active segment rolls after ${formatBytes(bytes)} more${late === null ? '' : `, at the latest in ${late}`}.`,
-    rollsFull: (duration: string, bytes: number, late: string | null) =>
-      `The active segment rolls in about ${duration}, after ${formatBytes(bytes)} more${late === null ? '' : `, at the latest in ${late}`}.`,
+    rolls: (bytes: number, maxTimeLeft: string | null) =>
+      `The active segment rolls after ${formatBytes(bytes)} more${maxTimeLeft === null ? '' : `, at the latest in ${maxTimeLeft}`}.`,
+    rollsFull: (duration: string, bytes: number, maxTimeLeft: string | null) =>
+      `The active segment rolls in about ${duration}, after ${formatBytes(bytes)} more${maxTimeLeft === null ? '' : `, at the latest in ${maxTimeLeft}`}.`,
   },
 
   whatIf: {
@@ -107,14 +124,10 @@ export const texts = {
     reading: 'reading…',
     between: (least: string, most: string) => (least === most ? `about ${least}` : `${least} – ${most}`),
     atMost: (most: string) => `up to ${most}`,
-    groups: (groups: readonly { readonly group: string; readonly unreadRecords: number }[]) => {
-      const shown = groups.slice(0, 3).map(it => `${it.group} loses ${plural(it.unreadRecords, 'unconsumed record')}`)
-      return `${shown.join(', ')}${groups.length > 3 ? `, and ${plural(groups.length - 3, 'more group')}` : ''}`
-    },
-    misses: (groups: readonly { readonly group: string; readonly unreadRecords: number }[]) => {
-      const shown = groups.slice(0, 3).map(it => `${it.group} ${formatCount(it.unreadRecords)}`)
-      return `Compacted away before a group consumes them: ${shown.join(', ')}${groups.length > 3 ? `, and ${plural(groups.length - 3, 'more group')}` : ''}`
-    },
+    groups: (groups: readonly GroupLoss[]) =>
+      listFirstGroups(groups, it => `${it.group} loses ${plural(it.unreadRecords, 'unconsumed record')}`),
+    misses: (groups: readonly GroupLoss[]) =>
+      `Compacted away before a group consumes them: ${listFirstGroups(groups, it => `${it.group} ${formatCount(it.unreadRecords)}`)}`,
   },
 
   /** For logs that take a long time to read. */
@@ -130,7 +143,7 @@ export const texts = {
   // Basis: CLEAN-01, CLEAN-02
   compaction: {
     title: 'Dirty ratio',
-    ratio: (ratio: number, least: number) => `${percent(ratio)} is dirty; a pass starts above ${percent(least)}.`,
+    ratio: (ratio: number, minRatio: number) => `${percent(ratio)} is dirty; a pass starts above ${percent(minRatio)}.`,
     limit: 'a pass starts when the dirty part reaches this line',
     parts: { clean: 'compacted', dirty: 'dirty', waiting: 'not yet eligible' },
     // Basis: CLEAN-01
@@ -145,13 +158,14 @@ export const texts = {
     young: (segments: number, duration: string) =>
       `min.compaction.lag.ms protects ${plural(segments, 'segment')}, the first for another ${duration}.`,
     open: (segments: number) => `An open transaction or a lagging replica is holding back ${plural(segments, 'segment')}.`,
-    due: (every: string | null) => `The log cleaner will compact it on its next run${every === null ? '' : `, within ${every}`}.`,
-    later: (bytes: string | null, latest: string | null) => {
+    due: (cleanerInterval: string | null) =>
+      `The log cleaner will compact it on its next run${cleanerInterval === null ? '' : `, within ${cleanerInterval}`}.`,
+    later: (bytes: string | null, maxTimeLeft: string | null) => {
       if (bytes === null)
-        return latest === null
+        return maxTimeLeft === null
           ? 'At this ratio, compaction never starts automatically.'
-          : `Compaction will start within ${latest}.`
-      return `Compaction will start after ${bytes} more in sealed segments${latest === null ? '' : `, or within ${latest}`}.`
+          : `Compaction will start within ${maxTimeLeft}.`
+      return `Compaction will start after ${bytes} more in sealed segments${maxTimeLeft === null ? '' : `, or within ${maxTimeLeft}`}.`
     },
   },
 
@@ -161,8 +175,10 @@ export const texts = {
     noKey: 'no key',
     replacedBy: (offset: number) => `newer at ${formatCount(offset)}`,
     why: { replaced: 'replaced', tombstones: 'old tombstone', aborted: 'aborted', withoutKey: 'has no key' },
-    tombstones: (count: number, duration: string | null) =>
-      `${plural(count, 'tombstone')} for deleted keys ${count === 1 ? 'is' : 'are'} kept for now${duration === null ? '' : `; a pass in ${duration} can remove ${count === 1 ? 'it' : 'the first'}`}.`,
+    tombstones: (count: number, duration: string | null) => {
+      const removal = duration === null ? '' : `; a pass in ${duration} can remove ${count === 1 ? 'it' : 'the first'}`
+      return `${plural(count, 'tombstone')} for deleted keys ${count === 1 ? 'is' : 'are'} kept for now${removal}.`
+    },
     // Basis: CLEAN-03, CLEAN-04, CLEAN-05
     reasons: {
       replaced: (count: number) => `${formatCount(count)} with a newer record of the same key`,

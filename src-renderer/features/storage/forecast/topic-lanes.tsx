@@ -1,3 +1,5 @@
+// The retention forecast for a whole topic: a headline that says what would be deleted, and one lane (a row of segments) per partition.
+// The user can try what-if settings. A forecast then has two results: `now` for the current settings, and `tried` for the what-if ones.
 import { useCallback, useEffect, useState } from 'react'
 import type { ForecastSetting, SegmentForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { useCall } from '../../../bridge/use-call.ts'
@@ -22,37 +24,49 @@ const words = texts.topic
 const lanesMax = 8
 const refreshMs = 5_000
 const debounceMs = 120
-const shortestMs = 60_000
-const labelledPx = 96
+const rangeMinMs = 60_000
+const labelWidthMinPx = 96
 
 type Settings = Readonly<Record<string, string>>
 
 interface TopicLanesProps {
+  /** The replica that the page is about. */
   readonly replica: Replica
   readonly partitionCount: number
   readonly asOfMs: number
+  /** The topic's current settings. */
   readonly current: readonly ForecastSetting[]
   /** The what-if settings. */
   readonly set: Settings
-  /** Everything is reloaded when this changes. */
+  /** The result of the last manual roll, retention or compaction, or null. Everything is reloaded when it changes. */
   readonly changed: unknown
+  /** Called with a new `retention.ms` when the user drags the limit. */
   readonly onLimit: (text: string) => void
 }
 
 /** Shows each partition's segments by record time. Dragging the retention limit shows which would be deleted. */
 export function TopicLanes({ replica, partitionCount, asOfMs, current, set, changed, onLimit }: TopicLanesProps) {
   const { connection, topic } = replica
-  const debouncedSet = useLast(useDebounced(set, debounceMs) ?? undefined) ?? set
-  const [oldest, setOldest] = useState<ReadonlyMap<number, number>>(new Map())
-  const onOldest = useCallback((partition: number, atMs: number) => setOldest(known => new Map(known).set(partition, atMs)), [])
-  const range = { fromMs: Math.min(asOfMs - shortestMs, ...oldest.values()), toMs: asOfMs }
-  const first = replica.partition - (replica.partition % lanesMax)
-  const partitions = Array.from({ length: Math.min(lanesMax, partitionCount - first) }, (_, at) => first + at)
-  const settings = withTried(current, set)
-  const limit = settings['retention.ms'] ?? '-1'
+  // While the user is still changing the settings, the previous ones stay in use.
+  const debouncedWhatIf = useLast(useDebounced(set, debounceMs) ?? undefined) ?? set
+  // Each lane reports the time of its oldest record, so that the shared axis can cover all of them.
+  const [oldestMsByPartition, setOldestMsByPartition] = useState<ReadonlyMap<number, number>>(new Map())
+  const onOldest = useCallback(
+    (partition: number, atMs: number) => setOldestMsByPartition(previous => new Map(previous).set(partition, atMs)),
+    [],
+  )
+  const range = { fromMs: Math.min(asOfMs - rangeMinMs, ...oldestMsByPartition.values()), toMs: asOfMs }
+  // The partitions are shown in pages of `lanesMax`. This is the page that contains the replica's partition.
+  const firstPartition = replica.partition - (replica.partition % lanesMax)
+  const partitions = Array.from(
+    { length: Math.min(lanesMax, partitionCount - firstPartition) },
+    (_, index) => firstPartition + index,
+  )
+  const settings = mergeSettings(current, set)
+  const retentionMs = settings['retention.ms'] ?? '-1'
   return (
     <>
-      <RetentionHead connection={connection} topic={topic} current={current} changed={changed} set={debouncedSet} />
+      <RetentionHead connection={connection} topic={topic} current={current} changed={changed} set={debouncedWhatIf} />
       <div className={styles.topicLanes}>
         {partitions.map(partition => (
           <Lane
@@ -64,14 +78,14 @@ export function TopicLanes({ replica, partitionCount, asOfMs, current, set, chan
             changed={changed}
             onOldest={onOldest}
             broker={partition === replica.partition ? replica.broker : null}
-            set={debouncedSet}
+            set={debouncedWhatIf}
           />
         ))}
         {settings['cleanup.policy']?.includes('delete') === true && (
           <AxisHandle
             label={words.limit}
-            text={readableValue('retention.ms', limit)}
-            share={limit === '-1' ? 0 : 1 - Number(limit) / spanOf(range)}
+            text={readableValue('retention.ms', retentionMs)}
+            share={retentionMs === '-1' ? 0 : 1 - Number(retentionMs) / spanOf(range)}
             onMove={share => onLimit(roundLimit((1 - share) * spanOf(range), spanOf(range)))}
           />
         )}
@@ -79,14 +93,14 @@ export function TopicLanes({ replica, partitionCount, asOfMs, current, set, chan
       <div className={styles.topicAxis}>
         <TimeAxis range={range} />
         {partitions.length < partitionCount && (
-          <p className="muted">{words.shown(first, first + partitions.length - 1, partitionCount)}</p>
+          <p className="muted">{words.shown(firstPartition, firstPartition + partitions.length - 1, partitionCount)}</p>
         )}
       </div>
     </>
   )
 }
 
-const withTried = (current: readonly ForecastSetting[], set: Settings): Settings => ({
+const mergeSettings = (current: readonly ForecastSetting[], set: Settings): Settings => ({
   ...Object.fromEntries(current.map(({ name, value }) => [name, value])),
   ...set,
 })
@@ -99,18 +113,21 @@ function RetentionHead({
   changed,
 }: Pick<Replica, 'connection' | 'topic'> & Pick<TopicLanesProps, 'current' | 'set' | 'changed'>) {
   const { data, failure, reload } = useCall('storage.topicForecast', { connection, topic, set }, { refreshMs })
-  useEffect(() => void (changed === null ? undefined : reload()), [changed, reload])
+  useEffect(() => {
+    if (changed !== null) void reload()
+  }, [changed, reload])
   const hasGaps = useTopicSummary(connection, topic)?.hasGaps === true
   // While the next forecast loads, keep the previous one together with the settings that it was computed for.
-  const [known, setKnown] = useState({ data, set })
-  if (data !== undefined && data !== known.data) setKnown({ data, set })
-  if (known.data === undefined || failure !== undefined)
+  const [lastForecast, setLastForecast] = useState({ data, set })
+  if (data !== undefined && data !== lastForecast.data) setLastForecast({ data, set })
+  if (lastForecast.data === undefined || failure !== undefined)
     return <PageHead tone="muted" main={texts.title} rest="" note={failure?.message} />
-  const facts = { settings: withTried(current, known.set), triedNames: Object.keys(known.set), hasGaps }
-  return <PageHead {...describeRetention({ ...facts, deletion: known.data.tried ?? known.data.now })} />
+  const context = { settings: mergeSettings(current, lastForecast.set), triedNames: Object.keys(lastForecast.set), hasGaps }
+  return <PageHead {...describeRetention({ ...context, deletion: lastForecast.data.tried ?? lastForecast.data.now })} />
 }
 
 interface LaneProps extends Omit<Replica, 'broker'>, Pick<TopicLanesProps, 'set' | 'changed'> {
+  /** The broker whose replica is read. Null leaves the choice to the backend. */
   readonly broker: number | null
   readonly range: TimeRange
   readonly onOldest: (partition: number, atMs: number) => void
@@ -118,28 +135,32 @@ interface LaneProps extends Omit<Replica, 'broker'>, Pick<TopicLanesProps, 'set'
 
 function Lane({ range, changed, onOldest, ...request }: LaneProps) {
   const { partition } = request
-  const [box, widthPx] = useWidth()
+  const [laneRef, widthPx] = useWidth()
   const { data, reload } = useCall('storage.forecast', request, { refreshMs })
-  useEffect(() => void (changed === null ? undefined : reload()), [changed, reload])
+  useEffect(() => {
+    if (changed !== null) void reload()
+  }, [changed, reload])
   const response = useLast(data)
   const forecast = response?.tried ?? response?.now ?? null
   const oldestMs = forecast?.oldestMs ?? Number.POSITIVE_INFINITY
   useEffect(() => onOldest(partition, oldestMs), [partition, oldestMs, onOldest])
+  // A piece is one box in the lane. It covers the segments from `first` to `last`, because narrow ones are merged.
   const pieces = forecast === null ? [] : layoutStripPieces(layoutSegmentTimes(forecast, range.toMs), axisRangeOf(range), widthPx)
   return (
     <div
-      ref={box}
+      ref={laneRef}
       className={styles.topicLane}
       role="img"
       aria-label={words.lane(partition, forecast?.segments.length ?? 0, forecast?.deletion.segments ?? 0)}
     >
       <PartitionBadge partition={partition} />
+      {/* Says why there is no forecast, if there is none. */}
       {response?.reason}
       {pieces.map(({ first, last, x, width, tone }) => {
-        const text = words.offsets(offsetsIn(forecast?.segments.slice(first, last + 1) ?? []))
+        const text = words.offsets(countOffsets(forecast?.segments.slice(first, last + 1) ?? []))
         return (
           <div key={first} className={styles.lanePiece} data-kind={tone} style={{ left: x, width }} title={text}>
-            {width >= labelledPx &&
+            {width >= labelWidthMinPx &&
               (tone === 'deleted' ? <strong>{text}</strong> : <span>{tone === 'active' ? words.active : text}</span>)}
           </div>
         )
@@ -148,5 +169,5 @@ function Lane({ range, changed, onOldest, ...request }: LaneProps) {
   )
 }
 
-const offsetsIn = (segments: readonly SegmentForecast[]): number =>
+const countOffsets = (segments: readonly SegmentForecast[]): number =>
   (segments.at(-1)?.endOffset ?? 0) - (segments[0]?.baseOffset ?? 0)

@@ -1,3 +1,6 @@
+// The rebalance of a classic consumer group: the join phase (PreparingRebalance), and then the sync phase (CompletingRebalance).
+// A `ClassicDraft` collects the outcome of one request or timer: changes to the group, responses, and the `join` and `sync` timers.
+// A member has a `joinTicket` while its JoinGroup request is waiting for a response, and a `syncTicket` while its SyncGroup is.
 import { assert } from '../../../../kafka/base/assert.ts'
 import type { GroupSettings } from '../settings.ts'
 import { hasAllMembersJoined, rebalanceTimeoutMs, selectProtocol } from './classic-group.ts'
@@ -16,7 +19,7 @@ export function rebalanceOrCompleteJoin(draft: ClassicDraft, settings: GroupSett
 export function prepareRebalance(draft: ClassicDraft, settings: GroupSettings): void {
   const { state } = draft.group
   if (state === 'CompletingRebalance') {
-    refuseSyncs(draft)
+    rejectWaitingSyncs(draft)
     draft.update({ pendingSync: new Set() })
   }
   if (state !== 'Empty') draft.cancel('sync')
@@ -25,7 +28,7 @@ export function prepareRebalance(draft: ClassicDraft, settings: GroupSettings): 
   draft.update({ isInitialRebalance, memberJoinedWhileDelayed: false, pendingSync: new Set() })
   if (isInitialRebalance) {
     const delayMs = settings.initialRebalanceDelayMs
-    scheduleDelay(draft, delayMs, Math.max(rebalanceTimeoutMs(draft.group) - delayMs, 0))
+    scheduleInitialDelay(draft, delayMs, Math.max(rebalanceTimeoutMs(draft.group) - delayMs, 0))
   } else if (hasAllMembersJoined(draft.group)) {
     completeJoin(draft)
   } else {
@@ -33,13 +36,13 @@ export function prepareRebalance(draft: ClassicDraft, settings: GroupSettings): 
   }
 }
 
-/** GRP-03. The initial delay is not shortened (GRP-01). */
+/** Ends the join phase once all members have joined (GRP-03). A new group still waits for its whole initial delay (GRP-01). */
 export function completeJoinIfAllJoined(draft: ClassicDraft): void {
   const { state, isInitialRebalance } = draft.group
   if (state === 'PreparingRebalance' && !isInitialRebalance && hasAllMembersJoined(draft.group)) completeJoin(draft)
 }
 
-/** GRP-01: each join extends the delay, up to the rebalance timeout. */
+/** Called when `group.initial.rebalance.delay.ms` has passed. A join during it extends the delay, up to the rebalance timeout (GRP-01). */
 export function initialDelayOver(
   draft: ClassicDraft,
   delay: { readonly delayMs: number; readonly remainingMs: number },
@@ -53,7 +56,7 @@ export function initialDelayOver(
   }
   draft.update({ memberJoinedWhileDelayed: false })
   const delayMs = Math.min(settings.initialRebalanceDelayMs, delay.remainingMs)
-  scheduleDelay(draft, delayMs, Math.max(delay.remainingMs - delayMs, 0))
+  scheduleInitialDelay(draft, delayMs, Math.max(delay.remainingMs - delayMs, 0))
 }
 
 export function joinTimedOut(draft: ClassicDraft): void {
@@ -64,6 +67,7 @@ export function joinTimedOut(draft: ClassicDraft): void {
 function completeJoin(draft: ClassicDraft): void {
   assert(draft.group.state === 'PreparingRebalance', 'the join phase ends where it began')
   draft.cancel('join')
+  // Members that have not joined are removed, unless they are static.
   for (const member of [...draft.group.members.values()]) {
     if (member.joinTicket === undefined && member.groupInstanceId === null) draft.removeMember(member.memberId)
   }
@@ -71,13 +75,14 @@ function completeJoin(draft: ClassicDraft): void {
   if (members.size === 0) {
     draft.moveTo('Empty')
     draft.update({ generationId: generationId + 1, protocolName: null, isInitialRebalance: false, subscribedTopics: new Set() })
+    // An empty group is written to the log.
     draft.store()
     return
   }
-  const isLeaderThere = leaderId !== null && members.get(leaderId)?.joinTicket !== undefined
-  const newLeader = isLeaderThere ? leaderId : [...members.values()].find(member => member.joinTicket !== undefined)?.memberId
+  const hasLeaderJoined = leaderId !== null && members.get(leaderId)?.joinTicket !== undefined
+  const newLeader = hasLeaderJoined ? leaderId : [...members.values()].find(member => member.joinTicket !== undefined)?.memberId
   if (newLeader === undefined) {
-    // Only static members are missing: wait for them until their sessions end.
+    // Only static members are left, and none has joined. Wait for them until their sessions end.
     draft.update({ isInitialRebalance: false })
     scheduleJoinTimeout(draft)
     return
@@ -93,6 +98,7 @@ function beginGeneration(draft: ClassicDraft): void {
     generationId: draft.group.generationId + 1,
     protocolName,
     isInitialRebalance: false,
+    // These members have yet to send their SyncGroup.
     pendingSync: new Set(draft.group.members.keys()),
   })
   draft.update({ subscribedTopics: subscribedTopicsOf(draft.group) })
@@ -101,8 +107,8 @@ function beginGeneration(draft: ClassicDraft): void {
     if (member.joinTicket !== undefined) draft.reply(member.joinTicket, joinedReply(group, member.memberId))
     draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
   }
-  // Cooperative members keep their partitions until the leader decides otherwise, so these are not free if the group is upgraded
-  // now (CG-11).
+  // The members' old assignments are kept on purpose. Cooperative members still own those partitions, which matters if the group is
+  // upgraded to the consumer protocol before the next SyncGroup (CG-11).
   draft.mapMembers(member => ({ ...withoutTickets(member, 'join'), isNew: false }))
   const { groupId, generationId } = group
   draft.timer('sync', rebalanceTimeoutMs(group), { kind: 'sync-timeout', groupId, generationId })
@@ -117,7 +123,7 @@ export function syncTimedOut(draft: ClassicDraft, generationId: number, settings
   prepareRebalance(draft, settings)
 }
 
-function refuseSyncs(draft: ClassicDraft): void {
+function rejectWaitingSyncs(draft: ClassicDraft): void {
   for (const member of draft.group.members.values()) {
     if (member.syncTicket === undefined) continue
     draft.reply(member.syncTicket, syncRefusal('REBALANCE_IN_PROGRESS'))
@@ -126,7 +132,7 @@ function refuseSyncs(draft: ClassicDraft): void {
   draft.mapMembers(member => withoutTickets(member, 'sync'))
 }
 
-function scheduleDelay(draft: ClassicDraft, delayMs: number, remainingMs: number): void {
+function scheduleInitialDelay(draft: ClassicDraft, delayMs: number, remainingMs: number): void {
   draft.timer('join', delayMs, { kind: 'initial-delay', groupId: draft.group.groupId, delayMs, remainingMs })
 }
 

@@ -7,11 +7,11 @@ export interface OffsetsToFetch {
   readonly groupId: string
   readonly memberId: string | null
   readonly memberEpoch: number
-  /** Null: all that there are. */
+  /** Null requests all partitions for which the group has an offset. */
   readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null
-  /** OFF-04 */
+  /** If true, a partition with an offset in an open transaction gets UNSTABLE_OFFSET_COMMIT (OFF-04). */
   readonly requireStable: boolean
-  /** The topic's present id: offsets of an earlier topic with the same name do not count (OFF-06). Undefined accepts any. */
+  /** Returns a topic's current id, so that offsets of a deleted topic with the same name are ignored (OFF-06). Without an id, all count. */
   readonly topicIdOf?: (topic: string) => string | undefined
 }
 
@@ -28,22 +28,22 @@ export interface FetchedOffsets {
   readonly topics: readonly { readonly topic: string; readonly partitions: readonly FetchedOffset[] }[]
 }
 
-/** OffsetFetch of one group: OFF-03, OFF-04. */
-export function fetchOffsetsIn(state: GroupsState, wanted: OffsetsToFetch): FetchedOffsets {
-  const refusal = memberRefusal(state.groups.get(wanted.groupId), wanted)
-  if (refusal !== undefined) return { error: refusal, topics: [] }
-  const topics = wanted.topics ?? everything(state, wanted)
+/** Handles OffsetFetch for one group. A partition without a committed offset gets -1 and no error (OFF-03). */
+export function fetchOffsetsIn(state: GroupsState, request: OffsetsToFetch): FetchedOffsets {
+  const memberError = validateMember(state.groups.get(request.groupId), request)
+  if (memberError !== undefined) return { error: memberError, topics: [] }
+  const topics = request.topics ?? listCommittedPartitions(state, request)
   return {
     error: 'NONE',
     topics: topics.map(({ topic, partitions }) => ({
       topic,
-      partitions: partitions.map(partition => fetched(state, wanted, topic, partition)),
+      partitions: partitions.map(partition => fetchOffset(state, request, topic, partition)),
     })),
   }
 }
 
-/** OFF-08: a request that names a member must come from a present member in its epoch. */
-function memberRefusal(group: Group | undefined, { memberEpoch, memberId }: OffsetsToFetch): KafkaErrorName | undefined {
+/** OFF-08: a request that names a member must come from a current member and have its epoch. Classic groups are not checked. */
+function validateMember(group: Group | undefined, { memberEpoch, memberId }: OffsetsToFetch): KafkaErrorName | undefined {
   if (group?.type !== 'consumer' && group?.type !== 'streams') return undefined
   if (memberEpoch < 0 && (memberId === null || memberId === '')) return undefined
   const member = group.members.get(memberId ?? '')
@@ -51,26 +51,26 @@ function memberRefusal(group: Group | undefined, { memberEpoch, memberId }: Offs
   return member.epoch === memberEpoch ? undefined : 'STALE_MEMBER_EPOCH'
 }
 
-function everything(state: GroupsState, wanted: OffsetsToFetch): NonNullable<OffsetsToFetch['topics']> {
-  const { groupId } = wanted
+function listCommittedPartitions(state: GroupsState, request: OffsetsToFetch): NonNullable<OffsetsToFetch['topics']> {
+  const { groupId } = request
   return [...state.offsets.topicsOf(groupId)].flatMap(topic => {
     const partitions = [...state.offsets.partitionsOf(groupId, topic)].flatMap(([partition, stored]) =>
-      isOfNamesake(wanted, topic, stored) ? [] : [partition],
+      belongsToDeletedTopic(request, topic, stored) ? [] : [partition],
     )
     return partitions.length === 0 ? [] : [{ topic, partitions }]
   })
 }
 
-function isOfNamesake({ topicIdOf }: OffsetsToFetch, topic: string, { topicId }: StoredOffset): boolean {
-  const present = topicIdOf?.(topic)
-  return present !== undefined && topicId !== zeroUuid && topicId !== present
+function belongsToDeletedTopic({ topicIdOf }: OffsetsToFetch, topic: string, { topicId }: StoredOffset): boolean {
+  const currentTopicId = topicIdOf?.(topic)
+  return currentTopicId !== undefined && topicId !== zeroUuid && topicId !== currentTopicId
 }
 
-function fetched(state: GroupsState, wanted: OffsetsToFetch, topic: string, partition: number): FetchedOffset {
-  const { groupId, requireStable } = wanted
+function fetchOffset(state: GroupsState, request: OffsetsToFetch, topic: string, partition: number): FetchedOffset {
+  const { groupId, requireStable } = request
   if (requireStable && state.offsets.isPending(groupId, topic, partition)) return noOffset(partition, 'UNSTABLE_OFFSET_COMMIT')
   const stored = state.offsets.get(groupId, topic, partition)
-  if (stored === undefined || isOfNamesake(wanted, topic, stored)) return noOffset(partition, 'NONE')
+  if (stored === undefined || belongsToDeletedTopic(request, topic, stored)) return noOffset(partition, 'NONE')
   return { partition, offset: stored.offset, leaderEpoch: stored.leaderEpoch, metadata: stored.metadata, error: 'NONE' }
 }
 

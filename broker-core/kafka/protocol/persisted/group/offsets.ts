@@ -3,11 +3,11 @@ import { int32, int64, string, uuid } from '../../schema/primitives.ts'
 import { field, struct } from '../../schema/struct.ts'
 
 /**
- * A committed offset.
- * - v1: expireTimestamp
- * - v2: no longer expireTimestamp
- * - v3: leaderEpoch
- * - v4: topicId; compact lengths and tagged fields (KIP-915)
+ * A committed offset, as it is stored in `__consumer_offsets`. `key` is the record type, with which the record's key starts.
+ * - v1 adds expireTimestamp, and v2 removes it again.
+ * - v3 adds leaderEpoch.
+ * - v4 adds topicId, and uses compact lengths and tagged fields (KIP-915).
+ * An `ignorable` field is silently left out when a version without it is written.
  */
 export const offsetCommitRecord = coordinatorRecord({
   type: 'OffsetCommit',
