@@ -75,7 +75,7 @@ export interface RebalanceEffects {
   readonly moved: number
   /** The number of partitions that returned to the same member after being unassigned. */
   readonly interrupted: number
-  /** How many of the `interrupted` partitions were unassigned for long enough to notice. */
+  /** How many of the `moved` partitions were unassigned for long enough to notice. */
   readonly unread: number
   /** The longest time that a moved partition was unassigned. */
   readonly gapMs: number
