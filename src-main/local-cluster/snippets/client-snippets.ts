@@ -200,7 +200,7 @@ const toSingleQuoted = (text: string): string => `'${JSON.stringify(text).slice(
 function kafkajsSslLine(security: ConnectionSecurity | null, caFile: string = securityFiles.ca): string | undefined {
   if (!usesTls(security)) return undefined
   const parts = [
-    ...(security.caPem === null ? [] : [`ca: [readFileSync(${quoted(caFile)})]`]),
+    ...(security.caPem === null ? [] : [`ca: [readFileSync(${toSingleQuoted(caFile)})]`]),
     ...(security.certificatePem === null
       ? []
       : [`cert: readFileSync('${securityFiles.certificate}')`, `key: readFileSync('${securityFiles.key}')`]),
