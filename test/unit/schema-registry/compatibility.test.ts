@@ -33,6 +33,18 @@ describe('which schema reads what another one wrote', () => {
     },
   )
 
+  it.each([
+    ['the same', 10, []],
+    ['a narrower', 5, ['NOT_TYPE_EXTENDED', 'MAX_LENGTH_DECREASED']],
+  ])('compares a JSON schema that refers to itself through `not` with %s one', (_name, maxLength, rules) => {
+    const schema = (nameLength: number) => {
+      const properties = { other: { not: { $ref: '#' } }, name: { type: 'string', maxLength: nameLength } }
+      return readSchema('JSON', JSON.stringify({ type: 'object', properties }), [])
+    }
+    const problems = findReadProblems(schema(maxLength), schema(10))
+    expect(problems.map(problem => problem.rule)).toEqual(rules)
+  })
+
   it('names the broken rule and where it is broken', () => {
     const record = (...fields: object[]) => readSchema('AVRO', JSON.stringify({ type: 'record', name: 'Order', fields }), [])
     const id = { name: 'id', type: 'long' }

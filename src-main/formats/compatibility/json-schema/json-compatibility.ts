@@ -27,6 +27,7 @@ class Comparison {
   /** The problems of each pair of nodes, by reader and then by writer. */
   readonly #known = new Map<JsonNode, Map<JsonNode, readonly Problem[]>>()
   readonly #isLenient: boolean
+  #reversed: Comparison | undefined
   #steps = 0
 
   constructor(reader: JsonSchema, writer: JsonSchema, isLenient: boolean) {
@@ -97,9 +98,17 @@ class Comparison {
     const excludedBefore = before['not'] as JsonNode | undefined
     if (excluded === undefined) return []
     // Compares in the other direction: everything that is excluded now must have been excluded before.
-    const reversed = new Comparison(this.#writerShapes.schema, this.#readerShapes.schema, this.#isLenient)
-    if (excludedBefore !== undefined && reversed.findProblems(excludedBefore, excluded, path).length === 0) return []
+    if (excludedBefore !== undefined && this.#getReversed().#accepts(excludedBefore, excluded, path)) return []
     return [{ rule: 'NOT_TYPE_EXTENDED', path: `${path}/not`, text: 'more is excluded than before' }]
+  }
+
+  /** Returns the comparison with reader and writer swapped. The two refer to each other, so that a recursion through `not` ends too. */
+  #getReversed(): Comparison {
+    if (this.#reversed === undefined) {
+      this.#reversed = new Comparison(this.#writerShapes.schema, this.#readerShapes.schema, this.#isLenient)
+      this.#reversed.#reversed = this
+    }
+    return this.#reversed
   }
 
   #compareChildren(type: string, now: JsonMembers, before: JsonMembers, path: string): readonly Problem[] {
