@@ -1,11 +1,17 @@
 // Works out when a record was deleted, and whether retention or a DeleteRecords request did it. The evidence is the DeleteRecords requests
 // that the brokers have observed, the timeline's retention events, and the log start offsets in Fetch responses.
+import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
 import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { attributeToClient, createEvent, type RecordEvidence } from './record-evidence.ts'
+
+/** The result is unknown while the response is pending, or if its error code leaves open what was deleted. */
+type DeleteRequest =
+  | { readonly result: 'deleted'; readonly client: Author; readonly time: Period }
+  | { readonly result: 'unknown'; readonly time: Period }
 
 /**
  * Returns the "deleted" event for a record's history. `appendTime` is the period within which the record was appended. All requests since
@@ -17,18 +23,21 @@ export function explainDeletion(evidence: RecordEvidence, offset: number, append
   const retentionEvents = listRetentionEvents(evidence, offset, appendTime)
   if (request === undefined) return describeRetention(evidence, retentionEvents, { fromMs: appendTime.fromMs, toMs: deletedByMs })
   const mayHaveExpiredFirst = deletedByMs < request.time.fromMs || retentionEvents.some(it => it.atMs < request.time.fromMs)
-  if (request.client === null || mayHaveExpiredFirst) return describeUnexplainedDeletion(evidence)
+  if (request.result === 'unknown' || mayHaveExpiredFirst) return describeUnexplainedDeletion(evidence)
   const text = `${clientName(request.client)} deleted it with DeleteRecords. ${describeLogStart(evidence)}`
   return createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })
 }
 
 /** The earliest time at which a Fetch response reported a log start offset past the record, or the present if none did. */
-export function findDeletedByMs({ observed, asOfMs, source }: RecordEvidence, offset: number): number {
-  // Only the local brokers report the requests of all clients.
-  if (source !== 'requests') return asOfMs
-  // A fetcher is a consumer of the partition. It has the highest log start offset in its responses, and when that first appeared.
-  const fetchers = observed.brokers.flatMap(it => it.deliveries).map(run => run.source.fetcher)
-  return fetchers.filter(it => it.startOffset > offset).reduce((least, it) => Math.min(least, it.startOffsetMs), asOfMs)
+export function findDeletedByMs(evidence: RecordEvidence, offset: number): number {
+  const nowMs = evidence.asOfMs
+  // On other clusters than the local one, the evidence comes from samples or from the proxy.
+  const hasAllRequests = evidence.source === 'requests'
+  if (!hasAllRequests) return nowMs
+  const consumers = evidence.observed.brokers.flatMap(broker => broker.deliveries).map(delivery => delivery.source.fetcher)
+  // `startOffset` is the highest log start offset that a consumer was told, and `startOffsetMs` is when it was first told.
+  const toldOfDeletion = consumers.filter(consumer => consumer.startOffset > offset)
+  return toldOfDeletion.reduce((earliestMs, consumer) => Math.min(earliestMs, consumer.startOffsetMs), nowMs)
 }
 
 const describeLogStart = ({ log }: RecordEvidence): string =>
@@ -58,21 +67,28 @@ function describeRetention(evidence: RecordEvidence, retentionEvents: readonly T
 /** A retention event that summarizes several deletions has no offset. */
 const isSummary = ({ offset }: TimelineEvent): boolean => offset === null
 
-/** Returns the client and the time of the earliest DeleteRecords request that covered the offset, if there is one. */
-function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, appendTime: Period) {
-  // A run is a range of offsets that one client has deleted. It is divided into spans, each with the time of its requests.
-  const runs = observed.brokers.flatMap(it => it.deletions)
-  const requests = runs.flatMap(run => {
-    const span = findSpan(run, offset)
-    return span === undefined ? [] : { client: run.source, time: span.time }
+/** Returns the earliest DeleteRecords request that has deleted the offset, or may have. */
+function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, appendTime: Period): DeleteRequest | undefined {
+  const deletions = observed.brokers.flatMap(broker => broker.deletions)
+  const requests = deletions.flatMap((deletion): DeleteRequest[] => {
+    // A deletion is stored as a range of offsets. It has no span for an offset that it doesn't cover.
+    const time = findSpan(deletion, offset)?.time
+    if (time === undefined) return []
+    const client = deletion.source
+    if (client !== null) return [{ result: 'deleted', client, time }]
+    // No client is stored if the result is unknown. The range may then cover all offsets, even those that did not exist yet.
+    const isAfterAppend = time.toMs >= appendTime.fromMs
+    return isAfterAppend ? [{ result: 'unknown', time }] : []
   })
-  // A request to delete up to the high watermark is stored without a client if its result is unknown. It then seems to cover every
-  // offset, so it only counts if it came after the append.
-  const relevant = requests.filter(it => it.client !== null || it.time.toMs >= appendTime.fromMs)
-  return relevant.sort((one, other) => one.time.fromMs - other.time.fromMs)[0]
+  return requests.sort((one, other) => one.time.fromMs - other.time.fromMs)[0]
 }
 
-/** Returns the retention events since the append that moved the log start offset (`it.offset`) past the record, or that are summaries. */
+/** Returns the retention events that may have deleted the record. */
 function listRetentionEvents({ retention }: RecordEvidence, offset: number, appendTime: Period): TimelineEvent[] {
-  return retention.filter(it => (it.untilMs ?? it.atMs) >= appendTime.fromMs && (it.offset ?? Infinity) > offset)
+  return retention.filter(event => {
+    const isAfterAppend = (event.untilMs ?? event.atMs) >= appendTime.fromMs
+    // A summary doesn't say how far the log start offset has moved, so it may have moved past any record.
+    const newLogStartOffset = event.offset ?? Infinity
+    return isAfterAppend && newLogStartOffset > offset
+  })
 }

@@ -222,7 +222,7 @@ async function buildResult(
   { comparesContent }: CompareContext['request'],
   { firstReading, secondReading, pairedCount, countsExtra }: Judgement,
 ): Promise<Comparison> {
-  const { records, oldestInFlightMs } = await readExampleRecords(tally.listed, topics)
+  const { records, oldestInFlightMs } = await readExampleRecords(tally.examples, topics)
   const totals = {
     first: firstReading.summary,
     second: secondReading.summary,

@@ -39,7 +39,10 @@ export interface TailContext {
  */
 export async function* tail(context: TailContext): AsyncGenerator<TailItem, void> {
   const { client, request, signal, decoding } = context
-  const search = createSearch({ ...request, start: { kind: 'oldest' }, untilMs: null }, context, keyAndValue)
+  // Every record that arrives is searched, whatever its timestamp.
+  const unlimitedTimeRange = { start: { kind: 'oldest' }, untilMs: null } as const
+  const partsToDecode = keyAndValue
+  const search = createSearch({ ...request, ...unlimitedTimeRange }, context, partsToDecode)
   const columns = rowColumns(request, decoding)
   const reader = new TopicReader(client, request)
   const { partitions, startOffsets, latePartitions } = await resolveTailStart(reader, context)
@@ -65,6 +68,7 @@ export async function* tail(context: TailContext): AsyncGenerator<TailItem, void
       previous = snapshot
 
       // `seen` counts all new matches, of which only the newest are `shown`. `settled` has earlier rows whose transaction has now ended.
+      // `heldBytes` is the memory that the shown records occupy.
       const { shown, settled, seen, seenTotal, next, heldBytes } = snapshot
       notShownCount += seen - shown.length
       const startedLate = latePartitions.filter(partition => !unstartedPartitions.has(partition))
@@ -96,8 +100,9 @@ interface TailStart {
 async function resolveTailStart(reader: TopicReader, { request, signal, from = null }: TailContext): Promise<TailStart> {
   const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'newest' }, signal })
   const partitions = start.partitions.map(it => it.partition)
-  // A partition whose end offset could not be listed is still followed, so the result must not report that failure.
+  // A partition whose end offset could not be listed is still followed, so `reader.coverage` must not report it as unread.
   for (const partition of partitions) reader.ignoreFailedLookup(partition)
+  // The anchor has the offset at which reading starts in each partition. For `newest`, that is the end offset.
   const endOffsets = start.anchor
   if (from === null) return { partitions, startOffsets: endOffsets, latePartitions: [...start.unreadable.keys()] }
   // Partitions that were added since the earlier tail stopped are read from their beginning.

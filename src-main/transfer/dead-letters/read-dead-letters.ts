@@ -38,6 +38,7 @@ import {
   isFromShareGroup,
   withOriginals,
 } from './originals.ts'
+import type { PayloadPart } from '../../records/reading/missing-schemas.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
 import { CountingFilter } from '../../records/search/counting-filter.ts'
 
@@ -66,7 +67,8 @@ export async function probeDeadLetters(source: DeadLetterReader): Promise<Output
   return nonEmptyRanges.length === 0 ? 'empty' : 'others'
 }
 
-export interface DeadLetterRead extends DeadLetterReader {
+/** What `readDeadLetters` needs, in addition to the client, the topic and the abort signal. */
+interface ListOptions extends DeadLetterReader {
   /** For paging: only records before these offsets are read. */
   readonly before: ParsedOf<'deadLetters.read'>['before']
   readonly filter?: ParsedOf<'deadLetters.read'>['filter']
@@ -78,14 +80,17 @@ export interface DeadLetterRead extends DeadLetterReader {
 
 const causesMax = 200
 const causeIdChars = 12
+/** `reader` is the consumer group or connector that failed. */
+const noCauseDetails = { exception: '', message: '', topic: null, reader: null }
 const previewChars = 100
 /** A chunk is emitted as soon as either limit is reached. */
 const progressLimits = { everyMs: 400, recordsMax: 5_000 }
 
 /** Reads the newest `replayRecordsMax` offsets, and emits their rows in chunks. Only the ids of the causes stay in memory. */
-export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
-  // The empty list tells the filter that matches need not be decoded, so a missing key or value schema does not count as a gap.
-  const filter = new CountingFilter(source.filter ?? null, source.decoding, [])
+export async function readDeadLetters(source: ListOptions): Promise<void> {
+  // A row is built from the headers, so it is complete even if the key and value cannot be decoded.
+  const partsToDecode: PayloadPart[] = []
+  const filter = new CountingFilter(source.filter ?? null, source.decoding, partsToDecode)
   const untilOffset = source.before && new Map(source.before.map(({ partition, offset }) => [partition, offset]))
   const selection = await selectCommitted(source, { untilOffset, newest: replayRecordsMax })
   // `unreadable` says what cannot be read, or is null. `olderOffsets` counts the offsets that the limit has cut off.
@@ -129,7 +134,7 @@ export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
 /** Collects rows and causes until the next progress update. */
 class DeadLetterCollector {
   recordsWithoutErrorHeaders = 0
-  readonly #source: DeadLetterRead
+  readonly #source: ListOptions
   readonly #knownCauseIds = new Set<string>()
   #newCauses: DeadLetterCause[] = []
   #newRows: DeadLetterRow[] = []
@@ -137,7 +142,7 @@ class DeadLetterCollector {
   readonly #possibleReplays = new Map<string | null, FoundDeadLetter[]>()
   #takenAtMs = performance.now()
 
-  constructor(source: DeadLetterRead) {
+  constructor(source: ListOptions) {
     this.#source = source
   }
 
@@ -224,8 +229,7 @@ class DeadLetterCollector {
       this.#addCause({ ...cause, id: hash })
       return hash
     }
-    if (!this.#knownCauseIds.has(otherCauses))
-      this.#addCause({ ...cause, id: otherCauses, exception: '', message: '', topic: null, reader: null })
+    if (!this.#knownCauseIds.has(otherCauses)) this.#addCause({ ...cause, ...noCauseDetails, id: otherCauses })
     return otherCauses
   }
 

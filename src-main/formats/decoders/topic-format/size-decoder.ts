@@ -16,18 +16,17 @@ interface ValueTests {
 /** Returns a copy of the decoder that claims the values of one size. Its `recognise` returns the reason for that, or undefined. */
 export function applyToSize(decoder: Decoder, size: number, { isTypical, fitsOtherFormat }: ValueTests): Decoder {
   const reason = `${size} bytes, like other records of this topic`
-  const applies = (bytes: Uint8Array): boolean => {
-    if (bytes.length !== size) return false
+  const isStray = (bytes: Uint8Array): boolean => {
     if (isTypical(bytes)) {
       // Detection is slow, so it runs for a typical value only if that value may be JSON.
       const mayBeJson = bytes[0] === openBrace || bytes[0] === openBracket
-      return !mayBeJson || !overridesGuess(detectDecoder(bytes), bytes, decoder)
+      return mayBeJson && overridesGuess(detectDecoder(bytes), bytes, decoder)
     }
-    if (fitsOtherFormat?.(bytes) === true) return false
+    if (fitsOtherFormat?.(bytes) === true) return true
     const detectedFormat = detectDecoder(bytes)
-    return !overridesGuess(detectedFormat, bytes, decoder) && !isSelfDescribing(detectedFormat)
+    return overridesGuess(detectedFormat, bytes, decoder) || isSelfDescribing(detectedFormat)
   }
-  return { ...decoder, recognise: bytes => (applies(bytes) ? reason : undefined) }
+  return { ...decoder, recognise: bytes => (bytes.length === size && !isStray(bytes) ? reason : undefined) }
 }
 
 /** Shows the values of one size in hex, except those that have a format of their own. No value counts as typical. */
@@ -38,7 +37,7 @@ const uuidBytes = 16
 /** Whether the format that was detected from this value alone takes precedence over the guess for the topic. */
 function overridesGuess(detectedFormat: Decoder['name'], bytes: Uint8Array, guessedDecoder: Decoder): boolean {
   if (detectedFormat === 'json') return true
-  // A value that begins like JSON or XML is text, even if it has the size of a UUID.
+  // Any 16 bytes can be shown as a UUID, so that guess gives way if they merely begin like JSON or XML.
   if (bytes.length === uuidBytes && isMarkup(bytes)) return true
   // Protobuf is more useful than a hex dump.
   return detectedFormat === 'protobuf' && guessedDecoder === hex
