@@ -24,14 +24,16 @@ import type { WorkerContext } from './worker-context.ts'
 
 /** Serves the calls of all ports to this process. The main process may kill it at any time. */
 export function serveWorker(parent: ParentPort): void {
-  /** The main process sends these before a job. `guard` lists the record values that have crashed earlier workers. */
+  // The main process sends these before each job, in a message of the kind `guard`. The guard lists the record values that have crashed
+  // earlier workers.
   let jobSettings: { readonly guard: DecodeGuard; readonly hasCache: boolean } = { guard: noGuard, hasCache: false }
   // The main process holds a cache of fetched records.
   const cache = connectCache(parent)
   const send = (message: FromWorker) => parent.post(message)
-  const getDecoderAt = customDecoders({ onWait: createHeartbeat(send) })
+  // A custom decoder is a user's script. This function returns the one at a path.
+  const getCustomDecoder = customDecoders({ onWait: createHeartbeat(send) })
   // A source is what the worker needs to read the records of one connection.
-  const sources = openSources(getDecoderAt, send)
+  const sources = openSources(getCustomDecoder, send)
   const survivingValues = new Map<string, unknown>()
   /** Stores a value that survives this worker: the main process keeps a copy, and sends it to the next one. Null deletes the value. */
   const storeSurvivingValue = (name: string, value: unknown) => {
@@ -59,9 +61,10 @@ export function serveWorker(parent: ParentPort): void {
     ...transferWorkerCalls(context),
     ...sliceCalls(context),
     ...copyWorkerCalls(context),
-    'decoders.add': async ({ path }) => await Promise.resolve(loadDecoder(getDecoderAt(path))),
+    'decoders.add': async ({ path }) => await Promise.resolve(loadDecoder(getCustomDecoder(path))),
   }
-  // The main process has already checked the caller's transport and the permission to write, so every call counts as one from the UI.
+  // Which calls are allowed depends on the caller's transport. The main process has already checked that, and the permission to write.
+  // So the worker treats every call as one from the UI.
   const dispatcher = createDispatcher({ transport: 'ui', loadHandlers: () => handlers })
   const ports = new Map<string, CallerPort>()
   const getPort = (name: string): CallerPort => {

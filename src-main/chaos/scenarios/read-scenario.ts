@@ -5,6 +5,9 @@
 //   faults: [{ at: 2s, broker: 1, kill: true, for: 5s }]
 //   expect: [{ never: lost }]
 //
+// A fault hits the cluster, as above, or the user's application, as in `{ at: 2s, application: kill }`. `format: 2` or `format: 3` at the
+// top of the file enables newer fields. The file's `guarantee` is at-least-once or exactly-once, and decides whether duplicates fail a run.
+//
 // `YamlFields` wraps one YAML mapping. `whole(name, min, max, default)` reads an integer, `word` reads one of several words, and
 // `fields(name, label)` reads a nested mapping. `only` rejects all other fields, and `refuse(name, message)` throws an error for a field.
 import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
@@ -44,15 +47,17 @@ export type ReadScenario =
 export const scenarioBytesMax = 200_000
 /** The path of the file's top-level mapping. */
 const rootPath = [] as const
+/** Takes the place of a field's name in an error that is about a whole entry. */
+const wholeEntry = ''
 
-/** `name` is used as the title if the scenario has none. `guarantee` overrides the scenario's own for expectations without `times`. */
-export function readScenario(text: string, name = 'Scenario', guarantee?: Guarantee): ReadScenario {
+/** `defaultTitle` is used if the file has no title. The user can request a guarantee, which then applies instead of the file's. */
+export function readScenario(text: string, defaultTitle = 'Scenario', requestedGuarantee?: Guarantee): ReadScenario {
   const { document, problem, warnings, findLine } = parseYaml(text, 'scenario')
   if (problem !== undefined) return { scenario: undefined, problems: [problem] }
   const errors: FieldError[] = []
   try {
     const file = new YamlFields(document.toJS(), rootPath, 'A scenario')
-    const scenario = readScenarioFields(file, name, guarantee, errors)
+    const scenario = readScenarioFields(file, defaultTitle, requestedGuarantee, errors)
     if (errors.length === 0) return { scenario, problems: [], warnings }
   } catch (thrown) {
     errors.push(thrown instanceof FieldError ? thrown : new FieldError(rootPath, messageOf(thrown)))
@@ -64,6 +69,7 @@ export function readScenario(text: string, name = 'Scenario', guarantee?: Guaran
 /** What the top of the file declares, against which its feeds, faults and expectations are checked. */
 interface Declared {
   readonly format: number
+  /** The guarantee that applies: the requested one, or else the file's. */
   readonly guarantee: Guarantee
   readonly brokers: number
   readonly topics: readonly string[]
@@ -116,7 +122,7 @@ function readFormat(file: YamlFields): number {
 /** Appends the errors in feeds, faults and expectations to `errors`, so that they are reported together. All others are thrown. */
 function readScenarioFields(
   file: YamlFields,
-  name: string,
+  defaultTitle: string,
   requestedGuarantee: Guarantee | undefined,
   errors: FieldError[],
 ): Scenario {
@@ -142,14 +148,16 @@ function readScenarioFields(
   assertFeedSize(file, feeds)
   const lengthMs = readLength(file, feeds, faults)
   const isGuaranteeRelaxed = fileGuarantee === 'exactly-once' && requestedGuarantee === 'at-least-once'
+  // Files in older formats keep all their expectations, whatever the user requests.
+  const dropsStrictExpectations = isGuaranteeRelaxed && format >= 3
   return {
     format,
     guarantee: fileGuarantee,
     countsDuplicates: declared.guarantee === 'exactly-once',
     hasBaseline: file.flag('baseline'),
-    title: file.text('title', name),
+    title: file.text('title', defaultTitle),
     about: file.text('about', '').trim(),
-    // `careful` is the name of this field in format 1.
+    // The text that says what a correct application does. Format 1 calls it `careful`.
     correct: file.text('correct', file.text('careful', '')).trim(),
     catches: readCatches(file),
     restarts: file.flag('restart'),
@@ -161,8 +169,7 @@ function readScenarioFields(
     topics,
     feeds,
     faults: faults.map(it => extendIfUnlimited(it, lengthMs)).toSorted((a, b) => a.atMs - b.atMs),
-    // Files in older formats keep all their expectations.
-    expectations: isGuaranteeRelaxed && format >= 3 ? relaxToAtLeastOnce(expectations) : expectations,
+    expectations: dropsStrictExpectations ? relaxToAtLeastOnce(expectations) : expectations,
     lengthMs,
     timeoutMs: file.timeMs('patience', defaultTimeoutMs),
   }
@@ -175,7 +182,7 @@ function assertFeedSize(file: YamlFields, feeds: readonly ScenarioFeed[]): void 
     file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
 }
 
-/** A cluster fault without `for` lasts until the end of the scenario. */
+/** A cluster fault without `for` lasts until the end of the scenario. `planned.fault` is set only for a cluster fault. */
 function extendIfUnlimited(planned: PlannedFault, scenarioLengthMs: number): PlannedFault {
   const isUnlimited = planned.fault !== undefined && planned.fault.for === undefined
   return isUnlimited ? { ...planned, untilMs: scenarioLengthMs } : planned
@@ -262,17 +269,26 @@ function readReplicas(topic: YamlFields, brokers: number): ScenarioTopic['replic
   return topic.refuse('replicas', `"replicas" must name different brokers from 1 to ${brokers}.`)
 }
 
-/** Throws unless the topic is declared. By default, the topic is the value of the field `name`. */
-function readTopicName(entry: YamlFields, name: string, { topics }: Declared, topic = entry.text(name)): string {
-  return topics.includes(topic) ? topic : entry.refuse(name, `"${topic}" is not among the "topics".${didYouMean(topic, topics)}`)
+/** Reads a field that names one of the declared topics. */
+function readTopicName(entry: YamlFields, field: string, declared: Declared): string {
+  const topic = entry.text(field)
+  assertTopicDeclared(entry, field, topic, declared)
+  return topic
 }
 
-function readTopicNames(entry: YamlFields, name: string, declared: Declared): string[] {
-  const listedTopics = Array.isArray(entry.values[name]) ? entry.list(name).map(String) : [entry.text(name)]
-  if (listedTopics.length === 0) entry.refuse(name, `"${name}" must name a topic.`)
-  return listedTopics.map(topic => readTopicName(entry, name, declared, topic))
+/** Reads a field that names one or several of the declared topics. */
+function readTopicNames(entry: YamlFields, field: string, declared: Declared): string[] {
+  const listedTopics = Array.isArray(entry.values[field]) ? entry.list(field).map(String) : [entry.text(field)]
+  if (listedTopics.length === 0) entry.refuse(field, `"${field}" must name a topic.`)
+  for (const topic of listedTopics) assertTopicDeclared(entry, field, topic, declared)
+  return listedTopics
 }
 
+function assertTopicDeclared(entry: YamlFields, field: string, topic: string, { topics }: Declared): void {
+  if (!topics.includes(topic)) entry.refuse(field, `"${topic}" is not among the "topics".${didYouMean(topic, topics)}`)
+}
+
+/** A feed produces records at a `rate`, or else a single `poison` record, which the application cannot parse. */
 function readFeed(entry: YamlFields, declared: Declared): ScenarioFeed {
   entry.only(
     entry.has('poison')
@@ -316,8 +332,8 @@ function readApplicationFault(entry: YamlFields, { format }: Declared, trigger: 
 
 /** Throws unless the scenario has the topic and the brokers that a cluster fault needs. */
 function assertTargetsDeclared(entry: YamlFields, fault: NormalizedFault['fault'], declared: Declared): void {
-  // These two fields are read again only to validate them.
-  if (fault.topic !== undefined) readTopicName(entry, 'topic', declared)
+  if (fault.topic !== undefined) assertTopicDeclared(entry, 'topic', entry.text('topic'), declared)
+  // The broker id is read again only to check its range.
   if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
   // `cut` is a network partition. It lists the brokers that `broker` cannot reach.
   if (fault.cut !== 'all' && fault.cut?.some(id => id < 1 || id > declared.brokers) === true)
@@ -331,10 +347,10 @@ function assertTargetsDeclared(entry: YamlFields, fault: NormalizedFault['fault'
 function readTrigger(entry: YamlFields, declared: Declared): Trigger | undefined {
   if (!entry.has('when')) return undefined
   const event = entry.word('when', protocolEvents)
-  // In a fault on the cluster, `topic` belongs to the fault.
+  // In an application fault, `topic` limits the event to that topic. In a cluster fault, it names the fault's target instead.
   const hasTriggerTopic = entry.has('topic') && entry.has('application')
   if (hasTriggerTopic && event.endsWith('transaction-end')) entry.refuse('topic', `"${event}" cannot be limited to a topic.`)
-  // With `at: 0`, the very first such request triggers the fault.
+  // With `at: 0`, the very first such event triggers the fault. Otherwise the application must have processed some records before.
   const isFirst = declared.format >= 3 && entry.timeMs('at') === 0
   return { event, topic: hasTriggerTopic ? readTopicName(entry, 'topic', declared) : undefined, isFirst }
 }
@@ -345,15 +361,23 @@ function readClusterFault(entry: YamlFields): NormalizedFault {
     return validateFault(faultFields)
   } catch (error) {
     if (!(error instanceof FaultRefused)) throw error
-    const { message, field = '' } = error
-    return entry.refuse(field, `${message.charAt(0).toUpperCase()}${message.slice(1)}${/[.?]$/.test(message) ? '' : '.'}`)
+    return entry.refuse(error.field ?? wholeEntry, toSentence(error.message))
   }
 }
 
+function toSentence(message: string): string {
+  const capitalized = message.charAt(0).toUpperCase() + message.slice(1)
+  return /[.?]$/.test(message) ? capitalized : `${capitalized}.`
+}
+
 const fieldsByExpectationKind = {
+  // `{ never: lost }`, or `{ never: reordered, from: orders, to: invoices }`.
   never: ['never', 'topic', 'from', 'to', 'group'],
+  // `{ keys: orders, reach: invoices, times: once }`: every key of the first topic appears in the second.
   keys: ['keys', 'reach', 'times'],
+  // `{ group: billing, under: 100, within: 20s }`: from 20 s after the last fault on, the group's lag stays below 100.
   group: ['group', 'under', 'within'],
+  // `{ writable: orders, within: 20s }`: the topic accepts records again in that time.
   writable: ['writable', 'within'],
 }
 
@@ -362,7 +386,7 @@ function readExpectation(entry: YamlFields, declared: Declared): Expectation {
   entry.only([...new Set(Object.values(fieldsByExpectationKind).flat())])
   const kinds = Object.keys(fieldsByExpectationKind) as (keyof typeof fieldsByExpectationKind)[]
   const kind = kinds.find(name => entry.has(name))
-  if (kind === undefined) entry.refuse('', `An expectation needs one of ${kinds.join(', ')}.`)
+  if (kind === undefined) entry.refuse(wholeEntry, `An expectation needs one of ${kinds.join(', ')}.`)
   entry.only(fieldsByExpectationKind[kind])
   if (kind === 'never') return readNeverExpectation(entry, declared)
   if (kind === 'group')
@@ -373,7 +397,11 @@ function readExpectation(entry: YamlFields, declared: Declared): Expectation {
       topics: entry.values[kind] === 'all' ? undefined : readTopicNames(entry, kind, declared),
       withinMs: entry.timeMs('within'),
     }
-  // That leaves `keys`, which expects every key of one topic to `reach` another.
+  return readKeysExpectation(entry, declared)
+}
+
+function readKeysExpectation(entry: YamlFields, declared: Declared): Expectation {
+  // Format 1 has no `guarantee`, and expects each key once by default.
   const defaultTimes = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
   const isExactlyOnce = entry.word('times', ['once', 'at-least-once'], defaultTimes) === 'once'
   return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isExactlyOnce }

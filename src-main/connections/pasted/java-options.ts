@@ -15,50 +15,65 @@ import {
 } from './connection-draft.ts'
 import { applyJaas } from './sasl-settings.ts'
 
+// The syntax of a JAAS file.
+const endOfText = String.raw`(?![\s\S])`
+const blockCommentCharacter = String.raw`(?:[^*]|\*(?!\/))`
 /** A comment that is never closed runs to the end of the text. */
-const blockComment = String.raw`\/\*(?:[^*]|\*(?!\/))*(?:\*\/|(?![\s\S]))`
-/** Quoted values, comments, single slashes, and any other text without braces. */
-const sectionBody = String.raw`(?:"(?:[^"\\\n]|\\.)*"|${blockComment}|\/\/[^\n]*\n|\/(?![*/])|[^"{}/])*`
+const blockComment = String.raw`\/\*${blockCommentCharacter}*(?:\*\/|${endOfText})`
+const lineComment = String.raw`\/\/[^\n]*\n`
+const quotedValue = String.raw`"(?:[^"\\\n]|\\.)*"`
+const slashWithoutComment = String.raw`\/(?![*/])`
+const ordinaryCharacter = '[^"{}/]'
+/** A brace within a quoted value or a comment does not end the section. */
+const sectionBody = `(?:${quotedValue}|${blockComment}|${lineComment}|${slashWithoutComment}|${ordinaryCharacter})*`
 /** A section such as `KafkaClient { … };`. */
 const namedSection = String.raw`(?<sectionName>[\w.-]+)\s*\{${sectionBody}\}[ \t]*;?`
-/** The start of a line, or the position right after a section or a comment. */
-const partStart = String.raw`(?:^|(?<=\};|\*\/))[ \t]*`
+const afterSectionOrComment = String.raw`(?<=\};|\*\/)`
+const indentation = String.raw`[ \t]*`
 /** Comments are matched too, so that a section inside of a comment is not taken for a real one. */
-const sectionOrComment = new RegExp(`${partStart}(?:${blockComment}|${namedSection})`, 'gm')
-const spaceOrComments = String.raw`(?:\s|${blockComment}|\/\/[^\n]*\n)*`
+const sectionOrComment = new RegExp(`(?:^|${afterSectionOrComment})${indentation}(?:${blockComment}|${namedSection})`, 'gm')
+const spaceOrComments = String.raw`(?:\s|${blockComment}|${lineComment})*`
+const moduleWithFlag = String.raw`[\w.$]+\s+(?:required|requisite|sufficient|optional)\b`
 /** Matches `KafkaClient {` or `{ SomeModule required`, which distinguishes JAAS from other blocks in braces, such as HOCON. */
-const jaasStart = new RegExp(
-  String.raw`\bKafkaClient\s*\{|\{${spaceOrComments}[\w.$]+\s+(?:required|requisite|sufficient|optional)\b`,
-)
-/** `-Djava.security.auth.login.config=FILE` or `-Djava.security.krb5.conf=FILE`. */
+const jaasStart = new RegExp(String.raw`\bKafkaClient\s*\{|\{${spaceOrComments}${moduleWithFlag}`)
+
+// The syntax of JVM options.
+/** `-Djava.security.auth.login.config=FILE` or `-Djava.security.krb5.conf=FILE`. Java also accepts `==`. */
 const systemProperty = /-D(?<name>java\.security\.(?:auth\.login\.config|krb5\.conf))==?["']?(?<value>[^\s"']+)/g
-/** `KAFKA_OPTS="-D…"` on a line of its own. It is removed, because it would mislead the detection of the other lines' format. */
-const optionsLine = /^[ \t]*(?:(?:export|set)[ \t]+)?(?:[A-Z_]+=)?["']?-D[^\s"']+(?:[ \t]+-[DX][^\s"']+)*["']?[ \t]*$/gm
+/** Such as `export KAFKA_OPTS=`. */
+const optionalAssignment = String.raw`(?:(?:export|set)[ \t]+)?(?:[A-Z_]+=)?`
+/** A -D option, and any further -D or -X options. */
+const jvmOptions = String.raw`-D[^\s"']+(?:[ \t]+-[DX][^\s"']+)*`
+/** A line that has nothing but JVM options, such as `export KAFKA_OPTS="-Da=1 -Xmx1g"`. */
+const optionsLine = new RegExp(String.raw`^${indentation}${optionalAssignment}["']?${jvmOptions}["']?[ \t]*$`, 'gm')
 
 /** Splits a text into its JAAS sections and -D options, as `settings`, and the `rest`, which often has settings in another format. */
 export function extractJavaOptions(text: string): { readonly settings: readonly Setting[]; readonly rest: string } {
-  const jaasParts = findJaasParts(text)
+  const jaasMatches = findJaasMatches(text)
   const findLine = createLineFinder(text)
-  const settings = [...joinClientSections(jaasParts, findLine), ...findSystemProperties(text, findLine)]
-  const withoutJaas = jaasParts.length === 0 ? text : blankOutJaas(text)
+  const settings = [...joinClientSections(jaasMatches, findLine), ...findSystemProperties(text, findLine)]
+  const withoutJaas = jaasMatches.length === 0 ? text : blankOutJaas(text)
+  // The caller detects the format of the rest, such as properties or YAML. A line of JVM options would mislead it.
   const rest = settings.length === 0 ? withoutJaas : withoutJaas.replace(optionsLine, '')
   return { settings, rest }
 }
 
 type FindLine = (offset: number) => number
 
-function findJaasParts(text: string): RegExpExecArray[] {
+/** Returns the JAAS sections, and also the comments that contain one. Only a section's match has a `sectionName`. */
+function findJaasMatches(text: string): RegExpExecArray[] {
   if (!/KafkaClient|LoginModule/.test(text)) return []
   return [...text.matchAll(sectionOrComment)].filter(match => jaasStart.test(match[0]))
 }
 
 /** Returns one setting with the text of all sections KafkaClient, or none if there is no such section. */
-function joinClientSections(jaasParts: readonly RegExpExecArray[], findLine: FindLine): Setting[] {
-  const sections = jaasParts.filter(match => match.groups?.['sectionName'] === 'KafkaClient')
+function joinClientSections(jaasMatches: readonly RegExpExecArray[], findLine: FindLine): Setting[] {
+  const sections = jaasMatches.filter(match => match.groups?.['sectionName'] === 'KafkaClient')
   const [firstSection] = sections
   if (firstSection === undefined) return []
   const ensureSemicolon = (section: string): string => section.replace(/;?$/, ';')
   const value = sections.map(match => ensureSemicolon(match[0])).join('\n')
+  // `isVerbatim` keeps a `$` in a password from being read as a reference to a variable.
   return [{ name: 'jaas.section', value, line: findLine(firstSection.index), isVerbatim: true }]
 }
 
@@ -83,9 +98,10 @@ export const javaOptionSettings: Readonly<Record<string, SettingHandler>> = {
   'jaas.section': createSetter((draft, value) => (draft.jaasSection = value)),
 }
 
-/** Applies the section KafkaClient that was pasted, or else that of the JAAS file. As in Kafka, `sasl.jaas.config` takes precedence. */
+/** Applies the section KafkaClient that was pasted, or else that of the JAAS file. Problems are added to the draft. */
 export async function readJaasFile(draft: ConnectionDraft, readFile: (path: string) => Promise<Uint8Array>): Promise<void> {
   const { jaasFile, jaasSection: pastedSection, hasLoginModule, problems } = draft
+  // As in Kafka, a login module from `sasl.jaas.config` takes precedence.
   if (hasLoginModule === true) return
   try {
     let text = pastedSection

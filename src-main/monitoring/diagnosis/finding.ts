@@ -1,7 +1,7 @@
 // A finding tells the user about a problem, a risk or a hint. Each diagnostic check returns drafts, which become findings in three steps:
 // 1. Drop each draft that is only an effect of another one about the same client or group. For example, "billing polls too late"
 //    explains "billing keeps retrying offset 42", if both happen at the same time.
-// 2. Sort the rest, worst first, and merge those with the same cause.
+// 2. Sort the rest, worst first, and merge those that report the same issue, such as one bad setting in ten clients.
 // 3. Complete their texts: the headline (`sentence`), the evidence and the fix (`cure`).
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { oncePer } from '../../base/once.ts'
@@ -12,8 +12,9 @@ import { distinct, fitHeadline, joinSentences, mentions, stripBidiControls } fro
 import { formatList } from '../../shared/text/lists.ts'
 
 /**
- * Determines a finding's level. A check cannot choose the level `problem`: a finding becomes one only if it has `harm` that the
- * brokers observed. Anything else is at most a risk. `harmless` is a sentence that tells the user when they can ignore it.
+ * The fields of a draft that decide its level. A check can choose the level `risk` or `hint`, but not `problem`. For that, it passes
+ * `harm`: proof of damage that the brokers have observed, such as skipped records. If the harm is undefined, the draft is a risk.
+ * `harmless` is a sentence that tells the user when they can ignore the finding. It is not shown for a problem.
  */
 export type Basis =
   | { readonly harm: Harm | undefined; readonly harmless?: string; readonly level?: never }
@@ -25,7 +26,7 @@ const roles = [
   'outage', // Brokers or replicas are unavailable.
   'fault', // The user has injected a fault.
   'error', // The brokers have returned an error to a client.
-  'cause', // A reason for a consumer to stall, such as a late poll.
+  'cause', // A reason for a consumer to stall, such as a late poll. Below, a "cause" is any draft that can explain another.
   'redelivery', // A consumer receives the same records again and again.
   'other', // The default.
   'symptom', // An effect, such as a growing lag.
@@ -33,7 +34,7 @@ const roles = [
 ] as const
 type Role = (typeof roles)[number]
 
-/** For each role that can be a cause, the roles of the effects that it explains, and so hides. */
+/** A draft with the role on the left can be the cause of drafts with the roles on the right, its effects. It then hides them. */
 const explainedRoles: Partial<Readonly<Record<Role, readonly Role[]>>> = {
   fault: ['cause', 'redelivery', 'symptom'],
   error: ['redelivery', 'symptom'],
@@ -49,7 +50,7 @@ export interface DraftContent
   readonly id: FindingId
   /** Distinguishes findings of the same kind about the same client or group, for example by their topic. */
   readonly of?: string
-  /** Drafts with the same id and the same shared cause are merged, even if they are about different clients or groups. */
+  /** Drafts with the same `id` and the same text here are merged, even if they are about different clients or groups. */
   readonly sharedCause?: string
   readonly role?: Role
   /** When it last occurred. Absent for a current state. */
@@ -57,7 +58,7 @@ export interface DraftContent
   readonly occurrences?: number
 }
 
-/** The result of a check. Only `toFindings` turns drafts into findings. */
+/** The result of a check. */
 export type Draft = DraftContent & Basis
 
 /** A cause explains effects for this long after it last occurred: an eviction or a stall may follow a session timeout later. */
@@ -78,13 +79,13 @@ function compareWorstFirst(one: Draft, other: Draft): number {
   return byLevel || roles.indexOf(one.role ?? 'other') - roles.indexOf(other.role ?? 'other')
 }
 
-/** Drafts with the same key are merged. The records that a draft points to may change, so they are not part of it. */
-export const toDraftKey = ({ id, about, of = '', sharedCause }: Draft): string =>
-  JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, of]])
+/** Drafts with the same key are merged. `about.records` is left out, so that the key stays the same if it points to other records. */
+export const toDraftKey = ({ id, about, of: qualifier = '', sharedCause }: Draft): string =>
+  JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, qualifier]])
 
 const namesGroup = ({ groups }: Draft): boolean => groups !== undefined && groups.length > 0
 
-/** Leaves out what another draft explains, merges drafts with one cause, and sorts the rest: worst first, and causes before effects. */
+/** Drops the drafts that another one explains, sorts the rest with the worst first, and merges those with the same key. */
 export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
   const ranked = dropExplainedEffects(drafts, nowMs).sort(compareWorstFirst)
   return [...groupedBy(ranked, toDraftKey).values()].map(mergeDrafts)
@@ -101,7 +102,8 @@ function dropExplainedEffects(drafts: readonly Draft[], nowMs: number): Draft[] 
   )
   const sharedClients = findClientsInSeveralGroups(drafts)
   const hasCauseAt = (subject: SubjectKey, effect: Draft): boolean => {
-    // If several groups use this client id, only a cause that names a group can tell which of them it affects.
+    // Example: billing and shipping both use the client id "rdkafka". A cause that names only this id could be in either application,
+    // so it must not hide an effect in billing.
     const mustNameGroup = sharedClients.has(subject) && namesGroup(effect)
     const candidates = causesBySubject.get(subject) ?? []
     return candidates.some(({ cause }) => (!mustNameGroup || namesGroup(cause)) && explains(cause, effect, nowMs))
@@ -143,44 +145,45 @@ function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
   // Clients with the same default id, but in different groups, are different applications.
   const bothNameGroups = namesGroup(cause) && namesGroup(effect)
   if (bothNameGroups && !cause.groups?.some(it => effect.groups?.includes(it))) return false
-  // A cause that occurred only once may be a coincidence, so it must not hide a problem with redeliveries or lag.
-  const isLastingHarm = effect.role !== 'cause' && determineLevel(effect) === 'problem'
+  // A cause that occurred only once may be a coincidence, so it must not hide redeliveries or symptoms that have become a problem.
+  const isRedeliveryOrSymptom = effect.role === 'redelivery' || effect.role === 'symptom'
   const isSingleEvent = (cause.occurrences ?? 1) < 2
-  if (isLastingHarm && isSingleEvent) return false
+  if (isSingleEvent && isRedeliveryOrSymptom && determineLevel(effect) === 'problem') return false
   const effectMs = effect.lastMs ?? nowMs
   const aftermathEndMs = (cause.lastMs ?? nowMs) + aftermathMs
   return effectMs >= (cause.sinceMs ?? 0) && effectMs <= aftermathEndMs
 }
 
+/** Keeps the texts of the first draft, which is the worst, and adds the clients, groups and topics of the others. */
 function mergeDrafts(drafts: readonly Draft[]): Draft {
   const worst = drafts[0] as Draft
   if (drafts.length === 1) return worst
   const union = (field: 'clients' | 'groups' | 'topics') => distinct(drafts.flatMap(it => it[field] ?? []))
-  const keys = distinct(drafts.flatMap(({ about }) => (about.kind === 'clients' ? about.keys : [])))
-  const about = worst.about.kind === 'clients' ? { ...worst.about, keys } : worst.about
+  const clientKeys = distinct(drafts.flatMap(({ about }) => (about.kind === 'clients' ? about.keys : [])))
+  const about = worst.about.kind === 'clients' ? { ...worst.about, keys: clientKeys } : worst.about
   return { ...worst, about, clients: union('clients'), groups: union('groups'), topics: union('topics') }
 }
 
 export const toFindings = (drafts: readonly Draft[], nowMs: number): Finding[] => rankDrafts(drafts, nowMs).map(toFinding)
 
 /** Thousands of groups may keep the same draft object from one diagnosis to the next, so the result is cached per draft. */
-export const toFinding: (draft: Draft) => Finding = oncePer(wordFinding)
+export const toFinding: (draft: Draft) => Finding = oncePer(buildFinding)
 
-function wordFinding(draft: Draft): Finding {
+function buildFinding(draft: Draft): Finding {
   const { id, about, clients = [], groups = [], topics = [], lines = [], cost = null, sinceMs = null, error } = draft
   const level = determineLevel(draft)
   const sentence = fitHeadline(stripBidiControls(draft.sentence))
   const details = joinSentences(draft.evidence, level !== 'problem' && draft.harmless)
-  // The text must stand alone, so it ends with the names that it has not mentioned in full.
-  const listUnmentioned = (label: string, names: readonly string[]) => {
-    const unmentionedNames = names.filter(it => !mentions(`${sentence} ${details}`, it))
-    return unmentionedNames.length > 0 && `${label}${names.length === 1 ? '' : 's'}: ${formatList(names)}.`
+  // The text must stand alone, so unless it mentions all of its topics, it ends with a list of them. The same goes for groups and clients.
+  const listUnlessMentioned = (label: string, names: readonly string[]) => {
+    const isAnyNameMissing = names.some(it => !mentions(`${sentence} ${details}`, it))
+    return isAnyNameMissing && `${label}${names.length === 1 ? '' : 's'}: ${formatList(names)}.`
   }
   const evidence = joinSentences(
     details,
-    listUnmentioned('Group', groups),
-    listUnmentioned('Topic', topics),
-    listUnmentioned('Client', clients),
+    listUnlessMentioned('Group', groups),
+    listUnlessMentioned('Topic', topics),
+    listUnlessMentioned('Client', clients),
   )
   const cure = [draft.cure, ...lines.map(({ library, text }) => `With ${library}: ${text}`)].join('\n')
   const texts = { sentence, evidence: stripBidiControls(evidence), cure: stripBidiControls(cure) }

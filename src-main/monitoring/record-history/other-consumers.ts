@@ -11,9 +11,12 @@ import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import { byTime, describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
 import { type FetchConnection, isDroppedByClient, mayBeDroppedByClient, type RecordResponse } from './partition-traffic.ts'
 
-/** Lists the clients that fetched the partition for none of the listed groups. Skips the responses that are listed under those groups. */
-export function listOtherConsumers(record: ObservedRecord, listedResponses: ReadonlySet<RecordResponse>): ConsumerHistory[] {
-  const responses = record.traffic.responses.filter(it => !listedResponses.has(it))
+/**
+ * Lists the clients outside any group that were sent the record, and then those that missed it because they started at a later offset.
+ * `groupResponses` are the fetch responses that the history already shows under a group.
+ */
+export function listOtherConsumers(record: ObservedRecord, groupResponses: ReadonlySet<RecordResponse>): ConsumerHistory[] {
+  const responses = record.traffic.responses.filter(it => !groupResponses.has(it))
   const responsesByClient = groupedBy(responses, it => it.fetcher.client.key)
   const nonReceiversByClient = groupedBy(
     listUngrouped(record).filter(it => !responsesByClient.has(it.client.key)),
@@ -28,18 +31,22 @@ export function listOtherConsumers(record: ObservedRecord, listedResponses: Read
 /** Returns the connections that are not share consumers, and that cannot belong to a member of any known group. */
 function listUngrouped(record: ObservedRecord): FetchConnection[] {
   const { groups } = record.evidence
-  const grouped = new Set(groups.flatMap(({ group }) => listConsumers(record, group).flatMap(it => it.candidateConnections)))
-  const mayBeGrouped = (fetcher: FetchConnection) =>
-    groups.some(state => mayFetchForGroup(record, state, fetcher, { fromMs: fetcher.firstMs, toMs: fetcher.firstMs }))
-  return record.traffic.fetchers.filter(it => it.share === null && !grouped.has(it) && !mayBeGrouped(it))
+  // A Fetch request does not name its group. So each known consumer of a group has candidates: the connections that may be its own.
+  const knownConsumers = groups.flatMap(({ group }) => listConsumers(record, group))
+  const candidatesOfKnownConsumers = new Set(knownConsumers.flatMap(it => it.candidateConnections))
+  // Any other connection may still be fetching for a group, for example for a member that went unnoticed.
+  const mayFetchForAnyGroup = (fetcher: FetchConnection) => {
+    const atFirstFetch = { fromMs: fetcher.firstMs, toMs: fetcher.firstMs }
+    return groups.some(groupState => mayFetchForGroup(record, groupState, fetcher, atFirstFetch))
+  }
+  return record.traffic.fetchers.filter(
+    it => it.share === null && !candidatesOfKnownConsumers.has(it) && !mayFetchForAnyGroup(it),
+  )
 }
 
-/**
- * Returns the subject of a summary. The restore consumer and the global consumer of Kafka Streams fetch outside their
- * application's group.
- */
+/** Returns the start of a summary, such as "kcat, without a known group,". */
 function describeClient({ traffic }: ObservedRecord, { client }: FetchConnection): string {
-  // The evidence `sibling` means that the client was recognized as such a part of the group's application.
+  // The restore consumer and the global consumer of Kafka Streams fetch outside their application's group. They are its `sibling`s.
   const application = traffic.applications.listGroups(client.key).find(it => it.evidence === 'sibling')?.groupId
   return `${clientName(client)}, ${application === undefined ? 'without a known group' : `a part of ${application}`},`
 }
@@ -50,25 +57,26 @@ function describeReceiver(record: ObservedRecord, responses: readonly RecordResp
   const fetcher = responses[0]?.fetcher
   if (fetcher === undefined) return []
   // A read_committed client is sent aborted records too, but drops them before the application sees them.
-  const isCertain = (response: RecordResponse) =>
-    response.isKnownToContainRecord && response.isKnownToHaveArrived && !mayBeDroppedByClient(status, response)
   const visibleResponses = responses.filter(it => !isDroppedByClient(status, it))
+  const isVisible = visibleResponses.length > 0
+  // If the outcome of a transaction is unknown, such a client may or may not have dropped the record.
+  const isCertainDelivery = (response: RecordResponse) =>
+    response.isKnownToContainRecord && response.isKnownToHaveArrived && !mayBeDroppedByClient(status, response)
   const events = responses.map(response => {
     if (isDroppedByClient(status, response)) return describeDelivery('filtered', response)
-    return describeDelivery(isCertain(response) ? 'delivered' : 'unconfirmed', response)
+    return describeDelivery(isCertainDelivery(response) ? 'delivered' : 'unconfirmed', response)
   })
   const fetchedText = visibleResponses.every(it => it.isKnownToContainRecord) ? 'fetched it' : 'may have fetched it'
-  const action =
-    visibleResponses.length > 0 ? `${fetchedText} ${formatTimes(visibleResponses.length)}` : 'uses read_committed, which hides it'
-  // `isFullyObserved` means that no request since the record was produced has been missed. Otherwise there is no upper bound.
+  const action = isVisible ? `${fetchedText} ${formatTimes(visibleResponses.length)}` : 'uses read_committed, which hides it'
   const history = {
     clientKey: fetcher.client.key,
     clientId: fetcher.client.clientId,
-    outcome: visibleResponses.length > 0 ? 'delivered' : 'filtered',
-    tone: visibleResponses.length > 0 ? 'info' : 'muted',
+    outcome: isVisible ? 'delivered' : 'filtered',
+    tone: isVisible ? 'info' : 'muted',
     summary: `${describeClient(record, fetcher)} ${action}.`,
     deliveries: {
-      atLeast: visibleResponses.filter(isCertain).length,
+      atLeast: visibleResponses.filter(isCertainDelivery).length,
+      // There is an upper bound only if every request since the record was produced has been observed.
       atMost: status.isFullyObserved ? visibleResponses.length : null,
     },
     events: limitEvents(events.sort(byTime)),
@@ -77,15 +85,18 @@ function describeReceiver(record: ObservedRecord, responses: readonly RecordResp
 }
 
 /**
- * Describes a client that was never sent the record, if its latest connections began after the record's offset. A connection that began
- * before it proves nothing, because it may have closed before the record was produced.
+ * Describes a client that was never sent the record because it started at a later offset. Returns nothing for any other client.
+ * Example: the record has the offset 50, and the client's connections started at 10, 70 and 90, in that order. The one at 10 may have
+ * closed before the record was produced. The one at 70 has skipped the record, and is reported.
  */
 function describeLateStart(record: ObservedRecord, fetchers: readonly FetchConnection[]): ConsumerHistory[] {
   const { status, offset } = record
   const byStart = fetchers.toSorted((one, other) => one.firstMs - other.firstMs)
   const lastIndexBeforeRecord = byStart.findLastIndex(it => it.firstOffset <= offset)
   const lateFetcher = byStart[lastIndexBeforeRecord + 1]
-  if (lateFetcher === undefined || !status.isFullyObserved || status.outcome !== 'visible') return []
+  // The client has only missed something if consumers can see the record, and if no fetch of it can have gone unobserved.
+  const isCertainMiss = status.outcome === 'visible' && status.isFullyObserved
+  if (lateFetcher === undefined || !isCertainMiss) return []
   const history = {
     clientKey: lateFetcher.client.key,
     clientId: lateFetcher.client.clientId,

@@ -1,4 +1,5 @@
-// The data that is collected about one record before its history is built: the state of the log, the groups' offsets, and the requests
+// A record's history shows the user who produced it, and which consumers have received it. The user names the record by its offset, or
+// searches for it. This file defines the evidence that is collected first: the state of the log, the groups' offsets, and the requests
 // that the brokers have observed. The helpers at the end create the events of a history.
 import type { HistoryBasis, HistoryEvent, RecordHistory } from '../../contract/views/record-history.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
@@ -21,21 +22,24 @@ export interface RecordEvidence extends Pick<RecordHistory, 'asOfMs' | 'topic' |
   readonly mayHaveTransactions: boolean
   /** The leader epochs that had a record at this offset which the log no longer has. */
   readonly lostEpochs: readonly number[]
-  /** The requests that the brokers or the proxy have seen. They are read last, so that they include all that led to `log` and `groups`. */
+  /**
+   * The requests that the brokers or the proxy have seen. They are read after `log` and `groups`, so that they include every request whose
+   * effect shows there.
+   */
   readonly observed: ObservedHistory
   /** When the topic was created, or 0 if that was not seen. Older evidence may be about a deleted topic with the same name. */
   readonly createdMs: number
   readonly groups: readonly GroupState[]
   /** The retention events of the partition, oldest first. */
   readonly retention: readonly TimelineEvent[]
-  /** After compaction: the offset of the newest record with the given key. */
+  /** If compaction has removed the record: the offset of the newest record with the same key. */
   readonly newerOffset: number | null
-  /** If nothing matches: the start of each partition whose first records were deleted. Null if they could not be read. */
+  /** If the search found nothing: the start of each partition whose first records were deleted. Null if they could not be read. */
   readonly logStarts?: readonly LogStart[] | null
   readonly deadLetters: readonly DeadLetterCopy[]
   /** The records nearby that have the same key and value. */
   readonly identicalRecords: readonly IdenticalRecord[]
-  /** The problems and risks that the doctor currently reports about the topic, its groups or groups that could not form. */
+  /** The problems and risks that the diagnosis currently reports about the topic, its groups or groups that could not form. */
   readonly findings: readonly Finding[]
   /** What could not be checked, in whole sentences. */
   readonly notes: readonly string[]
@@ -48,7 +52,7 @@ export interface IdenticalRecord {
 }
 
 export interface LogStart extends PartitionPosition {
-  /** Of the first record. Missing if the partition is empty, or if it is unknown. */
+  /** The timestamp of the first record. Missing if the partition is empty, or if it is unknown. */
   readonly timestampMs?: number
 }
 
@@ -62,7 +66,8 @@ export interface LogAtOffset {
   /**
    * What the offset holds:
    * - `record`: a record outside a transaction.
-   * - `committed`, `aborted`, `open`: a record whose transaction is in that state. With `ended`, it is either committed or aborted.
+   * - `committed`, `aborted`, `open`: a record whose transaction is in that state.
+   * - `ended`: a record whose transaction has ended, with an unknown outcome.
    * - `marker`: a transaction marker.
    * - `compacted`, `missing`: no record, because of compaction or for an unknown reason.
    * - `damaged`: a batch that cannot be read.
@@ -79,7 +84,7 @@ export interface LogAtOffset {
     | 'missing'
     | 'damaged'
     | 'outside'
-  /** Of the batch at the offset, if there is one. */
+  /** The leader epoch of the batch at the offset, if there is one. */
   readonly leaderEpoch: number | null
 }
 
@@ -106,9 +111,9 @@ export interface GroupState {
   readonly offsetsPerSecond: number | null
   /** Set if the group's diagnosis says that it is stuck at the record or before it. */
   readonly stall: DiagnosedStall | null
-  /** The problems and risks that the doctor currently reports about the group, unless they are about other topics. */
+  /** The problems and risks that the diagnosis currently reports about the group, unless they are about other topics. */
   readonly findings: readonly Finding[]
-  /** The resets and deletions that the samples have shown in this partition. */
+  /** What polling has shown in this partition: offset resets, and records that were deleted before the group had committed them. */
   readonly jumps: readonly OffsetJump[]
 }
 

@@ -1,7 +1,8 @@
 // Converts what the local brokers log (a `HostEvent`, with a name and untyped fields) to reports for the cluster's timeline.
-// A report's `similar` says how a burst of events with the same key is combined into one, such as "12 new controllers".
-// An ongoing event, such as a broker being down, is reported twice: first with a name (`span`), and at its end with that name as
-// `endedSpan`. The second report's `ending` is appended to the event's text.
+// A report has the timeline's `event`, and in `similar` the rule for combining a burst of such events. Events with the same `key` become
+// one, whose `text` is something like "12 new controllers". With `always`, that starts with the second event instead of with a burst.
+// An ongoing event (`isOpen`), such as a broker being down, is reported twice. The first report gives it a name, as in `span: 'down 2'`.
+// The second ends it with `endedSpan: 'down 2'`, and may have an `ending` to append to its text, such as " and started again".
 import { plural } from '../../shared/text/numbers.ts'
 import { toBrokerNotice } from '../../local-cluster/brokers/broker-notice.ts'
 import type { HostEvent } from '../../local-cluster/host-events.ts'
@@ -42,7 +43,7 @@ const describeAuthenticationFailure = ({ client, clientId, listener, reason, use
 
 export const faultSpanPrefix = 'fault '
 
-/** A fault is one event, from its beginning to its end. */
+/** Reports the beginning or the end of a fault that the user has injected. `hits` counts the requests or writes that it affected. */
 function fromFault({ fields: { id, sentence, broker, hasEnded, hits, isAccess }, atMs }: HostEvent): TimelineReport {
   const span = `${faultSpanPrefix}${id}`
   if (hasEnded === true) return { endedSpan: span, atMs, ending: hits === undefined ? '' : ` (${plural(Number(hits), 'hit')})` }
@@ -55,39 +56,39 @@ function fromFault({ fields: { id, sentence, broker, hasEnded, hits, isAccess },
   return { event, similar: neverCombined, span }
 }
 
+/** Reports that the cluster's data was replaced, by a reset or by restoring a snapshot. */
 function fromReplacement({ fields, atMs }: HostEvent): ReportedEvent {
   const text = String(fields['summary']).replace(/^the/, 'The')
   const reason = 'the previous timeline and lag history were discarded'
   return makeCombinable(newEvent('cluster', text, { atMs, reason }), 'replacements')
 }
 
-/** The last deletion or compaction is remembered for at most this many partitions. */
-const partitionsMax = 10_000
-
 export const clusterOffSpan = 'cluster off'
 const downSpan = (brokerId: number): string => `down ${brokerId}`
 
 /** Converts the local brokers' log events and state changes to timeline events. */
 export function createBrokerEventReader(): (event: HostEvent) => TimelineReport[] {
-  const readBrokerState = trackBrokerStates()
-  const readControllerChange = trackController()
+  const brokers = createBrokerTracker()
+  const controller = createControllerTracker()
   const isFirstReplica = deduplicateReplicaWork()
   return event => {
     const { fields } = event
     const partition = parsePartitionName(fields['partition'])
     switch (event.event) {
       case 'host.broker-state':
-        // This reports nothing, but tells the controller's tracker which brokers are running.
-        readControllerChange(event)
-        return readBrokerState(event)
+        controller.noteBrokerState(event)
+        return brokers.reportStateChange(event)
       case 'broker.controlled-shutdown':
+        brokers.noteShutdown(event.brokerId, 'begun')
+        return []
       case 'broker.stopped':
-        return readBrokerState(event)
+        brokers.noteShutdown(event.brokerId, 'completed')
+        return []
       // Ignored, because the failure is also reported as a change of the broker's state.
       case 'broker.failed':
         return []
       case 'controller.active':
-        return readControllerChange(event)
+        return [controller.reportNewController(event)]
       case 'log.recovered':
         return [fromRecovery(event, partition)]
       case 'log.compacted':
@@ -121,65 +122,81 @@ const makeCombinable = (event: NewEvent, pluralNoun: string): ReportedEvent => (
   similar: { key: `${pluralNoun} ${event.reason}`, text: count => `${count.toLocaleString('en-US')} ${pluralNoun}` },
 })
 
-/** Reports new controllers, and what happened to the previous one. */
-function trackController(): (event: HostEvent) => ReportedEvent[] {
+/** Reports new controllers. It also tracks which brokers are running, to tell what happened to the previous controller. */
+function createControllerTracker() {
   const running = new Set<number>()
   let controllerId: number | undefined
-  return ({ event, brokerId, atMs, fields }) => {
-    if (event === 'host.broker-state') {
+  return {
+    noteBrokerState({ brokerId, fields }: HostEvent): void {
       if (fields['state'] === 'running') running.add(brokerId)
       else running.delete(brokerId)
-      return []
-    }
-    const previousControllerId = controllerId
-    controllerId = brokerId
-    if (previousControllerId === undefined || previousControllerId === brokerId)
-      return [
-        makeCombinable(newEvent('cluster', `Broker ${brokerId} became the controller`, { atMs, brokerId }), 'new controllers'),
-      ]
-    const reason = running.has(previousControllerId)
-      ? `broker ${previousControllerId} did not respond in time`
-      : `broker ${previousControllerId} went down`
-    const text = `The controller moved from broker ${previousControllerId} to ${brokerId}`
-    return [makeCombinable(newEvent('cluster', text, { atMs, brokerId, reason }), 'controller changes')]
+    },
+    reportNewController({ brokerId, atMs }: HostEvent): ReportedEvent {
+      const previousControllerId = controllerId
+      controllerId = brokerId
+      if (previousControllerId === undefined || previousControllerId === brokerId) {
+        const event = newEvent('cluster', `Broker ${brokerId} became the controller`, { atMs, brokerId })
+        return makeCombinable(event, 'new controllers')
+      }
+      const reason = running.has(previousControllerId)
+        ? `broker ${previousControllerId} did not respond in time`
+        : `broker ${previousControllerId} went down`
+      const text = `The controller moved from broker ${previousControllerId} to ${brokerId}`
+      return makeCombinable(newEvent('cluster', text, { atMs, brokerId, reason }), 'controller changes')
+    },
   }
 }
 
+/** How far a broker has logged its shutdown. One that stops without logging the completion was killed. */
+type ShutdownProgress = 'begun' | 'completed'
+
 /** Reports when each broker went down, why, and when it came back. */
-function trackBrokerStates(): (event: HostEvent) => TimelineReport[] {
-  // The brokers that were told to stop, and how far each has logged its shutdown. One that never logs the end was killed.
-  const stopping = new Map<number, { readonly sinceMs: number; shutdown?: 'begun' | 'completed' }>()
-  return ({ event, brokerId, atMs, fields }) => {
-    const stop = stopping.get(brokerId)
-    if (event !== 'host.broker-state') {
-      if (stop !== undefined) stop.shutdown = event === 'broker.stopped' ? 'completed' : 'begun'
-      return []
-    }
-    const state = String(fields['state'])
-    if (state === 'stopping') stopping.set(brokerId, { sinceMs: atMs })
-    if (state === 'running')
-      return [
-        { endedSpan: clusterOffSpan, atMs },
-        { endedSpan: downSpan(brokerId), atMs, ending: ' and started again' },
-      ]
-    const reportDown = (how: string, details: Partial<NewEvent>): ReportedEvent[] => {
-      stopping.delete(brokerId)
-      const event = newEvent('broker', `Broker ${brokerId} ${how}`, {
-        atMs,
-        isOpen: true,
-        brokerId,
-        level: 'warning',
-        ...details,
-      })
-      // An ongoing event is never combined, so it needs no plural.
-      return [{ ...makeCombinable(event, ''), span: downSpan(brokerId) }]
-    }
-    if (state === 'failed') return reportDown('failed', { level: 'error', reason: String(fields['failure'] ?? '') || null })
-    if (state !== 'stopped' || stop === undefined) return []
-    if (stop.shutdown === 'completed') return reportDown('was stopped', { atMs: stop.sinceMs })
-    return reportDown('was killed', { atMs: stop.sinceMs, reason: stop.shutdown === 'begun' ? 'it took too long to stop' : null })
+function createBrokerTracker() {
+  // By broker id: when the broker was told to stop, and how far it has got since.
+  const stopRequests = new Map<number, { readonly sinceMs: number; shutdown?: ShutdownProgress }>()
+  const reportDown = (brokerId: number, how: string, details: Pick<NewEvent, 'atMs'> & Partial<NewEvent>): ReportedEvent[] => {
+    stopRequests.delete(brokerId)
+    const event = newEvent('broker', `Broker ${brokerId} ${how}`, { isOpen: true, brokerId, level: 'warning', ...details })
+    // An ongoing event is never combined.
+    const unusedPlural = ''
+    return [{ ...makeCombinable(event, unusedPlural), span: downSpan(brokerId) }]
+  }
+  const reportStopped = (brokerId: number): ReportedEvent[] => {
+    const stopRequest = stopRequests.get(brokerId)
+    if (stopRequest === undefined) return []
+    const { sinceMs: atMs, shutdown } = stopRequest
+    if (shutdown === 'completed') return reportDown(brokerId, 'was stopped', { atMs })
+    return reportDown(brokerId, 'was killed', { atMs, reason: shutdown === 'begun' ? 'it took too long to stop' : null })
+  }
+  return {
+    noteShutdown(brokerId: number, progress: ShutdownProgress): void {
+      const stopRequest = stopRequests.get(brokerId)
+      if (stopRequest !== undefined) stopRequest.shutdown = progress
+    },
+    reportStateChange({ brokerId, atMs, fields }: HostEvent): TimelineReport[] {
+      switch (String(fields['state'])) {
+        case 'running':
+          // This ends the broker's downtime, and also that of the whole cluster if it was off.
+          return [
+            { endedSpan: clusterOffSpan, atMs },
+            { endedSpan: downSpan(brokerId), atMs, ending: ' and started again' },
+          ]
+        case 'stopping':
+          stopRequests.set(brokerId, { sinceMs: atMs })
+          return []
+        case 'stopped':
+          return reportStopped(brokerId)
+        case 'failed':
+          return reportDown(brokerId, 'failed', { atMs, level: 'error', reason: String(fields['failure'] ?? '') || null })
+        default:
+          return []
+      }
+    },
   }
 }
+
+/** The last deletion or compaction is remembered for at most this many partitions. */
+const partitionsMax = 10_000
 
 /**
  * Each replica compacts and deletes segments on its own, but only the first to do so is reported. The returned function is false if
@@ -263,6 +280,7 @@ const fromRebalance = ({ fields, atMs }: HostEvent): ReportedEvent =>
     reason: fields['reason'] === undefined ? null : String(fields['reason']),
   })
 
+/** The name of a logged event, such as `raft.majority-lost`, decides under which kind the timeline lists it. */
 const kindsOfProblems: readonly (readonly [RegExp, TimelineKind])[] = [
   [/^(log|log-directory|metadata-log|replica-move|replica-directories)\.|corrupt|damaged/, 'disk'],
   [/^transaction\./, 'transaction'],
@@ -271,6 +289,7 @@ const kindsOfProblems: readonly (readonly [RegExp, TimelineKind])[] = [
 
 /** Reports warnings and errors that have no dedicated wording. */
 function fromProblem(event: HostEvent, topicPartition: Partition): ReportedEvent[] {
+  // A notice is the message that the app shows for a broker's warning. The timeline always uses the wording for a running broker.
   const isStarting = false
   const notice = toBrokerNotice(event, isStarting)
   if (notice === undefined || notice.level === 'info') return []
@@ -315,16 +334,17 @@ function fromEndedTransaction({ fields, atMs }: HostEvent): EventEnd {
   const transactionalId = String(fields['transactionalId'])
   const lastedMs = Number(fields['lastedMs'])
   const outcome = fields['isCommitted'] === true ? 'committed' : 'aborted'
-  const why = fields['why']
+  // Only set if the coordinator has aborted the transaction.
+  const abortCause = fields['why']
   const reasons: Readonly<Record<string, string>> = {
     'timed-out': `its producer did not end it within ${durationText(Number(fields['timeoutMs']))}`,
     fenced: 'a new producer with the same transactional id started',
   }
-  const reason = reasons[String(why)] ?? null
+  const reason = reasons[String(abortCause)] ?? null
   const event = newEvent('transaction', `Transaction of ${transactionalId} ${outcome} after ${durationText(lastedMs)}`, {
     atMs: atMs - lastedMs,
     untilMs: atMs,
-    level: why === undefined ? 'info' : 'warning',
+    level: abortCause === undefined ? 'info' : 'warning',
     reason,
     transactionalId,
     ...readTopics(fields),
@@ -332,12 +352,13 @@ function fromEndedTransaction({ fields, atMs }: HostEvent): EventEnd {
   const text = (count: number) => `${plural(count, 'unusual transaction')} of ${transactionalId}`
   const ending = `, then ${outcome}${reason === null ? '' : `: ${reason}`}`
   // If the transaction was not reported while it was open, there is no event to end, and this one is added instead.
-  const fallbackReport = { event, similar: { key: `transaction ${transactionalId} ${why}`, text } }
+  const fallbackReport = { event, similar: { key: `transaction ${transactionalId} ${abortCause}`, text } }
   return { endedSpan: transactionSpan(transactionalId), atMs, ending, level: event.level, fallbackReport }
 }
 
 /** Reports ordinary short transactions as one event whose count grows. */
 function fromTransactionCounts({ fields }: HostEvent): ReportedEvent[] {
+  // If there are too many transactional ids, the broker counts the rest together under an empty name.
   const name = String(fields['transactionalId'])
   const transactionalId = name === '' ? null : name
   return (['committed', 'aborted'] as const).flatMap(outcome => {

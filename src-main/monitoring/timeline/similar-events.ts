@@ -1,6 +1,7 @@
 // Keeps bursts from flooding the cluster's timeline: 1,200 elections become one event, "1,200 partitions have a new leader".
-// Each reported event comes with a `CombineRule` (in `similar`): a key that similar events share, and the text for their combined event.
-// Events are combined first by that rule. If too many of one kind remain, those are combined too.
+// A report is an event together with its `CombineRule` (in `similar`): a key that similar events share, and the text for their combined
+// event. A burst is a series of events with the same key. They stay separate until there are too many within a minute.
+// Events are combined first by their own rule. If too many of one kind remain, such as topic changes, those are combined too.
 import { plural } from '../../shared/text/numbers.ts'
 import type { TimelineEvent, TimelineKind } from '../../contract/views/timeline.ts'
 import { eventTopicsMax, neverCombined, type ReportedEvent, type NewEvent, type CombineRule } from './reported-event.ts'
@@ -9,31 +10,44 @@ import { eventTopicsMax, neverCombined, type ReportedEvent, type NewEvent, type 
 const similarMax = 4
 /** Up to this many events of one kind within a minute stay separate. */
 const ofKindMax = 60
-/** The minute to which both limits apply. A burst also ends after this long without an event. */
-const windowMs = 60_000
+/** The limit for events that are combined from the start. */
+const noneSeparate = 0
+const minuteMs = 60_000
+/** A burst ends after this long without an event. */
+const burstGapMs = 60_000
 /** Events within this time of each other form one "moment", and are processed together. */
 const momentMs = 1_000
 /** A combined event covers at most this time, so that the rise and fall of a long burst stays visible. */
 const combinedSpanMaxMs = 600_000
-/** Beyond this many keys, the least recently used one is evicted. */
-const keysMax = 2_000
+/** Beyond this many bursts, the least recently used one is forgotten. */
+const burstsMax = 2_000
 
 /** The current burst of events with one key. Times are the events' own, not those at which they were reported. */
 interface Burst {
-  /** When the current minute of separate events began. */
+  /** Separate events are counted per minute. This is when the current minute began. */
   sinceMs: number
   /** How many events have stayed separate in that minute. */
   separate: number
+  /** The time of the burst's latest event. */
   lastMs: number
   /** Once this is set, all further events of the burst are combined. */
   combined: TimelineEvent | undefined
+}
+
+/** The reports of one moment whose rules have the same key. */
+interface SimilarReports {
+  readonly similar: CombineRule
+  readonly reports: ReportedEvent[]
 }
 
 type AssignId = (event: NewEvent) => TimelineEvent
 
 /** Combines bursts of similar events to save space. Nothing is lost, because a combined event carries their count. */
 export interface EventCombiner {
-  /** Returns new events, and combined ones that have grown. With `isOverBudget`, all events of a kind are combined to save space. */
+  /**
+   * Returns the events to store: new ones, and combined ones that have grown and keep their id. `isOverBudget` says that the timeline is
+   * using too much disk space. No event stays separate then.
+   */
   take(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[]
 }
 
@@ -42,53 +56,55 @@ export function createEventCombiner(assignId: AssignId): EventCombiner {
 
   /** Returns the key's burst, or a new one if it has ended. Reinserting the key marks it as the most recently used. */
   const findOrStartBurst = (key: string, atMs: number): Burst => {
-    const known = burstsByKey.get(key)
+    const previous = burstsByKey.get(key)
     burstsByKey.delete(key)
-    const isOver = known === undefined || atMs - known.lastMs > windowMs
-    const found: Burst = isOver ? { sinceMs: atMs, separate: 0, lastMs: atMs, combined: undefined } : known
-    burstsByKey.set(key, found)
-    if (burstsByKey.size > keysMax) burstsByKey.delete(burstsByKey.keys().next().value ?? '')
-    return found
+    const isNewBurst = previous === undefined || atMs - previous.lastMs > burstGapMs
+    const burst: Burst = isNewBurst ? { sinceMs: atMs, separate: 0, lastMs: atMs, combined: undefined } : previous
+    burstsByKey.set(key, burst)
+    if (burstsByKey.size > burstsMax) burstsByKey.delete(burstsByKey.keys().next().value ?? '')
+    return burst
   }
 
-  /** Returns the combined event that now includes the group, or undefined if the group's events stay separate. */
-  function combine(group: Group, separateMax: number): TimelineEvent | undefined {
-    const { similar, reports } = group
-    const { key, text } = similar
-    const times = reports.map(it => it.event.atMs)
+  /** Adds the reports to their burst. Returns the combined event that now includes them, or undefined if they stay separate. */
+  function addToBurst({ similar: rule, reports }: SimilarReports, separateMax: number): TimelineEvent | undefined {
+    const events = reports.map(it => it.event)
+    const times = events.map(it => it.atMs)
     const firstMs = times.reduce((a, b) => Math.min(a, b))
     const lastMs = times.reduce((a, b) => Math.max(a, b))
-    const burst = findOrStartBurst(key, firstMs)
-    if (firstMs - burst.sinceMs > windowMs) {
+    const burst = findOrStartBurst(rule.key, firstMs)
+    const startsNewMinute = firstMs - burst.sinceMs > minuteMs
+    if (startsNewMinute) {
       burst.sinceMs = firstMs
       burst.separate = 0
     }
     burst.lastMs = Math.max(burst.lastMs, lastMs)
-    if (burst.combined === undefined && burst.separate + reports.length <= separateMax) {
-      burst.separate += reports.length
+    const { combined } = burst
+    const canStaySeparate = combined === undefined && burst.separate + events.length <= separateMax
+    if (canStaySeparate) {
+      burst.separate += events.length
       return undefined
     }
-    const isFull = burst.combined !== undefined && firstMs - burst.combined.atMs > combinedSpanMaxMs
-    const eventToExtend = isFull ? undefined : burst.combined
-    const events = reports.map(it => it.event)
-    const sum = mergeEvents(eventToExtend === undefined ? events : [eventToExtend, ...events], text)
-    burst.combined = eventToExtend === undefined ? assignId(sum) : { ...sum, id: eventToExtend.id }
+    const needsNewEvent = combined === undefined || firstMs - combined.atMs > combinedSpanMaxMs
+    burst.combined = needsNewEvent
+      ? assignId(mergeEvents(events, rule.text))
+      : { ...mergeEvents([combined, ...events], rule.text), id: combined.id }
     return burst.combined
   }
 
   /** Combines by each event's own rule, and then by kind. Returns the combined events, followed by those that stay separate. */
-  function takeMoment(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[] {
+  function combineMoment(reports: readonly ReportedEvent[], isOverBudget: boolean): TimelineEvent[] {
     const combinedEvents: TimelineEvent[] = []
     const separateByRule: (readonly ReportedEvent[])[] = []
     for (const group of groupByRule(reports, it => it.similar)) {
-      const separateMax = group.similar.always === true ? 0 : similarMax
-      const combined = group.similar === neverCombined ? undefined : combine(group, separateMax)
+      const { similar: rule } = group
+      const separateMax = rule.always === true ? noneSeparate : similarMax
+      const combined = rule === neverCombined ? undefined : addToBurst(group, separateMax)
       if (combined === undefined) separateByRule.push(group.reports)
       else combinedEvents.push(combined)
     }
     const separateByKind: (readonly ReportedEvent[])[] = []
     for (const group of groupByRule(separateByRule.flat(), it => createKindRule(it.event))) {
-      const combined = combine(group, isOverBudget ? 0 : ofKindMax)
+      const combined = addToBurst(group, isOverBudget ? noneSeparate : ofKindMax)
       if (combined === undefined) separateByKind.push(group.reports)
       else combinedEvents.push(combined)
     }
@@ -100,7 +116,7 @@ export function createEventCombiner(assignId: AssignId): EventCombiner {
       // A combined event may grow in several moments. Return only its newest version.
       const newest = new Map<number, TimelineEvent>()
       for (const moment of splitIntoMoments(reports))
-        for (const event of takeMoment(moment, isOverBudget)) newest.set(event.id, event)
+        for (const event of combineMoment(moment, isOverBudget)) newest.set(event.id, event)
       return [...newest.values()]
     },
   }
@@ -121,14 +137,8 @@ function splitIntoMoments(reports: readonly ReportedEvent[]): ReportedEvent[][] 
   return moments
 }
 
-/** The reports that have the same rule key. */
-interface Group {
-  readonly similar: CombineRule
-  readonly reports: ReportedEvent[]
-}
-
-function groupByRule(reports: readonly ReportedEvent[], getRule: (report: ReportedEvent) => CombineRule): Group[] {
-  const groups = new Map<string, Group>()
+function groupByRule(reports: readonly ReportedEvent[], getRule: (report: ReportedEvent) => CombineRule): SimilarReports[] {
+  const groups = new Map<string, SimilarReports>()
   for (const report of reports) {
     const similar = getRule(report)
     const known = groups.get(similar.key)
@@ -176,7 +186,17 @@ const createKindRule = ({ kind, level, isAccess }: NewEvent): CombineRule => ({
 
 const levels = ['info', 'warning', 'error'] as const
 
-/** Merges several events into one, keeping the fields that they have in common. */
+/** An event names a single topic in `topic`, and several in `topics`. */
+function collectTopics(events: readonly NewEvent[]): Set<string> {
+  const topics = new Set<string>()
+  for (const event of events) {
+    const eventTopics = event.topic === null ? event.topics : [event.topic]
+    for (const topic of eventTopics) if (topics.size < eventTopicsMax) topics.add(topic)
+  }
+  return topics
+}
+
+/** Merges several events into one, keeping the fields that they have in common, and the most severe level. */
 function mergeEvents(events: readonly NewEvent[], text: (count: number) => string): NewEvent {
   const first = events[0] as NewEvent
   const findCommonValue = <K extends keyof NewEvent>(name: K): NewEvent[K] | null =>
@@ -184,9 +204,7 @@ function mergeEvents(events: readonly NewEvent[], text: (count: number) => strin
   const count = events.reduce((sum, it) => sum + it.count, 0)
   const atMs = events.reduce((least, it) => Math.min(least, it.atMs), first.atMs)
   const untilMs = events.reduce((most, it) => Math.max(most, it.untilMs ?? it.atMs), atMs)
-  const topics = new Set<string>()
-  for (const it of events)
-    for (const topic of it.topic === null ? it.topics : [it.topic]) if (topics.size < eventTopicsMax) topics.add(topic)
+  const topics = collectTopics(events)
   return {
     kind: first.kind,
     ...(first.isAccess && { isAccess: first.isAccess }),

@@ -1,6 +1,8 @@
 // A hash table that matches the records of two topics by their link: the value that identifies a record in both, such as its key.
 // First `add` creates an entry for each record of the first topic. Entries with the same link form a chain, which starts at its head.
 // Then `assign` takes the records of the second topic, and stores the nth record with a link in the nth entry of that link's chain.
+// Example: the first topic has the keys A, B, A. That gives the chains 1 → 3 for A, and 2 for B. If the second topic has A three times, the
+// first two are assigned to the entries 1 and 3. The third has no entry, and is counted as surplus.
 // There can be millions of entries, so an entry is just an index into typed arrays, and needs about 32 bytes.
 import { DelaySample } from './delay-sample.ts'
 import type { LinkHash } from './link-hash.ts'
@@ -14,7 +16,10 @@ export const entryFlags = {
   selected: 2,
   /** The assigned record of the second topic is certainly the copy of this one. */
   paired: 4,
-  /** The record assigned to this entry, if any, is the copy of this entry's record or of a later one in the chain. */
+  /**
+   * If a record is assigned to this entry, the copying has got at least as far as this entry's record. This is weaker than `paired`: the
+   * assigned record may be the copy of a later record in the chain.
+   */
   provesArrival: 8,
 } as const
 /** Entries are numbered from 1, so a zero-filled array refers to no entry. */
@@ -33,19 +38,25 @@ export class LinkTable {
   /** The position in the second topic, or `noPosition`. */
   readonly targetPositions: Uint32Array
   /**
-   * For each head: the entry of its chain that was last added or assigned. When the second topic has more records with the link than the
-   * chain has entries, the cursor is no longer needed. To save memory, it then holds the number of surplus records, as a negative number.
+   * One number for each head. To save memory, it has three meanings, one after the other:
+   * 1. Until a record is assigned to the chain: the chain's last entry, after which `add` appends.
+   * 2. Then: the entry to which the latest record was assigned.
+   * 3. Once the chain has surplus records: their count, as a negative number.
    */
   readonly #cursors: Int32Array
-  /** The low and the high half of the hash of each head. */
+  /** The hash of each head's link: its low half at `2 * head`, and its high half after that. */
   readonly #hashes: Int32Array
   /** The heads, by open addressing with linear probing. */
   readonly #slots: Int32Array
   /** A sample of how long records took from the first topic to the second. */
   readonly #delays: DelaySample
 
-  /** Memory that is never written costs nothing, so `capacity` may be far above the `expected` number of records. */
-  constructor(capacity: number, expected: number) {
+  /**
+   * `capacity` is the limit of entries. It may be generous, because memory that is never written costs nothing. `expectedCount` is the
+   * likely number of entries, and is only used for sampling the delays.
+   */
+  constructor(capacity: number, expectedCount: number) {
+    // Index 0 is `noEntry`, and stays unused.
     const size = capacity + 1
     this.flags = new Uint8Array(size)
     this.next = new Int32Array(size)
@@ -55,12 +66,13 @@ export class LinkTable {
     this.#hashes = new Int32Array(2 * size)
     // A power of two, so that a mask maps a hash to a slot. At most two thirds of the slots are used.
     this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(1.5 * size)))
-    this.#delays = new DelaySample(size, expected)
+    this.#delays = new DelaySample(size, expectedCount)
   }
 
   /** Adds a record of the first topic. Call it in offset order within each partition. Returns false if the table is full. */
   add(hash: LinkHash, position: number, timestampMs: number, isSelected: boolean): boolean {
-    if (this.count + 1 === this.flags.length) return false
+    const isFull = this.count + 1 === this.flags.length
+    if (isFull) return false
     const entry = ++this.count
     const slot = this.#findSlot(hash)
     const isNewLink = this.#slots[slot] === noEntry
@@ -127,9 +139,10 @@ export class LinkTable {
     this.#cursors[head] = entry
   }
 
-  /** Returns the first entry of a chain that has no counterpart yet, or `noEntry` if the chain is used up. */
+  /** Returns the first entry of a chain that has no record assigned yet, or `noEntry` if all have one. */
   #findUnassigned(head: number): number {
-    if (this.targetPositions[head] === noPosition) return head
+    const isFirstAssignment = this.targetPositions[head] === noPosition
+    if (isFirstAssignment) return head
     if (this.countSurplus(head) > 0) return noEntry
     const lastAssigned = this.#cursors[head]!
     return this.next[lastAssigned]!

@@ -1,6 +1,8 @@
 // A search first looks for its text (the "needle") in the raw bytes of a record. If the bytes lack it, the record can be skipped, but
 // only if the record is "plain": decoding it cannot reveal the needle. This file decides that, for every record of a scan.
 // Examples, for the needle `42`: the text `{"id":7}` is plain. The bytes 00 00 00 2a are not, because they may be shown as the integer 42.
+// A "part" is a record's key or value. An Avro or Protobuf part is plain if none of its fields can show the needle. Any other part is
+// plain if it is text that is shown as it is stored.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { createPlainTextTest } from '../../formats/decoders/text.ts'
 import type { PayloadPart } from '../reading/missing-schemas.ts'
@@ -12,32 +14,36 @@ import type { PartFields, RecordFields } from './record-fields.ts'
 /** Whether the bytes of the batch in this range are plain. */
 export type IsPlain = (from: number, to: number) => boolean
 
-/** Returns a function that is called once per batch. Its result tests whether the record at the cursor is plain. */
-export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (cursor: RecordCursor) => () => boolean {
+/** Whether the record at which the batch's cursor currently points is plain. */
+type RecordTest = () => boolean
+
+/** Prepares what depends only on the needle. The returned function is called once per batch, and creates the test for its records. */
+export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (cursor: RecordCursor) => RecordTest {
+  // `decodedParts` lists where the search also looks at the decoded text: in the key, the value or the headers.
   const { bytes, decodedParts } = needle
-  // If no part is decoded for the search, the needle is only compared with raw bytes, so every record is plain.
+  // If the search looks only at raw bytes, every record is plain.
   if (decodedParts.length === 0) return () => () => true
   const { decoding } = fields
   const key = preparePartCheck('key', needle, fields)
   const value = preparePartCheck('value', needle, fields)
-  // A header may name the schema of the key or value. Such a header is binary, so checking the headers detects those records too.
+  // A header may hold the schema id of a key or value that looks like text. Such a header is binary, so it makes the record not plain.
   const checksHeaders = decoding.needsSchemas || decodedParts.includes('header')
   const createHeadersTest = compilePlainHeadersTest(needle, fields)
   const needleText = Buffer.from(bytes).toString('latin1')
-  // `isJsonName` means that the needle is a field name in JSON, which cannot be part of a hex dump or a number.
-  const occursOnlyInText = needle.isJsonName === true || !mayOccurInBinary.test(needleText)
-  // The bytes of a number may be printable by chance. That matters only if the needle could be a part of that number.
-  const mayBeInNumber = needle.isJsonName !== true && numberCharacters.test(needleText)
-  // The result is a bit mask of the lengths at which a part may be a binary number.
-  const findNumberSizes = ({ part, isSearched }: PartCheck) =>
+  // A search for the name of a JSON field never matches in a hex dump or a number.
+  const isJsonName = needle.isJsonName === true
+  const occursOnlyInText = isJsonName || !mayOccurInDisplayOfBinary(needleText)
+  // The bytes of a binary number may look like text by chance. That matters only if the needle could occur in the number's digits.
+  const mayBeInNumber = !isJsonName && onlyNumberCharacters.test(needleText)
+  const findNumberSizes = ({ part, isSearched }: PartCheck): NumberSizes =>
     isSearched && mayBeInNumber ? decoding.numberSizes(part) : noNumberSizes
   return cursor => {
-    const isPlain = createPlainTextTest(cursor.bytes)
-    // If the needle can occur only in text, a value that starts like JSON needs only a quicker test.
-    const isPlainInValue = occursOnlyInText ? createPlainJsonTest(cursor.bytes, isPlain, needleText) : isPlain
-    const isKeyPlain = createKeyTest(key, needle, findNumberSizes(key), isPlain)
-    const isValuePlain = createValueTest(value, findNumberSizes(value), isPlainInValue)
-    const areHeadersPlain = createHeadersTest(cursor, isPlain)
+    const isPlainText = createPlainTextTest(cursor.bytes)
+    // The test for JSON is quicker, but it accepts values that may be shown in hex. So it needs a needle that occurs only in text.
+    const isPlainValueText = occursOnlyInText ? createPlainJsonTest(cursor.bytes, isPlainText, needleText) : isPlainText
+    const isKeyPlain = createKeyTest(key, needle, findNumberSizes(key), isPlainText)
+    const isValuePlain = createValueTest(value, findNumberSizes(value), isPlainValueText)
+    const areHeadersPlain = createHeadersTest(cursor, isPlainText)
     return () => {
       // A null key or value has a negative length.
       if (key.isSearched && cursor.keyLength >= 0 && !isKeyPlain(cursor)) return false
@@ -47,16 +53,26 @@ export function compilePlainRecordTest(needle: Needle, fields: RecordFields): (c
   }
 }
 
-/** Matches texts that consist only of the characters of a decimal number. */
-const numberCharacters = /^[\de.+-]*$/i
+/** The lengths at which a part may be shown as a number, as a bit mask. For example, bit 4 is set if four bytes may be an integer. */
+type NumberSizes = number
+const noNumberSizes: NumberSizes = 0
+const numberBytesMax = 8
 
-/**
- * Matches needles that could be found in the display of binary data, although the raw bytes lack them: those with only hex digits and
- * signs, with a space or another character outside of visible ASCII, or with a dot, which a hex dump shows for an unprintable byte.
- */
-const mayOccurInBinary = /^[\da-f+-]*$|[^!-~]|\./i
+const isNumberSize = (sizes: NumberSizes, length: number): boolean => length <= numberBytesMax && ((sizes >> length) & 1) === 1
 
-/** For testing whether the chosen decoder shows text as text. Five bytes are never taken for a number. */
+const onlyNumberCharacters = /^[\de.+-]*$/i
+const onlyHexDigitsAndSigns = /^[\da-f+-]*$/i
+/** Matches a space, a control character or a non-ASCII character. */
+const outsideVisibleAscii = /[^!-~]/
+
+/** Whether the needle could be found in a hex dump or a number, although the raw bytes lack it. */
+function mayOccurInDisplayOfBinary(needleText: string): boolean {
+  // A hex dump shows a dot for each unprintable byte.
+  const hasDot = needleText.includes('.')
+  return hasDot || onlyHexDigitsAndSigns.test(needleText) || outsideVisibleAscii.test(needleText)
+}
+
+/** For testing whether the chosen decoder shows text as text. It has five bytes, because no binary number has that size. */
 const sampleText = new TextEncoder().encode('plain')
 
 /** What is known about the key or the value before any record is read. */
@@ -72,7 +88,7 @@ interface PartCheck {
   readonly needleBit: number
 }
 
-/** The id of a needle that was not added to the reader. For this id, the reader always says that a decoded field may contain it. */
+/** The id of a needle that was not added to the reader. With it, a part that has a schema never counts as plain. */
 const unregisteredNeedleBit = 0
 
 function preparePartCheck(part: PayloadPart, { bytes, decodedParts, isJsonName }: Needle, fields: RecordFields): PartCheck {
@@ -84,7 +100,7 @@ function preparePartCheck(part: PayloadPart, { bytes, decodedParts, isJsonName }
 }
 
 const createKeyTest =
-  (key: PartCheck, needle: Needle, numberSizes: number, isPlain: IsPlain) =>
+  (key: PartCheck, needle: Needle, numberSizes: NumberSizes, isPlain: IsPlain) =>
   (cursor: RecordCursor): boolean => {
     // `matchesKey` finds keys that match when they are decoded in another way, such as the integer 42 for the needle `42`.
     if (hasKnownSchema(key, cursor)) return doFieldsLackNeedle(key, cursor) && needle.matchesKey?.(cursor.key()) !== true
@@ -94,7 +110,7 @@ const createKeyTest =
   }
 
 const createValueTest =
-  (value: PartCheck, numberSizes: number, isPlain: IsPlain) =>
+  (value: PartCheck, numberSizes: NumberSizes, isPlain: IsPlain) =>
   (cursor: RecordCursor): boolean => {
     if (hasKnownSchema(value, cursor)) return doFieldsLackNeedle(value, cursor)
     const { valueAt, valueLength } = cursor
@@ -108,9 +124,3 @@ const hasKnownSchema = ({ reader }: PartCheck, cursor: RecordCursor): boolean =>
 /** Scans a key or value field by field. False if that fails, or if a decoded field may contain the needle. */
 const doFieldsLackNeedle = ({ reader, needleBit }: PartCheck, cursor: RecordCursor): boolean =>
   reader.readIfEnveloped(cursor) && !reader.mayContainWhenDecoded(needleBit)
-
-const numberBytesMax = 8
-const noNumberSizes = 0
-
-/** Bit n of `sizes` is set if a part of n bytes may be decoded as a number. */
-const isNumberSize = (sizes: number, length: number): boolean => length <= numberBytesMax && ((sizes >> length) & 1) === 1

@@ -49,7 +49,7 @@ function isBeforeCondition(cursor: QueryCursor, isInValueGroup: boolean, at: num
   return startsCondition(cursor, nextAt)
 }
 
-/** Whether the last token is a value, a regular expression or a closing parenthesis. */
+/** Whether the last token is a value, a regular expression or a closing parenthesis. Both parentheses have the same token kind. */
 function isAfterValue({ text, at, tokens }: QueryCursor): boolean {
   const lastKind = tokens.at(-1)?.kind
   const mayEndValue = lastKind === 'value' || lastKind === 'regex' || lastKind === 'parenthesis'

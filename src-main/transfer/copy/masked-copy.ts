@@ -1,5 +1,6 @@
 // Sets up masking for a copy. Masking needs two passes: a survey first reads the selected records to learn their fields, and
 // the copy then replaces private values with pseudonyms. `withMasking` runs the survey, and returns a context that masks the records.
+// If an interrupted copy is resumed, the request's `continueFrom` has its remaining offsets, and the masking state that it had saved.
 import { refused } from '../../base/failures.ts'
 import type { Masking } from '../../contract/masking.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
@@ -67,12 +68,12 @@ function chooseTreatment(masking: Masking, { keepTimestamp, continueFrom }: Copy
   // A resumed copy keeps its earlier choices, because real timestamps after shifted ones would reveal the shift.
   if (earlierState?.unmaskable !== undefined && earlierState.times !== undefined)
     return { unmaskable: earlierState.unmaskable, times: earlierState.times }
-  // Release 0.3.0 did not store these choices, and always used the following values.
+  // The state that release 0.3.0 saved has `fields`, but not these choices. That release always used the following values.
   const wasStartedByOldRelease = earlierState?.fields !== undefined
   if (wasStartedByOldRelease) return { unmaskable: 'placeholder', times: isAnonymized ? 'shift' : 'keep' }
-  // Applications consume a copy, so by default it has no placeholders, and timestamps that the user wants to keep are not shifted.
-  // If the copy gets new timestamps, the times inside the records can be shifted, because no original timestamp reveals the shift.
+  // Anonymizing shifts the times by default only if the copy gets new timestamps. Original ones would reveal the shift.
   const defaultTimes = isAnonymized && !keepTimestamp ? 'shift' : 'keep'
+  // Applications consume a copy and could fail on a placeholder, so the default is to skip.
   return { unmaskable: masking.unmaskable ?? 'skip', times: masking.times ?? defaultTimes }
 }
 

@@ -20,7 +20,7 @@ export interface DeadLetterReader {
 const recordsAtOnce = 1_000
 const fetchBytesMax = 262_144
 
-/** Yields the records of batches from the offset `from` on, in groups. Skips control records and aborted ones. */
+/** Yields the batches' records from the offset `from` on, up to `recordsAtOnce` at a time. Skips control records and aborted ones. */
 export function* readDataRecords({ env }: KafkaClient, batches: readonly AnswerBatch[], from: number): Generator<LogRecord[]> {
   for (const batch of batches)
     for (const records of recordsOfBatch(batch, { compression: env.compression, from, atOnce: recordsAtOnce }))
@@ -43,7 +43,7 @@ export const selectCommitted = (source: DeadLetterReader, selection: Partial<Rec
     source,
   )
 
-/** Returns a handler for fetched chunks that passes their records to `onRecords` in groups. */
+/** Returns a handler that passes the records of each chunk to `onRecords`. A chunk is the fetched batches of one offset range. */
 export const createChunkHandler =
   (client: KafkaClient, onRecords: (partition: number, records: readonly LogRecord[]) => void | Promise<void>) =>
   async ({ partition, from, to, batches }: FetchedChunk): Promise<boolean> => {
@@ -117,6 +117,12 @@ export async function* fetchDeadLetters(source: DeadLetterReader, ids: readonly 
   }
 }
 
+const internalPrefix = /^(__|_confluent)/
+const streamsSuffix = /-(changelog|repartition)$/
+
 /** Internal topics of brokers, registries and Kafka Streams. An untrusted header must not cause them to be read or written. */
-export const isSystemTopic = (topic: string): boolean =>
-  isInternal({ name: topic, isInternal: false }) || /^(__|_confluent)|-(changelog|repartition)$/.test(topic)
+export function isSystemTopic(topic: string): boolean {
+  // Without the broker's metadata, `isInternal` can only recognize the schema registry's topic, by its name.
+  const isRegistryTopic = isInternal({ name: topic, isInternal: false })
+  return isRegistryTopic || internalPrefix.test(topic) || streamsSuffix.test(topic)
+}

@@ -126,7 +126,8 @@ function findSuggestionAction(event: KeyboardEvent<HTMLTextAreaElement>, { sugge
   const listsAllFields = key === ' ' && event.ctrlKey
   if (listsAllFields) return () => suggestions.open(input.value, input.selectionStart, listsAllFields)
   const suggestion = suggestions.options[findIndexForTab(suggestions.activeIndex)]
-  if (suggestion === undefined) return undefined
+  const isListClosed = suggestion === undefined
+  if (isListClosed) return undefined
   if (key === 'ArrowDown') return () => suggestions.move(1)
   if (key === 'ArrowUp') return () => suggestions.move(-1)
   if (key === 'Tab' && !event.shiftKey) return () => accept(suggestion)
@@ -213,9 +214,10 @@ function BoxTools({
     input.current?.focus()
     input.current?.setSelectionRange(value.text.length, value.text.length)
   }
-  const reservesRoom = children !== undefined && value.text !== ''
+  // The children come and go while the user types. A minimum width keeps the query from wrapping differently each time.
+  const reservesWidth = children !== undefined && value.text !== ''
   return (
-    <div role="presentation" className={classes(styles.tools, reservesRoom && styles.reserved)} onMouseDown={focusInput}>
+    <div role="presentation" className={classes(styles.tools, reservesWidth && styles.reserved)} onMouseDown={focusInput}>
       {children}
       <IconButton
         label={texts.matchCase}

@@ -1,5 +1,6 @@
 // Runs failure scenarios against the user's application after finding its baseline: what one or two runs without faults show about its
 // topics and its correct result. Each scenario is then adapted to the baseline, or skipped if it does not apply.
+// The order is reversed in one case: a single scenario with few input records runs first. The baseline then checks its expectations.
 import { isDeepStrictEqual } from 'node:util'
 import { type Report, type SuiteReport, summarizeSuite } from '../report.ts'
 import { type Attempt, type NamedScenario, getScenarioName, runSuite } from '../run-suite.ts'
@@ -29,7 +30,10 @@ interface Options {
   readonly write: (line: string) => void
 }
 
-/** Finds one baseline with the input of the first scenario, and then runs the scenarios that apply to the application. */
+/**
+ * Finds one baseline with the input of the first scenario, and then runs the scenarios that apply to the application. `firstScenario` is
+ * the first of `scenarios`.
+ */
 export async function runWithBaseline(
   firstScenario: NamedScenario,
   scenarios: readonly RenamableScenario[],
@@ -38,15 +42,18 @@ export async function runWithBaseline(
   const reportBeforeBaseline = scenarios.length === 1 ? await runFirstIfRecordsAreScarce(firstScenario, options) : undefined
   if (reportBeforeBaseline !== undefined) return await confirmOrRerun(reportBeforeBaseline, firstScenario, scenarios, options)
   const baselineOrReport = await runBaseline(firstScenario, options)
-  // Without a baseline, the suite has only the report that says why. The second argument names the scenarios that did not run.
-  if (isReport(baselineOrReport)) return summarizeSuite([baselineOrReport], scenarios.slice(1).map(getScenarioName))
+  if (isReport(baselineOrReport)) {
+    // There is no baseline. The report says why, and takes the place of the first scenario's.
+    const notRun = scenarios.slice(1).map(getScenarioName)
+    return summarizeSuite([baselineOrReport], notRun)
+  }
   return await runApplicable(firstScenario, adaptScenarios(scenarios, baselineOrReport), options)
 }
 
 /**
- * Runs the scenario before its baseline if --records has too few records for both, because an application that deduplicates would skip
- * the records that the baseline has used. The scenario then expects one output for each input. Returns undefined, without running it, if
- * there are enough records.
+ * Runs the scenario before its baseline if --records has too few records for both. Otherwise returns undefined without running it.
+ * With too few records, both get the same ones, and an application that deduplicates would skip them in the second run. So the scenario
+ * goes first. Without a baseline, it expects one output for each input.
  */
 async function runFirstIfRecordsAreScarce(namedScenario: NamedScenario, options: Options): Promise<Report | undefined> {
   const recordsNeeded = 2 * inputSize
@@ -57,7 +64,9 @@ async function runFirstIfRecordsAreScarce(namedScenario: NamedScenario, options:
   return (await runSuite([namedScenario], options.run, options)).scenarios[0]
 }
 
-/** Keeps the report of a scenario that ran before its baseline, unless the baseline then calls for other expectations. */
+const summarizeSingle = (report: Report): SuiteReport => summarizeSuite([report], [])
+
+/** Finds the baseline after the scenario has run. If it changes the scenario's expectations, runs it again. Otherwise keeps `report`. */
 async function confirmOrRerun(
   report: Report,
   namedScenario: NamedScenario,
@@ -65,19 +74,20 @@ async function confirmOrRerun(
   options: Options,
 ): Promise<SuiteReport> {
   const hasNeverStarted = report.startedAtMs === null
-  if (hasNeverStarted || options.signal.aborted) return summarizeSuite([report], [])
+  if (hasNeverStarted || options.signal.aborted) return summarizeSingle(report)
 
   const baselineOrReport = await runBaseline(namedScenario, options)
   if (isReport(baselineOrReport)) {
-    if (options.signal.aborted) return summarizeSuite([baselineOrReport], [])
+    if (options.signal.aborted) return summarizeSingle(baselineOrReport)
+    // The second sentence of the headline says why there is no baseline.
     const { second: reason } = baselineOrReport.headline
     const note = `There was no baseline, so every input needed an output. The runs without faults got the same records again. ${reason}`
-    return summarizeSuite([{ ...report, notes: [...report.notes, note] }], [])
+    return summarizeSingle({ ...report, notes: [...report.notes, note] })
   }
 
   const adapted = adaptScenarios(scenarios, baselineOrReport)
   const hasSameExpectations = isDeepStrictEqual(adapted.applicable[0]?.scenario.expectations, namedScenario.scenario.expectations)
-  return hasSameExpectations ? summarizeSuite([report], []) : await runApplicable(namedScenario, adapted, options)
+  return hasSameExpectations ? summarizeSingle(report) : await runApplicable(namedScenario, adapted, options)
 }
 
 async function runApplicable(
@@ -85,8 +95,7 @@ async function runApplicable(
   { applicable, skipped }: ReturnType<typeof adaptScenarios>,
   options: Options,
 ): Promise<SuiteReport> {
-  if (applicable.length === 0)
-    return summarizeSuite([reportSkipped(firstScenario, skipped[0]?.reason ?? '', options.version)], [])
+  if (applicable.length === 0) return summarizeSingle(reportSkipped(firstScenario, skipped[0]?.reason ?? '', options.version))
   const suite = await runSuite(applicable, options.run, options)
   return { ...suite, skipped: [...skipped, ...suite.skipped] }
 }
@@ -118,18 +127,19 @@ function adaptScenarios(scenarios: readonly RenamableScenario[], baseline: Scena
 /** Runs the application without faults, once or twice. If that gives no baseline, returns a report that says why. */
 async function runBaseline({ name, scenario }: NamedScenario, options: Options): Promise<ScenarioBaseline | Report> {
   const template = createBaselineTemplate(scenario, options.hasResultCommand)
-  const topics = options.output === undefined ? undefined : [options.output]
-  // The runs may use other partition counts only for a built-in scenario, not for a user's own file. Only built-in ones have a name.
-  const variesPartitions = name !== null
-  // The two runs give the application different instance numbers, so that an output field with that number is recognized and ignored.
+  const outputTopics = options.output === undefined ? undefined : [options.output]
+  // Output fields that differ between the two runs are ignored later. So the runs differ on purpose in what must not matter: in the
+  // application's instance number, and in the input's partition count. A user's own file keeps its partition count.
+  const isUsersOwnFile = name === null
+  const variesPartitions = !isUsersOwnFile
   const runRound = (round: 1 | 2) =>
-    runWithRetry({ name, scenario: planBaseline(template, round, topics, variesPartitions), instance: round }, options)
+    runWithRetry({ name, scenario: planBaseline(template, round, outputTopics, variesPartitions), instance: round }, options)
 
   const first = await runRound(1)
   if (!hasPassed(first)) return first.report
-  // This is undefined if one run is not enough.
-  const outcomeOfOneRun = findBaselineInOneRun(template, first.observed)
-  if (outcomeOfOneRun !== undefined) return reportIfUnusable(outcomeOfOneRun, first.report)
+  const baselineOrReason = findBaselineInOneRun(template, first.observed)
+  const isOneRunEnough = baselineOrReason !== undefined
+  if (isOneRunEnough) return reportIfUnusable(baselineOrReason, first.report)
 
   const second = await runRound(2)
   if (!hasPassed(second)) return second.report
@@ -137,15 +147,18 @@ async function runBaseline({ name, scenario }: NamedScenario, options: Options):
 }
 
 /**
- * Returns the scenario from which the runs without faults are planned. If the scenario compares no result, as when it only tests the order
- * of repeated keys, these runs get unique keys, just as when a whole suite shares one baseline.
+ * Returns the scenario from which the runs without faults are planned. If the scenario checks the application's result, these runs need
+ * the same input as the scenario. Otherwise, as when it only tests the order of repeated keys, they get a unique key for each record.
  */
 function createBaselineTemplate(scenario: Scenario, hasResultCommand: boolean): Scenario {
   // A feed produces the scenario's input. A steady one does so at a fixed rate.
   const feeds = findSteadyFeeds(scenario)
   if (feeds.length > 1) throw new Error('a scenario with a baseline or --result can have only one feed with a rate')
-  const comparesResult = hasResultCommand || scenario.expectations.some(it => it.kind === 'keys')
-  return comparesResult ? scenario : { ...scenario, feeds: feeds.map(it => ({ ...it, keys: undefined })) }
+  const expectsOutputForEachInput = scenario.expectations.some(it => it.kind === 'keys')
+  if (hasResultCommand || expectsOutputForEachInput) return scenario
+  // A feed's `keys` limits the number of distinct keys.
+  const feedsWithUniqueKeys = feeds.map(it => ({ ...it, keys: undefined }))
+  return { ...scenario, feeds: feedsWithUniqueKeys }
 }
 
 const hasPassed = (attempt: Attempt): attempt is Attempt & { readonly observed: BaselineRun } =>

@@ -1,5 +1,6 @@
-// What a run leaves to be judged: the records in the logs, and the clients' requests, which the brokers have written to a journal.
-// The journal contains only numbers, so `topic` and `group` are hashes of the names.
+// The evidence by which a run of a failure scenario is judged: the records in the logs, and the clients' requests.
+// The brokers write those requests to a journal, with one entry for each produced record, fetch, commit and so on. The journal contains
+// only numbers, so an entry's `topic` and `group` are hashes of the names.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { entryKinds, type JournalEntry, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ScenarioFields } from '../record-fields.ts'
@@ -11,7 +12,7 @@ export interface LoggedRecord {
   readonly key: number | null
   /** `visible` to read_committed consumers. A `marker` ends a transaction. */
   readonly state: 'visible' | 'open' | 'aborted' | 'marker'
-  /** Decoded only if outputs are linked to inputs by something other than a unique key. */
+  /** The record's decoded fields. They are only set if its key is not enough to tell which output record belongs to which input. */
   readonly fields?: ScenarioFields | undefined
 }
 
@@ -46,13 +47,13 @@ export type Offsets = ReadonlyMap<string, number>
 export interface ClientEvent extends JournalEntry {
   /** The position in the journal, which orders events across brokers. */
   readonly order: number
-  /** Within a transaction: the first attempt to commit it. */
+  /** For an event in a transaction: the producer's next request to commit, even if that failed. */
   readonly commitAttempt: ClientEvent | undefined
-  /** Within a transaction: the request that was seen to end it. */
+  /** For an event in a transaction: the producer's next successful commit or abort. Undefined if there is none. */
   readonly end: ClientEvent | undefined
 }
 
-/** The journal of a run by kind of event, each oldest first. Except for `produced`, it has only the events of applications. */
+/** The journal of a run by kind of event, each oldest first. Only `produced` includes Brokerbench's own requests. */
 export interface RequestHistory {
   readonly produced: readonly ClientEvent[]
   readonly fetched: readonly ClientEvent[]
@@ -108,7 +109,10 @@ export function readRequestHistory(entries: readonly JournalEntry[], startOffset
   }
 }
 
-/** Gives each event the end of its transaction. Going from newest to oldest, that is the last end seen for the same producer. */
+/**
+ * Adds `order`, `commitAttempt` and `end` to each entry. The last two lie in the entry's future, so the journal is read backwards, while
+ * two maps keep each producer's nearest later commit attempt and transaction end.
+ */
 function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
   const nextCommitAttempts = new Map<number, ClientEvent>()
   const nextTransactionEnds = new Map<number, ClientEvent>()
@@ -120,9 +124,10 @@ function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
       commitAttempt: nextCommitAttempts.get(producer),
       end: nextTransactionEnds.get(producer),
     }
-    if (kind === entryKinds.commitTransaction) nextCommitAttempts.set(producer, event)
-    if (hasSucceeded(entry) && (kind === entryKinds.commitTransaction || kind === entryKinds.abortTransaction))
-      nextTransactionEnds.set(producer, event)
+    const isCommitAttempt = kind === entryKinds.commitTransaction
+    const isEndRequest = isCommitAttempt || kind === entryKinds.abortTransaction
+    if (isCommitAttempt) nextCommitAttempts.set(producer, event)
+    if (isEndRequest && hasSucceeded(entry)) nextTransactionEnds.set(producer, event)
     return event
   })
   return newestFirst.toReversed()

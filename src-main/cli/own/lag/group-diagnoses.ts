@@ -16,13 +16,15 @@ import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
 import type { RunningCluster } from '../../connection/running-cluster.ts'
 import { WatchedTotals } from './watched-totals.ts'
 
+/** The limits of the check for causes of lag in the log itself, such as an open transaction. */
 const logCheckFetchesMax = 64
 const logCheckTimeoutMs = 3_000
 /** Four samples, two seconds apart, span the 5 s commit interval of most clients. */
 const samplesMax = 4
 const sampleIntervalMs = 2_000
-const attemptsMax = 8
-const retryAfterMs = 400
+/** The limits of the wait for the app's next poll. */
+const appAttemptsMax = 8
+const appRetryAfterMs = 400
 
 /** The verdict is the part of a diagnosis that the user sees: a main sentence, and its details. */
 export const formatVerdict = ({ main, rest }: Pick<Verdict, 'main' | 'rest'>): string => `${main} ${rest}`.trim()
@@ -32,7 +34,7 @@ export class GroupDiagnoses {
   readonly #client: KafkaClient
   /** The app that is running the cluster, if it is a local one. */
   readonly #runningApp: RunningCluster | undefined
-  /** By group: the samples that this process has taken so far. */
+  /** By group: the samples that this process has taken. `progress` tracks each partition's commits, and `totals` the total lag. */
   readonly #historyByGroup = new Map<string, { readonly progress: GroupProgress; readonly totals: WatchedTotals }>()
 
   constructor(client: KafkaClient, runningApp: RunningCluster | undefined) {
@@ -49,11 +51,11 @@ export class GroupDiagnoses {
     displayedLag: { readonly atMs: number; readonly lag: Lag },
     signal: AbortSignal,
   ): Promise<GroupDiagnosis> {
-    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+    for (let attempt = 0; attempt < appAttemptsMax; attempt += 1) {
       const diagnosis = await this.#diagnose(group, signal)
       const isUpToDate = diagnosis.asOfMs >= displayedLag.atMs || isDeepStrictEqual(diagnosis.lag, displayedLag.lag)
       if (isUpToDate) return diagnosis
-      await setTimeout(retryAfterMs, undefined, { signal })
+      await setTimeout(appRetryAfterMs, undefined, { signal })
     }
     return await this.#diagnoseFromOffsets(group, signal)
   }
@@ -62,8 +64,10 @@ export class GroupDiagnoses {
   async waitForVerdict(group: string, signal: AbortSignal): Promise<Verdict> {
     for (let sampleCount = 1; ; sampleCount += 1) {
       const { verdict, members, readPerSecond } = await this.#diagnose(group, signal)
-      // The tone `info` is neither good nor bad, and the consume rate is unknown until a commit has been seen.
-      const isUndecided = verdict.tone === 'info' && members.length > 0 && readPerSecond === null
+      const isNeitherGoodNorBad = verdict.tone === 'info'
+      // The consume rate is unknown until a commit has been seen.
+      const isAwaitingCommit = members.length > 0 && readPerSecond === null
+      const isUndecided = isNeitherGoodNorBad && isAwaitingCommit
       if (!isUndecided || sampleCount === samplesMax) return verdict
       await setTimeout(sampleIntervalMs, undefined, { signal })
     }
@@ -83,6 +87,7 @@ export class GroupDiagnoses {
   async #diagnoseFromOffsets(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {
     const detail = await fetchGroupDetail(group, {
       client: this.#client,
+      // Only the app has a history of the lag, and knows of earlier stalls.
       lagTracker: undefined,
       stalls: new Map(),
       nowMs: Date.now,
@@ -109,10 +114,12 @@ export class GroupDiagnoses {
   }
 
   /**
-   * Checks for two causes of lag that lie in the log: an open transaction that holds back a partition (`held`), and lag that consists only
-   * of transaction markers (`hasRecordsFrom`). Failures are ignored, so that a user who lacks the permissions still gets a diagnosis.
+   * Checks for two causes of lag that lie in the log, which `GroupObstacles` finds:
+   * - `held` lists the partitions in which an open transaction holds back read_committed consumers.
+   * - `hasRecordsFrom` is false for a partition whose lag consists only of transaction markers, and undefined if that is unknown.
+   * Failures are ignored, so that a user who lacks the permissions still gets a diagnosis.
    */
-  async #findCausesInLog(detail: GroupDetail, { commits }: GroupProgress, cancelSignal: AbortSignal) {
+  async #findCausesInLog(detail: GroupDetail, { commits: commitCount }: GroupProgress, cancelSignal: AbortSignal) {
     const client = this.#client
     const partitionsWithLag = listLaggingPartitions(detail)
     const laggingByName = new Map(partitionsWithLag.map(it => [toPartitionName(it), it]))
@@ -124,12 +131,14 @@ export class GroupDiagnoses {
       fetchesMax: logCheckFetchesMax,
     })
     const signal = AbortSignal.any([cancelSignal, AbortSignal.timeout(logCheckTimeoutMs)])
+    // The check expects a sample of a whole cluster, so it gets one with only this group.
     const clusterSample = {
       cluster: client.cluster(),
       groups: [{ ...detail.summary, committed: partitionsWithLag, error: null }],
     }
     // Consumers that assign partitions themselves commit without being members.
-    const hasConsumers = detail.members.length > 0 || commits > 0
+    const hasConsumers = detail.members.length > 0 || commitCount > 0
+    // An open transaction explains nothing if nobody is consuming.
     const partitionsThatMayWait = hasConsumers ? partitionsWithLag : []
     await Promise.all([
       obstacles.checkRecords(partitionsWithLag, signal),

@@ -1,5 +1,5 @@
-// Values that are shown as numbers because of their size may really be something else. Each `find…` function tests a sample for one such
-// format, and returns what to tell the user about it, or undefined if the sample doesn't look like it.
+// If the sampled values of a topic have 2, 4 or 8 bytes, they may be shown as numbers, although they are really something else. Each
+// `find…` function tests the sample for one other format. It returns what to tell the user, or undefined if the sample doesn't match.
 import {
   areCloseAsIntegers,
   estimateFloatLikelihood,
@@ -28,7 +28,10 @@ export function findUtf16(values: readonly Buffer[]): Alternative | undefined {
   return measureShare(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= nearlyAll ? { others: ['utf-16be'] } : undefined
 }
 
-/** Detects Avro that is taken for a long: Confluent's header and three bytes of Avro are eight bytes too. */
+/**
+ * Detects Avro that is taken for a long: Confluent's header and three bytes of Avro are eight bytes too. `otherSizeValues` are the sampled
+ * values that have another size.
+ */
 export function findSchemaId(values: readonly Buffer[], otherSizeValues: readonly SampledValue[]): Alternative | undefined {
   const [first] = values
   if (first?.length !== 8 || first[0] !== 0) return undefined
@@ -52,6 +55,7 @@ function endLikeAvro(values: readonly Buffer[]): boolean {
 
 /** Detects little-endian numbers, such as 01 00 00 00, 02 00 00 00: their first byte varies, and their last byte hardly does. */
 export function findLittleEndian(size: NumberSize, values: readonly Buffer[]): Alternative | undefined {
+  // A byte counts as varied if it has more than one distinct value for every three samples.
   const isLastByteVaried = countDistinctBytes(values, size - 1) * 3 > values.length
   if (isLastByteVaried) return undefined
   const reversed = values.map(bytes => Buffer.from(bytes.toReversed()))

@@ -1,6 +1,7 @@
 // Hints about producers that send few records per request, from the timing of their requests at the brokers.
 // Example: 900 requests a second with one record each, every one sent right after the previous response, gives "sends one
 // record at a time".
+// Each `Check` looks at what the brokers have observed of all clients (`activity`), and returns a `Draft` for each hint to show.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity, RequestTimes } from '../../../../broker-core/traffic/producers.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
@@ -21,8 +22,8 @@ const defaultBatchBytes = 16_384
 const timingEvidenceMin = { activeSeconds: 4, requestsPerSecond: 10, timedRequests: 16 }
 /** A synchronous producer sends at least this share of its requests right after the previous response. */
 const backToBackShareMin = 0.6
-/** A producer is asynchronous if it creates this share of its requests before the previous response has arrived. */
-const overlappingShareMax = 0.1
+/** A producer is asynchronous if it creates at least this share of its requests before the previous response has arrived. */
+const asyncOverlapShareMin = 0.1
 /** A batch with fewer records than this is small. */
 const smallBatchRecords = 5
 /** Small batches are reported only from this request rate on, and only if linger would divide the rate by `lingerGainMin`. */
@@ -36,6 +37,7 @@ const lingerGainMin = 3
 export const batching: Check = context =>
   context.activity.producers.flatMap(producer => {
     if (!hasTimingEvidence(producer)) return []
+    // One entry for each topic that this client has produced to.
     const produced = rowsOfClient(context.activity.produced, producer.client)
     if (produced.length === 0) return []
     const sendMode = classifySendMode(producer, produced)
@@ -60,7 +62,7 @@ function classifySendMode(
 ): 'synchronous' | 'asynchronous' | 'unknown' {
   const { overlappingShare, backToBackShare } = measureTiming(lastRequests)
   const getsResponses = produced.every(it => it.acks !== 0)
-  const mayWaitForResponses = getsResponses && overlappingShare < overlappingShareMax
+  const mayWaitForResponses = getsResponses && overlappingShare < asyncOverlapShareMin
   if (!mayWaitForResponses) return 'asynchronous'
   // The margin is tiny, because a producer that does not wait has two records in a request now and then.
   const hasOneRecordPerRequest = counts.records.total <= 1.001 * counts.requests.total
@@ -182,8 +184,8 @@ export const batchTimeout: Check = ({ activity, clientOf }) =>
     const { lastRequests, counts } = producer
     if (lastRequests.length === 0 || identifyLibrary(clientOf(producer))?.library !== 'kafka-go') return []
     const gapsMs = listFollowUps(lastRequests).map(it => it.receivedMs - it.previousResponseMs)
-    const waits = gapsMs.filter(ms => ms >= batchTimeoutMs && ms < 1.1 * batchTimeoutMs)
-    const mostlyWaits = waits.length >= 0.8 * gapsMs.length
+    const timeoutGaps = gapsMs.filter(ms => ms >= batchTimeoutMs && ms < 1.1 * batchTimeoutMs)
+    const mostlyWaits = timeoutGaps.length >= 0.8 * gapsMs.length
     const hasTinyBatches = counts.records.total <= 2 * counts.requests.total
     if (!mostlyWaits || !hasTinyBatches) return []
     return clientDraft([clientOf(producer)], {
@@ -192,7 +194,7 @@ export const batchTimeout: Check = ({ activity, clientOf }) =>
       level: 'hint',
       harmless: 'It may also pause for a second on purpose.',
       sentence: `Each write of ${clientName(clientOf(producer))} waits a second for its batch.`,
-      evidence: `${waits.length} of its last ${gapsMs.length} requests followed the previous response by 1 s, kafka-go's default BatchTimeout.`,
+      evidence: `${timeoutGaps.length} of its last ${gapsMs.length} requests followed the previous response by 1 s, kafka-go's default BatchTimeout.`,
       cure: 'Lower the batch timeout, or pass many records to each write.',
       settings: settings.shortBatchTimeout,
       topics: listProducedTopics(producer, activity),

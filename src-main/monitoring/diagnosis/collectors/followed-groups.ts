@@ -2,6 +2,9 @@
 // It also looks for obstacles that are not the group's fault: an open transaction, or a lag that consists only of transaction
 // markers. The time that a partition spends behind an obstacle does not count as a stall.
 // Example: a group has had a lag of 1 for a minute. A fetch shows that this offset is a commit marker, so the group is not stuck.
+// A `GroupProgress` has one group's history. For each partition with lag, it has a "wait": the time since records began to wait at the
+// committed offset. The diagnosis reports a stall if that gets too long. Each round of the diagnosis calls `checkObstacles`, and then
+// `restartBlockedWaits`.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { abortAfter } from '../../../base/scheduling/abort-after.ts'
 import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
@@ -13,7 +16,11 @@ import { indexByPartition } from '../groups/partition-index.ts'
 import { GroupProgress, isRebalancing } from '../groups/progress.ts'
 import { GroupObstacles, markersMax } from './group-obstacles.ts'
 
-/** `polling` is the client for repeated requests, and `denials` caches what ACLs have denied. `sampler` polls the cluster's offsets. */
+/**
+ * `polling` is the client for repeated requests, and `denials` caches what ACLs have denied. `sampler` polls the cluster's offsets, and has
+ * the latest results: `listed(name)` has a group's state, and `group(name).now` has its lag. In a large cluster, the sampler's traffic
+ * `budget` is too small for all groups, so they are sampled in turns.
+ */
 type Sources = Pick<ConnectionMonitor, 'polling' | 'denials' | 'sampler'>
 
 /** Checking for obstacles costs requests, so it waits until records have been uncommitted for longer than the usual 5 s. */
@@ -64,12 +71,12 @@ export class FollowedGroups {
   /** A large cluster has too many groups to follow all. Those that are healthy and not on screen are left out. */
   #isWorthFollowing(group: string, lag: GroupLag): boolean {
     const { sampler } = this.#sources
-    // `isKeepingUpInTurn` is true for a group that is sampled only rarely, when its turn comes, and has a small time lag.
+    // `isKeepingUpInTurn` is true for a group that is sampled in turns, and has a small time lag.
     const isHealthyInLargeCluster = isKeepingUpInTurn(lag) && !isRebalancing(sampler.listed(group)?.state ?? '')
     return !isHealthyInLargeCluster || sampler.onScreen.groups.has(group)
   }
 
-  /** Adds the group's latest sample to its progress, unless it was added before or has no offsets. Returns the progress. */
+  /** Adds the group's latest sample to its progress, unless it was added before or the offsets could not be read. Returns the progress. */
   updateProgress(name: string): GroupProgress | undefined {
     const { sampler } = this.#sources
     const group = sampler.listed(name)
@@ -95,13 +102,13 @@ export class FollowedGroups {
 
   /** Estimates what `checkObstacles` would request for this group. */
   estimateCheck(group: SampledGroup): CheckCost {
-    const stalled = this.#listStalled(group)
+    const partitionsToCheck = this.#listPartitionsToCheck(group)
     const { topics } = this.#sources.sampler.now.value.cluster
     // Open transactions are looked for in all partitions of the affected topics.
-    const stalledTopics = [...new Set(stalled.map(it => it.topic))]
-    const partitionCount = stalledTopics.reduce((sum, name) => sum + (topics.get(name)?.partitions.length ?? 0), 0)
+    const affectedTopics = [...new Set(partitionsToCheck.map(it => it.topic))]
+    const partitionCount = affectedTopics.reduce((sum, name) => sum + (topics.get(name)?.partitions.length ?? 0), 0)
     // Only a small lag can consist of markers, so only that is fetched.
-    const withSmallLag = stalled.filter(it => (it.endOffset ?? 0) - it.offset <= markersMax)
+    const withSmallLag = partitionsToCheck.filter(it => (it.endOffset ?? 0) - it.offset <= markersMax)
     return { bytes: partitionCount * checkBytesPerPartition, fetches: withSmallLag.length }
   }
 
@@ -109,20 +116,20 @@ export class FollowedGroups {
   async checkObstacles(groups: readonly SampledGroup[]): Promise<void> {
     const { polling, sampler } = this.#sources
     const { isLimited: isLargeCluster } = sampler.budget
-    const stalled = groups.flatMap(group => this.#listStalled(group))
+    const partitionsToCheck = groups.flatMap(group => this.#listPartitionsToCheck(group))
     // In a large cluster, each round checks different groups, so the cached transactions don't apply.
     if (isLargeCluster) this.obstacles.expire()
     const signal = abortAfter(polling.env.timers, isLargeCluster ? largeClusterTimeoutMs : obstacleTimeoutMs, sampler.stopped)
     await Promise.all([
-      this.obstacles.checkRecords(stalled, signal),
-      this.obstacles.checkTransactions({ cluster: sampler.now.value.cluster, groups }, stalled, signal),
+      this.obstacles.checkRecords(partitionsToCheck, signal),
+      this.obstacles.checkTransactions({ cluster: sampler.now.value.cluster, groups }, partitionsToCheck, signal),
     ])
   }
 
-  /** Restarts the stall clock of each partition that has an obstacle, has no leader, or whose Streams task is restoring its state. */
+  /** Restarts the wait of each partition that has an obstacle, has no leader, or whose Streams task is restoring its state. */
   restartBlockedWaits(groups: readonly SampledGroup[], sample: ClusterSample): void {
-    const { held: partitionsWithOpenTransactions } = this.obstacles
-    const findOpenTransactions = indexByPartition(partitionsWithOpenTransactions)
+    const { held: openTransactions } = this.obstacles
+    const findOpenTransactions = indexByPartition(openTransactions)
     const isBlockedByTransaction = (partition: TopicPartition, { group }: SampledGroup) =>
       findOpenTransactions(partition).at(-1)?.waitingGroups.includes(group) === true
     for (const group of groups) {
@@ -148,13 +155,14 @@ export class FollowedGroups {
   /** Returns the partitions with lag. Abandoned groups are skipped, because a cluster may have thousands of them. */
   #listLagging({ group, state }: SampledGroup): LaggingPartition[] {
     const progress = this.updateProgress(group)
+    // An empty group that still commits is not abandoned: its consumers assign their partitions themselves.
     const isAbandoned = state === 'Empty' && progress?.commits === 0
     if (progress === undefined || isAbandoned) return []
     const lags = this.#sources.sampler.group(group)?.now.lags.list() ?? []
     return lags.filter(it => (it.lag ?? 0) > 0).map(partitionLag => ({ partitionLag, progress }))
   }
 
-  #listStalled(group: SampledGroup): PartitionLag[] {
+  #listPartitionsToCheck(group: SampledGroup): PartitionLag[] {
     return this.#listLagging(group)
       .filter(mayHaveObstacle)
       .map(it => it.partitionLag)
@@ -166,7 +174,8 @@ function mayHaveObstacle({ partitionLag, progress }: LaggingPartition): boolean 
   const partitionProgress = progress.of(partitionLag)
   if (partitionProgress === undefined) return true
   const { lastCommitMs, wasBlocked, waitingSinceMs } = partitionProgress
-  const waitedMs = waitingSinceMs === null ? 0 : (progress.lastMs ?? 0) - waitingSinceMs
+  const latestSampleMs = progress.lastMs ?? 0
+  const waitedMs = waitingSinceMs === null ? 0 : latestSampleMs - waitingSinceMs
   return lastCommitMs === null || wasBlocked || waitedMs >= obstacleCheckAfterMs
 }
 

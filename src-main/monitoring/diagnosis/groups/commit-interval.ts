@@ -1,5 +1,7 @@
 // Estimates how often a consumer commits, which decides when its next commit is overdue.
 // Example: its records waited 4 s, 5 s and 3 s for the last three commits. Its commit interval is then known to be 5 s.
+// The app polls the group's offsets, and each poll is a sample. A `Wait` lasts from the first sample that shows lag at an offset until
+// the commit that moves this offset.
 import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import type { Wait } from './progress.ts'
@@ -34,8 +36,9 @@ export function buildCommitter(
 ): Committer {
   const fromSamples = summarizePartitionWaits(partitions, rebalances)
   const hasEnoughSamples = fromSamples.count >= knownAfterCommits
-  const commitRequests = hasEnoughSamples ? undefined : activity?.commits
-  const fromRequests = summarizeWaits(commitRequests === undefined ? [] : listCommitPauses(commitRequests), rebalances)
+  const commitRequests = activity?.commits
+  const pausesBetweenRequests = hasEnoughSamples || commitRequests === undefined ? [] : listCommitPauses(commitRequests)
+  const fromRequests = summarizeWaits(pausesBetweenRequests, rebalances)
   const commitCount = Math.max(fromSamples.count, fromRequests.count)
   return {
     partitions,
@@ -65,9 +68,9 @@ function summarizePartitionWaits(partitions: readonly PartitionState[], rebalanc
   return maximum
 }
 
-/** Turns the durations between the last commits, which end at `lastMs`, into periods with a start and an end. */
-function listCommitPauses({ lastMs, pausesMs }: CommitActivity): Wait[] {
-  let untilMs = lastMs - pausesMs.reduce((sum, ms) => sum + ms, 0)
+/** Returns the periods between the latest commits. For example, pauses of 3 and 2 before a last commit at 10 give 5 to 8, and 8 to 10. */
+function listCommitPauses({ lastMs: lastCommitMs, pausesMs }: CommitActivity): Wait[] {
+  let untilMs = lastCommitMs - pausesMs.reduce((sum, ms) => sum + ms, 0)
   return pausesMs.map(pauseMs => {
     const fromMs = untilMs
     untilMs += pauseMs
@@ -79,6 +82,7 @@ function listCommitPauses({ lastMs, pausesMs }: CommitActivity): Wait[] {
 function summarizeWaits(waits: readonly Wait[], rebalances: readonly Rebalance[]): WaitSummary {
   const summary = { count: 0, longestMs: 0, lastMs: 0 }
   for (const { fromMs, untilMs } of waits) {
+    // The wait ends with a commit at `untilMs`. A rebalance shortly before that commit counts, and so does one shortly after it.
     const rebalancedMs = findLastRebalanceMs(rebalances, untilMs + nearRebalanceMs)
     const isNearRebalance = rebalancedMs >= untilMs - nearRebalanceMs
     if (isNearRebalance) continue

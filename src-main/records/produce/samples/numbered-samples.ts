@@ -21,9 +21,9 @@ const uuidLastGroupChars = 12
 export function createNumberedSamples(
   generator: SampleGenerator,
   nowMs: number,
-  linkedField: unknown,
+  linkedFieldName: unknown,
 ): (recordNumber: number) => string {
-  const isIdName = (name: string) => name === linkedField || snakeCaseId.test(name) || camelCaseId.test(name)
+  const isIdName = (name: string) => name === linkedFieldName || snakeCaseId.test(name) || camelCaseId.test(name)
   // Without a source of randomness, the generator returns the schema's fixed example.
   const example: unknown = JSON.parse(generator.normalize(generator.generate(new SampleValues({ nowMs }))))
   const tryNumberedExample = (recordNumber: number): string | undefined => {
@@ -45,14 +45,17 @@ export function createNumberedSamples(
   return recordNumber => tryNumberedExample(recordNumber) ?? generate(recordNumber)
 }
 
-/** Copies a JSON value, and puts the number into every id. `isId` is true within a field that is named like one. */
-function withIds(value: unknown, recordNumber: number, isIdName: (name: string) => boolean, isId = false): unknown {
-  if (Array.isArray(value)) return value.map(it => withIds(it, recordNumber, isIdName, isId))
+/** Copies a JSON value, and puts the number into every id. `isInIdField` is true within a field that is named like an id. */
+function withIds(value: unknown, recordNumber: number, isIdName: (name: string) => boolean, isInIdField = false): unknown {
+  if (Array.isArray(value)) return value.map(it => withIds(it, recordNumber, isIdName, isInIdField))
   if (typeof value === 'object' && value !== null)
     return Object.fromEntries(
-      Object.entries(value).map(([name, member]) => [name, withIds(member, recordNumber, isIdName, isId || isIdName(name))]),
+      Object.entries(value).map(([name, member]) => [
+        name,
+        withIds(member, recordNumber, isIdName, isInIdField || isIdName(name)),
+      ]),
     )
-  if (!isId) return value
+  if (!isInIdField) return value
   if (typeof value === 'number') return recordNumber
   if (typeof value !== 'string') return value
   if (uuidPattern.test(value))

@@ -35,7 +35,8 @@ const clientsRefreshMs = 6_000
 export function TopicsPage({ connection }: { readonly connection: string }) {
   const topicList = useTopics(connection)
   // Lags are only requested once the whole topic list has arrived.
-  const lags = useListChanges('topics.watchLags', topicList?.isWhole === true ? { connection } : null, it => it.topic)
+  const lagsRequest = topicList?.isWhole === true ? { connection } : null
+  const lags = useListChanges('topics.watchLags', lagsRequest, it => it.topic)
   // The action whose dialog is open. For 'create', `like` is an existing topic to copy the settings from, if any.
   const [action, setAction] = useState<TopicAction | null>(null)
   const closeDialog = () => setAction(null)
@@ -93,6 +94,7 @@ function hasListToShow({ asOfMs, topics, failure }: WatchedTopics): boolean {
 interface TopicsTableProps {
   readonly connection: string
   readonly topics: WatchedTopics['topics']
+  /** The lags by topic. `latestPoll.incomplete` is set if the offsets of some groups are missing from them. */
   readonly lags: WatchedList<'topics.watchLags'> | undefined
   readonly onAction: (action: TopicAction) => void
 }
