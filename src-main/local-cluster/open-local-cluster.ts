@@ -3,6 +3,8 @@
 // 2. Works out the cluster's configuration (`ClusterShape`): ports, security and server properties. The ports are saved for the next run.
 // 3. Formats the KRaft voters, if the directory is new.
 // 4. Creates the `ClusterHost`, which starts and stops the brokers.
+// The cluster's initial brokers are also its KRaft voters. *Added* brokers came later, and are not controllers.
+// The settings are saved in `cluster.json` in the data directory. `directory.file` is its content, and `directory.remember` updates it.
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -89,6 +91,9 @@ export interface LocalCluster {
   close(): Promise<void>
 }
 
+/** Reserves a port, so that no other Brokerbench on this machine chooses it. Returns false if the port is not free. */
+type ReservePort = IsPortFree
+
 const host = '127.0.0.1'
 const ignoreWarning = () => undefined
 
@@ -107,7 +112,6 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
     // Deletes what interrupted snapshot operations have left behind.
     await removeLeftovers(directory.path)
     if (directory.file.isResetting) await finishReset(directory, env)
-    // `isFree` functions in this file also reserve the port, so that no other Brokerbench on this machine chooses it.
     const securityEnv: SecuringParts = {
       directory,
       isFree: reservations.reserve,
@@ -117,12 +121,11 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
     const unsecuredShape = await decideShape(request, directory, reservations, env)
     const shape = withCheckedProperties(await withSecurity(unsecuredShape, request, securityEnv), env)
     reservations.keepOnly(listPorts(shape))
-    // `remember` updates `cluster.json` in the data directory, and `directory.file` is its content.
     directory.remember({ ports: [...shape.ports], controllerPorts: [...shape.controllerPorts], added: [...shape.added] })
     if (!directory.file.isFormatted) formatVoters(shape, directory)
     const cluster: ClusterHost = clusterHost({
       shape,
-      // Starts one broker.
+      // Starts one broker, after repairing its log directory if necessary.
       run(properties, onEvent, onRecovery) {
         const repairWarning = repairBrokerDirectory(cluster.shape, Number(properties.get('node.id')))
         if (repairWarning !== undefined)
@@ -157,7 +160,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
   }
 }
 
-/** Locks the data directory and reads its `cluster.json`, which is then available as `file`, and is updated with `remember`. */
+/** Locks the data directory and reads its `cluster.json`. */
 async function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv) {
   try {
     const onProblem = (problem: string) => env.notice('warning', 'Data directory', problem)
@@ -168,9 +171,13 @@ async function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv)
   }
 }
 
-async function openSnapshotStore(directory: DataDirectory, isFree: IsPortFree, { nowMs, volume = realVolume }: LocalClusterEnv) {
+async function openSnapshotStore(
+  directory: DataDirectory,
+  reservePort: ReservePort,
+  { nowMs, volume = realVolume }: LocalClusterEnv,
+) {
   const { SnapshotStore } = await import('./snapshots/snapshot-store.ts')
-  return new SnapshotStore(directory, nowMs, volume, isFree)
+  return new SnapshotStore(directory, nowMs, volume, reservePort)
 }
 
 /**
@@ -184,29 +191,26 @@ function createFormatGuard(directory: DataDirectory): ((levels: ReadonlyMap<stri
   }
 }
 
-/**
- * Chooses and reserves the ports of all nodes, and combines them with the saved settings. The cluster's initial brokers are also its
- * KRaft voters. The *added* brokers came later, and are not controllers.
- */
+/** Chooses and reserves the ports of all nodes, and combines them with the saved settings. */
 async function decideShape(
   request: LocalClusterOptions,
   directory: DataDirectory,
-  { reserve, reserveChosen }: PortReservations,
+  reservations: PortReservations,
   env: LocalClusterEnv,
 ): Promise<ClusterShape> {
   const { clusterId, brokers: voterCount, ports: lastPorts, voterDirectoryIds } = directory.file
   const { overrides, dataDirectory } = request
   const wantsAnyPorts = request.port === 0
   const hasUserChosenPort = request.port !== undefined && !wantsAnyPorts
-  // A port that the user has chosen is accepted even if it is taken on IPv6.
-  const isFree = hasUserChosenPort ? reserveChosen : reserve
-  const clientPorts = await decideClientPorts(request, lastPorts, voterCount, isFree, env)
-  const added = await decideAddedBrokers(request, directory, clientPorts, reserve, env)
+  // Unlike `reserve`, `reserveChosen` accepts a port that another program is using on IPv6.
+  const reservePort = hasUserChosenPort ? reservations.reserveChosen : reservations.reserve
+  const clientPorts = await decideClientPorts(request, lastPorts, voterCount, reservePort, env)
+  const added = await decideAddedBrokers(request, directory, clientPorts, reservations.reserve, env)
   const takenPorts = [...clientPorts, ...added.map(broker => broker.port)]
-  const isAvailable: IsPortFree = async (address, port) => !takenPorts.includes(port) && (await isFree(address, port))
+  const reserveUnusedPort: ReservePort = async (address, port) => !takenPorts.includes(port) && (await reservePort(address, port))
   const controllerPorts = wantsAnyPorts
-    ? await anyFreePorts(host, voterCount, isAvailable)
-    : await decideControllerPorts(directory.file.controllerPorts, clientPorts, isAvailable)
+    ? await anyFreePorts(host, voterCount, reserveUnusedPort)
+    : await decideControllerPorts(directory.file.controllerPorts, clientPorts, reserveUnusedPort)
   return {
     clusterId,
     host,
@@ -225,10 +229,10 @@ async function decideClientPorts(
   request: LocalClusterOptions,
   lastPorts: readonly number[],
   count: number,
-  isFree: IsPortFree,
+  reservePort: ReservePort,
   env: LocalClusterEnv,
 ) {
-  const choice = await chooseClientPorts({ host, count, port: request.port, remembered: lastPorts }, isFree)
+  const choice = await chooseClientPorts({ host, count, port: request.port, remembered: lastPorts }, reservePort)
   if (!choice.ok)
     throw new ClusterRefusal(
       `port ${choice.taken.join(', ')} on ${host} is already in use: stop the other program, or choose another port with --port`,
@@ -247,19 +251,19 @@ async function decideAddedBrokers(
   request: LocalClusterOptions,
   { file }: DataDirectory,
   clientPorts: readonly number[],
-  isFree: IsPortFree,
+  reservePort: ReservePort,
   env: LocalClusterEnv,
 ): Promise<AddedBroker[]> {
   const files = brokerFiles(request.dataDirectory)
   const voterCount = file.brokers
   const plannedBrokers: { brokerId: number; port: number | undefined }[] = [...file.added]
-  // `freeBrokerId` takes the number of voters from `ports`, and returns the lowest id above theirs that is not taken.
-  while (voterCount + plannedBrokers.length < (request.brokers ?? 0)) {
-    const isTaken = (id: number) => plannedBrokers.some(({ brokerId }) => brokerId === id) || files.has(id)
-    plannedBrokers.push({ brokerId: freeBrokerId({ ports: clientPorts, added: [] }, isTaken), port: undefined })
-  }
+  const clusterWithOnlyVoters = { ports: clientPorts, added: [] }
+  const isIdTaken = (id: number) => plannedBrokers.some(({ brokerId }) => brokerId === id) || files.has(id)
+  // Each new broker gets the lowest id above those of the voters that is neither planned nor has files on disk.
+  while (voterCount + plannedBrokers.length < (request.brokers ?? 0))
+    plannedBrokers.push({ brokerId: freeBrokerId(clusterWithOnlyVoters, isIdTaken), port: undefined })
   const lastPorts = plannedBrokers.map(broker => broker.port)
-  const newPorts = await chooseAddedPorts(host, clientPorts, lastPorts, isFree)
+  const newPorts = await chooseAddedPorts(host, clientPorts, lastPorts, reservePort)
   const added: AddedBroker[] = []
   for (const [index, { brokerId, port: lastPort }] of plannedBrokers.entries()) {
     const port = newPorts[index] as number
@@ -271,16 +275,21 @@ async function decideAddedBrokers(
 }
 
 /** Prefers the controller ports of the last run, if all of them are free. */
-async function decideControllerPorts(lastPorts: readonly number[], clientPorts: readonly number[], isAvailable: IsPortFree) {
+async function decideControllerPorts(
+  lastPorts: readonly number[],
+  clientPorts: readonly number[],
+  reserveUnusedPort: ReservePort,
+) {
   const count = clientPorts.length
-  const areFree = await Promise.all(lastPorts.map(port => isAvailable(host, port)))
+  const areFree = await Promise.all(lastPorts.map(port => reserveUnusedPort(host, port)))
   if (lastPorts.length === count && areFree.every(Boolean)) return lastPorts
-  return await chooseControllerPorts(host, count, isAvailable, clientPorts[0] as number)
+  return await chooseControllerPorts(host, count, reserveUnusedPort, clientPorts[0] as number)
 }
 
 /** Adds the TLS and SASL settings if the user has asked for them now or in an earlier run: once secured, a cluster stays secured. */
 async function withSecurity(shape: ClusterShape, request: LocalClusterOptions, parts: SecuringParts): Promise<ClusterShape> {
-  if (request.security === undefined && !hasSecuredFormat(parts.directory.file)) return shape
+  const needsSecurity = request.security !== undefined || hasSecuredFormat(parts.directory.file)
+  if (!needsSecurity) return shape
   return { ...shape, security: await secureDirectory(shape, request.security ?? {}, parts) }
 }
 
@@ -332,15 +341,17 @@ function formatVoters(shape: ClusterShape, directory: DataDirectory): void {
   directory.remember({ isFormatted: true })
 }
 
-async function choosePortForNewBroker(shape: ClusterShape, isFree: IsPortFree): Promise<number> {
+async function choosePortForNewBroker(shape: ClusterShape, reservePort: ReservePort): Promise<number> {
   const clientPorts = [...membersOf(shape).map(member => member.port), ...Object.values(shape.security?.ports ?? {})]
-  const isAvailable: IsPortFree = async (address, port) => !shape.controllerPorts.includes(port) && (await isFree(address, port))
+  const reserveUnusedPort: ReservePort = async (address, port) =>
+    !shape.controllerPorts.includes(port) && (await reservePort(address, port))
   // The list has an entry for each broker that needs a port. The one new broker has no port from an earlier run.
   const lastPorts = [undefined]
-  const [newPort] = await chooseAddedPorts(host, clientPorts, lastPorts, isAvailable)
+  const [newPort] = await chooseAddedPorts(host, clientPorts, lastPorts, reserveUnusedPort)
   return newPort as number
 }
 
+/** Checks that brokers can start with the server properties. Reports warnings as notices, and throws ClusterRefusal for an error. */
 function withCheckedProperties(shape: ClusterShape, env: LocalClusterEnv): ClusterShape {
   try {
     return withStartableProperties(shape, (title, detail) => env.notice('warning', title, detail))

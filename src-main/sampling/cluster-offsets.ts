@@ -18,10 +18,10 @@ export interface EndsResponse {
   /** The offsets of each topic by partition, with NaN for those without a response. */
   readonly ends: ReadonlyMap<string, readonly number[]>
   /**
-   * Takes the time of a topic's previous sample. Returns true if polling has gone on since then, and the topic has only been waiting for
-   * its turn. Its rate is then measured across that interval, however long it is.
+   * A long interval between two samples of a topic normally means that polling was interrupted, so the topic's rate starts over. In a large
+   * cluster, the topic may only have been waiting for its turn. This returns true in that case, and the rate then continues.
    */
-  readonly wasQueuedSince?: (asOfMs: number) => boolean
+  readonly wasQueuedSince?: (previousSampleMs: number) => boolean
 }
 
 export interface ProduceRates {
@@ -40,11 +40,11 @@ export class ClusterOffsets {
   #requestCount = 0
   /** The brokers that reported no partition in their last response. */
   readonly #unresponsiveBrokers = new Set<number>()
-  /** Holds only the times of the recent polls, to tell whether they span enough time for a rate. Each topic measures its own rates. */
+  /** Tells whether the recent polls span enough time for a rate. It gets only their times and no counters, since each topic has its own. */
   readonly #pollTimes = new RateWindow(rateWindowMs)
   /** The rate of each topic over the last minutes, for charts. */
   readonly #rateHistory = new TopicRateLines()
-  /** The topics whose growth is ignored. Each entry lasts for the given number of further samples of its topic. */
+  /** The topics whose growth is left out of the rates because of an import. Each entry lasts for this many more samples of its topic. */
   readonly #ignoredTopics = new Map<string, { samplesLeft: number }>()
 
   /**
@@ -70,6 +70,7 @@ export class ClusterOffsets {
     return this.#requestCount
   }
 
+  /** Adds a sample to each topic of the response, and notes which brokers are unresponsive. */
   addEnds({ atMs, monotonicMs, requestNumber, ends, wasQueuedSince }: EndsResponse): void {
     const respondingBrokers = new Set<number>()
     const brokersWithMissingOffsets = new Set<number>()
@@ -80,14 +81,15 @@ export class ClusterOffsets {
       if (hasNewerSample) continue
       topic.requestNumber = requestNumber
       topic.sampledAtMs = monotonicMs
-      const wasQueued = topic.asOfMs !== null && wasQueuedSince?.(topic.asOfMs) === true
+      const previousSampleMs = topic.asOfMs
+      const wasQueued = previousSampleMs !== null && wasQueuedSince?.(previousSampleMs) === true
       topic.add({ atMs, ends: offsets, wasQueued, isGrowthIgnored: this.#takeIgnoredSample(name) })
       for (const { partition, leaderId } of topic.metadata.partitions) {
         if (topic.end(partition) === undefined) brokersWithMissingOffsets.add(leaderId)
         else respondingBrokers.add(leaderId)
       }
     }
-    // A broker only counts as unresponsive if it has reported none of its partitions.
+    // A broker in both sets is added and then deleted again, so it is unresponsive only if it has reported none of its partitions.
     for (const brokerId of brokersWithMissingOffsets) this.#unresponsiveBrokers.add(brokerId)
     for (const brokerId of respondingBrokers) this.#unresponsiveBrokers.delete(brokerId)
   }
@@ -154,7 +156,7 @@ export class ClusterOffsets {
     return this.topics.get(topic)?.end(partition)
   }
 
-  /** Returns the one object that all groups and members use for this partition, which saves memory. */
+  /** Returns an equal object that is shared by all groups and members that refer to this partition, which saves memory. */
   intern({ topic, partition }: TopicPartition): TopicPartition {
     const knownTopic = this.topics.get(topic)
     return knownTopic !== undefined && partition >= 0 && partition < knownTopic.metadata.partitions.length

@@ -133,7 +133,7 @@ function ConnectingState() {
   return problem === null ? null : <EmptyState title={texts.unreachable}>{problem}</EmptyState>
 }
 
-/** Tracks the first steps on every page, although only the overview shows them. They exist for the local cluster only. */
+/** Ticks off the steps of the local cluster's getting-started checklist. The overview shows that list, but steps are done elsewhere too. */
 function GettingStarted() {
   const connection = useCurrentConnection()
   const kind = useConnection(connection ?? '')?.kind

@@ -1,5 +1,6 @@
-// Lists a cluster's transactions, and finds the partitions that open transactions hold back. A partition is held back while its last
-// stable offset is below its end offset, because read_committed consumers cannot read past the last stable offset.
+// Lists a cluster's transactions, and finds the partitions that open transactions hold back.
+// A partition is "unstable" while its last stable offset is below its end offset, so that read_committed consumers cannot reach its end.
+// Its "holder" is the producer with the oldest open transaction in it. A "held" partition is an unstable one whose holder is known.
 import {
   listTransactions,
   type ListedTransaction,
@@ -31,6 +32,7 @@ const concurrency = 16
 const requestTimeoutMs = 5_000
 
 export interface ListSources {
+  /** The cluster's groups as they were last polled. Their committed offsets show which of them are waiting for a transaction. */
   readonly groups: readonly SampledGroup[]
   readonly cluster: ClusterMetadata
   readonly nowMs: () => number
@@ -43,12 +45,13 @@ export async function fetchTransactionList(client: KafkaClient, sources: ListSou
   const options = { signal, timeoutMs: requestTimeoutMs }
   const listedTransactions = (await listTransactions(client, options)).toSorted(openFirst)
   const describedRows = await describeRows(client, listedTransactions.slice(0, describedMax), options)
-  const transactions = [...describedRows, ...listedTransactions.slice(describedMax).map(toUndescribedRow)]
+  const undescribedTransactions = listedTransactions.slice(describedMax)
+  const transactions = [...describedRows, ...undescribedTransactions.map(toUndescribedRow)]
   const { held, missing } = await checkNextTopics(client, { ...sources, transactions }).catch((error: unknown) => {
     signal.throwIfAborted()
     return { held: [], missing: [`The last stable offsets could not be read: ${reasonOf(error)}`] }
   })
-  const undescribedOpenCount = listedTransactions.slice(describedMax).filter(isOpen).length
+  const undescribedOpenCount = undescribedTransactions.filter(isOpen).length
   if (undescribedOpenCount > 0) missing.push(`The details of ${plural(undescribedOpenCount, 'open transaction')} were not read`)
   return { asOfMs: nowMs(), transactions, held, missing }
 }
@@ -56,16 +59,20 @@ export async function fetchTransactionList(client: KafkaClient, sources: ListSou
 /** Remembers for each client which topics have been checked, so that successive calls rotate through all of them. */
 const getTopicRotation = oncePer<KafkaClient, TopicRotation>(() => new TopicRotation())
 
-/** Finds the held partitions. In a large cluster, each call checks only the next few topics. `missing` has a sentence for each gap. */
+/**
+ * Finds the held partitions. In a large cluster, each call checks only the next few topics, besides those that are known to have an open
+ * transaction. `missing` tells the user what was not checked.
+ */
 async function checkNextTopics(client: KafkaClient, sources: HeldSources) {
   const { cluster, transactions } = sources
   const rotation = getTopicRotation(client)
   const openTopics = transactions.filter(isOpen).flatMap(it => it.partitions.map(({ topic }) => topic))
   const topics = rotation.chooseTopics(cluster.topics, openTopics)
   const result = await findHeldPartitions(client, { ...sources, cluster: { ...cluster, topics } })
-  const unstableTopics = [...result.held, ...result.unnamed].map(it => it.topic)
-  const uncheckedCount = rotation.recordCheck(cluster.topics, topics, unstableTopics)
-  return { held: result.held, missing: describeGaps(result, uncheckedCount) }
+  const { held, unnamed: withUnknownHolder } = result
+  const unstableTopics = [...held, ...withUnknownHolder].map(it => it.topic)
+  const uncheckedPartitionCount = rotation.recordCheck(cluster.topics, topics, unstableTopics)
+  return { held, missing: describeGaps(result, uncheckedPartitionCount) }
 }
 
 function describeGaps({ skippedCount, unreadable }: HeldPartitions, uncheckedCount: number): string[] {
@@ -87,11 +94,11 @@ interface HeldSources extends ListSources {
   readonly transactions: readonly TransactionRow[]
 }
 
-/** The partitions whose last stable offset is below their end offset. */
+/** The unstable partitions. */
 export interface HeldPartitions {
-  /** Those in which the producer with the open transaction has been identified. */
+  /** Those whose holder has been identified. */
   readonly held: readonly HeldPartition[]
-  /** Those whose producer is unknown, for example because the leader rejected the request or the transaction has just ended. */
+  /** Those whose holder is unknown, for example because the leader rejected the request or the transaction has just ended. */
   readonly unnamed: readonly PartitionEnds[]
   /** How many were not examined because of `checkedPartitionsMax`. */
   readonly skippedCount: number
@@ -100,8 +107,8 @@ export interface HeldPartitions {
 }
 
 /**
- * Finds the partitions that are held back. For each of them, it then finds the producer with the oldest open transaction (the holder),
- * that producer's transaction, the time of its last write, and the groups that are waiting for the transaction to end.
+ * Finds the unstable partitions. For each of them, it then finds the holder, the holder's transaction, the time of its last write, and
+ * the groups that are waiting for the transaction to end.
  */
 export async function findHeldPartitions(client: KafkaClient, sources: HeldSources): Promise<HeldPartitions> {
   const { signal, cluster, nowMs } = sources
@@ -109,20 +116,24 @@ export async function findHeldPartitions(client: KafkaClient, sources: HeldSourc
   const checkedPartitions = unstablePartitions.slice(0, checkedPartitionsMax)
   const { holders, unreadablePartitions } = await findHolders(client, checkedPartitions, cluster, signal)
   // Query the coordinators after the leaders. Otherwise, a transaction that began in between would look unknown to them.
-  const findTransactions = await lookUpTransactions(client, holders, sources.transactions, {
+  const transactionLookup = await lookUpTransactions(client, holders, sources.transactions, {
     signal,
     timeoutMs: requestTimeoutMs,
   })
   // Kafka 2.8 supports DescribeProducers but not ListTransactions, so every open transaction would seem to be hanging.
-  if (findTransactions === 'unsupported')
+  if (transactionLookup === 'unsupported')
     return { held: [], unnamed: unstablePartitions, skippedCount: 0, unreadable: unstablePartitions }
 
-  const lastWrites = await findLastWrites(client, holders, findTransactions, sources)
-  const commits = indexCommits(sources.groups, holders)
-  const held = await mapConcurrently(holders, concurrency, async holder => ({
-    ...describeHolder(holder, findTransactions(holder), nowMs(), lastWrites.get(holder.producer.producerId)),
-    waitingGroups: await findWaitingGroups(client, holder.ends, commits.get(toPartitionName(holder.ends)) ?? [], signal),
-  }))
+  const lastWrites = await findLastWrites(client, holders, transactionLookup, sources)
+  const commitsByPartition = indexCommits(sources.groups, holders)
+  const held = await mapConcurrently(holders, concurrency, async holder => {
+    const { ends: partition, producer } = holder
+    const partitionCommits = commitsByPartition.get(toPartitionName(partition)) ?? []
+    return {
+      ...describeHolder(holder, transactionLookup(holder), nowMs(), lastWrites.get(producer.producerId)),
+      waitingGroups: await findWaitingGroups(client, partition, partitionCommits, signal),
+    }
+  })
   const heldNames = new Set(held.map(toPartitionName))
   return {
     held,
@@ -134,7 +145,7 @@ export async function findHeldPartitions(client: KafkaClient, sources: HeldSourc
 
 /**
  * Whether a read_committed consumer would get any record between the offset and `end`, rather than only markers and aborted records.
- * Returns undefined if no record was found, but the read reached its size limit or budget before `end`.
+ * Returns undefined if no record was found, but the read, whose size is limited, stopped before `end`.
  */
 export async function hasRecordsFrom(
   client: KafkaClient,

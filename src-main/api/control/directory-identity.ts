@@ -1,4 +1,5 @@
-// Lets the control server check that a CLI command means its data directory, and not a copy of it that has the same `running.json`.
+// A CLI command finds the running app through the file `running.json` in a data directory. A copy of the directory has that file too, and
+// would lead to the same app. So the command sends the identity of its directory, and the app checks that this directory is its own.
 import { realpathSync, statSync } from 'node:fs'
 
 /** Tells a directory from its copies, whichever path leads to it. */

@@ -1,8 +1,9 @@
 // One of the rules that explain why a group received a record twice, or never committed it. This one checks whether the consumer exited,
 // whether it crashed or closed in an orderly way, and whether it made a final commit.
 // A delivery is a Fetch response that contained the record. Its `fetcher` is the client and connection that received it, and its `member`
-// is that client's group membership, if any. The `DeliveryPeriod` lasts from then until the next delivery, or until now. Its
-// `resumeOffset` is where the group continued, or will, and its `name` is what the explanation calls the consumer.
+// is that client's group membership, if any.
+// A `DeliveryPeriod` lasts from one delivery until the next, or until now. Its `resumeOffset` is the offset at which the group continued
+// after it, or will continue. Its `name` is what the explanation calls the consumer.
 import { formatCount } from '../../shared/text/numbers.ts'
 import { isStreamsThreadClient } from '../applications/client-ids.ts'
 import { type CommitSeries, findCommitPast, nonMemberId } from './commit-series.ts'
@@ -32,7 +33,8 @@ export const explainExit: Rule = period => {
   const { name, resumeOffset, record, findings } = period
   const { atMs } = exit
   const resumesAtRecord = resumeOffset === record.offset
-  if (resumesAtRecord && findings.some(it => it.id === 'commit-off-by-one'))
+  const commitsOneTooLow = findings.some(it => it.id === 'commit-off-by-one')
+  if (resumesAtRecord && commitsOneTooLow)
     return {
       cause: 'off-by-one',
       atMs,
@@ -42,23 +44,28 @@ export const explainExit: Rule = period => {
   return explainOrderlyExit(period, atMs)
 }
 
-/** Static members and Kafka Streams close without leaving their group. */
+/** Whether the member leaves its group when it closes in an orderly way. Static members and Kafka Streams do not. */
 export const leavesOnClose = ({ instanceId, client }: ObservedGroupMember): boolean =>
   instanceId === null && !isStreamsThreadClient(client.clientId)
 
-/** A consumer has exited if it left its group, or if it closed its connections. */
+/** A consumer has exited if it left its group during the period, or if it never left but closed its connections. */
 function findExit(period: DeliveryPeriod): Exit | undefined {
-  const { member, fetcher } = period.delivery
-  const { closedMs } = fetcher.connection
   // A departure is the moment when the member left its group or was removed from it.
   const departure = findDeparture(period)
-  if (departure !== undefined && isDuring(period, departure.atMs)) return { atMs: departure.atMs, isCrash: false }
+  if (departure === undefined) return findExitByDisconnect(period)
+  return isDuring(period, departure.atMs) ? { atMs: departure.atMs, isCrash: false } : undefined
+}
+
+function findExitByDisconnect(period: DeliveryPeriod): Exit | undefined {
+  const { member, fetcher } = period.delivery
+  const { closedMs } = fetcher.connection
   const isShareConsumer = fetcher.share !== null
-  if (!isDuring(period, closedMs) || isShareConsumer) return undefined
+  if (isShareConsumer || !isDuring(period, closedMs)) return undefined
+  // A consumer that calls `assign()` has no group to leave, so nothing shows whether it crashed.
   if (member === null) return { atMs: closedMs, isCrash: false }
   // Closing only the connection to the leader is no exit. The one to the coordinator must have closed at about the same time.
-  const hasExited = member.disconnectedMs !== null && Math.abs(member.disconnectedMs - closedMs) < exitWithinMs
-  return hasExited && departure === undefined ? { atMs: closedMs, isCrash: leavesOnClose(member) } : undefined
+  const hasClosedBoth = member.disconnectedMs !== null && Math.abs(member.disconnectedMs - closedMs) < exitWithinMs
+  return hasClosedBoth ? { atMs: closedMs, isCrash: leavesOnClose(member) } : undefined
 }
 
 const describeCommit = ({ resumeOffset }: DeliveryPeriod): string =>
@@ -80,8 +87,9 @@ function explainOrderlyExit(period: DeliveryPeriod, atMs: number): InterruptionE
       atMs,
       text: `${name} ${committedText} and stopped cleanly.`,
     }
-  // Kafka Streams always commits, unless it fails.
-  if (!hasEverCommitted(period) && !isStreamsThreadClient(period.delivery.fetcher.client.clientId))
+  // Kafka Streams always commits unless it fails, so it is never described as a consumer that does not commit.
+  const isKafkaStreams = isStreamsThreadClient(period.delivery.fetcher.client.clientId)
+  if (!isKafkaStreams && !hasEverCommitted(period))
     return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
   return { cause: 'exit-without-commit', atMs, text: `${name} stopped without committing it.` }
 }
@@ -102,26 +110,32 @@ function hasCommittedAllButLastRecord(period: DeliveryPeriod): boolean {
 const listCommitTimesPast = (commitSeries: readonly CommitSeries[], offset: number): number[] =>
   commitSeries.flatMap(series => findCommitPast(series, offset)?.time.toMs ?? [])
 
-/**
- * Whether the consumer committed just before this time. Its commits in other partitions count too (`lastCommits`), because a consumer
- * commits only the partitions in which it has processed records.
- */
+/** Whether the consumer committed just before this time. A transactional consumer always counts, because it needs no final commit. */
 export function hasCommittedJustBefore(period: DeliveryPeriod, atMs: number): boolean {
-  const { record, group, delivery, resumeOffset } = period
-  const lastCommits = record.traffic.lastCommits.filter(it => it.groupId === group)
-  // A transactional application needs no final commit, because whatever it has not committed has had no effect.
-  if (lastCommits.some(it => it.isTransactional && it.atMs >= delivery.fetcher.firstMs)) return true
-  const isFromThisConsumer = ({ memberId, client }: (typeof lastCommits)[number]) =>
-    client.key === delivery.fetcher.client.key && memberId === (delivery.member?.memberId ?? nonMemberId)
-  // A series without a member id only records an offset seen in an OffsetFetch response, so it is not a commit.
-  const commits = listGroupCommits(period).filter(it => it.memberId !== null)
-  const lastOffsetBeforeResume = (resumeOffset ?? 0) - 1
-  const commitTimesMs = [
-    ...lastCommits.filter(isFromThisConsumer).map(it => it.atMs),
-    ...commits.map(it => it.lastMs),
-    ...listCommitTimesPast(commits, lastOffsetBeforeResume),
-  ]
-  // Commits from before this consumer started to fetch (`firstMs`) do not count.
-  const notBeforeMs = Math.max(atMs - finalCommitWithinMs, delivery.fetcher.firstMs)
+  const { record, group, delivery } = period
+  const { firstMs: firstFetchMs } = delivery.fetcher
+  // Whatever a transactional consumer has not committed has had no effect.
+  const isTransactional = record.traffic.lastCommits.some(
+    it => it.groupId === group && it.isTransactional && it.atMs >= firstFetchMs,
+  )
+  if (isTransactional) return true
+  const notBeforeMs = Math.max(atMs - finalCommitWithinMs, firstFetchMs)
+  const commitTimesMs = [...listLastCommitTimes(period), ...listPartitionCommitTimes(period)]
   return commitTimesMs.some(commitMs => commitMs >= notBeforeMs && commitMs <= atMs)
+}
+
+/** When this consumer last committed, in any partition. Its final commit may leave out the record's partition, if that has not advanced. */
+function listLastCommitTimes({ record, group, delivery }: DeliveryPeriod): number[] {
+  const memberId = delivery.member?.memberId ?? nonMemberId
+  return record.traffic.lastCommits
+    .filter(it => it.groupId === group && it.client.key === delivery.fetcher.client.key && it.memberId === memberId)
+    .map(it => it.atMs)
+}
+
+/** When the group committed in the record's partition: at the end of each series, and when a series reached the resume offset. */
+function listPartitionCommitTimes(period: DeliveryPeriod): number[] {
+  // A series without a member id only records an offset seen in an OffsetFetch response, so it is not a commit.
+  const commitSeries = listGroupCommits(period).filter(it => it.memberId !== null)
+  const lastOffsetBeforeResume = (period.resumeOffset ?? 0) - 1
+  return [...commitSeries.map(it => it.lastMs), ...listCommitTimesPast(commitSeries, lastOffsetBeforeResume)]
 }

@@ -9,26 +9,41 @@ import { leavesOnClose } from './explain-exit.ts'
 
 /**
  * Describes the stop in one sentence, if the consumer's very last commit was the one that moved the offset past the record. `delivery` is
- * the Fetch response that brought the record to the group, and its `fetcher` is the consumer's connection for Fetch requests.
+ * the Fetch response that brought the record to the group. Its `member` is the group member that received it, and its `fetcher` is that
+ * member's client with its connection to the leader.
  */
 export function findStopAfterCommit(record: ObservedRecord, delivery: GroupDelivery): string | undefined {
   const { member, fetcher } = delivery
-  // For a member that closes without leaving its group, a crash cannot be told from an orderly stop.
+  // Static members and Kafka Streams close without leaving their group. For them, a crash cannot be told from an orderly stop.
   if (member === null || !leavesOnClose(member)) return undefined
   const commit = findFinalCommit(record, member)
-  const { disconnectedMs, rebalanceTimeoutMs } = member
-  if (commit === undefined || disconnectedMs === null || fetcher.connection.closedMs === null) return undefined
+  const { disconnectedMs } = member
+  const hasClosedConnections = disconnectedMs !== null && fetcher.connection.closedMs !== null
+  if (commit === undefined || !hasClosedConnections) return undefined
   const name = clientName(fetcher.client)
   const hasLeftGroup = member.departures.some(it => it.atMs >= commit.time.fromMs)
-  if (hasLeftGroup) {
-    // The consumer had received later records too, but committed only up to this one.
-    const hasStoppedAtRecord = commit.committedOffset === record.offset + 1 && delivery.endOffset > commit.committedOffset
-    return hasStoppedAtRecord ? `${name} stopped right after this record, with later ones waiting.` : undefined
-  }
-  // The rebalance timeout is max.poll.interval.ms. An application that took longer over the record would have been evicted.
-  const mayHaveBeenProcessing = disconnectedMs - commit.time.toMs < (rebalanceTimeoutMs ?? 0)
-  return mayHaveBeenProcessing ? `${name} crashed or was killed after this commit, which was its last.` : undefined
+  if (hasLeftGroup)
+    return hasStoppedAtRecord(record, commit, delivery)
+      ? `${name} stopped right after this record, with later ones waiting.`
+      : undefined
+  return mayHaveBeenProcessing(member, commit, disconnectedMs)
+    ? `${name} crashed or was killed after this commit, which was its last.`
+    : undefined
 }
+
+/** Whether the consumer committed only up to and including this record, although it had received later ones too. */
+const hasStoppedAtRecord = (record: ObservedRecord, { committedOffset }: PassingCommit, delivery: GroupDelivery): boolean =>
+  committedOffset === record.offset + 1 && delivery.endOffset > committedOffset
+
+/**
+ * Whether the member disconnected so soon after its commit that it may still have been processing the record. Processing cannot take longer
+ * than the rebalance timeout, which is max.poll.interval.ms, or else the member would have been removed from its group.
+ */
+const mayHaveBeenProcessing = (
+  { rebalanceTimeoutMs }: ObservedGroupMember,
+  commit: PassingCommit,
+  disconnectedMs: number,
+): boolean => disconnectedMs - commit.time.toMs < (rebalanceTimeoutMs ?? 0)
 
 /** Returns the member's last commit, if that is the one that passed the record. */
 function findFinalCommit(

@@ -13,14 +13,14 @@ export class KeyChanges {
   readonly #wasDeleted: Uint8Array
   readonly #valueHashesBefore: Int32Array
   readonly #valueHashes: Int32Array
-  readonly #seed: number
+  readonly #hashSeed: number
 
-  constructor(keysMax: number, seed: number) {
+  constructor(keysMax: number, hashSeed: number) {
     this.offsets = new Float64Array(keysMax).fill(noOffset)
     this.#wasDeleted = new Uint8Array(keysMax)
     this.#valueHashesBefore = new Int32Array(keysMax)
     this.#valueHashes = new Int32Array(keysMax)
-    this.#seed = seed
+    this.#hashSeed = hashSeed
   }
 
   /**
@@ -29,7 +29,7 @@ export class KeyChanges {
    */
   note(id: number, offset: number, isBefore: boolean, bytes: Uint8Array, at: number, length: number): void {
     const isTombstone = length < 0
-    const valueHash = isTombstone ? 0 : hashBytes(bytes, at, at + length, this.#seed ^ length)
+    const valueHash = isTombstone ? 0 : hashBytes(bytes, at, at + length, this.#hashSeed ^ length)
     this.#valueHashes[id] = valueHash
     if (!isBefore) return
     this.#valueHashesBefore[id] = valueHash
@@ -37,7 +37,10 @@ export class KeyChanges {
     this.#wasDeleted[id] = isTombstone ? 1 : 0
   }
 
-  /** `removed` means deleted since the earlier point in time. A key that was rewritten with the same value is just `present`. */
+  /**
+   * A key whose newest record is a tombstone is `removed` if it had a value at the earlier point in time, and otherwise `deleted`.
+   * A key that has the same value as then is `present`, even if it has been rewritten.
+   */
   getState(id: number, isDeleted: boolean): KeyState {
     const hadValue = this.offsets[id] !== noOffset && this.#wasDeleted[id] === 0
     if (isDeleted) return hadValue ? 'removed' : 'deleted'

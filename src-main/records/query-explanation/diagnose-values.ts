@@ -1,7 +1,9 @@
 // Finds the value that the user probably meant, when a search condition names one that no sampled record has.
 // Examples: `status:PIAD` → `status:PAID`; `name:Ad%` → `name:Ad*`; `city:New York` → `city:"New York"`.
-// A condition consists of a field, an operator and an operand. The parser turns the operand into tests, such as one for each list item.
-// In a rule's context, `values` are the field's sampled values, and `watched.hasMatched` says whether any record has met the condition.
+// A condition such as `status:NEW,PAID` consists of a field, an operator and an operand. The parser turns the operand into tests, here one
+// for `NEW` and one for `PAID`. A `match` test is a pattern, whose `pieces` are the texts between its wildcards: `a*b` has `a` and `b`.
+// Each exported rule gets a context. Its `values` are the field's sampled values, and `watched.hasMatched` says whether any record has met
+// the condition. A diagnosis that `isSuspicious` is a probable mistake. Any other is only shown to explain an empty result.
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { type BasicTest, type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
@@ -12,7 +14,7 @@ import {
   excludesValues,
   replaceCondition,
   replaceValue,
-  rewriteCondition,
+  rewriteCondition as rewriteWithOperand,
 } from './condition-context.ts'
 import type { SampledValues } from './sampled-values.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
@@ -24,28 +26,39 @@ import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 export const checkMisspeltValues: ConditionRule = context => {
   const { condition, watched } = context
   const tests = listBasicTests(condition.test)
-  if (tests.length === 1 && watched.hasMatched && !excludesValues(condition)) return undefined
+  const hasSingleValue = tests.length === 1
+  const isKnownToExist = hasSingleValue && watched.hasMatched && !excludesValues(condition)
+  if (isKnownToExist) return undefined
   for (const test of tests) {
-    const value = findWholeValue(test)
-    // For the list `A,B`, the parser also adds a test for the single value "A,B", which is not expected to match.
-    if (value === undefined || value.includes(',') || context.values.someMatch(test)) continue
-    const diagnosis =
-      tests.length === 1 ? diagnoseOnlyValue(context, value) : suggestValue(context, value, fixSpelling(context, value))
+    const value = findUnsampledValue(context, test)
+    if (value === undefined) continue
+    const diagnosis = hasSingleValue
+      ? diagnoseSingleValue(context, value)
+      : suggestValue(context, value, fixSpelling(context, value))
     if (diagnosis !== undefined) return diagnosis
   }
   return undefined
 }
 
-/** Returns the value that a test requires, unless the test is a pattern or a range. `pieces` are the texts between wildcards. */
+/** Returns the value that a test requires, if no sampled record has it. */
+function findUnsampledValue({ values }: ConditionContext, test: BasicTest): string | undefined {
+  const value = findWholeValue(test)
+  if (value === undefined) return undefined
+  // For the list `A,B`, the parser also adds a test for the literal text "A,B", which is not expected to match.
+  const isWholeList = value.includes(',')
+  return isWholeList || values.someMatch(test) ? undefined : value
+}
+
+/** Returns the value that a test requires. Undefined if the test has wildcards, or is a range. */
 function findWholeValue(test: BasicTest): string | undefined {
   if (test.kind === 'compare') return test.operator === '=' ? test.operand : undefined
   return test.kind === 'match' && test.pieces.length === 1 ? test.pieces[0] : undefined
 }
 
-function diagnoseOnlyValue(context: ConditionContext, value: string): TermDiagnosis | undefined {
+function diagnoseSingleValue(context: ConditionContext, value: string): TermDiagnosis | undefined {
   const correction = quoteWithNextWords(context, value) ?? fixSpelling(context, value)
   if (correction !== undefined) return suggestValue(context, value, correction)
-  // `checkNoMatch` diagnoses the conditions without matches. An exclusion of an unknown value has matches, so it is diagnosed here.
+  // Other corrections are left to the rule `checkNoMatch` below. But that rule skips an exclusion of an unknown value, which has matches.
   return excludesValues(context.condition) ? diagnoseUnmatchedValue(context, value) : undefined
 }
 
@@ -66,7 +79,7 @@ function fixSpelling(context: ConditionContext, value: string): Correction | und
   return queryWords.includes(similarValue) ? undefined : replaceValue(context, value, similarValue)
 }
 
-/** Quotes a value that contains spaces, as in `city:New York`. */
+/** In `city:New York`, the value is only `New`. If a sampled value continues as the query does, this suggests `city:"New York"`. */
 function quoteWithNextWords(context: ConditionContext, value: string): Correction | undefined {
   const { condition, query, values, operand } = context
   const { operandFrom } = condition.source
@@ -74,7 +87,8 @@ function quoteWithNextWords(context: ConditionContext, value: string): Correctio
   const hasSpaceAfterValue = (text: string) => text[value.length] === ' '
   const fullValue = values.texts.find(text => hasSpaceAfterValue(text) && remainingQuery.startsWith(text.toLowerCase()))
   if (fullValue === undefined || operand !== value) return undefined
-  return rewriteCondition(context, formatOperand(fullValue), operandFrom + fullValue.length)
+  const replaceUpTo = operandFrom + fullValue.length
+  return rewriteWithOperand(context, formatOperand(fullValue), replaceUpTo)
 }
 
 /** Tries the other things that an operand may stand for: a comparison, a pattern, a list, or a part of the value. */
@@ -87,22 +101,25 @@ function diagnoseUnmatchedValue(context: ConditionContext, value: string): TermD
     return suggest(replaceCondition(context, field + operator + operand.slice(1)))
   }
   const matchingOperand = listOtherOperands(context, value).find(other => wouldMatch(context, other))
-  if (matchingOperand !== undefined) return suggest(rewriteCondition(context, matchingOperand))
-  if (isWordInProse(context, value)) return suggest(rewriteCondition(context, `*${formatOperand(value)}*`))
+  if (matchingOperand !== undefined) return suggest(rewriteWithOperand(context, matchingOperand))
+  if (isWordInProse(context, value)) return suggest(rewriteWithOperand(context, `*${formatOperand(value)}*`))
   return undefined
 }
 
-/** Whether `field:operand` would match a sampled value. */
+/** Whether this operand would match a sampled value. Only the operand is evaluated, so it is parsed with a dummy field name. */
 function wouldMatch({ values }: ConditionContext, operand: string): boolean {
-  const { root } = parseQuery(`field:${operand}`)
+  const { root: parsed } = parseQuery(`field:${operand}`)
   // A regular expression could backtrack for a long time, so it is never tried.
-  const isSafe = root?.kind === 'condition' && listBasicTests(root.test).every(test => test.kind !== 'regex')
-  return isSafe && values.someMatch(root.test)
+  const isSafe = parsed?.kind === 'condition' && listBasicTests(parsed.test).every(test => test.kind !== 'regex')
+  return isSafe && values.someMatch(parsed.test)
 }
 
-/** `total=>5` was meant as `total>=5`, but is parsed as the subject `total=` (the field and the operator) with the operand `>5`. */
-const isOperatorReversed = ({ condition, operand }: ConditionContext): boolean =>
-  /^[<>]/.test(operand) && /[^=!]=$/.test(condition.source.subject)
+/** `total=>5` was meant as `total>=5`, but is parsed as the operator `=` with the operand `>5`. */
+function isOperatorReversed({ condition, operand }: ConditionContext): boolean {
+  const { subject: textBeforeOperand } = condition.source
+  const isSingleEqualsSign = /[^=!]=$/.test(textBeforeOperand)
+  return isSingleEqualsSign && /^[<>]/.test(operand)
+}
 
 /** If the field holds sentences, a word is almost certainly meant as a part of one, even if the sample lacks it. */
 function isWordInProse({ condition, values }: ConditionContext, value: string): boolean {
@@ -120,8 +137,9 @@ function listOtherOperands(context: ConditionContext, value: string): string[] {
   const pieces = value.split(foreignWildcards).map(piece => (piece === '' ? '' : formatOperand(piece)))
   const listItems = value.replaceAll(valueDecoration, '').split(/\|+/).map(formatOperand)
   const operands = [pieces.join('*'), listItems.join(',')]
-  // The operand itself may match once the operator is `:`, which allows wildcards, lists and days.
-  if (!/["'\s]/.test(context.operand)) operands.push(context.operand)
+  // These operands are tried with the operator `:`, which allows wildcards, lists and days. So even the unchanged operand may match.
+  const hasQuotesOrSpaces = /["'\s]/.test(context.operand)
+  if (!hasQuotesOrSpaces) operands.push(context.operand)
   if (isPartOfSampledValue(context, value)) operands.push(`*${formatOperand(value)}*`)
   return operands.filter(operand => operand !== '' && operand !== '*')
 }
@@ -133,11 +151,12 @@ function isPartOfSampledValue({ values, query }: ConditionContext, value: string
   const endsWithDigit = /\d$/.test(value)
   return values.texts.some(text => {
     const textsAfterMatches = normalizeCase(text).split(normalizeCase(value)).slice(1)
-    return textsAfterMatches.some(after => !endsWithDigit || !/^\d/.test(after))
+    const continuesNumber = (textAfter: string) => endsWithDigit && /^\d/.test(textAfter)
+    return textsAfterMatches.some(textAfter => !continuesNumber(textAfter))
   })
 }
 
-/** Whether most values have three words or more. */
+/** Whether most values have three words or more, and they are not a small, fixed set. */
 function isProse({ isEnum, texts }: SampledValues): boolean {
   const sentences = texts.filter(text => text.split(' ').length > 2)
   return !isEnum && sentences.length > texts.length / 2
@@ -175,18 +194,19 @@ function widenPattern(context: ConditionContext): TermDiagnosis | undefined {
   if (widenedOperand === undefined) return undefined
   return {
     summary: `${context.typedCondition} matches the whole value of no ${context.recordNoun}.`,
-    correction: rewriteCondition(context, widenedOperand),
+    correction: rewriteWithOperand(context, widenedOperand),
     isSuspicious: true,
   }
 }
 
-/** Suggests the shortest recent time range that has a sampled value. */
+/** For a lower time bound such as `createdAt>-5m`, suggests the shortest of `recentRanges` that has a sampled value: `createdAt>-1d`. */
 function widenTime(context: ConditionContext): Correction | undefined {
   const { condition, field, values, query, isNegated } = context
   const { test } = condition
-  if (isNegated || test.kind !== 'compare' || !test.operator.startsWith('>')) return undefined
-  const isTimeBound = parseBound(test.operator, test.operand, query.settings) !== undefined
-  if (!isTimeBound) return undefined
+  const isLowerBound = test.kind === 'compare' && test.operator.startsWith('>')
+  if (isNegated || !isLowerBound) return undefined
+  const isTime = parseBound(test.operator, test.operand, query.settings) !== undefined
+  if (!isTime) return undefined
   const operand = recentRanges.find(range => values.someMatch({ ...test, operand: range }))
   return operand === undefined ? undefined : replaceCondition(context, `${field}${test.operator}${operand}`)
 }

@@ -9,26 +9,34 @@ import type { PartitionLag } from './partition-lag.ts'
 /** What is known about the logs that a group consumes. */
 export interface PartitionLogs {
   /** The end offset. It must have been read after the committed offsets, or the lag would be too small. */
-  end(at: TopicPartition): number | undefined
-  /** The earlier samples of the topic's end offsets, which tell when a record was appended, and can contradict its timestamp. */
-  history(at: TopicPartition): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
+  end(partition: TopicPartition): number | undefined
+  /**
+   * The earlier samples of the topic's end offsets. `appendedAtMs` estimates from them when a record was appended. `contradicts` tells
+   * whether a record was already in the log before the time of its timestamp.
+   */
+  history(
+    partition: TopicPartition,
+  ): (Pick<OffsetHistory, 'appendedAtMs'> & Partial<Pick<OffsetHistory, 'contradicts'>>) | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
   /** Returns the one object that all groups share for a partition, which saves memory. */
-  readonly intern?: (at: TopicPartition) => TopicPartition
+  readonly intern?: (partition: TopicPartition) => TopicPartition
   /** Details of the records that the group has not consumed. If absent, all logs are taken to start at offset 0. */
   readonly unread?: UnreadOffsets
 }
 
 interface UnreadOffsets {
   /** The log start offset. Undefined while unknown. */
-  startOffset(at: TopicPartition): number | undefined
+  startOffset(partition: TopicPartition): number | undefined
   /** The time of the record at this offset, if it has been read. */
-  timestampMs(at: TopicPartition, offset: number): number | undefined
+  timestampMs(partition: TopicPartition, offset: number): number | undefined
   /** The offset itself, or a later one if only transaction markers are known to lie between them. */
-  pastMarkers(at: TopicPartition, offset: number): number
+  pastMarkers(partition: TopicPartition, offset: number): number
 }
 
-/** `committedRecordAtMs` is when the record at the committed offset was appended, if an earlier sample has found that out. */
+/**
+ * `atMs` is the time of the sample, at which the age is measured. `committedRecordAtMs` is when the record at the committed offset was
+ * appended, if an earlier sample has found that out.
+ */
 export function computePartitionLag(
   atMs: number,
   committed: Committed,
@@ -42,7 +50,9 @@ export function computePartitionLag(
   // Without the start offset, deleted records would count as lag.
   const lag = startOffset === undefined ? null : countLag(committed, nextOffset, endOffset)
   const { isBehind, lagMs } =
-    lag === null ? unknownTimeLag : measureTimeLag({ atMs, committed, committedRecordAtMs, lag, nextOffset, endOffset }, logs)
+    lag === null || endOffset === null
+      ? unknownTimeLag
+      : measureTimeLag({ atMs, committed, committedRecordAtMs, lag, nextOffset, endOffset }, logs)
   return {
     topic,
     partition,
@@ -85,16 +95,16 @@ interface CountedLag {
   readonly lag: number
   /** The committed offset, or the log start offset if retention has removed the records in between. */
   readonly nextOffset: number
-  readonly endOffset: number | null
+  readonly endOffset: number
 }
 
-function measureTimeLag(counted: CountedLag, logs: PartitionLogs): TimeLag {
-  const { atMs, committed, lag, nextOffset, endOffset } = counted
-  if (lag === 0 || endOffset === null) return caughtUp
+function measureTimeLag(partitionLag: CountedLag, logs: PartitionLogs): TimeLag {
+  const { atMs, committed, lag, nextOffset, endOffset } = partitionLag
+  if (lag === 0) return caughtUp
   const firstRecordOffset = logs.unread?.pastMarkers(committed, nextOffset) ?? nextOffset
   const hasOnlyMarkers = firstRecordOffset >= endOffset
   if (hasOnlyMarkers) return caughtUp
-  const appendedAtMs = findAppendedAtMs(firstRecordOffset, counted, logs)
+  const appendedAtMs = findAppendedAtMs(firstRecordOffset, partitionLag, logs)
   return { isBehind: true, lagMs: appendedAtMs === undefined ? null : Math.max(0, atMs - appendedAtMs) }
 }
 
@@ -112,7 +122,7 @@ function findAppendedAtMs(
   const rememberedMs = firstRecordOffset === committed.offset ? committedRecordAtMs : undefined
   const timestampMs = fetchedTimestampMs ?? rememberedMs
   if (timestampMs === undefined) return undefined
-  // Ignore the timestamp if the record was already in the log before that time. It would make a stuck group's records look new.
+  // A timestamp that is later than the append is ignored, because it would make a stuck group's records look new.
   const isImplausible = history?.contradicts?.(committed.partition, firstRecordOffset, timestampMs) === true
   return isImplausible ? undefined : timestampMs
 }
@@ -136,6 +146,6 @@ export function findUncommitted(committed: readonly TopicPartition[], logs: Part
     // The topic's remaining commits are for partitions that the metadata does not have.
     while (committed[nextCommit]?.topic === topic) nextCommit += 1
   }
-  const isEmpty = (at: TopicPartition) => logs.end(at) === (logs.unread?.startOffset(at) ?? 0)
+  const isEmpty = (partition: TopicPartition) => logs.end(partition) === (logs.unread?.startOffset(partition) ?? 0)
   return uncommitted.filter(it => !isEmpty(it))
 }

@@ -1,6 +1,8 @@
-// Adapts `WriteCheck`, which precedes every write to a topic, to the records of a copy. It warns about records that don't fit the format
-// of the target topic, and rejects those that would bypass a rule of its schema, such as field encryption.
-// Copied records still have the source's schema ids when they are checked, so the check must be told to look them up there.
+// Checks the records that are copied from one topic to another. It adapts `WriteCheck`, which does two things before any write:
+// - It warns about records that don't fit the format of the target topic.
+// - It rejects records that would bypass a rule of the topic's schema, such as field encryption. A record passes if its own schema has
+//   the same rules, because its serializer has then applied them.
+// Copied records still have the source's schema ids. A `RecordOrigin` tells the check in which registry (`schemas`) to look them up.
 import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
 import type { WriteWarning } from '../../contract/views/records.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -17,6 +19,9 @@ export interface CopyWriteCheck {
   findWarnings(records: readonly LogRecord[], getsNewSchemaIds: boolean): Promise<WriteWarning[]>
 }
 
+/** Without an origin, `WriteCheck` looks up schema ids in the target's registry. */
+const targetOrigin = undefined
+
 export async function openCopyWriteCheck({ source, target, request }: CopyContext): Promise<CopyWriteCheck> {
   const check = await WriteCheck.open({ ...target, topic: request.to.topic })
   const sourceOrigin: RecordOrigin = {
@@ -28,25 +33,29 @@ export async function openCopyWriteCheck({ source, target, request }: CopyContex
     target: check,
     async assertRulesApplied(records) {
       if (!check.mayReject) return
+      // `admit` throws if it rejects the record.
       for (const record of records) await check.admit(toEncodedRecord(record), originForRules)
     },
     async findWarnings(records, getsNewSchemaIds) {
       const originalRecords = records.map(toEncodedRecord)
-      const recordsToSend =
-        request.encode === true ? await Promise.all(originalRecords.map(it => check.encode(it))) : originalRecords
-      const locate = (index: number) => `at offset ${records[index]?.offset}`
-      return await check.findWarnings(recordsToSend, { locate, origin: getsNewSchemaIds ? sourceOrigin : undefined })
+      const convertsTextToTargetFormat = request.encode === true
+      const recordsToSend = convertsTextToTargetFormat
+        ? await Promise.all(originalRecords.map(it => check.encode(it)))
+        : originalRecords
+      const describeLocation = (index: number) => `at offset ${records[index]?.offset}`
+      const origin = getsNewSchemaIds ? sourceOrigin : targetOrigin
+      return await check.findWarnings(recordsToSend, { locate: describeLocation, origin })
     },
   }
 }
 
-/**
- * A record passes if its own schema has the target's rules, because its serializer has then applied them. This returns where to look up
- * that schema. Undefined selects the default, which is the target's registry.
- */
-function chooseOriginForRules(request: CopyRequest, sourceOrigin: RecordOrigin): RecordOrigin | undefined {
-  // Masking changes values after the serializer has applied its rules, so no schema can prove that they are still applied.
-  if (request.masking !== undefined) return { ...sourceOrigin, schemas: undefined }
-  // Without schemas, the ids are copied unchanged, and consumers will resolve them in the target's registry.
-  return request.withSchemas ? sourceOrigin : undefined
+/** Chooses the registry in which the rule check looks up a record's own schema. */
+function chooseOriginForRules(
+  { masking, withSchemas: copiesSchemas }: CopyRequest,
+  sourceOrigin: RecordOrigin,
+): RecordOrigin | undefined {
+  // Masking changes values after the serializer has applied the rules. So the check gets no registry, and no record passes by its schema.
+  if (masking !== undefined) return { ...sourceOrigin, schemas: undefined }
+  // If the schemas are not copied, the ids stay unchanged, and consumers will resolve them in the target's registry.
+  return copiesSchemas ? sourceOrigin : targetOrigin
 }

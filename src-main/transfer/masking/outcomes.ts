@@ -34,7 +34,10 @@ export function countOutcome(outcome: MaskingOutcome, tally: FieldTally): void {
   else countAscii(outcome.node, tally)
 }
 
-/** Every kept value is checked for whether it looks private. The fast path keeps only values that don't, so the check is just counted. */
+/**
+ * A kept value normally gets a privacy check, which tests whether it looks like an email address, a card number or the like. The fast path
+ * only handles kept values that would pass that check, so here it is counted without being run.
+ */
 function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
   if (isMasked) {
     tally.masked += 1
@@ -44,15 +47,24 @@ function countAscii({ isMasked }: FieldNode, tally: FieldTally): void {
   }
 }
 
-/** Matches the pseudonym of an email address, which must not make a kept value look private. */
+/** A value can count as both masked and kept. For example, in a kept comment, a copy of a customer's name is replaced. */
+function countDecoded(outcome: DecodedOutcome, tally: FieldTally): void {
+  const wasChanged = outcome.after !== undefined
+  if (wasChanged) tally.masked += 1
+  if (isWhollyOrPartlyKept(outcome)) countKept(outcome, tally)
+}
+
+function isWhollyOrPartlyKept({ node, before, after, type }: DecodedOutcome): boolean {
+  if (!node.isMasked || type === 'schema id') return true
+  // In a masked field, any other value counts as kept only if it is unchanged and could reveal something.
+  return after === undefined && !hasOnlyPunctuation(before)
+}
+
+/** Matches the pseudonym of an email address. It is removed before the privacy check, which would take it for a real address. */
 const emailPseudonymPattern = /[a-z]{15}@example\.invalid/g
 
-/** A value of an unmasked field in which a copy was replaced counts as both masked and kept. */
-function countDecoded({ node, before, after, type }: DecodedOutcome, tally: FieldTally): void {
-  if (after !== undefined) tally.masked += 1
-  const isFullyMasked = node.isMasked && (after !== undefined || hasOnlyPunctuation(before))
-  // A schema id is always kept, even in a masked field.
-  if (isFullyMasked && type !== 'schema id') return
+/** Counts a kept value, and runs the privacy check on it if its type can hold private data and can be read. */
+function countKept({ before, after, type }: DecodedOutcome, tally: FieldTally): void {
   tally.kept += 1
   if (type === 'opaque') tally.stats.warning = 'it cannot be decoded, so it was not checked'
   else if (type === 'enum or boolean' || type === 'schema id') tally.stats.enumsAndBooleans += 1

@@ -22,7 +22,8 @@ export function useStatusSubscription(connection: string | null): void {
   const { isEnded, failure } = useStream('cluster.status', connection === null ? null : { connection }, status =>
     useStatuses.setState(({ byConnection }) => ({ byConnection: { ...byConnection, [status.connection]: status } })),
   )
-  // The stream ends without a failure if the user has edited the connection or accepted a new cluster for it, in the app or the CLI.
+  // The stream ends without a failure if the connection has changed. The user may have edited it, in the app or the CLI, or may have
+  // confirmed that its address now leads to a different cluster.
   const needsReload = isExternalCluster && isEnded && failure === undefined
   useEffect(() => {
     if (needsReload && connection !== null) reloadConnection(connection)
@@ -34,7 +35,7 @@ export const useClusterStatus = (connection: string | null): { readonly data: Cl
   data: useStatuses(state => (connection === null ? undefined : state.byConnection[connection])),
 })
 
-/** True for a cluster that is too large to be read completely in each poll. Only then does its status report the `progress` of a cycle. */
+/** True for a cluster that is so large that each poll reads only a part of it. Only such a cluster's status has a `progress`. */
 export const useIsSampledInTurns = (connection: string): boolean =>
   useStatuses(state => state.byConnection[connection]?.progress !== undefined)
 
@@ -47,6 +48,7 @@ export interface StatusLabel {
 /** Returns the label for a local cluster that is not running, and undefined for any other cluster. */
 export function notRunningState(local: LocalClusterView | undefined): StatusLabel | undefined {
   if (local === undefined) return undefined
+  // `local.state` is `starting` or `stopping` even if just one broker is. The overall state is `running` as long as any broker is running.
   const isRunning = local.state === 'running' || overallState(local) === 'running'
   if (isRunning) return undefined
   if (local.state !== 'failed') return { tone: 'faint', text: clusterTexts.states[local.state] }
@@ -64,6 +66,7 @@ export function useClusterState(connection: string | null): StatusLabel {
   // The diagnosis is the app's continuous health check of a cluster, and `brief` is its short summary.
   const tone = useDiagnosisSelector(connection, it => it?.brief?.tone)
   const text = useDiagnosisSelector(connection, it => it?.brief?.text ?? '')
+  // A log directory is only a set of files that the user has opened, so it has no state.
   if (isLogDirectory) return unknownState
   if (notRunningLabel !== undefined) return notRunningLabel
   return tone === undefined ? unknownState : { tone, text }

@@ -31,10 +31,10 @@ interface MaskingSectionProps {
 }
 
 /** Selects the fields to keep in each topic, and previews a record before and after masking. */
-export function MaskingSection({ form, onChange, span, source, targetOf }: MaskingSectionProps) {
+export function MaskingSection({ form, onChange, span: selectedRecords, source, targetOf }: MaskingSectionProps) {
   const { connection, topics, isMasked, keptFields, confirmedNames } = form
   // Null while masking is turned off.
-  const masking = buildMasking(form)
+  const maskingOptions = buildMasking(form)
   const [chosenTopic, setChosenTopic] = useState('')
   const previewedTopic = topics.includes(chosenTopic) ? chosenTopic : topics[0]
   if (previewedTopic === undefined) return null
@@ -53,20 +53,20 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
           />
         )}
       </div>
-      {masking !== null &&
+      {maskingOptions !== null &&
         topics.map(topic => (
           <Line key={`${connection} ${topic}`} name={topics.length === 1 ? maskingTexts.keep : maskingTexts.keepIn(topic)}>
             <KeptFields
-              sample={span && { connection, topic, span }}
+              sample={selectedRecords && { connection, topic, span: selectedRecords }}
               kept={keptFields.get(topic) ?? []}
               onChange={fields => onChange({ keptFields: new Map(keptFields).set(topic, fields) })}
-              // `keepSafe` keeps the values that look safe, such as enums and booleans. This dialog lists them for review.
-              listsSafeValues
+              // `keepSafe` leaves the values that look safe unmasked, such as enums and booleans. They are listed for the user to review.
               keepSafe={form.keepSafe}
               onKeepSafe={keepSafe => onChange({ keepSafe })}
-              // The review of JSON property names, which can be private data too.
+              listsSafeValues
+              // The names of JSON properties can be private data too, so the user reviews them and confirms those that are harmless.
               names={{
-                masking,
+                masking: maskingOptions,
                 confirmed: confirmedNames.get(topic),
                 onConfirm: names => onChange({ confirmedNames: new Map(confirmedNames).set(topic, names) }),
               }}
@@ -74,7 +74,7 @@ export function MaskingSection({ form, onChange, span, source, targetOf }: Maski
           </Line>
         ))}
       {/* The treatment says whether times are shifted, and what happens to records that cannot be masked. */}
-      {masking !== null && <TreatmentFields value={form.treatment} onChange={treatment => onChange({ treatment })} />}
+      {maskingOptions !== null && <TreatmentFields value={form.treatment} onChange={treatment => onChange({ treatment })} />}
       <Preview
         key={`${connection} ${previewedTopic}`}
         form={form}
@@ -106,7 +106,8 @@ function Preview({
   if (preview === undefined) return null
   const [record] = preview.records
   const privateFieldWarnings = preview.looksPrivate.map(it => maskingTexts.looksPrivate(it.field, it.reason))
-  const warnings = [...privateFieldWarnings, ...preview.leftOut.map(leftOutText), ...preview.warnings]
+  const droppedRecordWarnings = preview.leftOut.map(leftOutText)
+  const warnings = [...privateFieldWarnings, ...droppedRecordWarnings, ...preview.warnings]
   return (
     <>
       {warnings.map(warning => (

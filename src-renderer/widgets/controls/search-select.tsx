@@ -57,8 +57,9 @@ export function SearchSelect(props: SearchSelectProps) {
 function Popup(props: SearchSelectProps & { readonly onClose: () => void }) {
   const { label, value, typedOption, onChange, placeholder, nothing, cutsStart = false, isWide = false, onClose } = props
   const options = useSteadyOptions(props.options)
-  // `Select` passes `trigger` to stand in for a plain select, whose popup is left-aligned.
-  const isLeftAligned = isWide || props.trigger !== undefined
+  // Only `Select` passes `trigger`. It uses this component for long lists, which must be left-aligned like its short ones.
+  const isUsedBySelect = props.trigger !== undefined
+  const isLeftAligned = isWide || isUsedBySelect
   return (
     <Popover.Portal>
       <Popover.Content

@@ -1,6 +1,7 @@
 // A coordinator changes its state before it appends the records, so it must know in advance whether its log would reject them.
 // This file predicts fencing errors, and translates the log's errors into those that a coordinator may return to clients.
-// A fact is one entry of the coordinator's log: a record, or the marker that ends a transaction.
+// A fact is one entry of the coordinator's log: a record, or the marker that ends a transaction. Only the facts of a transaction have
+// a `producer`.
 
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactLog } from '../ports.ts'
@@ -14,10 +15,17 @@ import type { PersistedFact, PersistedMarker } from './machine.ts'
 export function findFencingError(fact: PersistedFact, unwrittenBatches: FactBatches, log: FactLog): KafkaErrorName | undefined {
   const pendingMarker = fact.producer && unwrittenBatches.markerOf(fact.producer.producerId)
   const pendingMarkerError = pendingMarker && findMarkerFencingError(fact, pendingMarker)
-  if (pendingMarkerError !== undefined) return pendingMarkerError
-  // No unwritten marker fences this fact, so check it against the producer and coordinator epochs that the log already knows.
-  if (fact.kind === 'marker') return log.markerRefusal({ ...fact.producer, ...fact })
-  return fact.producer !== undefined && log.isZombie(fact.producer) ? 'INVALID_PRODUCER_EPOCH' : undefined
+  return pendingMarkerError ?? findLogFencingError(fact, log)
+}
+
+/** Checks a fact against the producer and coordinator epochs that the log already knows. */
+function findLogFencingError(fact: PersistedFact, log: FactLog): KafkaErrorName | undefined {
+  if (fact.kind === 'marker') {
+    const markerWithProducerFields = { ...fact.producer, ...fact }
+    return log.markerRefusal(markerWithProducerFields)
+  }
+  const hasOutdatedEpoch = fact.producer !== undefined && log.isZombie(fact.producer)
+  return hasOutdatedEpoch ? 'INVALID_PRODUCER_EPOCH' : undefined
 }
 
 /** The error that the log would give for this fact once `pendingMarker` is written. */

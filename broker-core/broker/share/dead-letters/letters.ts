@@ -11,7 +11,10 @@ import type { GivenUp } from '../dead-letter-port.ts'
 /** The log of the partition that the share group consumes. */
 export interface SourceLog {
   readonly topic: string
-  /** Returns whole batches from `fromOffset` or the next existing offset. Returns none at the log end, or after a disk failure. */
+  /**
+   * Reads from `fromOffset` or the next existing offset. Each chunk has one or more whole batches. There are no chunks at the log end, or
+   * after a disk failure.
+   */
   read(fromOffset: number): { readonly chunks: readonly Uint8Array[]; readonly nextOffset: number }
 }
 
@@ -50,7 +53,8 @@ export function buildNextBatch(plan: DeadLetterPlan, compression: Compression): 
   for (const range of plan.ranges) {
     for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) {
       const record = buildDeadLetterRecord(plan, range, offset, findOriginal?.(offset))
-      bytes += recordSizeBytes(record, records.length)
+      const offsetDelta = records.length
+      bytes += recordSizeBytes(record, offsetDelta)
       if (bytes > plan.batchBytesMax && records.length > 0) return { records, lastOffset }
       records.push(record)
       lastOffset = offset
@@ -82,13 +86,18 @@ function buildDeadLetterRecord(
   const headersOnly = { timestampMs: plan.nowMs, key: null, value: null, headers }
   if (original === undefined) return headersOnly
   const withPayload = { ...headersOnly, key: original.key, value: original.value }
-  if (batchHeaderBytes + recordSizeBytes(withPayload, 0) > plan.singleRecordBytesMax) return headersOnly
-  // Copied, because a view would keep its whole decompressed batch in memory while later batches are read.
+  if (measureSingleRecordBatch(withPayload) > plan.singleRecordBytesMax) return headersOnly
+  // The original key and value are slices of their decompressed batch. They are copied, so that the batch need not stay in memory.
   return {
     ...headersOnly,
     key: withPayload.key && new Uint8Array(withPayload.key),
     value: withPayload.value && new Uint8Array(withPayload.value),
   }
+}
+
+function measureSingleRecordBatch(record: RecordToWrite): number {
+  const offsetDelta = 0
+  return batchHeaderBytes + recordSizeBytes(record, offsetDelta)
 }
 
 /** Returns a function that finds the original record at an offset. It must be called with ascending offsets. */
@@ -101,6 +110,9 @@ function createOriginalFinder(plan: DeadLetterPlan, compression: Compression): (
   }
 }
 
+/** Each batch is a byte array of its own, so its header is at this position. */
+const headerPosition = 0
+
 /** Yields the records of every batch that overlaps a range. Each such batch is decompressed once, and no other batch is. */
 function* readOriginals({ ranges, source }: DeadLetterPlan, compression: Compression): Generator<RecordView, undefined> {
   const unreadRanges = ranges.values()
@@ -112,8 +124,8 @@ function* readOriginals({ ranges, source }: DeadLetterPlan, compression: Compres
     const isAtLogEnd = nextOffset <= fromOffset
     if (isAtLogEnd) return
     for (const batch of chunks.flatMap(chunk => [...batchesIn(chunk)])) {
-      const lastOffsetInBatch = batchLastOffset(batch, 0)
-      if (range !== undefined && range.firstOffset <= lastOffsetInBatch) yield* readableRecords(batch, compression)
+      const lastOffsetInBatch = batchLastOffset(batch, headerPosition)
+      if (range !== undefined && range.firstOffset <= lastOffsetInBatch) yield* readDataRecords(batch, compression)
       // Move past the ranges that end within this batch.
       while (range !== undefined && range.lastOffset <= lastOffsetInBatch) range = unreadRanges.next().value
     }
@@ -121,9 +133,9 @@ function* readOriginals({ ranges, source }: DeadLetterPlan, compression: Compres
   }
 }
 
-function* readableRecords(batch: Uint8Array, compression: Compression): Generator<RecordView> {
+function* readDataRecords(batch: Uint8Array, compression: Compression): Generator<RecordView> {
   try {
-    if (!batchIsControl(batch, 0)) yield* recordsOf(batch, compression)
+    if (!batchIsControl(batch, headerPosition)) yield* recordsOf(batch, compression)
   } catch (error) {
     // A damaged batch is skipped. Its damage may be the very reason why the records were given up.
     if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error

@@ -1,6 +1,8 @@
 // Generates JavaScript functions that read and write one version of a protocol struct, field by field and without a loop over the schema.
-// That is much faster, because a generic loop forces V8 to look up every property by name. The generated code calls the `Reader` `from`,
-// the `Writer` `to`, and the struct `value`. Only field names from our own schemas become source text, never anything from a peer.
+// That is much faster, because a generic loop forces V8 to look up every property by name. For a struct with one int32 field, `id`:
+//   read(from) { const f0 = from.int32(); const value = { "id": f0 }; return value }
+//   write(to, value) { to.int32(value["id"]) }
+// Each `generate…` function returns a piece of that source text. It contains names from our own schemas, and never anything from a peer.
 
 import type { Reader } from '../../base/bytes/reader.ts'
 import type { Writer } from '../../base/bytes/writer.ts'
@@ -31,19 +33,15 @@ interface TaggedSection<T> {
 /** Passes a value to the generated code, and returns the name of the constant that holds it there: `c0`, `c1` and so on. */
 type AddConstant = (value: unknown) => string
 
-/**
- * For a struct with one int32 field, `read` is roughly: `const f0 = from.int32(); const value = { "id": f0 }; return value`.
- *
- * Returns undefined where the runtime forbids generated code (`--disallow-code-generation-from-strings`).
- */
+/** Returns undefined where the runtime forbids generated code (`--disallow-code-generation-from-strings`). */
 export function compiledStruct<T>(struct: StructVersion<T>): Pick<Layout<T>, 'read' | 'write'> | undefined {
-  const values: unknown[] = []
-  const addConstant: AddConstant = value => `c${values.push(value) - 1}`
+  const constants: unknown[] = []
+  const addConstant: AddConstant = value => `c${constants.push(value) - 1}`
   const body = `'use strict'; return { read(from) { ${generateRead(struct, addConstant)} }, write(to, value) { ${generateWrite(struct, addConstant)} } }`
   try {
     // oxlint-disable-next-line typescript/no-implied-eval -- generating code is the purpose of this file
-    const create = new Function(...values.map((_, index) => `c${index}`), body)
-    return create(...values) as Pick<Layout<T>, 'read' | 'write'>
+    const create = new Function(...constants.map((_, index) => `c${index}`), body)
+    return create(...constants) as Pick<Layout<T>, 'read' | 'write'>
   } catch (error) {
     if (error instanceof EvalError) return undefined
     throw error
@@ -77,7 +75,10 @@ function generateFieldRead(layout: Layout<unknown>, variable: string, addConstan
 const generateValueRead = (layout: Layout<unknown>, addConstant: AddConstant): string =>
   layout.method === undefined ? `${addConstant(layout)}.read(from)` : `from.${layout.method}()`
 
-/** Checks the absent fields, writes the untagged ones, and then writes the tagged ones. Without any, it writes just their count of 0. */
+/**
+ * The generated code first checks that the absent fields have their defaults, and then writes the untagged fields. A flexible version
+ * ends with the tagged fields. Usually all of those have their defaults, and then only their count of 0 is written.
+ */
 function generateWrite<T>(
   { defaults, untagged, absent, checkAbsentFields, tagged }: StructVersion<T>,
   addConstant: AddConstant,
@@ -95,24 +96,30 @@ function generateWrite<T>(
   return lines.join(';\n')
 }
 
-function generateFieldWrite(layout: Layout<unknown>, value: string, addConstant: AddConstant): string {
+/** `expression` is the code that yields the field's value, such as `value["id"]`. */
+function generateFieldWrite(layout: Layout<unknown>, expression: string, addConstant: AddConstant): string {
   const { elements } = layout
   const isArray = elements !== undefined
-  if (!isArray) return generateValueWrite(layout, value, addConstant)
-  return `{ const items = ${value}; ${addConstant(elements.writeCount)}(to, items);
+  if (!isArray) return generateValueWrite(layout, expression, addConstant)
+  return `{ const items = ${expression}; ${addConstant(elements.writeCount)}(to, items);
     if (items !== null) for (let i = 0; i < items.length; i++) ${generateValueWrite(elements.layout, 'items[i]', addConstant)} }`
 }
 
-const generateValueWrite = (layout: Layout<unknown>, value: string, addConstant: AddConstant): string =>
-  layout.method === undefined ? `${addConstant(layout)}.write(to, ${value})` : `to.${layout.method}(${value})`
+const generateValueWrite = (layout: Layout<unknown>, expression: string, addConstant: AddConstant): string =>
+  layout.method === undefined ? `${addConstant(layout)}.write(to, ${expression})` : `to.${layout.method}(${expression})`
 
-/** Returns code that is true only if the value is undefined or equals its default. If it is false, a callback makes a deep comparison. */
-function generateDefaultCheck(value: string, defaultValue: unknown, addConstant: AddConstant): string {
-  const cases = [`${value} === ${addConstant(defaultValue)}`, `${value} === undefined`]
-  if (Array.isArray(defaultValue) && defaultValue.length === 0) cases.push(`${value}?.length === 0`)
+/**
+ * Generates a quick test of whether an expression is undefined or has its default value. The test can miss a default that has nested
+ * arrays or structs. That is harmless: when it fails, the generated code calls a callback, which makes a deep comparison.
+ */
+function generateDefaultCheck(expression: string, defaultValue: unknown, addConstant: AddConstant): string {
+  const cases = [`${expression} === ${addConstant(defaultValue)}`, `${expression} === undefined`]
+  if (Array.isArray(defaultValue) && defaultValue.length === 0) cases.push(`${expression}?.length === 0`)
   if (isStruct(defaultValue)) {
-    const fields = Object.entries(defaultValue).map(([name, inner]) => `${generateAccess(value, name)} === ${addConstant(inner)}`)
-    cases.push([`${value} !== null`, ...fields].join(' && '))
+    const fieldChecks = Object.entries(defaultValue).map(
+      ([name, fieldDefault]) => `${generateAccess(expression, name)} === ${addConstant(fieldDefault)}`,
+    )
+    cases.push([`${expression} !== null`, ...fieldChecks].join(' && '))
   }
   return `(${cases.join(' || ')})`
 }
@@ -120,4 +127,4 @@ function generateDefaultCheck(value: string, defaultValue: unknown, addConstant:
 const isStruct = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype
 
-const generateAccess = (value: string, name: string): string => `${value}[${JSON.stringify(name)}]`
+const generateAccess = (expression: string, name: string): string => `${expression}[${JSON.stringify(name)}]`

@@ -3,6 +3,7 @@
 // A schema id is usually in Confluent's prefix of a zero byte and four bytes of id. Other data can begin the same way: the 64-bit key
 // 20,000,000 is `00 00 00 00 01 31 2d 00`, which reads as id 1. Replacing that would corrupt the key. So an id in a prefix counts only if
 // its schema can decode the remaining bytes, and the evidence from the topic's records and subjects says that this is no coincidence.
+// A "part" is a key or a value. It "matches" a schema that can decode it. A "candidate" is a part that seems to have a known schema's id.
 import type { LogRecord } from '../../log-record.ts'
 import { type Framing, readFraming } from './framings.ts'
 import { type FramedBytes, type Leniency, matchesSchema, measureLeniency } from './schema-match.ts'
@@ -29,6 +30,7 @@ export interface SchemaId<Schema = SourceSchema> {
   readonly bytes: Uint8Array
   /** The id, and whether it is in a prefix or in a header. */
   readonly framing: Framing
+  /** The schema that has this id in the source registry. */
   readonly source: Schema
 }
 
@@ -70,12 +72,12 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
   /** Whether `find` has rejected something that looks like a schema id and is not obviously a number. Callers warn the user about it. */
   hasRejected = false
   readonly #topic: string
-  readonly #lookUp: (framing: Framing, part: RecordPart) => Schema | undefined
+  readonly #findSchema: (framing: Framing, part: RecordPart) => Schema | undefined
   readonly #evidence = { key: newEvidence(), value: newEvidence() }
 
-  constructor(topic: string, lookUp: (framing: Framing, part: RecordPart) => Schema | undefined) {
+  constructor(topic: string, findSchema: (framing: Framing, part: RecordPart) => Schema | undefined) {
     this.#topic = topic
-    this.#lookUp = lookUp
+    this.#findSchema = findSchema
   }
 
   observe(record: RecordBytes): void {
@@ -83,7 +85,7 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
       const bytes = record[part]
       const framing = findFraming(this.#topic, part, record)
       if (bytes === null || framing?.isInHeaders === true) continue
-      const source = framing && this.#lookUp(framing, part)
+      const source = framing && this.#findSchema(framing, part)
       if (framing === undefined || source === undefined) this.#observeWithoutId(part, bytes)
       else this.#observeCandidate({ part, bytes, framing, source })
     }
@@ -103,17 +105,15 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     const bytes = record[part]
     const framing = findFraming(this.#topic, part, record)
     if (bytes === null || framing === undefined) return undefined
-    const source = this.#lookUp(framing, part)
+    const source = this.#findSchema(framing, part)
     const candidate = source && { part, bytes, framing, source }
     // An id in a header cannot be a coincidence, so the bytes are not checked.
     if (candidate !== undefined && framing.isInHeaders) return candidate
-    if (candidate === undefined || !matchesSchema(toFramedBytes(candidate))) {
-      const isProbablyNumber = !framing.isInHeaders && isNumberSize(bytes.length)
-      if (!isProbablyNumber) this.hasRejected = true
-      return undefined
-    }
-    if (this.#isRealId(candidate)) return candidate
-    this.hasRejected = true
+    const isMatch = candidate !== undefined && matchesSchema(toFramedBytes(candidate))
+    if (isMatch && this.#isRealId(candidate)) return candidate
+    const mayBeNumber = !framing.isInHeaders && isNumberSize(bytes.length)
+    const isObviouslyNumber = mayBeNumber && !isMatch
+    if (!isObviouslyNumber) this.hasRejected = true
     return undefined
   }
 
@@ -126,6 +126,7 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     if (isAlreadyProven) return
     if (!matchesSchema(toFramedBytes(candidate))) return this.#observeWithoutId(part, bytes)
     evidence.matchedIds.add(source.id)
+    // A match proves nothing if the schema would decode any bytes at all, as Avro's `bytes` does.
     const provesId = isLong && measureLeniency(toFramedBytes(candidate)) !== 'accepts-anything'
     if (provesId) evidence.confirmedIds.add(source.id)
   }
@@ -139,13 +140,18 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
 
   /** Decides whether a prefix is a real id, given that the rest of the bytes match its schema. */
   #isRealId(candidate: SchemaId): boolean {
-    if (this.#isConfirmedForTopic(candidate)) return true
-    // The schema is not registered for this topic. That is normal with record-name strategies, and in dead-letter or mirrored topics.
-    // Its leniency says whether it would also decode random bytes: any at all, any of this size, or none (`strict`).
+    return this.#isConfirmedForTopic(candidate) || this.#isPlausibleForeignSchema(candidate)
+  }
+
+  /** Judges a schema that is not registered for this topic. That is normal in dead-letter or mirrored topics, for example. */
+  #isPlausibleForeignSchema(candidate: SchemaId): boolean {
+    // The leniency says which random bytes the schema would decode too: any at all, any of this size, or none (`strict`).
     const leniency = measureLeniency(toFramedBytes(candidate))
     if (this.#hasSimilarPartWithoutId(candidate, leniency)) return false
-    // The schema of another topic is believable, unless the bytes may be a number that it accepts only because it is lenient.
-    if (isUsedForSamePart(candidate)) return !isNumberSize(candidate.bytes.length) || leniency === 'strict'
+    if (isUsedForSamePart(candidate)) {
+      const mayBeNumberMatchedByChance = isNumberSize(candidate.bytes.length) && leniency !== 'strict'
+      return !mayBeNumberMatchedByChance
+    }
     return mayUseRecordNameStrategy(candidate.source) && !this.#isNumberKeyWithValueSchema(candidate)
   }
 
@@ -160,13 +166,13 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     return leniency === 'accepts-anything' ? hasPartWithoutId : sizesWithoutId.has(bytes.length)
   }
 
-  /** A schema is hardly ever used for both keys and values, so such a key is more likely a number. */
+  /** Whether a key of a number's size seems to have the same schema as the topic's values. That is rare, so the key is likely a number. */
   #isNumberKeyWithValueSchema({ part, bytes, source }: SchemaId): boolean {
     return part === 'key' && isNumberSize(bytes.length) && this.#evidence.value.matchedIds.has(source.id)
   }
 }
 
-/** For a value, a subject such as `orders-value` shows that the schema is used for the values of some topic. Likewise for keys. */
+/** Whether any topic uses the schema for the same part: a value's schema has a subject such as `orders-value`, or a key's `orders-key`. */
 const isUsedForSamePart = ({ part, source }: SchemaId): boolean => source.subjects.some(subject => subject.endsWith(`-${part}`))
 
 /** Whether a subject may be named after the record type, such as `shop.Order`, instead of after a topic. */

@@ -1,6 +1,6 @@
-// Holds what has been learned about the format of a topic's keys and values from the records that were read anyway. `SampledFormat.learn`
-// feeds records to a sampler, which guesses decoders, and then picks at most one hint that tells the user about a doubtful guess.
-// For example, if the sampled values have 8 bytes like 00 00 00 00 00 00 04 d2, `value.decoders` shows that one as the int64 1234.
+// Some formats cannot be recognised from a single value: the 8 bytes 00 00 00 00 00 00 04 d2 may be an int64, a float64 or anything else.
+// This file guesses such formats from a sample of a topic's keys or values, which it takes from the records that are read anyway.
+// The result is a list of decoders, here one that shows 1234, and at most one "hint", which tells the user that a guess is doubtful.
 import { type DecoderInMenu, type DecoderName, findDecoderInfo } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { openBrace } from '../../json/json-bytes.ts'
@@ -25,24 +25,25 @@ export interface TopicFormat {
   readonly readOldestRecords: () => Promise<readonly RecordToDecode[]>
 }
 
+/** The two arguments read more records from the topic. Without them, there are no oldest records, and the usual format is unknown. */
 export function createTopicFormat(
-  readSample: () => Promise<readonly RecordToDecode[]> = () => Promise.resolve([]),
+  fetchOldestRecords: () => Promise<readonly RecordToDecode[]> = () => Promise.resolve([]),
   usualFormatSource?: SampleSource,
 ): TopicFormat {
-  let sample: Promise<readonly RecordToDecode[]> | undefined
+  let oldestRecords: Promise<readonly RecordToDecode[]> | undefined
   return {
     key: new SampledFormat('key'),
     value: new SampledFormat('value'),
     streams: new SampledLayout(),
     usual: new UsualFormatCache(usualFormatSource),
     readOldestRecords() {
-      sample ??= readSample().catch(() => [])
-      return sample
+      oldestRecords ??= fetchOldestRecords().catch(() => [])
+      return oldestRecords
     },
   }
 }
 
-/** Only this many of the first values are checked for a decoder to suggest. */
+/** Only this many of the first values are checked for a suggestion: another decoder that would show more than the automatic one. */
 const suggestionChecksMax = 16
 /** This many of the first values are checked for having an unknown format. */
 const unknownFormatChecksMax = 200
@@ -114,7 +115,6 @@ export class SampledFormat {
 
   #addRecords(records: readonly RecordToDecode[], findSchema: FindSchema, categoriesToRecheck: readonly Category[] = []): void {
     const changedCategories = new Set(categoriesToRecheck)
-    // Values that are not sampled themselves still show what else the topic contains.
     const comparisonValues: Uint8Array[] = []
     for (const record of records) {
       const bytes = record[this.#part]
@@ -123,6 +123,7 @@ export class SampledFormat {
       this.#checkForUnknownFormat(bytes, record, findSchema)
       const category = this.#sampler.findCategoryToSample(bytes)
       if (category === undefined) {
+        // The value is in no category that is still being sampled. It shows the sampler what else the topic contains.
         if (comparisonValues.length < comparisonValuesMax) comparisonValues.push(bytes)
       } else if (this.#needsGuess(bytes, record, findSchema)) {
         this.#sampler.add(category, bytes)
@@ -141,6 +142,7 @@ export class SampledFormat {
     return this.#part === 'value' && declaresAvro(headers)
   }
 
+  /** Adds to `#suggestions` if another decoder would suit this value, or if its header says that it is Avro but its schema is unknown. */
   #checkForSuggestion(bytes: Uint8Array, record: RecordToDecode, findSchema: FindSchema): void {
     if (this.#suggestionCheckCount >= suggestionChecksMax) return
     const schemaDecoder = findSchema(bytes, record)
@@ -151,12 +153,15 @@ export class SampledFormat {
     if (suggestion !== undefined) this.#suggestions.push(suggestion)
   }
 
+  /** Keeps this value as `#unknownFormatExample`, if it is the first one that has no schema and that no decoder recognises. */
   #checkForUnknownFormat(bytes: Uint8Array, record: RecordToDecode, findSchema: FindSchema): void {
     if (this.#unknownFormatExample !== undefined || hasNumberSize(bytes)) return
     this.#unknownFormatCheckCount += 1
-    // Detection is slow, so after the first values it continues only in topics with numbers, and skips values that start like JSON.
-    const isWorthChecking =
-      this.#unknownFormatCheckCount <= unknownFormatChecksMax || (this.#numberFormat !== undefined && bytes[0] !== openBrace)
+    const isAmongFirstValues = this.#unknownFormatCheckCount <= unknownFormatChecksMax
+    const showsNumbers = this.#numberFormat !== undefined
+    const startsLikeJson = bytes[0] === openBrace
+    // Detection is slow, so later values are checked only if they could cast doubt on the numbers.
+    const isWorthChecking = isAmongFirstValues || (showsNumbers && !startsLikeJson)
     if (isWorthChecking && findSchema(bytes, record) === undefined && this.#hasUnknownFormat(bytes))
       this.#unknownFormatExample = copyExcerpt(bytes)
   }

@@ -1,7 +1,10 @@
 // Tells why a transactional producer was fenced: another producer took over its transactional id, or its transaction timed out.
 import type { TransactionalIdActivity } from '../../../../broker-core/traffic/transactional-ids.ts'
 
-/** One row for each client that has used the transactional id. */
+/**
+ * One row for each client that has used the transactional id. A row has the epochs that the client was granted (`claims`), those that were
+ * rejected as fenced (`fencings`), and the times at which its InitProducerId had to wait for a transaction to be aborted (`abortsMs`).
+ */
 type Rows = readonly TransactionalIdActivity[]
 /** A producer id and epoch, at the time when they were granted or rejected. */
 type Epoch = TransactionalIdActivity['claims'][number]

@@ -1,6 +1,7 @@
 // Recognizes a value as a time, and chooses how to replace it. A time may be a number whose unit is in the schema, a text such as
 // `2026-03-09`, or a number whose unit has to be guessed. Each function returns undefined for a value that it does not handle.
-// `Original` is the value to mask. Its `domain` is the group of fields in which equal values get equal pseudonyms.
+// `Original` is the value to mask. Its `type` is `text`, `number`, `hex`, or the time unit from its schema. Its `domain` is the group of
+// fields that it belongs to, in which equal values get equal pseudonyms.
 // Users join masked data with that of earlier runs, so a change to this file must never alter a result.
 import { replaceDateText } from './date-text.ts'
 import { guessUnit, scrambleTime, shiftTime } from './dates.ts'
@@ -21,6 +22,15 @@ export function replaceTime(original: Original): string | undefined {
   return replaceFormattedTime(original) ?? scrambleTimeOfUnknownUnit(original)
 }
 
+/** Shifts a number whose schema says that it is a time, or whose field has the name of an event time. */
+function shiftNumericTime({ text, type, domain, shiftDays }: Original): string | undefined {
+  if (shiftDays === 0) return undefined
+  if (isTimeUnit(type)) return shiftTime(text, type, shiftDays)
+  const isNamedLikeEventTime = domain.eventTimes === 'by name'
+  const unit = isNamedLikeEventTime ? guessUnit(text) : undefined
+  return unit && shiftTime(text, unit, shiftDays)
+}
+
 /** Handles a time such as `2026-03-09`. A number such as 20260309 only counts in a field that is known to hold dates. */
 function replaceFormattedTime({ text, type, domain, secretKey, shiftDays }: Original): string | undefined {
   const isDateField = domain.kind === 'date'
@@ -28,18 +38,11 @@ function replaceFormattedTime({ text, type, domain, secretKey, shiftDays }: Orig
 }
 
 function scrambleTimeOfUnknownUnit({ text, domain, secretKey, partitionFilter }: Original): string | undefined {
-  // The pseudonym of a record key must hash to the same partition, so a key is not treated as a time just because of its shape.
+  // Whatever its field is called, a number such as 1773014400000 is most likely a time in milliseconds.
+  const looksLikeMillis = text.length === epochMillisDigits && text.startsWith('1')
+  // A record key is an exception. Its pseudonym must hash to the same partition, which a scrambled time would not.
   const mayBeRecordKey = mustKeepPartition(partitionFilter)
-  // Whatever its field is called, such a number is most likely a time of this century in milliseconds.
-  const looksLikeMillis = !mayBeRecordKey && text.length === epochMillisDigits && text.startsWith('1')
-  const unit = domain.kind === 'date' || looksLikeMillis ? guessUnit(text) : undefined
+  const isTime = domain.kind === 'date' || (looksLikeMillis && !mayBeRecordKey)
+  const unit = isTime ? guessUnit(text) : undefined
   return unit && scrambleTime(text, unit, secretKey)
-}
-
-function shiftNumericTime({ text, type, domain, shiftDays }: Original): string | undefined {
-  if (shiftDays === 0) return undefined
-  if (isTimeUnit(type)) return shiftTime(text, type, shiftDays)
-  const isNamedLikeEventTime = domain.eventTimes === 'by name'
-  const unit = isNamedLikeEventTime ? guessUnit(text) : undefined
-  return unit && shiftTime(text, unit, shiftDays)
 }

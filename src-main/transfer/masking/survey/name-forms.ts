@@ -1,4 +1,5 @@
-// Tells by its form whether a property name in plain JSON is a field name, or data such as the key of a map.
+// Masking keeps the names of fields, but a property name in plain JSON can also be private data, such as the key of a map. This file has
+// the tests that tell the two apart by their form.
 // `customerId` and `http.method` look like field names. `ada@example.com`, `4711`, `@ada` and `report.pdf` look like data.
 import { splitAtHexIds } from '../pseudonyms/hex-ids.ts'
 import { endingIn, findPrivacySignInName, personWords, toFieldWords } from './private-fields.ts'
@@ -21,7 +22,9 @@ export function isClearlyData(name: string): boolean {
 export function isPrivateName(name: string): boolean {
   // A sign is a pattern that suggests private data. Merely looking like free text is not enough here.
   const sign = findPrivacySignInValue(name)
-  return splitAtHexIds(name) !== undefined || (sign !== undefined && sign !== freeTextSign)
+  const looksPrivate = sign !== undefined && sign !== freeTextSign
+  const containsUuidOrHash = splitAtHexIds(name) !== undefined
+  return containsUuidOrHash || looksPrivate
 }
 
 /** The keywords of JSON-LD, OData, Logstash, Serilog and converted XML, such as `@type`. */
@@ -46,13 +49,16 @@ function isHandle(name: string): boolean {
   return /^\$./.test(name) && !dollarKeywords.some(pattern => pattern.test(name))
 }
 
+/** What precedes the number in the name of a standard, such as `sha256` and `iso-8601`. A lone `x` only counts in `x509`. */
+const standardPrefix = '(?:sha|aes|iso|rfc)[-_]?|(?:^|[^a-z])x(?=509)'
+
 const dataNamePatterns = [
   // Paths and URLs.
   /[/\\]/,
   // File names.
   /\.(?:pem|crt|key|pub|txt|log|md|csv|json|xml|ya?ml|html?|pdf|docx?|xlsx?|png|jpe?g|gif|mp[34]|zip|gz)$/i,
-  // Ids with three or more digits (`user123`), unless the digits belong to a standard (`sha256`, `iso-8601`, `x509`).
-  /(?<!\d|(?:sha|aes|iso|rfc)[-_]?|(?:^|[^a-z])x(?=509))\d{3}/i,
+  // Ids with a number of three or more digits (`user123`), unless that number belongs to a standard.
+  new RegExp(String.raw`(?<!\d|${standardPrefix})\d{3}`, 'i'),
   // Ids with letters between digits (`a1b2`).
   /\d[a-z]+\d/i,
   // Phone numbers (`+44`).
@@ -66,8 +72,11 @@ export const looksLikeData = (name: string): boolean =>
 /** Dotted names that are not data: Java classes (`com.acme.Order`), OData annotations and Matrix events (`m.room.message`). */
 const namespacedName = /^(?:com|org|io|net)\.\w+\.|^(?:@odata|m\.room)\./
 
+/** Any character, followed by one that is not a letter, an accent, a digit, `_`, `$` or `-`. */
+const wordSeparator = /.[^\p{L}\p{M}\d_$-]/u
+
 /** Whether a name has a dot, a space or the like. That fits both data (`ada.lovelace`) and field names (`http.method`, `First Name`). */
-export const isCompoundName = (name: string): boolean => /.[^\p{L}\p{M}\d_$-]/u.test(name) && !namespacedName.test(name)
+export const isCompoundName = (name: string): boolean => wordSeparator.test(name) && !namespacedName.test(name)
 
 /** Matches the last word in camel case (`Id`), or else the last run of letters (`ID`). Any non-letters may follow. */
 const lastWordPattern = /(?<word>\p{Lu}?[\p{Ll}\p{M}]+|\p{L}+)\P{L}*$/u
@@ -84,21 +93,27 @@ const commonLastWords = new Set(
   string int long float double boolean bytes array map items metadata enabled created updated modified changes`.split(/\s+/),
 )
 
+const mongoWrapper = /^\$[a-z]\w+$/
+
+/** `findPrivacySignInName` takes the path of a field, so the name is treated as a top-level field of a record's value. */
+const namesPrivateField = (name: string): boolean => findPrivacySignInName(`value.${name}`) !== undefined
+
 /** Whether a name ends like many field names do (`orderId`), is a MongoDB wrapper (`$oid`), or names something private (`email`). */
 export const isCommonName = (name: string): boolean =>
-  commonLastWords.has(findLastWord(name)) || /^\$[a-z]\w+$/.test(name) || findPrivacySignInName(`value.${name}`) !== undefined
+  commonLastWords.has(findLastWord(name)) || mongoWrapper.test(name) || namesPrivateField(name)
 
+/** The alternatives of a regular expression. `personWords` has `customer`, `user` and the like. */
 const commonFirstWords =
   `${personWords}|first|last|middle|full|home|billing|shipping|account|order|items?|product|unit|total|event|error|request|
 response|source|target|service|server|host|http|url|db|net|rpc|k8s|cloud|log|trace|span|kafka|messaging|process|thread|device|os|app|file|
 browser|container|agent|peer|destination|exception|session|transaction|tenant|group|payment|invoice`.replaceAll('\n', '')
-const qualifiedName = new RegExp(String.raw`^(?:${commonFirstWords})[^\p{L}]`, 'iu')
+const startsWithCommonWord = new RegExp(String.raw`^(?:${commonFirstWords})[^\p{L}]`, 'iu')
 
 /**
  * Whether both the first and the last word of a compound name are typical of fields, as in `http.method`. The last word alone is
  * not enough, because it may also be a surname, as in `Ada Price`.
  */
-export const isQualifiedName = (name: string): boolean => qualifiedName.test(name) && isCommonName(name)
+export const isQualifiedName = (name: string): boolean => startsWithCommonWord.test(name) && isCommonName(name)
 
 /** No personal name or postal address ends in one of these words. */
 const fieldEnding = /^(?:u?u?ids?|name|type|status|version|timestamp|time|date|at|url|count|amount|code|number|email|phone)$/
@@ -108,17 +123,22 @@ const handleOrDomain = /^[^.]+\.[a-z]+$/
 /** Whether a name ends in a word that only a field name would end in, as `Order Date` does. */
 export const hasFieldEnding = (name: string): boolean => !handleOrDomain.test(name) && fieldEnding.test(findLastWord(name))
 
-/** The value of such a field often names another field, as in `{"type": "card", "card": {…}}`. */
-const selectorName = endingIn(
+/**
+ * Matches the words of a field's path if the last one is `type` or the like. The value of such a field often names another field, as in
+ * `{"type": "card", "card": {…}}`.
+ */
+const discriminatorField = endingIn(
   '(?:type|object|kind|event|action|status|state|reason|interval|visibility|flow|scope|field|column|permission)s?',
 )
 
 /**
- * Whether it is harmless to keep a property name that equals a masked value of `field` in the same record. Usually it is not: in
- * `{"user": "ada", "visits": {"ada": 3}}`, the name `ada` would reveal the masked user.
+ * Whether it is harmless to keep a property name that equals a masked value in the same record. `maskedPath` is the field of that value.
+ * Usually it is not harmless: in `{"user": "ada", "visits": {"ada": 3}}`, the name `ada` would reveal the masked value of `value.user`.
  */
-export function mayRepeatValue(name: string, field: string): boolean {
-  const isCommonWord = findLastWord(name) === name.toLowerCase() && isCommonName(name)
-  const isNameOfField = field.replace(/\[\]$/, '').endsWith(`.${name}`)
-  return isCommonWord || isNameOfField || selectorName.test(toFieldWords(field))
+export function mayRepeatValue(name: string, maskedPath: string): boolean {
+  const isSingleWord = findLastWord(name) === name.toLowerCase()
+  const isCommonWord = isSingleWord && isCommonName(name)
+  // For example, `{"guest": "guest"}`. The path of an array's items ends in `[]`.
+  const isNameOfMaskedField = maskedPath.replace(/\[\]$/, '').endsWith(`.${name}`)
+  return isCommonWord || isNameOfMaskedField || discriminatorField.test(toFieldWords(maskedPath))
 }

@@ -17,33 +17,38 @@ import { texts } from './texts.ts'
 const recordTexts = texts.record
 const previewCharsMax = 300
 
-/** Skips a record, or replays from it, for one group and in one partition. */
+/** The dialog that resets one group's offset in one partition, either past a record (`skip`) or back to it, to replay it. */
 export function RecordResetDialog() {
   const { request } = useRecordReset()
   return request && <OpenDialog key={JSON.stringify(request)} request={request} />
 }
 
+/**
+ * Supplies the first step of the dialog, which shows the record and chooses the group. `ResetSteps` does the rest: it fetches a plan for
+ * `input`, with one row for the partition, lets the user review that plan, and applies it.
+ */
 function OpenDialog({ request }: { readonly request: RecordReset }) {
   const { kind, connection, topic, partition, offset } = request
-  // If the request names no group, the user chooses among the topic's consumer groups.
+  // If the request names no group, the user chooses among the topic's consumer groups. Otherwise, null skips this call.
   const consumers = useCall('topics.consumers', request.group === undefined ? { connection, topic } : null)
   const { groups, incomplete: incompleteReason } = consumers.data ?? {}
   const [decoderChoices] = useDecoderChoices(connection, topic)
   const record = useCall('records.detail', { connection, topic, partition, offset, valueDecoder: decoderChoices.value })
   const markerCheck = useMarkerCheck(request)
+  // `transaction` is set if the record's transaction is open or was aborted.
   const resetContext = { ...request, transaction: record.data?.transaction, followsMarker: markerCheck.followsMarker }
   const [group, setGroup] = useState(request.group)
   // Once everything has loaded, the likeliest group is preselected. It is stored, so that a later response cannot replace it.
   const isLoaded = groups !== undefined && incompleteReason === undefined && markerCheck.isDone
   const inferredGroup = group === undefined && isLoaded ? inferGroup(resetContext, groups) : undefined
   if (inferredGroup !== undefined) setGroup(inferredGroup)
-  const detail = useGroupDetail(connection, group)
+  const groupDetail = useGroupDetail(connection, group)
   const target = { kind: 'offset', offset: targetOffset(request) } as const
   return (
     <ResetSteps
       title={recordTexts.title[kind](partitionName(request), offset)}
       connection={connection}
-      detail={detail}
+      detail={groupDetail}
       input={group === undefined ? null : { connection, group, target, scope: [{ topic, partitions: [partition] }] }}
       labels={{
         apply: recordTexts.apply[kind],
@@ -82,6 +87,7 @@ function useMarkerCheck({ kind, connection, topic, partition, offset }: RecordRe
     isNeeded ? { connection, topic, partition, offset: offset - 1 } : null,
   )
   return {
+    // Transaction markers are control records.
     followsMarker: Boolean(previousRecord?.control),
     isDone: !isNeeded || previousRecord !== undefined || failure !== undefined,
   }

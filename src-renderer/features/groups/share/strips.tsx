@@ -1,5 +1,6 @@
 // Draws the in-flight records of a share group. Each partition gets a strip: a row of cells, each for one or more consecutive offsets.
-// A cell's colour and sign show the state of its records. A record that was delivered more than once shows its delivery count.
+// A cell's colour and sign show the state of its records: `held` (acquired, in Kafka's terms), `waiting` (available), `done`
+// (acknowledged), `dropped` (archived), or `empty` for offsets with nothing to deliver, such as transaction markers.
 import { useState } from 'react'
 import { formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
@@ -25,9 +26,9 @@ type OpenRecord = (record: PartitionPosition) => void
 const tallStripsMax = 3
 /** Until the user expands the list, only this many of the busiest partitions are shown. */
 const collapsedStripsMax = 6
-/** The states that a summary counts. In Kafka's terms, they are acquired, acknowledged, available and archived. */
+/** The states that a summary counts. */
 export const countedStatuses = ['held', 'done', 'waiting', 'dropped'] as const
-/** The sign in a cell, so that no state is conveyed by colour alone. Available and acquired records differ by outline and fill. */
+/** The sign in a cell, so that no state is conveyed by colour alone. Waiting and held records differ by outline and fill instead. */
 export const signs: Readonly<Record<RecordStatus, string>> = { held: '', waiting: '', done: '✓', dropped: '×', empty: '·' }
 
 const activityRanks = { unknown: 0, idle: 1, hasRecords: 2, hasRedeliveries: 3 }
@@ -83,8 +84,9 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
   const lastCell = cells.at(-1)
   if (firstCell === undefined || lastCell === undefined)
     return <p className={styles.nothing}>{texts.allDone(flight.startOffset)}</p>
-  // `dropped` lists archived records from before the start offset too. The summary counts only what the strip covers.
-  const counts = countByStatus([{ ...flight, dropped: [] }])
+  // `flight.dropped` lists recently archived records, even those before the start offset, which the strip does not show.
+  const flightWithinStrip = { ...flight, dropped: [] }
+  const counts = countByStatus([flightWithinStrip])
   const summary = countedStatuses.map(status => `${texts.statuses[status]}: ${plural(counts[status], 'record')}`).join(', ')
   return (
     <>
@@ -110,6 +112,7 @@ function Cells({ flight, onOpen }: { readonly flight: PartitionFlight; readonly 
   )
 }
 
+/** A held or waiting record has no sign, so it shows its delivery count if it has been delivered more than once. */
 function chooseCellSign({ status, deliveryCount }: StripCell): string | number | undefined {
   if (signs[status] !== '') return signs[status]
   return deliveryCount > 1 ? deliveryCount : undefined

@@ -26,17 +26,25 @@ export function indexTopics(
 /** Returns the second line of the box for a topic, or for a store with this changelog topic, such as `12/s · lag 40`. */
 export function describeTopic(topology: StreamsTopology, state: TopologyTopicState | undefined, store?: StateStore): string {
   if (state === undefined) return texts.rate(null)
-  const { name, isMissing, lag, partitionCount } = state
-  const rate = isMissing ? texts.notFound : texts.rate(state.perSecond)
+  const rate = state.isMissing ? texts.notFound : texts.rate(state.perSecond)
   // `unattributed` lists the topics whose producing subtopology is unknown, each with the candidates.
-  const possibleProducers = topology.unattributed?.find(it => it.topic === name)?.candidates
-  const isConsumed = lag !== undefined
+  const possibleProducers = topology.unattributed?.find(it => it.topic === state.name)?.candidates
+  const isConsumed = state.lag !== undefined
   if (possibleProducers !== undefined && !isConsumed) return `${rate} · ${texts.candidates(possibleProducers)}`
+  if (store === undefined) return describeRateAndLag(topology, state, rate)
   // A global store is fed by an ordinary topic instead of a changelog of its own, so the topic's name is shown too.
-  if (store !== undefined) return isGlobalStore(topology, store) ? `${name} · ${rate}` : rate
-  if (isMissing || !isConsumed) return rate
+  return isGlobalStore(topology, store) ? `${state.name} · ${rate}` : rate
+}
+
+/** Adds the lag to the rate, if the topic exists and the application consumes it. */
+function describeRateAndLag(
+  { tasks }: StreamsTopology,
+  { isMissing, lag, partitionCount }: TopologyTopicState,
+  rate: string,
+): string {
+  if (isMissing || lag === undefined) return rate
   // While the application has no tasks, the partition count is more useful than the rate: unequal counts keep a join from starting.
-  const showsPartitionCount = topology.tasks.length === 0 && partitionCount !== null
+  const showsPartitionCount = tasks.length === 0 && partitionCount !== null
   return `${showsPartitionCount ? texts.partitions(partitionCount) : rate} · ${texts.lag(lag)}`
 }
 
@@ -69,7 +77,7 @@ export interface TopologyProblem {
   readonly topics: readonly string[]
 }
 
-const findConsumers = ({ subtopologies }: StreamsTopology, topics: readonly string[]): string[] =>
+const findConsumingSubtopologies = ({ subtopologies }: StreamsTopology, topics: readonly string[]): string[] =>
   subtopologies
     .filter(it => it.sources.some(topic => topics.includes(topic)))
     .map(it => it.id)
@@ -81,7 +89,7 @@ export function findMissingSources(topology: StreamsTopology): TopologyProblem |
   const isSource = (topic: string) => consumedTopics.has(topic) && !topology.repartitionTopics.includes(topic)
   const topics = topology.topics.filter(it => it.isMissing && isSource(it.name)).map(it => it.name)
   if (topics.length === 0) return undefined
-  return { tone: 'bad', ...texts.missing(topics), topics, subtopologies: findConsumers(topology, topics) }
+  return { tone: 'bad', ...texts.missing(topics), topics, subtopologies: findConsumingSubtopologies(topology, topics) }
 }
 
 /** A time lag up to this is normal, because Streams commits every 30 s by default. The real interval may not be known yet. */
@@ -91,8 +99,8 @@ const usualLagMs = 35_000
 const standOutFactor = 2
 
 /**
- * Finds the subtopology that is lagging the most. With time lags of 5 min and 1 min, the first subtopology is highlighted. With
- * 5 min and 4 min, neither is, because a slow task delays all tasks of its thread.
+ * Finds the subtopology that is lagging the most. With time lags of 5 min and 1 min, the first subtopology is highlighted. With 5 min and
+ * 4 min, the lag is reported, but neither is highlighted. Either may be the cause, because a slow task delays all tasks of its thread.
  * `keepingUp` names the partitions whose lag only comes from a commit that is not due yet.
  */
 export function findBottleneck(
@@ -107,7 +115,7 @@ export function findBottleneck(
   if (highestLag === undefined) return undefined
   const { worstPartition, similarPartitions } = highestLag
   const topics = [...new Set(similarPartitions.map(it => it.topic))]
-  const subtopologies = findConsumers(topology, topics)
+  const subtopologies = findConsumingSubtopologies(topology, topics)
   const [id] = subtopologies
   if (id === undefined) return undefined
   if (subtopologies.length === 1) return { tone: 'warn', ...texts.bottleneck(id, worstPartition), topics, subtopologies }
@@ -117,7 +125,8 @@ export function findBottleneck(
 
 /**
  * Returns the worst partition, and all whose lag is similar, including itself. Undefined if no lag is unusual.
- * It prefers to compare time lags, because a busy topic can have the highest lag in records while it keeps up.
+ * Time lags (`lagMs`) are compared if all are known, and otherwise lags in records (`lag`). Time is the better measure, because a busy
+ * topic can have the highest lag in records while it keeps up.
  */
 function findHighestLag(laggingPartitions: readonly GroupPartition[]) {
   const overduePartitions = laggingPartitions.filter(({ lagMs }) => lagMs === null || lagMs > usualLagMs)

@@ -38,6 +38,7 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
     sorting: order.sorting ?? { column: 'time', descending: order.isNewestFirst },
     columns: columns.choice.shown,
   }
+  // `reading` holds the user's choice of a start position and of partitions. Null selects all partitions.
   const expandToWholeTopic = () => {
     const kind = reading.choice.kind === 'oldest' ? 'oldest' : 'newest'
     reading.change({ choice: { ...reading.choice, kind }, partitions: null })
@@ -67,17 +68,19 @@ export function MessagesFoot({ messages, columns, selection, order, onCopyLink }
   )
 }
 
-/** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, only buttons load more. */
+/** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, buttons load more instead of scrolling. */
 function LoadedRange({ isSorted, ...messages }: Messages & { readonly isSorted: boolean }) {
   const { context, pager, unsubmittedText } = messages
   const { atStart, atEnd } = pager.window
   const zone = useTimeZone()
   const topicCount = useTopicSummary(context.connection, context.topic)
+  // There is no session until the topic has been opened.
   if (pager.session === null) return pager.isLoading && <span>{words.loading}</span>
   // Text that is typed into the search box, but not yet submitted, filters the loaded rows.
   const isFiltered = unsubmittedText.trim() !== ''
-  // A search never looks before its start, so earlier rows are only offered when it runs backwards from the newest record.
-  const offersEarlier = isFiltered ? context.start.kind === 'newest' : isSorted
+  // A filter hides the rows before the start position. So earlier rows can only match if reading goes backwards from the newest record.
+  const readsBackwards = context.start.kind === 'newest'
+  const offersEarlier = isFiltered ? readsBackwards : isSorted
   const offersLater = isFiltered || isSorted
   const countText = describeCount(messages, topicCount)
   const durationText = pager.isLoading ? words.loading : formatDuration(pager.tookMs)
@@ -105,13 +108,16 @@ function describeCount(messages: Messages, topicCount: RecordCount | undefined):
   return rows.length === loadedRows.length ? loadedText : `${words.shown(rows.length)} · ${loadedText}`
 }
 
-/** Counts the records in the current view: the topic's own count, or an estimate from offsets for part of it. */
+/**
+ * Counts the records in the current view. For a whole topic, that is `topicCount`. For a part of it, the count is estimated from offsets
+ * (`recordsAtMost`). A result with `hasGaps` may be too high, and is shown as an upper bound.
+ */
 function countRecords({ context, pager, loadedRows }: Messages, topicCount: RecordCount | undefined): RecordCount {
-  // The offsets of a time range may include records of other times, so the count is only exact once all rows are loaded.
-  if (context.untilMs !== null) {
+  const hasEndTime = context.untilMs !== null
+  if (hasEndTime) {
+    // The offsets of a time range may include records of other times, so the count is only exact once all rows are loaded.
     const isFullyLoaded = pager.window.atStart && pager.window.atEnd
     if (isFullyLoaded) return { records: loadedRows.length, hasGaps: false }
-    // With `hasGaps`, the count is shown as an upper bound.
     return { records: Math.max(loadedRows.length, pager.session?.recordsAtMost ?? 0), hasGaps: true }
   }
   const readsAllPartitions = context.partitions === null
@@ -139,6 +145,9 @@ function findTimeRangeStart({ session, window }: Pager): number | null {
   return hasNoOlderRows ? startMs : null
 }
 
-/** Also false while there are new records that were only counted, not loaded. */
+/**
+ * Whether the loaded rows include the newest record. `window.end` has the offset after the loaded rows in each partition. The partitions'
+ * `endOffsets` are higher if records have been produced since those rows were loaded.
+ */
 const reachesNewestRecord = ({ window, endOffsets }: Pager): boolean =>
   window.atEnd && endOffsets.every((endOffset, index) => endOffset <= (window.end[index] ?? endOffset))

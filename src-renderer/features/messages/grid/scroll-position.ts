@@ -45,8 +45,11 @@ export const isNearEnd = ({ topPx, heightPx, rowHeightPx, rowCount }: ScrollMetr
 export const isAtBottom = ({ topPx, heightPx, rowHeightPx, rowCount }: ScrollMetrics): boolean =>
   topPx + heightPx >= rowCount * rowHeightPx + headerHeightPx - bottomTolerancePx
 
+/** Where the list opens: at an edge, or at the row with this index. */
+type OpensAt = 'start' | 'end' | number
+
 /** The initial scroll position: at an edge, or with a row near the top. */
-export function openingTop(opensAt: 'start' | 'end' | number, rowCount: number, rowHeightPx: number, heightPx: number): number {
+export function openingTop(opensAt: OpensAt, rowCount: number, rowHeightPx: number, heightPx: number): number {
   const maxTopPx = Math.max(0, rowCount * rowHeightPx + headerHeightPx - heightPx)
   if (opensAt === 'end') return maxTopPx
   return opensAt === 'start' ? 0 : Math.max(0, Math.min(maxTopPx, (opensAt - contextRows) * rowHeightPx))
@@ -56,16 +59,19 @@ export function openingTop(opensAt: 'start' | 'end' | number, rowCount: number, 
 export interface MeasuredFrame {
   readonly topPx: number
   readonly heightPx: number
-  /** A counter for the first row, whose change reveals how many rows were prepended or dropped. Null before any row was shown. */
+  /**
+   * A running number of the list's first row. It falls by 200 when 200 earlier rows are loaded, and rises when rows are dropped from the
+   * start. Null before any row was shown.
+   */
   readonly firstIndex: number | null
 }
 
 export interface RowsToShow {
   readonly rowCount: number
-  /** Decreases by the number of rows that are added before the first row, and increases by the number dropped there. */
+  /** The running number of the new first row, as in `MeasuredFrame`. */
   readonly firstIndex: number
   readonly rowHeightPx: number
-  readonly opensAt: 'start' | 'end' | number
+  readonly opensAt: OpensAt
   /** Whether the list stays at its end as rows arrive. */
   readonly staysAtEnd: boolean
 }
@@ -106,7 +112,7 @@ interface OpeningInput {
 /**
  * Where the list is scrolled to at first. For the newest messages this is the end, otherwise the first row at or after the requested start.
  */
-export function openingRow(input: OpeningInput): 'start' | 'end' | number {
+export function openingRow(input: OpeningInput): OpensAt {
   const { rows, session, lastSelectedKey } = input
   if (input.isLive) return 'end'
   const selectedIndex = lastSelectedKey === null ? -1 : rows.findIndex(row => rowKey(row) === lastSelectedKey)

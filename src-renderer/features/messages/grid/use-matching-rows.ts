@@ -62,6 +62,7 @@ export function useMatchingRows(
   const matchingRows = useMemo(() => {
     if (filter === null || isUnfiltered) return loadedRows
     const matches = (row: RecordRow) => matchesPreview?.(row) === true || scanResult?.matches.get(rowKey(row)) === true
+    // Scrolling up loads rows from before the start position that the user chose. A submitted search would skip them, and so does this.
     return loadedRows.filter(row => isAfterStart(row, context.start) && matches(row))
   }, [loadedRows, filter, isUnfiltered, matchesPreview, scanResult, context.start])
   const rows = useRowsOnScreen(matchingRows, loadedRows, state === 'outdated')
@@ -80,7 +81,8 @@ function planScan(
   if (filter === null || (usesPreviews && isLive)) return { scope: 'none', rowsToScan: [] }
   // For a single word, a complete preview decides, so only truncated rows need a scan.
   if (isOneWord(filter)) return { scope: 'truncated', rowsToScan: loadedRows.filter(hasTruncatedPreview) }
-  // Only the worker evaluates conditions. Several words are scanned too, because the explanation can point out a mistyped condition.
+  // Only the worker can evaluate a condition such as `status:PAID`. Several plain words may be a mistyped condition, which the scan's
+  // explanation then points out.
   return { scope: 'all', rowsToScan: loadedRows }
 }
 
@@ -115,8 +117,8 @@ const isOneWord = (filter: ScanFilter): boolean => filter.kind === 'query' && /^
 /** Returns undefined unless the query consists only of plain words. */
 function createPreviewTest(filter: ScanFilter | null): ((row: RecordRow) => boolean) | undefined {
   if (filter?.kind !== 'query') return undefined
-  const { root } = parseQuery(filter.text)
-  return root?.kind === 'words' ? createRowTest({ ...filter, words: root.words, byWords: true }) : undefined
+  const { root: query } = parseQuery(filter.text)
+  return query?.kind === 'words' ? createRowTest({ ...filter, words: query.words, byWords: true }) : undefined
 }
 
 /** Returns those of `rows` that are still loaded. */
@@ -125,6 +127,7 @@ function keepLoaded(rows: readonly RecordRow[], loaded: readonly RecordRow[]): R
   return loaded.filter(row => keys.has(rowKey(row)))
 }
 
+/** The combined result of all scans for one filter so far, with its `explanation` and the number of `scanned` records. */
 interface RowScan extends ExplainedPart {
   readonly context: ReadContext
   readonly filter: ScanFilter
@@ -138,6 +141,7 @@ function useRowScan(context: ReadContext, filter: ScanFilter | null, rows: reado
   const [lastScan, setLastScan] = useState<RowScan>()
   // A scan for another filter or context is ignored.
   const result = lastScan?.filter === filter && lastScan.context === context ? lastScan : undefined
+  // Scanning goes on for as long as a row has no result, unless a scan has failed.
   const isScanning = useMemo(
     () => result?.hasFailed !== true && rows.some(row => result?.matches.has(rowKey(row)) !== true),
     [rows, result],
@@ -174,7 +178,9 @@ async function scanNewRows(previousScan: RowScan, rows: readonly RecordRow[], si
   const failedScan = { ...previousScan, hasFailed: true }
   const offsetCount = ranges.reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
   if (offsetCount > offsetsMax) return failedScan
-  const request = { connection, topic, isolation, keyDecoder, valueDecoder, filter, ranges, hitsMax: offsetsMax + 1 }
+  // A scan stops when it has found `hitsMax` matches. This limit cannot be reached, so the scan reads its ranges to the end.
+  const hitsMax = offsetsMax + 1
+  const request = { connection, topic, isolation, keyDecoder, valueDecoder, filter, ranges, hitsMax }
   const hits = new Set<string>()
   for await (const item of bridge.stream('records.scan', request, signal)) {
     if (item.kind === 'hits') for (const row of item.rows) hits.add(rowKey(row))

@@ -21,13 +21,16 @@ export function decideConsumerLeave(
   context: GroupContext,
 ): GroupDecision {
   const { instanceId, memberEpoch, memberId, ticket } = command
+  // A static member is looked up by its instance id. If that now belongs to another member id, a newer instance has replaced the sender.
   const currentMemberId = instanceId === null ? memberId : group.staticMembers.get(instanceId)
   const member = currentMemberId === undefined ? undefined : group.members.get(currentMemberId)
-  if (member === undefined) return answer(ticket, leaveReply('UNKNOWN_MEMBER_ID', memberId))
-  if (member.memberId !== memberId) return answer(ticket, leaveReply('FENCED_INSTANCE_ID', memberId))
+  if (member === undefined) return answer(ticket, buildLeaveReply('UNKNOWN_MEMBER_ID', memberId))
+  if (member.memberId !== memberId) return answer(ticket, buildLeaveReply('FENCED_INSTANCE_ID', memberId))
   const draft = new ConsumerDraft(group, command.groupId)
-  if (memberEpoch === staticLeaveEpoch) {
+  const isTemporary = memberEpoch === staticLeaveEpoch
+  if (isTemporary) {
     // The member keeps its partitions until its session expires, so that the same instance can return without a rebalance.
+    // `putProgress` stores its new epoch, and that it has no partitions left to revoke.
     draft.putProgress(memberId, {
       ...member,
       epoch: staticLeaveEpoch,
@@ -39,11 +42,11 @@ export function decideConsumerLeave(
   } else {
     fence(draft, memberId, nowMs, context)
   }
-  draft.reply(ticket, leaveReply('NONE', memberId, memberEpoch === staticLeaveEpoch ? staticLeaveEpoch : leaveEpoch))
+  draft.reply(ticket, buildLeaveReply('NONE', memberId, isTemporary ? staticLeaveEpoch : leaveEpoch))
   return draft.decision()
 }
 
-const leaveReply = (error: GroupHeartbeatReply['error'], memberId: string, memberEpoch = 0): GroupHeartbeatReply => ({
+const buildLeaveReply = (error: GroupHeartbeatReply['error'], memberId: string, memberEpoch = 0): GroupHeartbeatReply => ({
   error,
   message: null,
   memberId,
@@ -53,8 +56,8 @@ const leaveReply = (error: GroupHeartbeatReply['error'], memberId: string, membe
 })
 
 /**
- * Removes the member and frees its partitions. The next heartbeat of any member computes the new assignment (CG-03). If only
- * classic members remain, the group becomes classic (CG-11).
+ * Removes the member and frees its partitions. If only classic members remain, the group becomes a classic group (CG-11). Otherwise its
+ * epoch is increased, so that the next heartbeat of any member computes a new assignment (CG-03).
  */
 export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, context: GroupContext): void {
   draft.removeMember(memberId)
