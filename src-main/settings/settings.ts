@@ -10,7 +10,7 @@ import {
   markRestored,
   lacksFields,
   readSettingsFiles,
-  savedProfiles,
+  savedProfiles as parseProfiles,
   mergeRenamedSettings,
   writeSettingsFiles,
   type ConnectionProfile,
@@ -32,7 +32,7 @@ interface PreferencesPatch {
   readonly window?: Readonly<Record<string, string | null>> | undefined
 }
 
-/** Each instance has its own tabs, under a key for what it shows. This is the key for the local cluster. */
+/** Each instance of the app stores its tabs under its own key. This is the key of the instance that shows the local cluster. */
 const localClusterInstance = 'cluster'
 
 export interface Settings {
@@ -55,6 +55,7 @@ export function openSettings(
   instanceKey = localClusterInstance,
   timers?: Timers,
 ): Settings {
+  // This caches the content of the files. Its `change` applies a function to the content that is currently saved, and writes the result.
   const settings = sharedValue<SettingsContent>({
     timers,
     folder: dirname(path),
@@ -68,7 +69,7 @@ export function openSettings(
   const tabs = openStoredTabs(join(dirname(path), 'tabs.json'), instanceKey, onProblem)
   const preferences = (): Preferences => {
     const { theme, density, timeZone, window, schemaFolder, registryPort } = settings.value
-    // Older releases keep the tabs of the local cluster among the settings.
+    // Older releases keep the local cluster's tabs in `window.tabs` of the settings file. They apply until `tabs.json` has newer ones.
     const { tabs: oldTabs, ...windowWithoutTabs } = window
     const legacyTabs = instanceKey === localClusterInstance && oldTabs !== undefined ? { tabs: oldTabs } : {}
     return {
@@ -114,8 +115,9 @@ export function openSettings(
 function watchSettings(path: string, interval: number, onChange: () => void): () => void {
   const onPoll = () => {
     try {
-      // Throws if the content is invalid, as while a user is editing the file. A reload would then set the file aside as damaged.
-      savedProfiles(readFileSync(path, 'utf8'))
+      // The file may be invalid for a moment, as while a user is editing it. A reload would then rename it as damaged, so it is parsed
+      // here first, only to see whether that throws.
+      parseProfiles(readFileSync(path, 'utf8'))
     } catch {
       return
     }
@@ -132,10 +134,12 @@ function restoreRenamedSettings(
   onProblem: (problem: string) => void,
 ): void {
   const profileCountBefore = settings.value.profiles.length
+  // `mergeRenamedSettings` only computes the merged content, and returns undefined if there is no such file.
   const hasRenamedSettings = mergeRenamedSettings(path, settings.value) !== undefined
   if (!hasRenamedSettings) return
   settings.change(current => mergeRenamedSettings(path, current) ?? current)
   try {
+    // This keeps the renamed file from being merged again at the next start.
     markRestored(path)
   } catch {
     // Another instance has just done the same, or the folder is read-only.

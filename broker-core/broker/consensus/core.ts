@@ -9,7 +9,15 @@ import { RaftDelivery } from './delivery.ts'
 import type { Leading } from './leading.ts'
 import { Members } from './members.ts'
 import type { ElectionState, OffsetAndEpoch, QuorumStateStore, RaftLog, RaftPeers } from './ports.ts'
-import { electionStateOf, isSameElection, leaderIdOf, move, restoredRole, type Role, roleAfterHearing } from './quorum-state.ts'
+import {
+  electionStateOf,
+  isSameElection,
+  leaderIdOf,
+  move as checkTransition,
+  restoredRole,
+  type Role,
+  roleAfterHearing,
+} from './quorum-state.ts'
 import type { RaftListener } from './raft-node.ts'
 import { keyText, type VoterListener, type ReplicaKey, type Voter } from './voter-set.ts'
 
@@ -50,8 +58,8 @@ interface RaftTimeouts {
   /** How long the leader holds a fetch when there is nothing new. */
   readonly fetchMaxWaitMs: number
   /**
-   * The maximum delay before the first election after a start. It is short, so that a new cluster is ready sooner. The pre-vote
-   * makes an early election harmless.
+   * The maximum delay before the first election after a start. It is short, so that a new cluster is ready sooner. An early
+   * election cannot disrupt a working leader, because it starts with a pre-vote (KIP-996), which the leader's followers reject.
    */
   readonly firstElectionDelayMaxMs: number
 }
@@ -78,6 +86,7 @@ export interface Core {
   readonly timeouts: RaftTimeouts
   readonly nodeId: number
   readonly self: ReplicaKey
+  /** The voter sets in the log, and the addresses of the other nodes. */
   readonly members: Members
   /** Whether this node is in the latest voter set of the log, committed or not. */
   readonly isVoter: boolean
@@ -119,6 +128,7 @@ export interface Core {
   snapshotLoaded(id: OffsetAndEpoch): void
   /** Resolves to true when the record at `offset` is committed, or to false if this node stops leading `epoch` first. */
   whenCommitted(offset: number, epoch: number): Promise<boolean>
+  /** A listener receives the committed batches, and is told who the leader is. */
   subscribe(listener: RaftListener): void
   /** Loads the latest snapshot into the listeners and restores the persisted role. */
   open(): void
@@ -179,8 +189,8 @@ class Node implements Core {
   }
 
   /**
-   * Returns the offset of the first record of this leader's epoch, or undefined if this node is not the leader. A leader is announced
-   * only when that record is committed. Until it has been written, Infinity holds the announcement back.
+   * Returns the offset of the first record of this leader's epoch, or undefined if this node is not the leader. The listeners are told
+   * that this node leads only once that record is committed. Before the record has been written, the result is Infinity, so they wait.
    */
   #getOwnEpochStartOffset(): number | undefined {
     if (this.role.kind !== 'leader') return undefined
@@ -214,8 +224,7 @@ class Node implements Core {
 
   become(next: Role): void {
     const before = electionStateOf(this.role, this.self)
-    // `move` asserts that the transition is legal.
-    const role = move(this.role, next, this.self)
+    const role = checkTransition(this.role, next, this.self)
     const after = electionStateOf(role, this.self)
     if (!isSameElection(before, after)) this.#saveElectionState(after)
     this.#cancelRoleTimer()

@@ -1,5 +1,7 @@
 // The fetch loop with which a KRaft node replicates the metadata log from the leader. It is run by followers, and by observers (nodes that
 // don't vote, such as brokers). `Core` is the state of this node, including its current role.
+// A node that stops hearing from the leader becomes "prospective" if it can be a candidate: it starts a pre-vote, and then an election.
+// Any other node, such as an observer, has to wait for the voters to elect a new leader.
 import { assert } from '../../kafka/base/assert.ts'
 import { errorCode, errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
@@ -11,8 +13,8 @@ import { bootstrapId, failureKind } from './ports.ts'
 import {
   type FetchedQuorumPartition,
   fetchRequest,
-  isForAnother,
-  learnLeader,
+  isForAnother as isWrongRecipientError,
+  learnLeader as rememberLeaderAddress,
   onlyPartition,
   directoryOnWire,
 } from './replies.ts'
@@ -25,13 +27,17 @@ import { nextJoinStep } from './auto-join.ts'
 /** The backoff after a failed fetch starts here, and doubles with each further failure. */
 const initialBackoffMs = 20
 const backoffMaxMs = 500
+const backoffDoublingsMax = 8
 /** An observer that cannot connect to its leader retries sooner, because a new leader is about to be elected. */
 const backoffWithoutLeaderMaxMs = 100
-/**
- * After so many refused or broken connections in a row, the leader's process is gone and the follower stands for election at
- * once.
- */
+/** After this many refused or broken connections in a row, a follower takes the leader for dead, and stands for election at once. */
 const disconnectsMax = 2
+
+/** After 'progress', the next fetch follows at once. After 'again-later', it follows after a backoff. */
+type FetchOutcome = 'progress' | 'again-later'
+
+/** Returns the id of the node to which the next fetch goes, or undefined if there is no other node. */
+type ChooseNode = (isLeaderUnreachable: boolean) => number | undefined
 
 /**
  * Fetches from the leader until the role changes. An observer that knows the leader also has the follower role. If it cannot connect to
@@ -41,8 +47,8 @@ export function enterFollower(core: Core, leaderId: number): void {
   restartFetchTimeout(core)
   const nextOtherNode = createRoundRobin(core, leaderId)
   let isLeadersTurn = true
-  const chooseNode = (isDisconnected: boolean): number | undefined => {
-    const shouldAlternate = isDisconnected && !core.canBeCandidate
+  const chooseNode: ChooseNode = isLeaderUnreachable => {
+    const shouldAlternate = isLeaderUnreachable && !core.canBeCandidate
     isLeadersTurn = shouldAlternate ? !isLeadersTurn : true
     return isLeadersTurn ? leaderId : (nextOtherNode() ?? leaderId)
   }
@@ -54,7 +60,7 @@ export function enterObserver(core: Core): void {
   core.spawn(fetchLoop(core, createRoundRobin(core)))
 }
 
-/** Returns a function that cycles through the ids of the bootstrap servers and the other voters. */
+/** Returns a function that cycles through the bootstrap servers, which get made-up negative ids, and the other voters. */
 function createRoundRobin(core: Core, exceptId?: number): () => number | undefined {
   const bootstrapIds = (core.options.bootstrapServers ?? []).map((_, index) => bootstrapId(index))
   const ids = [...bootstrapIds, ...core.otherVoters.map(voter => voter.id).filter(id => id !== exceptId)]
@@ -62,45 +68,55 @@ function createRoundRobin(core: Core, exceptId?: number): () => number | undefin
   return () => ids[next++ % ids.length]
 }
 
-/** Fetches until the role changes. `chooseNode` picks the node for each fetch, and is told whether a connection was refused or broken. */
-async function fetchLoop(core: Core, chooseNode: (isDisconnected: boolean) => number | undefined): Promise<void> {
+/** Fetches until the role changes or the node stops. */
+async function fetchLoop(core: Core, chooseNode: ChooseNode): Promise<void> {
   const { roleVersion } = core
-  // The backoff starts higher after failed elections. Otherwise, a node would retry too often if the voters keep referring it to a leader
-  // that rejects its fetches.
+  const hasRoleEnded = () => core.roleVersion !== roleVersion || core.stopped
+  // Failed elections count as failures, so that the backoff starts higher after them. Otherwise, a node would retry too often if the
+  // voters keep referring it to a leader that rejects its fetches.
   let failures = core.electionAttempts
-  let disconnects = 0
-  let isDisconnected = false
-  while (core.roleVersion === roleVersion && !core.stopped) {
-    const nodeId = chooseNode(isDisconnected)
+  let disconnectsInARow = 0
+  // Set by a refused or broken connection. It stays set until a fetch to the leader itself ends in any other way.
+  let isLeaderUnreachable = false
+  while (!hasRoleEnded()) {
+    const nodeId = chooseNode(isLeaderUnreachable)
     if (nodeId === undefined) return
+    // The result is the response, or else a string that says why there is none, such as 'timeout' or 'disconnected'.
     const result = await core.options.peers.fetch(nodeId, fetchRequest(core)).catch(failureKind)
-    if (core.roleVersion !== roleVersion || core.stopped) return
-    // A request that got no response yields the kind of its failure, such as 'timeout'.
-    const hasFailed = typeof result === 'string'
-    disconnects = result === 'disconnected' ? disconnects + 1 : 0
-    // A response from another node does not show that the leader is back.
-    isDisconnected = disconnects > 0 || (isDisconnected && nodeId !== core.leaderId())
-    const outcome = hasFailed ? 'again-later' : await applyFetch(core, nodeId, result)
-    if (core.roleVersion !== roleVersion || core.stopped) return
+    if (hasRoleEnded()) return
+
+    disconnectsInARow = result === 'disconnected' ? disconnectsInARow + 1 : 0
+    if (result === 'disconnected') isLeaderUnreachable = true
+    else if (nodeId === core.leaderId()) isLeaderUnreachable = false
+
+    const outcome = typeof result === 'string' ? 'again-later' : await applyFetch(core, nodeId, result)
+    if (hasRoleEnded()) return
     if (outcome === 'progress') {
       failures = 0
       continue
     }
     failures += 1
-    if (core.role.kind === 'follower' && core.canBeCandidate && disconnects >= disconnectsMax) return becomeProspective(core)
-    // Without jitter, all followers of a dead leader would stand for election at the same moment.
-    const jitter = 0.5 + core.options.random.fraction()
-    const isAwaitingElection = isDisconnected && core.role.kind === 'follower' && !core.canBeCandidate
-    const maxMs = isAwaitingElection ? backoffWithoutLeaderMaxMs : backoffMaxMs
-    await core.pause(jitter * Math.min(maxMs, initialBackoffMs * 2 ** Math.min(failures - 1, 8)))
+    const isLeaderDead = core.role.kind === 'follower' && disconnectsInARow >= disconnectsMax
+    if (isLeaderDead && core.canBeCandidate) return becomeProspective(core)
+    await core.pause(computeBackoffMs(core, failures, isLeaderUnreachable))
   }
 }
 
-/** Applies a Fetch response. Returns 'progress' if the next fetch can follow at once, and 'again-later' if it needs a backoff. */
-async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeof fetch>): Promise<'progress' | 'again-later'> {
+function computeBackoffMs(core: Core, failures: number, isLeaderUnreachable: boolean): number {
+  // Without jitter, all followers of a dead leader would stand for election at the same moment.
+  const jitter = 0.5 + core.options.random.fraction()
+  const isAwaitingElection = isLeaderUnreachable && core.role.kind === 'follower' && !core.canBeCandidate
+  const maxMs = isAwaitingElection ? backoffWithoutLeaderMaxMs : backoffMaxMs
+  const doublings = Math.min(failures - 1, backoffDoublingsMax)
+  return jitter * Math.min(maxMs, initialBackoffMs * 2 ** doublings)
+}
+
+/** Handles the Fetch response of `nodeId`. Any node's response can name a new leader, but only the leader's can change the log. */
+async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeof fetch>): Promise<FetchOutcome> {
+  // The response has a single partition, the metadata log.
   const answer = onlyPartition(response.responses)
-  // If another node or cluster has responded at this address, `misdirected` makes the next request try a different one.
-  if (isForAnother(response.errorCode)) core.options.peers.misdirected(nodeId)
+  // Another node or cluster may be listening at this address. `misdirected` makes the next request try a different address.
+  if (isWrongRecipientError(response.errorCode)) core.options.peers.misdirected(nodeId)
   if (response.errorCode !== 0 || answer === undefined) {
     core.options.logger.write('warn', 'raft.fetch-refused', {
       node: core.nodeId,
@@ -109,18 +125,21 @@ async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeo
     })
     return 'again-later'
   }
+
   const { leaderId, leaderEpoch } = answer.currentLeader
-  learnLeader(core, leaderId, response.nodeEndpoints)
+  rememberLeaderAddress(core, leaderId, response.nodeEndpoints)
   const hasRoleChanged = core.observeEpoch(leaderEpoch, leaderId < 0 ? undefined : leaderId)
   if (hasRoleChanged) return 'progress'
+
   const wasSentToLeader = core.role.kind === 'follower' && core.role.leaderId === nodeId
-  if (answer.errorCode !== 0 || !wasSentToLeader || leaderEpoch !== core.role.epoch) {
-    // If the responder denies being the leader, another node may be listening at the leader's address. Such a node may still name
-    // `nodeId` as the leader, so the error code is checked as well.
-    const claimsToBeLeader = leaderId === nodeId && answer.errorCode !== errorCode('NOT_LEADER_OR_FOLLOWER')
-    if (wasSentToLeader && !claimsToBeLeader) core.options.peers.misdirected(nodeId)
+  const isSuccessFromLeader = wasSentToLeader && answer.errorCode === 0 && leaderEpoch === core.role.epoch
+  if (!isSuccessFromLeader) {
+    // If the responder is not the leader after all, another node may be listening at the leader's address.
+    if (wasSentToLeader && deniesBeingLeader(nodeId, answer)) core.options.peers.misdirected(nodeId)
     return 'again-later'
   }
+
+  // The leader is alive.
   core.hasFetched = true
   core.electionAttempts = 0
   restartFetchTimeout(core)
@@ -130,14 +149,23 @@ async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeo
     truncate(core, answer.divergingEpoch)
     return 'progress'
   }
+  return applyRecords(core, nodeId, answer)
+}
+
+/** A node that was reached by mistake may still name `nodeId` as the leader. Only its error code then shows that it is another node. */
+const deniesBeingLeader = (nodeId: number, answer: FetchedQuorumPartition): boolean =>
+  answer.currentLeader.leaderId !== nodeId || answer.errorCode === errorCode('NOT_LEADER_OR_FOLLOWER')
+
+/** Appends the leader's records, and adopts its high watermark as far as the local log reaches. */
+function applyRecords(core: Core, leaderId: number, answer: FetchedQuorumPartition): FetchOutcome {
   const { log } = core.options
   const areRecordsValid = appendFetched(core, answer.records)
   core.advanceHighWatermark(Math.min(answer.highWatermark, log.endOffset))
   // A node that had lost its log takes part in elections again once it has caught up.
   if (answer.highWatermark > 0 && log.endOffset >= answer.highWatermark) core.isRestoringLog = false
   // These two tell the leader, if necessary, that this node's address has changed or that it wants to become a voter.
-  updateOwnVoter(core, nodeId)
-  joinVoters(core, nodeId)
+  updateOwnVoter(core, leaderId)
+  joinVoters(core, leaderId)
   return areRecordsValid ? 'progress' : 'again-later'
 }
 
@@ -157,11 +185,16 @@ function appendFetched(core: Core, records: FetchedQuorumPartition['records']): 
   return false
 }
 
-/** Truncates the log to where it diverges from the leader's (REPL-13). Committed records are never truncated. */
+/**
+ * Truncates the log to where it diverges from the leader's (REPL-13). Committed records are never truncated. `diverging` is an epoch with
+ * its end offset in the leader's log. If the local log has that epoch too, the lower of the two end offsets applies. Otherwise, the log
+ * is cut back to the end of its last earlier epoch.
+ */
 function truncate(core: Core, diverging: { readonly epoch: number; readonly endOffset: number }): void {
   const { log } = core.options
-  const own = log.endOffsetOfEpoch(diverging.epoch)
-  const to = own.epoch === diverging.epoch ? Math.min(own.endOffset, diverging.endOffset) : Math.max(own.endOffset, 0)
+  // This is the local log's last epoch at or below the given one. If there is none, its end offset is -1.
+  const local = log.endOffsetOfEpoch(diverging.epoch)
+  const to = local.epoch === diverging.epoch ? Math.min(local.endOffset, diverging.endOffset) : Math.max(local.endOffset, 0)
   assert(to >= core.highWatermark, `raft: divergence at ${to} below the high watermark ${core.highWatermark}`)
   core.options.logger.write('info', 'raft.log-truncated', { node: core.nodeId, epoch: core.role.epoch, from: log.endOffset, to })
   log.truncateTo(to)
@@ -175,6 +208,7 @@ function truncate(core: Core, diverging: { readonly epoch: number; readonly endO
  */
 function joinVoters(core: Core, leaderId: number): void {
   const { following } = core
+  // The entry that this node would have in the voter set. Undefined if it has no controller listener, and so cannot be a voter.
   const own = ownVoter(core)
   if (following === undefined) return
   const nowMs = core.options.clock.monotonicMs()

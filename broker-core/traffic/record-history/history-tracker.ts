@@ -1,5 +1,6 @@
 // Collects what has happened to records, so that the app can show one record's history: who produced it, who fetched it, which
-// groups committed past it, and who deleted it. Each event is stored as a `Run`, a range of consecutive offsets in one partition.
+// groups committed past it, and who deleted it. Each event is stored as a `Run`: a range of consecutive offsets in one partition, with a
+// `source` that says who caused the event. A delivery is a fetch response that brought records to a consumer.
 // Example: one run says that a producer appended offsets 0 to 999, and `selectHistory` for offset 500 keeps that run.
 
 import type { Compression } from '../../kafka/env/codec.ts'
@@ -25,10 +26,14 @@ export interface TrafficHistory {
   readonly offsetLookups: readonly Run<OffsetLookup>[]
   readonly rejectedCommits: readonly Run<RejectedCommit>[]
   readonly lastCommits: readonly LastCommit[]
-  /** One run per DeleteRecords request and partition. Its source is the client, or null if it is unknown what was deleted. */
+  /**
+   * One run per DeleteRecords request and partition, whose source is the client. If the result of the request is unknown, the source is
+   * null, and the run covers all offsets that may have been deleted.
+   */
   readonly deletions: readonly Run<Author | null>[]
   /** The batches that a broker has rejected in a Produce request. */
   readonly rejections: readonly RejectedBatch[]
+  /** The members of consumer groups. A member's `ownerships` say which partitions were assigned to it, and when. */
   readonly members: readonly ObservedMembership[]
   /** True if `members` is incomplete, because some were dropped to limit memory. */
   readonly hasEvictedMembers: boolean
@@ -43,7 +48,10 @@ export interface HistoryQuery {
   readonly position: { readonly partition: number; readonly offset: number } | null
 }
 
-/** Returns the part of a history that concerns one record. */
+/**
+ * Returns the part of a history that concerns one record. Most lists keep only the runs that contain the record. The offset moves and
+ * lookups are kept for its whole partition, and the rejections for its whole topic.
+ */
 export function selectHistory(history: TrafficHistory, { topic, topicId, position }: HistoryQuery): TrafficHistory {
   // A broker identifies a topic by its id, and a proxy by its name.
   const isOfTopic = ({ topicKey }: PartitionKey) => topicKey === topicId || topicKey === topic
@@ -75,7 +83,7 @@ function selectDeliveries(runs: readonly Run<Delivery>[], containsRecord: (run: 
   const seenFetchers = new Set<Delivery['fetcher']>()
   for (const run of runs) {
     if (containsRecord(run)) selected.push(run)
-    // `spans` has the times at which the run's offsets were fetched. They are only needed for a run with the record.
+    // `spans` lists the times at which the run's offsets were fetched. This run does not have the record, so they are left out.
     else if (!seenFetchers.has(run.source.fetcher)) selected.push({ ...run, spans: [] })
     seenFetchers.add(run.source.fetcher)
   }
@@ -107,6 +115,7 @@ export class HistoryTracker {
 
   /** `startedMs` is when tracking began, or when it was last cleared. */
   read(startedMs: number): TrafficHistory {
+    // These lists drop their oldest runs when they are full. The history is only complete after the last run that any of them dropped.
     const runLists = [this.deliveries.runs, this.#moves.runs, this.#deletions.runs]
     return {
       sinceMs: Math.max(startedMs, ...runLists.map(it => it.evictedUntilMs)),

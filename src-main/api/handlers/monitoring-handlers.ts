@@ -1,5 +1,7 @@
 // Handlers for observing a cluster: which applications use which topics (`applications.*`), its health, the timeline of its events, and
-// the requests of its clients (`wire.*`). *Traffic* is what the local brokers, or a proxy, have seen of those requests.
+// the requests of its clients (`wire.*`). They have two sources:
+// - *Traffic* is what the local brokers, or a proxy, have seen of those requests.
+// - Each connection has a *monitor*, whose *sampler* polls the cluster for its topics, groups and offsets.
 import type { HandlersOf, Caller } from '../../base/calls/handlers.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { clientName } from '../../monitoring/diagnosis/libraries.ts'
@@ -17,7 +19,7 @@ import {
   listGroupProgress,
   selectConsumers,
 } from '../../admin/topics/topic-consumers.ts'
-import { loadConsumersSample, showConsumers } from './cluster-handlers.ts'
+import { loadConsumersSample, showConsumers as markAsOnScreen } from './cluster-handlers.ts'
 import type { Workbench } from '../workbench.ts'
 import { getProxies } from './proxy-handlers.ts'
 import { getDiagnoses } from './finding-handlers.ts'
@@ -30,12 +32,13 @@ import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 
 export function monitoringHandlers(workbench: Workbench): HandlersOf<'applications' | 'health' | 'timeline' | 'wire'> {
   const proxies = getProxies(workbench)
+  // `hostOf` returns what runs the connection's brokers, if they run in this app. Any other cluster may have a proxy.
+  const getLocalOrProxyTraffic = (connection: string) => (workbench.hostOf(connection) ?? proxies.of(connection))?.traffic
   return {
     ...applicationHandlers(workbench),
     ...healthHandlers({ ...workbench, findingsOf: getDiagnoses(workbench) }),
     ...timelineHandlers(workbench),
-    // The requests of clients pass through the local brokers, or through the proxy of another cluster.
-    ...requestsHandlers(workbench.timers, connection => (workbench.hostOf(connection) ?? proxies.of(connection))?.traffic),
+    ...requestsHandlers(workbench.timers, getLocalOrProxyTraffic),
   }
 }
 
@@ -45,17 +48,18 @@ function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
     // Which client has produced a record, and which groups have committed past it.
     async 'applications.ofRecord'({ connection, ...record }) {
       // Each broker responds with the client that produced the record (its `author`), or with null.
-      const producerQuery = getTraffic(workbench, connection)?.query<'author'>({ name: 'author', args: [record] })
-      // A connection's monitor has a sampler, which polls the cluster for its topics, groups and offsets.
+      const producerQuery = getLocalTraffic(workbench, connection)?.query<'author'>({ name: 'author', args: [record] })
       const monitor = workbench.monitors.of(connection)
+      // This waits for the sampler's first poll. Only its time is used, because the topic's own groups are selected next.
       const [{ asOfMs }, responses] = await Promise.all([loadConsumersSample(monitor), producerQuery])
       const sample = selectConsumers(monitor.sampler, record.topic)
-      // Tells the sampler that this topic and its groups are on screen, so that it polls them first.
-      showConsumers(monitor, record.topic, sample.groups)
+      // The sampler polls the topics and groups that are on screen first.
+      markAsOnScreen(monitor, record.topic, sample.groups)
       const producer = [...(responses?.values() ?? [])].find(it => it !== null)
       return {
         author: producer === undefined ? null : { name: clientName(producer), client: producer.key },
         ...commitsOfRecord(record, sample),
+        // These two add a warning if the committed offsets are old, or if some groups may be missing.
         ...describeOldOffsets(sample, asOfMs),
         ...describeMissingGroups(monitor.sampler),
       }
@@ -64,7 +68,7 @@ function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
 }
 
 /** Undefined unless the connection's brokers run in this app. */
-const getTraffic = ({ hostOf }: Workbench, connection: string) => hostOf(connection)?.traffic
+const getLocalTraffic = ({ hostOf }: Workbench, connection: string) => hostOf(connection)?.traffic
 
 /** Lists the producers and consumers of one topic, or else of all topics except internal ones. */
 export async function loadApplicationMap(workbench: Workbench, request: ParsedOf<'applications.map'>): Promise<ApplicationMap> {
@@ -72,9 +76,10 @@ export async function loadApplicationMap(workbench: Workbench, request: ParsedOf
   const monitor = workbench.monitors.of(connection)
   const [{ asOfMs, sample }, traffic] = await Promise.all([
     loadConsumersSample(monitor),
-    loadClientActivity(getTraffic(workbench, connection)),
+    loadClientActivity(getLocalTraffic(workbench, connection)),
   ])
-  const { cluster, failure, groupsFailure, progress } = monitor.sampler.now.value
+  const latestPoll = monitor.sampler.now.value
+  const { cluster, failure, groupsFailure, progress } = latestPoll
   if (failure !== null) throw new FailureError(failure)
   const mappedTopics = [...cluster.topics.values()].filter(it => (topic === undefined ? !isInternal(it) : it.name === topic))
   const creationEvents = monitor.sampler.events.items.filter(({ kind }) => kind === 'topic-created')
@@ -97,10 +102,12 @@ export async function loadApplicationMap(workbench: Workbench, request: ParsedOf
     // The number of groups whose offsets the sampler has not read yet.
     ...(progress !== null && progress.unreadGroups > 0 && { unreadGroups: progress.unreadGroups }),
     topicCount: mappedTopics.length,
+    // Adds the applications, and their uses: which of them produces to or consumes which topic.
     ...selectUses(sources, request),
   }
 }
 
+/** Loads what the clients have done: both in the whole time that the brokers have observed, and recently. */
 async function loadClientActivity(traffic: ClusterHost['traffic'] | undefined): Promise<ObservedTraffic | undefined> {
   if (traffic === undefined) return undefined
   const [all, recent] = await Promise.all([traffic.activity('all'), traffic.activity('recent')])
@@ -154,6 +161,7 @@ function timelineHandlers({ monitors, timelines }: Workbench): HandlersOf<'timel
       return timeline.follow(filter, AbortSignal.any([signal, stopped]))
     },
     async 'timeline.lag'({ connection, fromMs, toMs, group, max }) {
+      // This is the total lag of one group, or of all groups if `group` is null, in at most `max` samples.
       return { samples: await monitors.of(connection).lagStore.total(group, { fromMs, toMs, max }) }
     },
   }

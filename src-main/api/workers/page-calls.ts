@@ -14,6 +14,7 @@ import { createRecordSessions } from '../../records/messages/record-sessions.ts'
 import { createRequestDecoding, openSource, type WorkerContext } from './worker-context.ts'
 
 type OpenRequest = ParsedOf<'records.open'>
+type RowOrDetail = Parameters<typeof withDamagedFiles>[0][number]
 type TopicRequest = Pick<OpenRequest, 'connection' | 'topic' | 'inBackground'>
 
 /** These requests are about one part of a record, so their single decoder is used whether that is the key or the value. */
@@ -52,14 +53,14 @@ export function pageCalls(context: WorkerContext): Partial<Handlers> {
   }
   return {
     async 'records.open'(request, callContext) {
-      const { formats } = await sources.open(request.connection)
+      const { formats: detectedFormats } = await sources.open(request.connection)
       // The topic's format is detected anew each time the topic is opened.
-      formats.forget(request.topic)
+      detectedFormats.forget(request.topic)
       const session = await openSession(request, callContext)
       const { session: sessionId, anchor: startOffsets, firstDirection: direction } = session
       context.survivingValues.set(sessionId, toReopenRequest(request, session))
       if (request.firstRows === null) return session
-      // The first page comes with the response, which saves a round trip.
+      // `firstRows` asks for a first page of that size in this response, which saves a round trip. If it fails, the session is still valid.
       const firstPageRequest = pageOfRecords.parse({
         session: sessionId,
         from: startOffsets,
@@ -96,11 +97,11 @@ export function pageCalls(context: WorkerContext): Partial<Handlers> {
   }
 }
 
-/** Returns the client and the schemas with which a topic is read. */
+/** Returns what reading a topic needs: the Kafka client, the sources of schemas, and a function that locates damaged records. */
 async function openTopic(sources: WorkerContext['sources'], request: TopicRequest) {
   const { client, schemas, files } = await openSource(sources, request)
-  /** Adds the file names and positions of damaged records. */
-  const withFileLocations = <T extends Parameters<typeof withDamagedFiles>[0][number]>(items: readonly T[]) =>
+  /** Adds the segment file and byte position to each damaged record. */
+  const withFileLocations = <T extends RowOrDetail>(items: readonly T[]) =>
     withDamagedFiles(items, damagedFileLocator(client, request.topic, files))
   return { client, schemas: request.inBackground === true ? withoutFormatSampling(schemas) : schemas, withFileLocations }
 }
@@ -111,12 +112,14 @@ async function openTopic(sources: WorkerContext['sources'], request: TopicReques
  */
 function withoutFormatSampling(schemas: SchemaSources): SchemaSources {
   const { topicFormat } = schemas
-  return { ...schemas, topicFormat: topicFormat && (topic => ({ ...topicFormat(topic), usual: new UsualFormatCache() })) }
+  // This cache is given no source from which to read a sample, so it always reports the usual format as unknown.
+  const createEmptyCache = () => new UsualFormatCache()
+  return { ...schemas, topicFormat: topicFormat && (topic => ({ ...topicFormat(topic), usual: createEmptyCache() })) }
 }
 
 /**
- * Returns a request that reopens the same partitions at the same offsets, even if records were added since. A start time is kept as a
- * time, because it also selects records.
+ * Returns a request that reopens the same partitions at the same offsets, even if records were added since. A start time is not replaced
+ * by offsets, because the session also filters its records by that time.
  */
 function toReopenRequest(request: OpenRequest, { partitions, anchor: startOffsets }: RecordSession): OpenRequest {
   const partitionNumbers = partitions.map(({ partition }) => partition)

@@ -1,6 +1,9 @@
-// Runs the short record calls of all callers in one worker process, which starts on the first call and ends when it is idle.
-// Decoding a bad value can crash or hang the worker, which throws `WorkerLost`. The call is then retried in a new worker, which writes down
-// each value before it decodes it. If that worker crashes too, the last value is the bad one, and later workers skip it.
+// Runs short calls about records, such as reading a page or one record's details, in a worker process that all callers share. The worker
+// starts on the first call, and ends when it is idle.
+// Decoding a bad value can crash or hang the worker. The call then throws `WorkerLost`, and is retried:
+// 1. The next worker logs each value to a file before it decodes it. That is slow, so workers only do it after a crash.
+// 2. If that worker crashes too, the last value in the file is the bad one. `CrashingValues` remembers it.
+// 3. Later workers don't decode that value.
 import type { CallContext, Caller } from '../../base/calls/handlers.ts'
 import { refused } from '../../base/failures.ts'
 import type { CallName, ParsedOf } from '../../contract/contract.ts'
@@ -13,7 +16,10 @@ import { loadScaledLimits, WorkerLost, type WatchLimits } from './worker-watch.t
 import type { CancelTimer, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { repeatEvery } from '../../base/scheduling/time.ts'
 
-/** While a list of records is open, the user may scroll on at any moment, so the worker may be idle this many times longer. */
+/**
+ * A session is a list of records that is open in the UI. Without sessions, the worker ends after one idle period (`workerIdleMs`). With
+ * sessions, it waits for this many periods, because the user may scroll on at any moment.
+ */
 const idlePeriodsWithSessions = 5
 /** How many workers one call may crash before it fails, if no single value caused the crashes. */
 const unexplainedCrashesMax = 2
@@ -29,26 +35,29 @@ export interface SharedWorker {
   close(): void
 }
 
+/** `pinOf` returns the cluster id that a connection expects. `onThrottle` is called when a broker throttles the worker's requests. */
 export interface SharedOptions extends Pick<LinkOptions, 'pinOf' | 'onThrottle'> {
+  /** Provides worker processes. It can start one in advance. */
   readonly workers: WorkerStore
   readonly crashingValues: CrashingValues
   /** Returns the settings with which a worker connects to a cluster. Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
+  /** The limits beyond which a worker counts as hung. */
   readonly limits?: WatchLimits
 }
 
 export function createSharedWorker(options: SharedOptions): SharedWorker {
   const { workers, crashingValues, sourceOf, pinOf, onThrottle, limits = loadScaledLimits } = options
   const { timers } = workers
-  // These two outlive a worker, so that its replacement can continue where it stopped.
+  /** The connections that calls have used. A worker's replacement is sent their settings. */
   const usedConnections = new Set<string>()
-  /** The request of each list of records that is open in the UI, by session id. */
+  /** The request that opened each session, by session id. The worker fills this map, and its replacement reopens the sessions from it. */
   const openSessions = new Map<string, unknown>()
   let currentWorker: { readonly link: WorkerLink; end(): void } | undefined
   let hasLostWorker = false
   const startWorker = () => {
     const worker = workers.take()
-    // The guard tells the worker which values to skip, and whether to write down each value. That is slow, so it starts after a crash.
+    // The guard tells the worker which values to skip and, after a crash, the file to which it logs each value.
     const guard = crashingValues.guard(hasLostWorker)
     const endWorker = () => {
       link.detach()
@@ -73,8 +82,9 @@ export function createSharedWorker(options: SharedOptions): SharedWorker {
       limits,
       onLost,
     }
-    // The link carries the calls to the worker, with a separate port for each caller.
+    // The link carries the calls to the worker, with a separate port for each caller. It fills `usedConnections` as it does so.
     const link: WorkerLink = workerLink(worker, linkOptions)
+    // If the worker ends normally, its file of logged values is discarded.
     return { link, end: () => void endWorker().then(() => crashingValues.discard(guard)) }
   }
   const close = () => {
@@ -104,6 +114,7 @@ export function createSharedWorker(options: SharedOptions): SharedWorker {
       try {
         return await callWorker(name, input, context)
       } catch (error) {
+        // After a crash, this tells the user that "the call ended early", and that some records may have been written.
         throw toWriteError(error, 'the call')
       }
     },

@@ -1,12 +1,16 @@
+// The schemas for the layout of a saved view of the Messages table: its columns and its sort order.
 import { z } from 'zod'
 import { columnPathCharsMax, columnsMax } from '../../shared/fields/column-path.ts'
 import { builtInColumnNames, findColumnSource } from '../../shared/fields/view-columns.ts'
+
+/** A column's name can be longer than the path that it resolves to, for example by a leading `value.`. */
+const columnNameCharsMax = columnPathCharsMax * 2
 
 /** A column of the Messages table, spelled like a field in a query: `timestamp`, `key`, `customer.city`, `header.source`. */
 const viewColumn = z
   .string()
   .min(1)
-  .max(columnPathCharsMax * 2)
+  .max(columnNameCharsMax)
   .refine(column => findColumnSource(column) !== undefined, 'must name a field, such as timestamp, key or customer.city')
 
 /** The maximum number of columns that the table adds automatically, besides those that the user has chosen. */

@@ -1,4 +1,5 @@
 // Plans how a stopped local cluster (the source) becomes an Apache Kafka cluster: its nodes, its settings and its metadata.
+// The stored metadata consists of the `image` (brokers, topics, configs and ACLs) and the KRaft `voters`, unless the quorum is static.
 import { voterSet } from '../../../broker-core/broker/consensus/voter-set.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import { ownProperties } from '../cluster-shape.ts'
@@ -53,15 +54,16 @@ export function planExport(
 }
 
 function planNodes(
-  { file, members, security }: SourceCluster,
+  { file: clusterFile, members, security }: SourceCluster,
   { voters }: StoredMetadata,
   firstPort: number | undefined,
 ): KafkaNode[] {
   if (firstPort !== undefined && firstPort + members.length - 1 > 65_535)
     throw new Error(`--port ${firstPort} leaves no room for ${members.length} brokers`)
   // Without a stored voter set, the quorum is static, and consists of the cluster's original nodes, which are numbered from 1.
-  const originalNodeCount = file.brokers
+  const originalNodeCount = clusterFile.brokers
   return members.map(({ brokerId, port: plaintextPort }, index) => {
+    // A secured cluster has a second, secured port for each broker. Kafka takes over that one.
     const currentPort = security?.ports[brokerId] ?? plaintextPort
     return {
       nodeId: brokerId,
@@ -110,15 +112,19 @@ function assertOverridable(cluster: KafkaCluster, overriddenNames: readonly stri
 function listSecurityNotes({ security }: SourceCluster, { accessControlEntries }: MetadataImage): string[] {
   const notes: string[] = []
   const hosts = new Set([...accessControlEntries.values()].map(acl => acl.host).filter(host => host !== '*'))
-  const allowedAnonymousClients = security !== undefined && security.isPlainClosed !== true
-  if (allowedAnonymousClients) notes.push('There is no plaintext listener: every client has to authenticate.')
-  if (security?.isReachable === true) notes.push('Only this computer can reach the published ports.')
+  const hadOpenPlaintextListener = security !== undefined && security.isPlainClosed !== true
+  const wasReachableFromOtherMachines = security?.isReachable === true
+  if (hadOpenPlaintextListener) notes.push('There is no plaintext listener: every client has to authenticate.')
+  if (wasReachableFromOtherMachines) notes.push('Only this computer can reach the published ports.')
   if (hosts.size > 0)
     notes.push(`Check the ACLs for ${[...hosts].join(', ')}: in a container, Kafka sees clients at another address.`)
   return notes
 }
 
-/** Nodes must not use their old addresses, where the source cluster may still be listening. Controllers re-register automatically. */
+/**
+ * Gives the brokers and voters their new addresses, because the source cluster may still be listening at the old ones. The controllers'
+ * registrations are dropped instead: controllers register again when they start.
+ */
 function withNewAddresses({ image, voters }: StoredMetadata, cluster: KafkaCluster): StoredMetadata {
   const brokers = new Map(image.brokers)
   const movedVoters = new Map(voters)
@@ -181,6 +187,7 @@ function findServerProblem(name: string, value: string, all: Settings): string |
 
 function findDynamicBrokerProblem(name: string, value: string): string | undefined {
   if (/ssl\.(keystore|truststore|key)\./.test(name)) return 'the brokers start with the certificate of the cluster'
+  // This property lists log directories by their paths, or is `*` for all of them.
   if (name === cordonedDirectoriesProperty && value !== '*') return 'the log directory has another path'
   return brokerValueProblem(name, value)
 }

@@ -25,12 +25,13 @@ interface DeadLetterSearch {
   readonly notes: readonly string[]
 }
 
-/** Where the evidence comes from. Only the client and the scan are required, so the CLI needs no running app. */
+/** Where the evidence comes from. Only a Kafka client and a way to search the topic are required, so the CLI needs no running app. */
 export interface EvidenceSources extends GroupStateSources, SearchSources {
   readonly findDeadLetters?: (
     record: PartitionPosition & { readonly timestampMs: number },
     signal: AbortSignal,
   ) => Promise<DeadLetterSearch>
+  /** The client requests that were observed, either by the local brokers (`requests`) or by a proxy in front of another cluster. */
   readonly traffic?: { readonly source: 'requests' | 'proxy'; readonly history: HostTraffic['history'] } | undefined
   /** Lists the problems that the app's diagnosis (the "doctor") currently finds in the whole cluster. */
   readonly listFindings?: () => Promise<readonly Finding[]>
@@ -84,6 +85,7 @@ export async function collectAtPosition(
   const { sources, recordPosition, options, notes, noteFailure } = context
   const { readRow, hasRecord } = createRowReader(context, match)
 
+  // `log` has the partition's start and end, and what the offset holds: a record, a marker, a gap left by compaction, and so on.
   const log = await readLogState(sources.client, recordPosition, hasRecord, options).catch(noteFailure('the partition'))
   const [{ row, deadLetters }, commits, findings] = await Promise.all([
     readRowAndDeadLetters(context, log, readRow),
@@ -96,15 +98,14 @@ export async function collectAtPosition(
   const lostEpochs = log === null ? [] : await findLostEpochs(context, position.leaderEpoch, log, observed)
   const isCompacted = log?.content === 'compacted'
   const newerOffset = isCompacted ? await findNewerOffset(context).catch(noteFailure('the newer records')) : null
-  // An open transaction can delay when a non-transactional record becomes visible. That time is only known from the brokers' requests.
-  // Without those, or for any other kind of record, the check for transactions is skipped, and they are assumed to exist.
-  const shouldCheckTransactions = sources.traffic?.source === 'requests' && log?.content === 'record'
   const isDeleted = log !== null && recordPosition.offset < log.startOffset
   return {
     position,
     row,
     log,
-    mayHaveTransactions: shouldCheckTransactions ? await mayHaveTransactions(sources.client, recordPosition, options) : true,
+    mayHaveTransactions: needsTransactionCheck(sources, log)
+      ? await mayHaveTransactions(sources.client, recordPosition, options)
+      : true,
     lostEpochs,
     observed,
     groups: await listGroupStates(sources, recordPosition, { commits, observed, findings }, notes),
@@ -116,6 +117,16 @@ export async function collectAtPosition(
     notes: [...new Set(notes), ...(deadLetters?.notes ?? [])],
     asOfMs: sources.nowMs(),
   }
+}
+
+/**
+ * The history says that a record outside a transaction became visible when it was acknowledged. That is only certain if the partition has
+ * no transactions, because an open one holds back the records after it. Finding that out costs a request. It is only sent for such a
+ * record, and only if the local brokers may have observed the acknowledgement. Without the check, transactions are assumed to exist.
+ */
+function needsTransactionCheck({ traffic }: EvidenceSources, log: LogAtOffset | null): boolean {
+  const isOutsideTransaction = log?.content === 'record'
+  return isOutsideTransaction && traffic?.source === 'requests'
 }
 
 function createContext(
@@ -154,7 +165,8 @@ function createRowReader(
   async function hasRecord(): Promise<boolean | undefined> {
     if ((await readRow()) !== null) return true
     const { coverage } = await search()
-    return coverage.gaps.length === 0 ? false : undefined
+    const wasSearchComplete = coverage.gaps.length === 0
+    return wasSearchComplete ? false : undefined
   }
   return { readRow, hasRecord }
 }
@@ -197,20 +209,28 @@ async function readIdenticalRecords(context: CollectionContext, row: RecordRow |
   return search?.records ?? []
 }
 
-/** Returns the earlier leader epochs whose record at this offset was truncated. `requestedEpoch` is the one that the caller named. */
+/** Kafka's value for an unknown leader epoch. */
+const noEpoch = -1
+
+/**
+ * Returns the earlier leader epochs that had a record at this offset, which a later leader has truncated. The candidates are the epochs in
+ * which an append at this offset was observed, and `requestedEpoch`, which the caller named.
+ */
 async function findLostEpochs(
   { sources: { client }, recordPosition, options, noteFailure }: CollectionContext,
   requestedEpoch: number | null,
   log: LogAtOffset,
   { brokers }: RecordEvidence['observed'],
 ): Promise<number[]> {
-  const appendedEpochs = brokers.flatMap(broker => broker.appends.map(run => run.source.leaderEpoch))
-  const currentEpoch = client.cluster().topics.get(recordPosition.topic)?.partitions[recordPosition.partition]?.leaderEpoch ?? -1
+  const appendedEpochs = brokers.flatMap(broker => broker.appends.map(append => append.source.leaderEpoch))
+  const currentEpoch =
+    client.cluster().topics.get(recordPosition.topic)?.partitions[recordPosition.partition]?.leaderEpoch ?? noEpoch
   const onFailure = noteFailure('the leader epochs, which show whether a record was lost,')
   const lostEpochs: number[] = []
-  for (const epoch of new Set([...appendedEpochs, requestedEpoch ?? -1])) {
+  for (const epoch of new Set([...appendedEpochs, requestedEpoch ?? noEpoch])) {
     const isEarlierEpoch = epoch >= 0 && epoch < currentEpoch
-    if (!isEarlierEpoch || epoch === log.leaderEpoch) continue
+    const isStillInLog = epoch === log.leaderEpoch
+    if (!isEarlierEpoch || isStillInLog) continue
     const wasTruncated = await wasTruncatedAt(client, recordPosition, epoch, options).catch(onFailure)
     if (wasTruncated) lostEpochs.push(epoch)
   }
@@ -227,8 +247,12 @@ async function findNewerOffset({ request, sources, recordPosition }: CollectionC
     hitsMax: 1,
   } satisfies NewestMatchQuery
   const { rows } = await findMatchesUpToNow(request, sources, search)
-  return rows.find(it => it.offset > recordPosition.offset && it.transaction === null)?.offset ?? null
+  const isAbortedOrOpen = (row: RecordRow) => row.transaction !== null
+  return rows.find(it => it.offset > recordPosition.offset && !isAbortedOrOpen(it))?.offset ?? null
 }
+
+/** The most events that the timeline returns for one request. */
+const timelineEventsMax = 5_000
 
 /** Returns the partition's deletions by retention, from the cluster's timeline of events. */
 async function readRetentionEvents({
@@ -236,9 +260,20 @@ async function readRetentionEvents({
   recordPosition: { topic, partition },
 }: CollectionContext): Promise<RecordEvidence['retention']> {
   const { timeline, nowMs } = sources
-  // The request is parsed to fill in its defaults. The timeline already belongs to one connection, and ignores that field.
-  const request = { connection: 'any', topic, partition, kinds: ['retention'], fromMs: 0, toMs: nowMs(), max: 5_000, steps: 1 }
-  const window = await timeline?.window(timelineCalls['timeline.window'].input.parse(request))
+  const request = {
+    // The schema requires a connection, but this timeline already belongs to one, and ignores the field.
+    connection: 'any',
+    topic,
+    partition,
+    kinds: ['retention'],
+    fromMs: 0,
+    toMs: nowMs(),
+    max: timelineEventsMax,
+    // The number of bars in the response's histogram, which is not needed here.
+    steps: 1,
+  }
+  // Parsing the request fills in its defaults.
+  const response = await timeline?.window(timelineCalls['timeline.window'].input.parse(request))
   // An incomplete list is not used, because it could lack the event that deleted the record.
-  return window !== undefined && window.total === window.events.length ? window.events : []
+  return response !== undefined && response.total === response.events.length ? response.events : []
 }

@@ -19,6 +19,7 @@ type Request = ParsedOf<'records.explain'>
 /** The part of the evidence that does not depend on whether the record is found. */
 type CommonEvidence = Pick<RecordEvidence, 'topic' | 'key' | 'createdMs' | 'source' | 'sampledSinceMs'>
 
+/** The newest match, and 20 older ones that are listed with it. */
 const matchesMax = 21
 const logStartsTimeoutMs = 1_000
 const noObservedRequests = { brokers: [], sinceMs: null, knowsAllMembers: false }
@@ -28,6 +29,7 @@ const withoutRecord = {
   position: null,
   row: null,
   log: null,
+  // Nothing was checked, so transactions cannot be ruled out.
   mayHaveTransactions: true,
   newerOffset: null,
   lostEpochs: [],
@@ -86,31 +88,39 @@ interface SearchInput {
 }
 
 /**
- * Collects the evidence for the newest match. If a broker has since rejected a newer record with the same key, the user probably means
- * that one, and the evidence has no position.
+ * Collects the evidence for the newest match. There are two cases in which the evidence has no position:
+ * - Nothing matches.
+ * - A broker has rejected a newer record with the same key. The user probably means that one, although it never reached the log.
  */
 async function collectBySearch(request: Request, sources: EvidenceSources, input: SearchInput): Promise<RecordEvidence> {
   const { common, filter, partitionCount, readObserved } = input
   const observed = await readObserved(null)
   const { rows, hints, ...search } = await findMatchesUpToNow(request, sources, { filter, hitsMax: matchesMax })
-  // `row` is the newest match, or null if nothing matches.
-  const row = findLastAppended(rows)
-  const matches = { ...search, others: rows.filter(it => it !== row) }
-  const searchEvidence = { key: common.key, row, matches, observed }
-  // The log start offsets cost extra requests, so they are only read if nothing matches or a newer record seems to have been rejected.
-  const needsLogStarts = row === null || findRejection(searchEvidence) !== undefined
+  const newestMatch = findLastAppended(rows)
+  const matches = { ...search, others: rows.filter(it => it !== newestMatch) }
+  const searchEvidence = { key: common.key, row: newestMatch, matches, observed }
+  // Retention can mislead in both cases. It may have deleted the matching record. Or the producer may have retried a rejected record
+  // successfully, and retention has deleted that one. The log start offsets tell, but cost extra requests, so only these cases read them.
+  const needsLogStarts = newestMatch === null || findRejection(searchEvidence) !== undefined
   const logStarts = needsLogStarts ? await readLogStarts(sources, request.topic, partitionCount) : []
-  // With the log starts, the second check drops a rejection whose retry may have succeeded and been deleted by retention since.
-  if (row === null || findRejection({ ...searchEvidence, logStarts }) !== undefined) {
+  // Given the log start offsets, `findRejection` returns only a rejection that retention cannot explain.
+  if (newestMatch === null || findRejection({ ...searchEvidence, logStarts }) !== undefined) {
     const allMatches = { ...search, others: rows }
     return { ...common, ...withoutRecord, logStarts, asOfMs: sources.nowMs(), observed, matches: allMatches, notes: hints }
   }
-  const position = { partition: row.partition, offset: row.offset, leaderEpoch: row.batch?.leaderEpoch ?? null }
-  const atPosition = await collectAtPosition(request, sources, { position, match: row, readObserved })
+  const position = {
+    partition: newestMatch.partition,
+    offset: newestMatch.offset,
+    leaderEpoch: newestMatch.batch?.leaderEpoch ?? null,
+  }
+  const atPosition = await collectAtPosition(request, sources, { position, match: newestMatch, readObserved })
   return { ...common, matches, ...atPosition, notes: [...hints, ...atPosition.notes] }
 }
 
-/** The rows are sorted by timestamp, newest first. Takes the partition of the first row, and returns its row with the highest offset. */
+/**
+ * Returns the newest of the rows, which are sorted by timestamp, newest first. Producers choose the timestamps, so these only select the
+ * partition. Within it, the highest offset wins.
+ */
 function findLastAppended(rows: readonly RecordRow[]): RecordRow | null {
   const inNewestPartition = rows.filter(it => it.partition === rows[0]?.partition)
   return inNewestPartition.sort((one, other) => other.offset - one.offset)[0] ?? null

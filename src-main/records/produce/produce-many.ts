@@ -113,20 +113,24 @@ interface RunOptions {
 /** Checks the whole request before the first record is sent. */
 async function prepareRun(client: KafkaClient, request: ProduceManyRequest, options: RunOptions): Promise<ProduceRun> {
   const { runId, path, nowMs, signal, check } = options
+  // The encoders serialize the keys and values, for example with a schema from the registry.
   const encoders = await check.loadEncoders(request)
   const createRecord = createRecordFactory(request, encoders)
   const random = seededRandom(request.seed ?? randomInt(2 ** 32))
   const firstLine = path === null ? '' : await readFirstLine(path)
   const isEmptyFile = path !== null && firstLine === ''
   // One trial record is built up front, only to check it for warnings.
-  // It has a factory of its own, so that it does not use up the run's first generated values.
-  const createTrialRecord = () =>
-    createRecordFactory(request, encoders)({ index: 0, line: firstLine, nowMs: nowMs(), random: seededRandom(0) })
+  // It has its own factory and random numbers, so that it does not use up the run's first generated values.
+  const createTrialRecord = () => {
+    const trialFactory = createRecordFactory(request, encoders)
+    return trialFactory({ index: 0, line: firstLine, nowMs: nowMs(), random: seededRandom(0) })
+  }
   const warnings = (await check.findWarnings(isEmptyFile ? [] : [createTrialRecord()])).map(it => it.text)
   const { partitions } = await client.topic(request.topic, { signal })
   if (request.partition !== null && request.partition >= partitions.length)
     throw badInput(`there is no partition ${request.partition}`, `The topic has ${partitions.length} partitions.`)
   const producer = createRunProducer(client, request, runId)
+  // `sendAll` updates these counts, and the progress reports read them.
   const counts = createRunCounts(() => performance.now())
   const job = { request, producer, createRecord, check, random, nowMs, counts, signal, path }
   return { runId, request, producer, counts, warnings, send: () => sendAll(job) }
@@ -135,9 +139,9 @@ async function prepareRun(client: KafkaClient, request: ProduceManyRequest, opti
 /** Sends the records and ends their transaction, yielding the progress. */
 async function* executeRun(
   { runId, request, producer, counts, warnings, send }: ProduceRun,
-  decide: (requested: Outcome | 'ask') => Promise<Outcome>,
+  resolveOutcome: (requested: Outcome | 'ask') => Promise<Outcome>,
 ): AsyncGenerator<ProduceProgress, void> {
-  // A file may have fewer lines than requested.
+  // With a file, the total is unknown (null), because the file may have fewer lines than requested.
   const total = request.file === null ? (request.count ?? 1) : null
   const toProgress = (state: ProduceProgress['state'], outcome: ProduceProgress['outcome'] = null) => ({
     ...counts.progress({ run: runId, state, total, outcome }),
@@ -151,11 +155,11 @@ async function* executeRun(
   while (await isPending(sendingAll, progressEveryMs)) yield toProgress('sending')
   await sendingAll
   if (request.transaction === null) return yield toProgress('done')
-  const deciding = decide(request.transaction.outcome)
-  // The user decides after seeing this progress. Until then, a rejection caused by cancellation must not count as unhandled.
-  deciding.catch(() => undefined)
+  const pendingOutcome = resolveOutcome(request.transaction.outcome)
+  // The run may be cancelled during the next `yield`. That rejection must not count as unhandled either.
+  pendingOutcome.catch(() => undefined)
   if (request.transaction.outcome === 'ask') yield toProgress('waiting')
-  const outcome = await deciding
+  const outcome = await pendingOutcome
   await (outcome === 'commit' ? producer.commitTransaction() : producer.abortTransaction())
   yield toProgress('done', outcome === 'commit' ? 'committed' : 'aborted')
 }

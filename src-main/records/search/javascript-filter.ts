@@ -12,10 +12,11 @@ import type { RecordFields } from './record-fields.ts'
 
 type Matches = (partition: number, record: LogRecord) => boolean
 
-/** Throws BAD_INPUT for a syntax error. It doesn't run the expression, which only the scan's own process may do. */
+/** Throws BAD_INPUT for a syntax error. It doesn't run the expression, so it is safe to call in the main process. */
 export function checkExpression(expression: string): void {
   try {
-    // Compile the expression without the code that `wrapExpression` adds, so that an extra closing bracket can't break out of that code.
+    // The expression is compiled on its own. Inside the code that `wrapExpression` adds, an extra closing bracket could go unnoticed.
+    // The line break ends a trailing `//` comment.
     void new Script(`(${expression}\n)`)
   } catch (error) {
     throw badInput(`expression: ${(error as Error).message}`)
@@ -34,34 +35,30 @@ export function compileExpression(expression: string, reader: RecordFields): Mat
   const { usesKey, usesHeaders, valueFields } = analyzeExpression(expression)
   const source = wrapExpression(expression, valueFields ?? [])
   const evaluate = new Script(source, { filename: 'filter' }).runInContext(context) as Evaluate
-  // `addPath` registers a field with the reader, and returns the slot from which its values are taken after each `read`.
+  // `reader.value` picks single fields out of a record's value. Each field is registered once with `addPath`, which returns a slot number.
+  // After each `read(record)`, `getValues(slot)` has what the record holds in that field.
   const slots = (valueFields ?? []).map(name => reader.value.addPath([name]))
   const readToken = (slot: number) => toExactToken(reader.value.getValues(slot)[0])
   const mayUseWholeValue = valueFields === null
   const usesValue = mayUseWholeValue || valueFields.length > 0
   return (partition, record) => {
     const { key, value, headers } = record
-    // `read` extracts the registered fields from the record's bytes. If it fails or the value is no object, the whole value is decoded.
+    // If `read` fails, or the value is not an object, the whole value is decoded instead.
     const canPickFields = slots.length > 0 && reader.value.read(record) && reader.value.isObject
     const fields = canPickFields ? slots.map(readToken) : undefined
-    // Parts that the expression does not use are not decoded.
     const needsWholeValue = fields === undefined && usesValue
-    return evaluate(
-      usesKey ? decodePart(decoding, 'key', key, record) : undefined,
-      needsWholeValue ? decodePart(decoding, 'value', value, record) : undefined,
-      fields,
-      usesHeaders && headers.length > 0 ? formatHeaders(record, decoding) : '',
-      record.offset,
-      partition,
-      record.timestampMs,
-    )
+    // Parts that the expression does not use are not decoded.
+    const keyText = usesKey ? decodePart(decoding, 'key', key, record) : undefined
+    const valueText = needsWholeValue ? decodePart(decoding, 'value', value, record) : undefined
+    const headersJson = usesHeaders && headers.length > 0 ? formatHeaders(record, decoding) : ''
+    return evaluate(keyText, valueText, fields, headersJson, record.offset, partition, record.timestampMs)
   }
 }
 
 /** The smallest number with 16 digits. */
 const longNumberMin = 1e15
 
-/** Passes a long number as text, so that the wrapper can turn it into a BigInt if necessary. */
+/** Passes a long number as text, so that the code in the VM context can turn it into a BigInt if necessary. */
 const toExactToken = (token: JsonToken | undefined) =>
   typeof token === 'number' && Math.abs(token) >= longNumberMin ? String(token) : token
 
@@ -93,9 +90,11 @@ const formatHeaders = (record: LogRecord, decoding: Decoding): string =>
  * Returns the source of the `Evaluate` function for an expression. `makeExact` rewrites the expression so that it can mix BigInts and
  * numbers, using the functions that `exactHelpers` defines.
  *
- * Text that looks like JSON is parsed, with integers beyond 2^53 as BigInts; a missing key and a tombstone are null. If the expression uses
- * only some fields of an object, the object has only these. Their strings and numbers are read without `JSON.parse`, because V8's
- * parser would keep every short string in memory.
+ * The function converts its arguments to what the expression sees:
+ * - A key or value that looks like JSON is parsed. Other text stays a string. A missing key and a tombstone are null.
+ * - An integer beyond 2^53 becomes a BigInt.
+ * - If tokens are passed, `value` is an object with only those `fields`. Strings and numbers are converted without `JSON.parse` where
+ *   possible, because V8's parser would keep every short string in memory.
  */
 const wrapExpression = (expression: string, fields: readonly string[]): string => String.raw`'use strict';
 (() => {
@@ -159,6 +158,7 @@ interface ExpressionUsage {
   readonly valueFields: readonly string[] | null
 }
 
+/** If an expression uses more fields than this, the whole value is parsed. */
 const fieldsMax = 8
 
 export function analyzeExpression(expression: string): ExpressionUsage {
@@ -175,7 +175,10 @@ export function analyzeExpression(expression: string): ExpressionUsage {
 /** Such as `value.total` and `value?.total`. */
 const fieldAccess = /^value\s*\??\.\s*(?<field>[\p{ID_Start}$_][\p{ID_Continue}$]*)/u
 
-/** Returns null unless every `value` is followed by a dot and a field name that isn't a built-in property of objects. */
+/**
+ * Lists the top-level fields that the expression reads: `value.total > value.limit` gives `total` and `limit`. Returns null if it uses the
+ * value in any other way, as in `value['total']`, `f(value)` or `value.toString()`.
+ */
 function listValueFields(expression: string): readonly string[] | null {
   const fields = new Set<string>()
   for (const { index } of expression.matchAll(/(?<![\w$])value(?![\w$])/g)) {

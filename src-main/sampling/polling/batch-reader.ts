@@ -1,6 +1,10 @@
-// Samples a batch of groups and topics: first the committed offsets, then the end offsets, then the start offsets that the lag depends on.
-// A lag is only right if the end offsets are read soon after the committed offsets. A background batch may need several rounds of
-// ListOffsets requests, so a `PairingWindow` decides which rounds are in time. Groups that depend on a later round wait for another batch.
+// Samples the lag of a batch of groups, and the offsets of a batch of topics. It reads the committed offsets, then the end offsets, and
+// then the log start offsets that the lag depends on. The `probe` sends the requests.
+//
+// A lag is only right if the end offsets are read soon after the committed offsets. A background batch may be so large that its end offsets
+// take several rounds of ListOffsets requests. The "pairing window", about 5 s from the request for the committed offsets, limits that.
+// Example: the round for `orders` ends after 2 s, and the one for `payments` after 6 s. So `payments` is "late". The groups that consume
+// it get no sample, and wait for another batch.
 import type { PartitionMetadata, TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Time } from '../../base/scheduling/time.ts'
@@ -34,7 +38,10 @@ export interface BatchTargets extends Time {
   readonly unread: UnreadRecords
   /** Receives the offset resets that the samples reveal. */
   readonly resets: Feed<NoticedReset>
-  /** Whether the time since a sample was spent on other groups and topics, so that it does not count as a gap in the sampling. */
+  /**
+   * In a large cluster, groups and topics take turns. Returns true if one that was last sampled at this time has only been waiting for its
+   * turn since. The long interval then does not count as an interruption of the sampling.
+   */
   readonly wasQueuedSince: (asOfMs: number) => boolean
   /** Whether the group keeps fewer samples in memory. */
   readonly keepsFewerSamples: (group: TrackedGroup) => boolean
@@ -45,7 +52,10 @@ export interface ReadOptions {
   readonly signal: AbortSignal
   /** A group with more committed offsets is left for a later batch. */
   readonly offsetsMax?: number
-  /** A background batch may take long. The pairing window then applies, and the samples get the time of the committed offsets. */
+  /**
+   * Set for a batch that may take long. Only such a batch has a pairing window, and its samples are dated by the arrival of the committed
+   * offsets instead of the end offsets.
+   */
   readonly isBackground?: boolean
 }
 
@@ -96,16 +106,17 @@ export class BatchReader {
     const groupResults = await this.#readCommitted(batch.groups, options)
     const committedAtMs = clock.nowMs()
 
-    // The window does not apply to a group that fills a round on its own, because another batch would be no faster.
-    const exemptResults = window === undefined ? [] : groupResults.filter(result => this.#fillsWholeRound(result))
-    const fetchedEnds = await this.#readEnds(planEndsRequest(batch, groupResults, exemptResults, window), options)
-    const usableResults = groupResults.filter(it => exemptResults.includes(it) || !hasLateEnds(it, fetchedEnds))
+    // A huge group, whose topics fill a round on their own, is sampled even if they are late, because another batch would be no faster.
+    const hugeGroups = window === undefined ? [] : groupResults.filter(result => this.#fillsWholeRound(result))
+    const fetchedEnds = await this.#readEnds(planEndsRequest(batch, groupResults, hugeGroups, window), options)
+    const usableResults = groupResults.filter(it => hugeGroups.includes(it) || !consumesLateTopic(it, fetchedEnds))
 
     const atMs = isBackground ? committedAtMs : fetchedEnds.atMs
     const logs = this.#createLogsView(atMs, fetchedEnds.ends)
-    const partitionsNeedingStart = await this.#findDueStarts(usableResults.map(listCommitted), logs, atMs)
+    const partitionsNeedingStart = await this.#findOutdatedStarts(usableResults.map(listCommitted), logs, atMs)
     await this.readStarts(partitionsNeedingStart, options)
 
+    // This yields to the event loop now and then, so that a long loop does not block the process.
     const pauseIfDue = createTimeSlicer(this.#targets)
     for (const { group, result } of usableResults) {
       // Another batch may have sampled the group in the meantime.
@@ -118,7 +129,8 @@ export class BatchReader {
 
   /** Records that the groups could not be read. */
   fail(groups: readonly TrackedGroup[], atMs: number): void {
-    const logs = this.#createLogsView(atMs, new Map())
+    const noEndOffsets: EndsByTopic = new Map()
+    const logs = this.#createLogsView(atMs, noEndOffsets)
     for (const group of groups) this.#addSample(group, { kind: 'unresponsive' }, atMs, logs)
   }
 
@@ -161,6 +173,7 @@ export class BatchReader {
     return partitions >= partitionsPerRound
   }
 
+  /** Reads and stores the end offsets, round by round. */
   async #readEnds({ topics: names, skippableTopics, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FetchedEnds> {
     const { clock, offsets, wasQueuedSince } = this.#targets
     const endsByTopic = new Map<string, readonly number[]>()
@@ -168,7 +181,7 @@ export class BatchReader {
     let atMs = clock.nowMs()
     for (const plannedTopics of this.#splitIntoRounds(names)) {
       const startsInTime = window === undefined || window.hasTimeForRound
-      // A round that is too late is still sent for the topics whose end offsets are needed regardless.
+      // A round that starts too late is still sent, but without the skippable topics.
       const topics = startsInTime ? plannedTopics : plannedTopics.filter(({ name }) => !skippableTopics.has(name))
       const requestNumber = offsets.nextRequestNumber()
       const endOffsets = await probe.ends(listPartitionsWithLeader(topics), signal)
@@ -201,46 +214,50 @@ export class BatchReader {
   }
 
   /** Returns the partitions in which a group has lag or no commit, and whose log start offset is outdated. */
-  async #findDueStarts(
+  async #findOutdatedStarts(
     committedByGroup: readonly (readonly Committed[])[],
     logs: PartitionLogs,
     atMs: number,
   ): Promise<TopicPartition[]> {
     const { offsets } = this.#targets
     // `topic.partition` always returns the same object for a partition, so this set has no duplicates.
-    const duePartitions = new Set<TopicPartition>()
-    const addIfDue = (at: TopicPartition) => {
+    const outdatedPartitions = new Set<TopicPartition>()
+    const addIfOutdated = (at: TopicPartition) => {
       const topic = offsets.topics.get(at.topic)
       const end = logs.end(at)
       if (topic === undefined || end === undefined) return
-      if (isStartOutdated(topic, at.partition, end, atMs)) duePartitions.add(topic.partition(at.partition))
+      if (isStartOutdated(topic, at.partition, end, atMs)) outdatedPartitions.add(topic.partition(at.partition))
     }
     const pauseIfDue = createTimeSlicer(this.#targets)
     for (const committed of committedByGroup) {
       for (const commit of committed) {
         const hasLag = commit.offset < (logs.end(commit) ?? 0)
-        if (hasLag) addIfDue(commit)
+        if (hasLag) addIfOutdated(commit)
       }
-      for (const partition of findUncommitted(committed, logs)) addIfDue(partition)
+      for (const partition of findUncommitted(committed, logs)) addIfOutdated(partition)
       await pauseIfDue()
     }
-    return [...duePartitions]
+    return [...outdatedPartitions]
   }
 
   /**
-   * Returns what the lag calculation needs to know about the logs. It uses the end offsets of this batch, because another batch
-   * may replace those in `offsets` before their start offsets are read.
+   * Returns what the lag calculation needs to know about the logs. The end offsets are this batch's own, and not the stored ones. While
+   * this batch waits for the start offsets, another batch may store newer end offsets, which would not match the committed offsets.
    */
   #createLogsView(atMs: number, ends: EndsByTopic): PartitionLogs {
     const { offsets, unread } = this.#targets
+    const startsValidSinceMs = atMs - startsValidMs
     return {
       end: at => toKnownOffset(ends.get(at.topic)?.[at.partition]),
+      // The earlier samples of the end offsets, which tell when a record was appended.
       history: at => offsets.topics.get(at.topic)?.history,
       partitionCount: topic => offsets.topics.get(topic)?.metadata.partitions.length ?? 0,
+      // All groups share one object per partition, which saves memory.
       intern: at => offsets.intern(at),
       unread: {
-        startOffset: at => offsets.topics.get(at.topic)?.start(at.partition, atMs - startsValidMs),
+        startOffset: at => offsets.topics.get(at.topic)?.start(at.partition, startsValidSinceMs),
         timestampMs: (at, offset) => unread.timestampMs(at, offset),
+        // Skips the transaction markers at this offset, if any are known.
         pastMarkers: (at, offset) => unread.pastMarkers(at, offset),
       },
     }
@@ -248,6 +265,7 @@ export class BatchReader {
 
   #addSample(group: TrackedGroup, result: CommittedResult, atMs: number, logs: PartitionLogs): void {
     const { clock, groups, offsets, resets, wasQueuedSince, keepsFewerSamples } = this.#targets
+    // `group.lag.now` is the group's latest sample: still the previous one here, and the new one after `groups.sample`.
     const { asOfMs: previousMs } = group.lag.now
     const options: LagSampleOptions = {
       wasQueued: previousMs !== null && wasQueuedSince(previousMs),
@@ -276,16 +294,16 @@ function listTopics(results: readonly GroupResult[]): Set<string> {
   return topics
 }
 
-/** The groups in `exemptResults` get their end offsets even after the window has closed. */
+/** The topics of `hugeGroups` are read even after the pairing window has closed. */
 function planEndsRequest(
   batch: Batch,
   groupResults: readonly GroupResult[],
-  exemptResults: readonly GroupResult[],
+  hugeGroups: readonly GroupResult[],
   window: PairingWindow | undefined,
 ): EndsRequest {
   const consumedTopics = listTopics(groupResults)
   const skippableTopics = new Set(consumedTopics)
-  for (const topic of listTopics(exemptResults)) skippableTopics.delete(topic)
+  for (const topic of listTopics(hugeGroups)) skippableTopics.delete(topic)
   // The topics are in the order of their groups, so that the first round completes the first groups.
   return { topics: new Set([...consumedTopics, ...batch.topics]), skippableTopics, window }
 }
@@ -307,11 +325,12 @@ function groupEndsByTopic(topics: readonly TopicMetadata[], endOffsets: readonly
   return new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
 }
 
-const hasLateEnds = (result: GroupResult, { lateTopics }: FetchedEnds): boolean =>
+const consumesLateTopic = (result: GroupResult, { lateTopics }: FetchedEnds): boolean =>
   listCommitted(result).some(({ topic }) => lateTopics.has(topic))
 
 function isStartOutdated(topic: TopicOffsets, partition: number, endOffset: number, nowMs: number): boolean {
   const readAtMs = topic.startAsOfMs(partition)
+  // The difference can be negative, for example if the clock was set back.
   if (readAtMs === undefined || Math.abs(nowMs - readAtMs) >= startsRenewalMs) return true
   // A start offset beyond the end belongs to a log that has since been replaced.
   return (topic.start(partition) ?? 0) > endOffset
@@ -320,13 +339,15 @@ function isStartOutdated(topic: TopicOffsets, partition: number, endOffset: numb
 const listUnresponsiveCoordinators = (results: readonly GroupResult[]): number[] =>
   results.filter(it => it.result.kind === 'unresponsive').flatMap(it => it.group.coordinatorId ?? [])
 
-/** Decides from a group's new sample what has to be read next for it. */
+/** Tells the scheduler what to read next for a group that has just been sampled. */
 function updateSchedulingFlags(group: TrackedGroup): void {
-  const { lag, lagMs, stepMs } = group.lag.now
+  // The age of the lag is the age of the oldest unconsumed record.
+  const { lag, lagMs: lagAgeMs, stepMs: sincePreviousSampleMs } = group.lag.now
   const hasLag = (knownRecords(lag) ?? 0) > 0
+  // If the diagnosis was waiting for a new sample of this group, it has one now.
   group.isAwaitedByDiagnosis = false
   group.needsTimestamps = hasLag
-  // If the age of the lag is unknown because the last two samples are far apart, another sample soon can tell it.
-  const areSamplesDistant = stepMs > closeSamplesMs
-  group.needsSampleForLagAge = hasLag && lagMs === null && areSamplesDistant && group.state !== 'Empty'
+  // If the age is unknown because the last two samples are far apart, another sample soon can tell it.
+  const areSamplesDistant = sincePreviousSampleMs > closeSamplesMs
+  group.needsSampleForLagAge = hasLag && lagAgeMs === null && areSamplesDistant && group.state !== 'Empty'
 }

@@ -1,5 +1,6 @@
 // The dialog that adds a fault, such as a slow network or a broker crash. Each kind of fault has a form, which lists its fields.
-// What the user has entered is completed with the form's defaults, and that draft is converted to the fault that is sent.
+// What the user has entered is completed with the form's defaults. That draft has a string for each of the form's fields and no others,
+// so `'error' in draft` means that the form injects an error. The draft is converted to the fault that is sent.
 import { Copy } from 'lucide-react'
 import { useState } from 'react'
 import type { FaultFields, ApiErrorsView } from '../../../src-main/contract/views/faults.ts'
@@ -37,7 +38,7 @@ import { SuggestField } from '../../widgets/controls/suggest-field.tsx'
 
 const dialogTexts = texts.add
 
-/** The target and the duration, which are kept when the kind of fault changes. Other fields may be invalid for the new kind. */
+/** The target and the duration (`for`), which are kept when the kind of fault changes. Other fields may be invalid for the new kind. */
 const sharedFields = ['client', 'group', 'topic', 'broker', 'user', 'for']
 
 /** The form and the values with which the dialog opens. */
@@ -97,6 +98,7 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...initialS
   )
 }
 
+/** Says in a sentence what the fault will do, and shows it as test code and as a CLI command. */
 function Preview({
   connection,
   fault,
@@ -107,14 +109,17 @@ function Preview({
   readonly isLocal: boolean
 }) {
   const { data, failure } = useCall('faults.describe', { connection, fault })
+  // The previous description stays visible while the next one is loading.
   const description = useLast(data)
+  const endsAfterRequestCount = 'count' in fault
   return (
     <div className={styles.preview}>
       <p role="status">
         {failure !== undefined && <span className="bad">{failure.message}</span>}
         {failure === undefined && description !== undefined && (
           <>
-            <b>{description.sentence}</b> {dialogTexts.lasts(description.lastsMs, 'count' in fault)} {description.restriction}
+            <b>{description.sentence}</b> {dialogTexts.lasts(description.lastsMs, endsAfterRequestCount)}{' '}
+            {description.restriction}
             {description.warning !== undefined && <span className={classes('warn', styles.warning)}> {description.warning}</span>}
           </>
         )}
@@ -137,21 +142,25 @@ const CopyableSnippet = ({ label, text }: { readonly label: string; readonly tex
 
 /** The names that exist in the cluster, keyed by the form field that suggests them. */
 interface Suggestions extends Partial<Record<FieldName, readonly string[]>> {
+  /** Kafka's APIs, each with the errors that it can return. */
   readonly apis: readonly ApiErrorsView[]
 }
 
 function useSuggestions(connection: string): Suggestions {
-  const local = useLocalOf(connection)
-  const overview = useCall('cluster.overview', local === undefined ? { connection } : null).data
+  // Undefined unless this is the connection to the local cluster. A call whose input is null is skipped.
+  const localCluster = useLocalOf(connection)
+  const overview = useCall('cluster.overview', localCluster === undefined ? { connection } : null).data
   const clients = useLatest('wire.clients', { connection }).data ?? []
-  const access = useCall('access.read', local?.secured === undefined ? null : { connection }).data
+  const access = useCall('access.read', localCluster?.secured === undefined ? null : { connection }).data
   const topics = useTopicNames(connection)
   const groups = useGroupNames(connection)
   return {
-    broker: (local?.brokers ?? overview?.brokers ?? []).map(({ brokerId }) => String(brokerId)),
+    broker: (localCluster?.brokers ?? overview?.brokers ?? []).map(({ brokerId }) => String(brokerId)),
+    // The app's own clients are left out.
     client: [...new Set(clients.filter(({ isOwn }) => !isOwn).map(({ clientId }) => clientId))],
     topic: topics,
     group: groups,
+    // This field names the group whose coordinator changes.
     coordinator: groups,
     user: access?.users?.map(({ name }) => name) ?? [],
     deny: ['WRITE', 'READ', 'DESCRIBE', 'CREATE'],

@@ -64,7 +64,7 @@ interface LagCardProps {
   readonly topic: string | undefined
 }
 
-/** A group's lag chart, combining live samples with the stored history. */
+/** While the chart is zoomed, two panels appear below it: a small overview of the whole period, and an explanation of the zoomed range. */
 export function LagCard({ connection, group, feed, figures, topic }: LagCardProps) {
   const [unit, setUnit] = useRemembered<Unit>('lag.unit', 'count', isUnit)
   const shownRange = useShownRange()
@@ -72,7 +72,7 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
   const { spanMs, zoom, setZoom } = shownRange
   const storedHistory = useStoredLag(connection, group, spanMs, zoom)
   const history = useMemo(() => mergeLagHistory(storedHistory.data ?? null, feed.history), [storedHistory.data, feed.history])
-  // A moment is either a sample or the start of a gap.
+  // A moment is either a sample or the start of a gap. Both times are 0 while the history is empty.
   const lastMs = history.moments.at(-1)?.atMs ?? 0
   const firstMs = history.moments[0]?.atMs ?? 0
   const range = useMemo(() => zoom ?? newestRange(lastMs, spanMs, firstMs), [zoom, lastMs, spanMs, firstMs])
@@ -111,7 +111,7 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
         {feed.problem !== null && <Banner tone="warn">{lagTexts.noSample(feed.problem.message)}</Banner>}
         {storedHistory.failure !== undefined && <Banner tone="warn">{lagTexts.noHistory(storedHistory.failure.message)}</Banner>}
       </StableHeight>
-      {!hasLag(history) ? (
+      {!hasAnythingToDraw(history) ? (
         <NoLag isWaiting={feed.history === null} />
       ) : (
         <div ref={chart}>
@@ -145,7 +145,13 @@ interface SeriesOptions {
   readonly choice: SeriesChoice
 }
 
-/** Builds the series for the total lag, and for the selected partitions or else those with the highest lag. */
+/**
+ * Builds the lines of the chart:
+ * - `legendSeries`: the total lag, and the partitions that the user has picked, or else those with the highest lag. For the unit `time`,
+ *   it is a single line.
+ * - `drawnSeries`: the same, without the lines that the user has hidden.
+ * - `listByLag`: returns all partitions, highest lag first, for the user to pick from.
+ */
 function useSeries(history: MergedLag, { unit, range, choice }: SeriesOptions) {
   return useMemo(() => {
     const partitionSeries = unit === 'count' ? buildPartitionSeries(history) : []
@@ -190,19 +196,21 @@ function useStoredLag(connection: string, group: string, spanMs: number, zoom: T
   return useCall('groups.lagHistory', { connection, group, fromMs, toMs }, { refreshMs })
 }
 
-/** Whether there is anything to draw. A period may have total lags without any stored partitions. */
-function hasLag({ partitions, moments }: MergedLag): boolean {
+/** A history without partitions may still have samples of the total lag. */
+function hasAnythingToDraw({ partitions, moments }: MergedLag): boolean {
   if (partitions.length > 0) return moments.length > 0
   return moments.some(moment => !('isGap' in moment) && moment.lag.kind !== 'unknown')
 }
 
-/** Says what the chart leaves out. */
+/** Says what the chart leaves out: samples that were thinned out, samples that have only the total lag, and omitted partitions. */
 function OmissionsNote({ history, range }: { readonly history: MergedLag; readonly range: TimeRange }) {
   const { partitions, moments, omittedPartitions = 0, isDownsampled } = history
   const hasTotalOnlySamples = moments.some(it => isTotalOnly(it) && it.atMs >= range.fromMs && it.atMs <= range.toMs)
+  // A single partition is drawn from the total, so its line lacks nothing.
+  const hasIncompletePartitionLines = hasTotalOnlySamples && partitions.length !== 1
   const notes = [
     ...(isDownsampled === true ? [lagTexts.downsampled] : []),
-    ...(hasTotalOnlySamples && partitions.length !== 1 ? [lagTexts.sparsePartitions] : []),
+    ...(hasIncompletePartitionLines ? [lagTexts.sparsePartitions] : []),
     ...(omittedPartitions > 0 ? [lagTexts.omitted(partitions.length, partitions.length + omittedPartitions)] : []),
   ]
   return notes.length === 0 ? null : <p className="muted">{notes.join(' ')}</p>

@@ -47,11 +47,12 @@ export function mergeLagHistory(stored: LagHistory | null, live: LagHistory | nu
   const firstLiveSample = liveSamples[0]
   const liveFromMs = firstLiveSample?.atMs ?? Number.POSITIVE_INFINITY
   const olderStoredSamples = alignSamples(stored, partitions).filter(sample => sample.atMs < liveFromMs)
-  const firstReplacedSample = stored?.samples[olderStoredSamples.length]
+  const firstUnusedStoredSample = stored?.samples[olderStoredSamples.length]
+  // There are three kinds of gap: the app was restarted, the sampler has reported a gap, or the two histories do not meet.
   const findGapStart = (previous: LagSample, next: LagSample): number | undefined => {
     if (hasRestartBetween(previous, next, restartsAtMs)) return previous.atMs
     if (next.gapSinceMs !== undefined) return next.gapSinceMs
-    if (next === firstLiveSample && hasGapBeforeLive(previous, firstReplacedSample, liveFromMs)) return previous.atMs
+    if (next === firstLiveSample && hasGapBeforeLive(previous, firstUnusedStoredSample, liveFromMs)) return previous.atMs
     return undefined
   }
   const samples = dropLeadingUnknown([...olderStoredSamples, ...liveSamples])
@@ -68,8 +69,9 @@ const hasRestartBetween = (previous: LagSample, next: LagSample, restartsAtMs: r
   restartsAtMs.some(atMs => atMs > previous.atMs && atMs <= next.atMs)
 
 /**
- * Whether sampling was interrupted between the last stored sample that is used and the first live one. If the stored history goes
- * on, its next sample says so. Otherwise the distance in time decides.
+ * Whether sampling was interrupted between `lastStored`, the last stored sample that is used, and the first live sample. If the stored
+ * history overlaps the live one, `nextStored` is its first unused sample, and says whether a gap preceded it. Otherwise, a long enough
+ * interval counts as a gap.
  */
 function hasGapBeforeLive(lastStored: LagSample, nextStored: LagSample | undefined, liveFromMs: number): boolean {
   if (nextStored === undefined) return liveFromMs - lastStored.atMs > storedGapMs
@@ -98,8 +100,9 @@ function insertGaps(
 }
 
 /**
- * Returns the group's current partitions. If they are too many to copy into every stored sample, it returns those with the
- * highest peak lag, and counts the others as omitted.
+ * Chooses the partitions of the merged history. These are the live history's, or the stored history's if the live one has none.
+ * Each stored sample gets a lag for each partition, so the more samples there are, the fewer partitions are allowed. Beyond that limit,
+ * the partitions with the highest peak lag are kept, and the others are counted as omitted.
  */
 function choosePartitions(stored: LagHistory | null, live: LagHistory | null) {
   if (live === null || live.partitions.length === 0)

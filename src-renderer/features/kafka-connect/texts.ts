@@ -51,6 +51,7 @@ export const texts = {
   noTasks: 'No tasks',
   taskState: (task: number, state: string) => `Task ${task}: ${state}`,
 
+  /** The headlines and explanations that summarize the state of one connector, or of all. */
   sentence: {
     unreadable: (name: string) => `${name} cannot read a record.`,
     failed: (name: string) => `${name} has failed.`,
@@ -111,6 +112,7 @@ export const texts = {
       'Its tasks are stopped, and its settings and secrets are deleted. Topics and offsets are kept, so a new connector with the same name resumes from the same position.',
   },
 
+  /** The panel that explains why a connector has failed, and what to do about it. */
   trouble: {
     label: 'Failure',
     said: 'Worker error',
@@ -118,11 +120,13 @@ export const texts = {
     allLines: (count: number) => `All ${formatCount(count)} lines`,
     causesOnly: 'Causes only',
     copy: 'Copy the stack trace',
+    /** Follows the position of the record that a sink is stuck at. `part` is `key` or `value`. */
     stuckAt: (part: string) => `the first record after its offset whose ${part} matches this error`,
     checkSettings: 'Check the settings…',
     plainJson: 'Read plain JSON…',
     plainJsonSettings: 'Settings for plain JSON',
     settingsTitle: 'Check the settings first',
+    /** Why skipping records may not help: every record fails, the settings are at fault, or the extent of the failure is unknown. */
     extents: {
       every: 'Every record checked after the failed one also fails, so skipping would drop them all.',
       settings:
@@ -204,6 +208,7 @@ export const texts = {
     ownGroup: 'Plugin settings',
     otherGroup: 'Other settings',
     required: 'required',
+    /** The placeholder in the field of a secret. */
     kept: 'saved; leave empty to keep it',
     severalLines: 'This value has multiple lines. Edit it under Text.',
     remove: (name: string) => `Remove ${name}`,

@@ -29,7 +29,10 @@ interface PlaceholderLineProps {
   readonly onChange: (form: ProduceForm) => void
 }
 
-/** Mentions placeholders below a single record. Once the record has some, the user can choose to send them as they are. */
+/**
+ * The line below the form for a single record. It shows a hint about placeholders, and a button that lists them. Once the record contains
+ * a placeholder, the hint gives way to a checkbox that decides whether placeholders are filled in or sent as they are.
+ */
 export const PlaceholderLine = ({ form, onChange }: PlaceholderLineProps) => (
   <div className={styles.placeholderLine}>
     {hasPlaceholders(form) ? (

@@ -116,6 +116,7 @@ function checkValues(
   const problem = configsProblem(resourceType, selectValuesToCheck(resource, oldValues, values), state.defaults.staticConfigs)
   if (problem !== undefined) return refusal(configProblemError(resourceType), problem)
   if (resourceType !== resourceTypes.clientMetrics) return undefined
+  // The config `match` of a client metrics subscription (KIP-714) has the patterns that select its clients.
   const illegalPattern = findIllegalClientMatch(values.get('match') ?? '')
   if (illegalPattern === undefined) return undefined
   return refusal('INVALID_CONFIG', `Illegal client matching pattern: ${illegalPattern}`)
@@ -131,10 +132,11 @@ function selectValuesToCheck(
   oldValues: ReadonlyMap<string, string>,
   values: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> {
-  const isUnknownName = (name: string) => configNameProblem(resourceType, name) !== undefined
+  const isKnownName = (name: string) => configNameProblem(resourceType, name) === undefined
   const needsCheck = (name: string, value: string): boolean => {
-    if (oldValues.get(name) !== value) return true
-    return resourceType !== resourceTypes.broker && !isUnknownName(name)
+    const hasChanged = oldValues.get(name) !== value
+    if (hasChanged) return true
+    return resourceType !== resourceTypes.broker && isKnownName(name)
   }
   return new Map([...values].filter(([name, value]) => needsCheck(name, value)))
 }
@@ -214,9 +216,11 @@ function nameListOperation(configOperation: number): 'APPEND' | 'SUBTRACT' | und
   return configOperation === operations.subtract ? 'SUBTRACT' : undefined
 }
 
+/** Returns the list that APPEND and SUBTRACT start from if the config is not set. Only a topic inherits one; other lists start empty. */
 function findDefaultValue(state: ControllerState, resource: Resource, name: string): string {
   const definition = resource.resourceType === resourceTypes.topic ? topicConfig(name) : undefined
-  return definition === undefined ? '' : clusterWideConfig(state.image, state.defaults, undefined, definition).value
+  const noTopicOverrides = undefined
+  return definition === undefined ? '' : clusterWideConfig(state.image, state.defaults, noTopicOverrides, definition).value
 }
 
 function createConfigRecords(
@@ -271,8 +275,10 @@ function electAfterUncleanElectionChange(state: ControllerState, records: readon
     record => record.type === 'ConfigRecord' && record.name === 'unclean.leader.election.enable',
   )
   if (!isConfigChanged) return []
-  // Elect against the metadata as it will be after the records. The last argument keeps its position in the metadata log unchanged.
-  const image = evolveImage(state.image, records, state.image)
+  // The elections must see the new configs, so they use a preview of the metadata. The records have no offsets in the metadata log yet,
+  // so the preview keeps the current position.
+  const logPosition = { offset: state.image.offset, epoch: state.image.epoch }
+  const image = evolveImage(state.image, records, logPosition)
   const elections: MetadataRecord[] = []
   for (const { topic, partition } of partitionsWhere(image, each => each.leader === noLeader)) {
     // Undefined if the partition still has no electable replica.

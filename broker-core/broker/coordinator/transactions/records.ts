@@ -31,6 +31,7 @@ function toRecordValue(transaction: Transaction): RecordValueOf<typeof transacti
     previousProducerId: transaction.previousProducerId,
     nextProducerId: transaction.nextProducerId,
     producerEpoch: transaction.producerEpoch,
+    // This coordinator does not track the next epoch, so it writes the field's default.
     nextProducerEpoch: -1,
     transactionTimeoutMs: transaction.timeoutMs,
     transactionStatus: transactionStatuses.indexOf(status),
@@ -42,7 +43,7 @@ function toRecordValue(transaction: Transaction): RecordValueOf<typeof transacti
   }
 }
 
-/** Undefined for a record that is unknown or unreadable; loading skips it. */
+/** Returns undefined for a record that is unknown or unreadable, and for a transaction marker. Loading the partition skips those. */
 export function decodeTransactionFact(persisted: PersistedFact): TransactionFact | undefined {
   const decoded = persisted.kind === 'record' ? readRecord(persisted) : undefined
   if (decoded === undefined) return undefined

@@ -1,9 +1,17 @@
 // Infers which subtopology of a Kafka Streams application produces to each topic, which the classic protocol does not report.
 // It works by elimination. First, only the subtopologies with a task on the producing threads are kept. Heuristics then narrow them
-// down by topic names, timing and keys. Changelogs are attributed first, because their flushes help to attribute the other topics.
+// down by topic names, timing and keys. Changelogs come first, because `matchFlushes` needs their owners for the other topics.
 //
 // Example: a thread with tasks of subtopologies 0 and 1 writes to `shop-totals-changelog`, so both are candidates. Subtopology 1 consumes
 // `shop-totals-repartition`, which is named after the same store. That leaves ['1'], and the result is marked as a guess.
+//
+// Each imported `match…` function is one heuristic. It returns a filter that accepts the subtopologies that may be the producer:
+// - matchTasks: it has an active task on the producing thread. matchChangelogTasks also requires a task for each written partition.
+// - matchJoinName, matchStoreName: it consumes a topic that is named after the same foreign-key join, or the same store.
+// - matchTaskCount: it has as many tasks as the changelog has partitions.
+// - matchOrder: it has a lower id than the subtopology that consumes the topic.
+// - matchFirstInput: it received its first input before the thread first produced to the topic.
+// - matchFlushes: it owns a store whose changelog is written at the same times as the topic, which happens when a store flushes its cache.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ProducerFilter, TopologyEvidence } from './evidence.ts'
 import { matchJoinName, matchOrder, matchStoreName, matchTaskCount } from './name-clues.ts'
@@ -60,7 +68,6 @@ export function attributeTopics(
   }
 }
 
-/** Each `match…` function applies one heuristic, and returns a filter that accepts the subtopologies that fit it. */
 function attributeChangelog(topic: string, threadOutputs: readonly ThreadOutput[], evidence: TopologyEvidence): TopicAttribution {
   const attributionByTasks = attributeByTasks(topic, threadOutputs, evidence, matchChangelogTasks)
   const candidates = narrow(attributionByTasks.candidates, [
@@ -112,8 +119,9 @@ function attributeRepartitionTopic(
 }
 
 /**
- * Rules out the subtopology that consumes the repartition topic, in the typical case of a stream that is rekeyed for a join: the consumer
- * has no other repartition topic, and may own all stores. In more complex topologies, a subtopology can produce to its own input.
+ * Rules out that the subtopology that consumes a repartition topic also produces to it. That can happen in a complex topology, so this only
+ * applies to a simple one, in which a stream is rekeyed for a join. It is recognized by two signs: the consumer has no other repartition
+ * topic, and is a candidate for every changelog.
  */
 function excludeSelfLoop(
   topic: string,
@@ -124,7 +132,8 @@ function excludeSelfLoop(
   const isOnlyRepartitionTopic =
     inputsBySubtopology.get(consumer)?.every(it => it === topic || !it.endsWith('-repartition')) === true
   const mayOwnAllStores = [...changelogOwners.values()].every(owners => owners.includes(consumer))
-  return isOnlyRepartitionTopic && mayOwnAllStores ? id => id !== consumer : () => true
+  const isSimpleJoin = isOnlyRepartitionTopic && mayOwnAllStores
+  return isSimpleJoin ? id => id !== consumer : () => true
 }
 
 /**
@@ -136,6 +145,7 @@ function attributeOutput(output: ThreadOutput, evidence: TopologyEvidence, chang
   const possibleProducers = narrow(attributionByTasks.candidates, [matchFirstInput(output, evidence)])
   const flushingProducers = possibleProducers.filter(matchFlushes(output, evidence, changelogOwners))
   if (flushingProducers.length === 0) return { ...attributionByTasks, candidates: possibleProducers }
+  // These are the candidates whose input has the same keys as the topic. If the keys are inconclusive, the flushes decide alone.
   const candidatesByKeys = findCandidatesByKeys(output.topic, possibleProducers, evidence) ?? flushingProducers
   const doKeysConfirmFlush = candidatesByKeys.every(id => flushingProducers.includes(id))
   return { ...attributionByTasks, candidates: doKeysConfirmFlush ? candidatesByKeys : possibleProducers }

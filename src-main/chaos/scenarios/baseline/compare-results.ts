@@ -30,7 +30,8 @@ export function comparePart(expected: ExpectedPart, actualEntries: Entries): Dif
     unmatched: unmatchedEntries,
   } = matchByContent(entries, isAggregate ? keepLastPerKey(actualEntries) : actualEntries, fields)
 
-  // An absent entry may be in the result with other values. It can be recognized by its key, but only if the expected keys are unique.
+  // An expected entry that is absent may be in the result with other values, such as `a: 6` for `a: 5`. Such a pair counts as one
+  // changed entry. It is recognized by its key, which only works if the expected keys are unique.
   const unmatchedByKey = new Map(hasUniqueKeys(entries) ? unmatchedEntries.map(it => [it.key, it]) : [])
   const unexpected = new Set(unmatchedEntries)
   const difference = { missing: [] as ResultEntry[], duplicated, unclear }
@@ -47,8 +48,9 @@ export function comparePart(expected: ExpectedPart, actualEntries: Entries): Dif
 }
 
 /**
- * Whether the run shows that a part is an aggregate after all, because a key has several different values. The expected result comes from
- * runs without faults, in which an application that caches its updates may have emitted only the final ones.
+ * Whether the run shows that a part is an aggregate after all. The expected result comes from runs without faults. In those, an application
+ * that caches its updates may have emitted only one entry per key, so the part did not look like an aggregate. If the run with faults has
+ * several different entries for one key, it is one.
  */
 function revealsAggregate({ name, entries, fields, link }: ExpectedPart, actualEntries: Entries): boolean {
   // `link` is set if each entry repeats the id of one input record. Such a part is not an aggregate, nor is the command's output.
@@ -87,8 +89,8 @@ function matchByContent(expected: Entries, actual: Entries, fields: readonly str
 }
 
 /**
- * Counting a record twice raises a count or a sum, and losing one lowers it. `canDecrease` means that the numbers also fall without a
- * fault, so the direction proves nothing.
+ * Classifies an entry by how its fields differ from the expected ones. Counting a record twice raises a count or a sum, and losing one
+ * lowers it. `canDecrease` means that the numbers also fall without a fault, so the direction proves nothing.
  */
 function classifyChanges(
   changes: readonly ChangeDirection[],
@@ -97,14 +99,15 @@ function classifyChanges(
 ): 'missing' | 'duplicated' | 'unclear' {
   if (canDecrease) return 'unclear'
   if (changes.every(it => it === 'higher')) return 'duplicated'
-  const areAllLower = changes.every(it => it === 'lower')
-  return isAggregate && !areAllLower ? 'unclear' : 'missing'
+  if (changes.every(it => it === 'lower')) return 'missing'
+  // The directions are mixed, or a field is not a number. In an aggregate, duplicates could cause that, for example in an average.
+  return isAggregate ? 'unclear' : 'missing'
 }
 
-/** Returns the fields in which the result has other values for these entries. */
-export function findChangedFields(part: ExpectedPart, entries: Entries, actualEntries: Entries): string[] {
+/** Takes some of the part's expected entries, and returns the fields in which their actual counterparts have other values. */
+export function findChangedFields(part: ExpectedPart, expectedEntries: Entries, actualEntries: Entries): string[] {
   const { link, fields } = part
-  // An entry is identified by the field that repeats its input's id (`link`), or else by its key.
+  // An entry is identified by the field that repeats its input's id (`link.output`), or else by its key, if the keys are unique.
   if (link === undefined && !hasUniqueKeys(part.entries)) return []
   const identify = (entry: ResultEntry) => (link === undefined ? entry.key : entry.fields.get(link.output))
   const actualById = new Map(actualEntries.map(it => [identify(it), it]))
@@ -112,5 +115,5 @@ export function findChangedFields(part: ExpectedPart, entries: Entries, actualEn
     const actual = actualById.get(identify(entry))
     return actual !== undefined && findChanges(entry, actual, [field]).length > 0
   }
-  return fields.filter(field => entries.some(entry => hasChanged(entry, field)))
+  return fields.filter(field => expectedEntries.some(entry => hasChanged(entry, field)))
 }

@@ -88,7 +88,7 @@ async function keepOpenLongerThan(
   durationMs: number,
 ): Promise<ListedTransactions> {
   const descriptionsById = await describeListedTransactions(client, listed)
-  const described = await Promise.all(
+  const startTimes = await Promise.all(
     listed.map(async transaction => {
       const id = transaction.transactionalId
       // A transaction that the batched request has not described is requested on its own.
@@ -97,7 +97,7 @@ async function keepOpenLongerThan(
     }),
   )
   const startedBeforeMs = client.env.clock.nowMs() - durationMs
-  return described.filter(it => isOpen(it) && it.startTimestampMs < startedBeforeMs).map(it => it.transaction)
+  return startTimes.filter(it => isOpen(it) && it.startTimestampMs < startedBeforeMs).map(it => it.transaction)
 }
 
 /** The coordinator reports a start time of -1 if no transaction is open. */
@@ -212,7 +212,8 @@ async function abort(context: Context): Promise<void> {
     )
   const client = await context.connect({ topics: [partition.topic] })
   if (startOffset === undefined) {
-    // Brokers before Kafka 3.0 cannot describe producers, so the user names the producer. Its id was checked above.
+    // Brokers before Kafka 3.0 cannot describe producers, so the user names the producer. The check above ensures that the id is set,
+    // and its fallback only satisfies the compiler. The two epochs are optional.
     const producer = { producerId: producerId ?? -1, producerEpoch: producerEpoch ?? -1, coordinatorEpoch: coordinatorEpoch ?? 0 }
     return abortHangingTransaction(client, partition, producer)
   }
@@ -224,7 +225,7 @@ async function abort(context: Context): Promise<void> {
   await abortHangingTransaction(client, partition, producer)
 }
 
-/** Creates a new producer with the same id, which fences the old one. The coordinator then aborts the open transaction. */
+/** `abortTransaction` starts a producer with the same id, which fences the old one. The coordinator then aborts the open transaction. */
 async function terminate(context: Context): Promise<void> {
   const transactionalId = context.given.transactionalId ?? context.given['transactional-id']
   if (transactionalId === undefined) throw new UsageFailure('argument --transactionalId is required')

@@ -77,7 +77,7 @@ class YamlFlattener {
   #flattenMapping({ items }: Yaml.YAMLMap, position: NodePosition): Setting[] {
     const { isScalar, isSeq } = this.#yaml
     const { name, line } = position
-    // `tls: {}` enables TLS.
+    // An empty mapping has no settings, except that `tls: {}` or `ssl: {}` enables TLS.
     if (items.length === 0) return /(?:tls|ssl)$/i.test(name) ? [{ name, value: 'true', line }] : []
     const readKey = ({ key }: Yaml.Pair): string => (isScalar(key) ? (key.source ?? '') : '')
     const ownSettings = items
@@ -113,6 +113,7 @@ function joinList(items: readonly Setting[], { name, line }: NodePosition): Sett
   const values = items.map(it => it.value)
   const isVariableList = values.every(value => listedVariable.test(value)) && values.some(value => value.includes('='))
   if (!isVariableList) return [{ name, value: values.join(','), line }]
+  // A list that was pasted on its own has no name.
   const prefix = name === '' ? 'env' : name
   return items.map(item => {
     const { variable, value = unresolvedValue } = listedVariable.exec(item.value)?.groups ?? {}

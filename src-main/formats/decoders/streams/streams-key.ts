@@ -74,7 +74,7 @@ function splitStoreKey(key: Uint8Array, innerLength: number, layout: 'window-sto
   if (startMs === undefined) return undefined
   const inner = key.subarray(0, innerLength)
   const sequence = new ByteReader(key, innerLength + timeBytes).uint(sequenceBytes)
-  // A window store writes the sequence number 0 unless it retains duplicates, so that number is not worth showing.
+  // A window store always writes the sequence number 0 unless it retains duplicates. That 0 says nothing, so it is left out.
   return layout === 'window-store' && sequence === 0 ? { layout, inner, startMs } : { layout, inner, startMs, sequence }
 }
 
@@ -93,7 +93,9 @@ const isRecent = (timeMs: number): boolean => timeMs > 1e12 && timeMs < 4.1e12
 export function splitRecentKey(key: Uint8Array, layout: StreamsLayout): StreamsKey | undefined {
   const split = splitKey(key, layout)
   if (split === undefined || !isRecent(split.startMs) || !isRecent(split.endMs ?? split.startMs)) return undefined
-  // The zeros in Confluent's prefix (00 00 00 …) could be mistaken for the start of a time that follows a very short inner key.
+  // A key with a schema id starts with a zero byte and the 4-byte id, as in 00 00 00 01 8c. That could be misread as the 1-byte inner key
+  // 00, followed by a recent time (00 00 01 8c …). So if the inner key starts with a zero, it must have at least 4 bytes.
+  // The outer join is an exception: its time comes first, so the first byte does not belong to the inner key.
   const mayStartWithSchemaId = key[0] === 0 && layout !== 'outer-join'
   const innerBytesMin = mayStartWithSchemaId ? 4 : 1
   return split.inner.length >= innerBytesMin ? split : undefined
@@ -101,7 +103,10 @@ export function splitRecentKey(key: Uint8Array, layout: StreamsLayout): StreamsK
 
 const layouts = Object.keys(addedBytes) as StreamsLayout[]
 
-/** Whether the key wraps a wanted inner key in any layout. `matchesAt` compares the wanted key with the bytes at a position. */
+/**
+ * For a search by key: whether `key`, in any layout, contains the searched key as its inner key. The searched key has `innerLength` bytes,
+ * and `matchesAt` says whether they occur in `key` at the index `from`.
+ */
 export function hasInnerKey(
   key: Uint8Array,
   innerLength: number,
@@ -117,6 +122,7 @@ export function hasInnerKey(
 
 /** Strips what looks like a window from a single key, without knowing the topic. Returns the key itself if no layout fits. */
 export function withoutWindow(key: Uint8Array): Uint8Array {
+  // Sequence numbers are small, so their first byte is zero. Both kinds of store have the same layout, so one attempt covers them.
   const endsWithSmallSequence = key[key.length - sequenceBytes] === 0
   const storeKey = endsWithSmallSequence ? splitRecentKey(key, 'join-store') : undefined
   // A session key also ends like a windowed key, so it is tried first.

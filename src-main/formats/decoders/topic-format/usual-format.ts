@@ -1,5 +1,6 @@
 // Decides which format a topic's consumers expect. The sample consists of runs of consecutive records from several positions in the topic,
 // so that a burst from one faulty producer cannot dominate it. A key or value is "framed" if it has a schema id.
+// A run is "uniform" in a format if nearly all of its records have it, and a format is "dominant" if most runs are uniform in it.
 // Example: three runs of JSON and one run of plain text give the usual format `json`.
 
 export type UsualFormat =
@@ -14,7 +15,10 @@ export type UsualFormat =
 
 type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON'
 
-/** What one *part*, a key or a value, is on its own. A `broken` part looks like JSON or has a schema id, but cannot be decoded. */
+/**
+ * The format of one *part*, which is a key or a value. A `json` or `framed` part is valid. A `broken-…` part looks like JSON or has a
+ * schema id, but cannot be decoded. `subject` is set if the schema belongs to the topic's own subject, such as `orders-value`.
+ */
 export type PartClass =
   | { readonly kind: 'json' | 'broken-json' | 'broken-framed' | 'other' }
   | { readonly kind: 'framed'; readonly type: SchemaType; readonly subject: string | undefined }
@@ -24,6 +28,9 @@ export type PartClass =
 /** The classes of consecutive keys or values, without null and empty ones. */
 type Run = readonly PartClass[]
 type ValidFramed = Extract<PartClass, { kind: 'framed' }>
+
+/** The share of the runs, or of the parts, that counts as a clear majority. */
+const majorityShare = 0.75
 
 const hasSchemaId = ({ kind }: PartClass): boolean => kind === 'framed' || kind === 'broken-framed' || kind === 'unknown'
 const looksLikeJson = ({ kind }: PartClass): boolean => kind === 'json' || kind === 'broken-json'
@@ -35,7 +42,7 @@ export function findUsualFormat(part: 'key' | 'value', sample: readonly Run[]): 
   if (validExample !== undefined) return decideWithSchema(runs, validExample)
   if (isMostlyJson(runs)) return { kind: 'json' }
   const seemsToUseSchemas = isDominant(runs, hasSchemaId) || startsWithSchemaIds(runs)
-  // No record could be validated. If that is because the registry is down, the format is unknown.
+  // No part is known to match its schema. If that is because the registry is down, the format is unknown, for the reason that a part gives.
   const registryFailure = seemsToUseSchemas ? runs.flat().find(it => it.kind === 'unknown') : undefined
   return registryFailure ?? { kind: 'any' }
 }
@@ -43,20 +50,21 @@ export function findUsualFormat(part: 'key' | 'value', sample: readonly Run[]): 
 /** Returns the newest key or value that matches its schema, preferably one of the topic's own subject. */
 function findValidExample(part: 'key' | 'value', allParts: Run): ValidFramed | undefined {
   const validParts = allParts.filter(it => it.kind === 'framed')
-  // Binary keys often start like a schema id, and some of them then decode by chance.
+  // Binary keys often start like a schema id, and some of them then decode by chance. So valid keys must outnumber broken ones.
   const mayBeChance = part === 'key' && validParts.length <= count(allParts, it => it.kind === 'broken-framed')
   if (mayBeChance) return undefined
   return validParts.findLast(it => it.subject !== undefined) ?? validParts.at(-1)
 }
 
-/** Decides for a topic in which at least one record matches its schema. If schemas are usual, the example serves as the format. */
+/** Decides for a topic in which at least one part matches its schema. Returning `validExample` makes its schema type the usual format. */
 function decideWithSchema(runs: readonly Run[], validExample: ValidFramed): UsualFormat {
   if (isDominant(runs, hasSchemaId)) return validExample
   const usesTopicSubject = validExample.subject !== undefined
   if (usesTopicSubject) {
     // If the oldest records have a schema id, consumers expect one, however many records without it have followed.
-    if (startsWithSchemaIds(runs) || isMostlyValid(runs.flat())) return validExample
-    // The topic may be moving to a schema, so neither its old nor its new records are wrong.
+    if (startsWithSchemaIds(runs)) return validExample
+    if (isMostlyValid(runs.flat())) return validExample
+    // If only the newest records have one, the topic may be moving to a schema. Neither its old nor its new records are wrong then.
     if (endsWithSchemaIds(runs)) return { kind: 'partly-framed' }
   }
   return isMostlyJson(runs) ? { kind: 'json' } : { kind: 'partly-framed' }
@@ -64,7 +72,7 @@ function decideWithSchema(runs: readonly Run[], validExample: ValidFramed): Usua
 
 const startsWithSchemaIds = (runs: readonly Run[]): boolean => isUniform(runs[0] ?? [], hasSchemaId)
 const endsWithSchemaIds = (runs: readonly Run[]): boolean => isUniform(runs.at(-1) ?? [], hasSchemaId)
-const isMostlyValid = (allParts: Run): boolean => count(allParts, it => it.kind === 'framed') > allParts.length * 0.75
+const isMostlyValid = (allParts: Run): boolean => count(allParts, it => it.kind === 'framed') > allParts.length * majorityShare
 
 /** Broken JSON counts too, as long as some of it is valid. */
 const isMostlyJson = (runs: readonly Run[]): boolean =>
@@ -77,10 +85,10 @@ const isMostlyJson = (runs: readonly Run[]): boolean =>
 export function isDominant<Part>(runs: readonly (readonly Part[])[], test: (it: Part) => boolean): boolean {
   if (isUniform(runs.flat(), test)) return true
   const uniformRuns = runs.filter(run => isUniform(run, test))
-  return uniformRuns.length >= runs.length * 0.75
+  return uniformRuns.length >= runs.length * majorityShare
 }
 
-/** Whether nearly all parts pass the test. A tenth may fail; in a short run, up to three may, but no more than a fifth. */
+/** Whether nearly all parts pass the test. A fifth may fail in a run of up to 15, three in one of up to 30, and a tenth beyond that. */
 function isUniform<Part>(run: readonly Part[], test: (it: Part) => boolean): boolean {
   const exceptionsMax = Math.max(run.length / 10, Math.min(3, run.length / 5))
   return run.length - count(run, test) <= exceptionsMax

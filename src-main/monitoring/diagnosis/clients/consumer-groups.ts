@@ -1,8 +1,9 @@
-// Checks the members of consumer groups: differing subscriptions, late polls and missed heartbeats. Each check turns the activity
-// that the brokers have observed into drafts of findings. In a draft, `of` tells findings of one kind apart, `cure` is the suggested fix,
-// `harm` is the damage that was observed, and `harmless` tells the user when the finding can be ignored.
-// Example: two members of one group start together, one subscribed to orders and one to payments. That is reported after 3 s. If
-// the second starts later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2 minutes.
+// Checks the members of consumer groups for differing subscriptions, late polls and missed heartbeats. The input is the `activity` that the
+// brokers have observed. It consists of tables, such as `members`, and `rowsOfClient` selects one client's rows of a table.
+// Each check returns drafts of findings. In a draft:
+// - `of` tells findings of one kind apart, and `cure` is the suggested fix.
+// - `harm` is the damage that was observed, and `harmless` tells the user when the finding can be ignored.
+// - `role: 'cause'` hides the findings that are only its effects, such as a growing lag.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { Count } from '../../../../broker-core/traffic/tally.ts'
@@ -28,10 +29,14 @@ const mismatchMinMs = 3_000
 const deploymentMaxMs = 120_000
 /** Members that start or stop within this time of each other do so together. */
 const simultaneousMs = 1_000
-/** In larger groups, each subscription is represented by its most recently active members. */
+/** Members are compared in pairs, so only about this many of a group are compared. */
 const comparedMembersMax = 200
 
-/** Reports a group whose members subscribe to different topics. */
+/**
+ * Reports a group whose members subscribe to different topics.
+ * Example: two members start together, one subscribed to orders and one to payments. That is reported after 3 s. If the second starts
+ * later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2 minutes.
+ */
 export const mixedSubscriptions: Check = context => {
   const subscribers = context.activity.members.flatMap(({ topics, ...member }) => {
     const isActive = member.assigned !== null && member.counts.heartbeats.total > 0
@@ -69,12 +74,12 @@ function haveDifferedTooLong(older: Subscriber, newer: Subscriber, members: read
   return overlapMs >= deploymentMaxMs || !mayBeDeployment(older, newer, members)
 }
 
-/** Limits the members of a large group, because they are compared in pairs. */
+/** Returns the members to compare. In a large group, each subscription contributes equally many of its most recently active members. */
 function selectCompared(members: readonly Subscriber[]): Subscriber[] {
   const mostRecentFirst = (one: Subscriber, other: Subscriber) => other.lastMs - one.lastMs
   const bySubscription = groupedBy(members.toSorted(mostRecentFirst), it => it.subscription)
-  const perSubscription =
-    members.length <= comparedMembersMax ? comparedMembersMax : Math.ceil(comparedMembersMax / bySubscription.size)
+  const isSmallGroup = members.length <= comparedMembersMax
+  const perSubscription = isSmallGroup ? comparedMembersMax : Math.ceil(comparedMembersMax / bySubscription.size)
   return [...bySubscription.values()].flatMap(subscribers => subscribers.slice(0, perSubscription)).sort(mostRecentFirst)
 }
 
@@ -87,7 +92,10 @@ function mayBeDeployment(older: Subscriber, newer: Subscriber, members: readonly
   return oldVersionMembers.some(it => wasReplacedInRollingRestart(it, older, newer))
 }
 
-/** Whether `member` stopped while `older` kept running, and `newer` started soon enough to be its replacement. */
+/**
+ * In a rolling restart, the instances of the old version stop one by one. `member` and `older` are two of them. Returns whether `member`
+ * has stopped while `older` kept running, and `newer` started soon enough to be the replacement of `member`.
+ */
 function wasReplacedInRollingRestart(member: Subscriber, older: Subscriber, newer: Subscriber): boolean {
   const hasStopped = member.end !== null || member.disconnectedMs !== null
   const hasOlderKeptRunning = older.lastMs - member.lastMs > simultaneousMs
@@ -159,7 +167,9 @@ export const latePoll: Check = context =>
     // left after a whole poll interval without commits, and rejoined later.
     const { latePolls: statedLatePolls, absences: inferredLatePolls } = incidents.counts
     const hasStatedReason = statedLatePolls.total > 0
-    if (!hasStatedReason && !hasRefetchedSince(context, incidents, inferredLatePolls)) return []
+    // An inferred late poll is only reported if the member then fetched the same records again.
+    const isReported = hasStatedReason || hasRefetchedSince(context, incidents, inferredLatePolls)
+    if (!isReported) return []
     const client = context.clientOf(incidents)
     const count = hasStatedReason ? statedLatePolls : inferredLatePolls
     const pollIntervalMs = findMaxPollIntervalMs(context, incidents)
@@ -182,8 +192,8 @@ export const latePoll: Check = context =>
   })
 
 /**
- * Returns the limit that the member exceeded, or else its rebalance timeout, which clients set to `max.poll.interval.ms`.
- * Both are 0 if the brokers did not observe them, and the result is then undefined.
+ * Returns the member's `max.poll.interval.ms`, or undefined if it is unknown. It is the limit that the member exceeded (`limitMs`, which is
+ * 0 if unknown), or else the member's rebalance timeout, which clients set to the same value.
  */
 function findMaxPollIntervalMs({ activity }: ClientContext, { client, groupId, limitMs }: GroupIncidents): number | undefined {
   if (limitMs !== 0) return limitMs

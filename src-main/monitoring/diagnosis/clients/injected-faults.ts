@@ -9,7 +9,8 @@ import { formatList } from '../../../shared/text/lists.ts'
 
 /** Reports one finding per fault. Its level is `risk` rather than `problem`, because the user injected it and the application may cope. */
 export const injectedFaults: Check = ({ activity, clientOf }) => {
-  // A hit counts one client's requests that a fault has matched. Skip faults that let the real response through, such as delays.
+  // Each entry of `faultHits` counts the requests of one client that one fault has matched. Faults that let the real response through,
+  // such as delays, are skipped. A fault is identified by its description, a sentence that says what it does.
   const failingHits = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
   return [...groupedBy(failingHits, it => it.description)].map(([description, hits]) => {
     const clients = [...new Set(hits.map(clientOf))]
@@ -17,19 +18,22 @@ export const injectedFaults: Check = ({ activity, clientOf }) => {
     const apis = distinct(hits.map(it => it.api))
     const error = hits[0]?.error ?? null
     const requests = apis.length === 1 ? `${apis[0]} requests` : 'requests'
+    const listGroups = (clientKey: string) => rowsOfClient(activity.members, clientKey).map(member => member.groupId)
     return clientDraft(clients, {
       id: 'injected-fault',
       // Findings with the same shared cause are merged, even across clients.
       sharedCause: description,
+      // This role hides the findings that are only effects of the fault, such as a growing lag.
       role: 'fault',
       level: 'risk',
       harmless: 'This is expected while you test with this fault.',
       sentence: `An injected fault is failing ${requests} of ${nameOrCount(distinct(clients.map(clientName)), 'client')}.`,
       evidence: `${description} It has hit ${plural(count.total, 'request')}.`,
       cure: 'End the fault, and check that the application recovers.',
-      groups: distinct(clients.flatMap(it => rowsOfClient(activity.members, it.key).map(member => member.groupId))),
+      groups: distinct(clients.flatMap(it => listGroups(it.key))),
       topics: distinct(hits.map(it => it.topic)),
       ...(error !== null && { error: { api: formatList(apis), name: error, count: count.total } }),
+      // Adds when and how often it happened.
       ...toOccurrences(count),
     })
   })

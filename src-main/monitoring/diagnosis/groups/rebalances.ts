@@ -1,4 +1,5 @@
 // Reports rebalances that keep interrupting a group, or that one member is delaying. Each check returns drafts of findings.
+// In a draft, `cure` is the suggested fix, and `harmless` says when to ignore it. A `symptom` is hidden if another finding gives its cause.
 // Example: an instance crashes and restarts every minute, while the others keep running. That gives "billing keeps rebalancing."
 import type { Rebalance } from './group-input.ts'
 import type { GroupContext, MemberContext } from './group-context.ts'
@@ -13,7 +14,7 @@ export const churnWindowMs = 300_000
 const shortStayMs = 120_000
 /** The number of consecutive short stays that count as churn. A deployment or a restart replaces each member only once. */
 const staysMin = 3
-/** Churn is over once no member has left for this long, and for twice the usual interval. */
+/** Churn is over once no member has left for this long, or for twice the average time between departures if that is longer. */
 const calmAfterMinMs = 30_000
 
 /** Detects members that keep joining and leaving, interrupting the others each time. */
@@ -24,8 +25,8 @@ export function checkChurn(context: GroupContext): Draft[] {
   const firstStay = stays[0]
   const lastStay = stays.at(-1)
   if (firstStay === undefined || lastStay === undefined || stays.length < staysMin || context.members.length === 0) return []
-  const everyMs = (lastStay.untilMs - firstStay.untilMs) / (stays.length - 1)
-  const hasCalmedDown = nowMs - lastStay.untilMs > Math.max(calmAfterMinMs, 2 * everyMs)
+  const departureIntervalMs = (lastStay.untilMs - firstStay.untilMs) / (stays.length - 1)
+  const hasCalmedDown = nowMs - lastStay.untilMs > Math.max(calmAfterMinMs, 2 * departureIntervalMs)
   if (hasCalmedDown) return []
   const sinceFirstStay = recentRebalances.filter(it => it.atMs >= firstStay.fromMs)
   const draft = groupDraft(context, {
@@ -66,7 +67,10 @@ function findShortStays(rebalances: readonly Rebalance[]): Stay[] {
   return stays
 }
 
-/** False if no earlier member remains in the group, as when each test of a suite starts its own consumer. */
+/**
+ * Whether an earlier member remains in the group. None does if each test of a suite starts its own consumer, for example. `membersAfter`
+ * is the size of the group after the rebalance, or null if that is unknown.
+ */
 const interruptsOtherMembers = ({ joined, membersAfter }: Rebalance): boolean =>
   membersAfter === null || membersAfter > joined.length
 
@@ -99,9 +103,11 @@ export function checkDelayedRebalance(context: GroupContext): Draft[] {
   ]
 }
 
+/** `activity` is what the brokers have observed of the member's requests. */
 function isAliveButNotRejoining({ activity }: MemberContext): boolean {
   if (activity === undefined) return false
   const hasSentJoinGroup = activity.member.joiningSinceMs !== null
+  // `lastMs` is 0 until the first heartbeat.
   const hasSentHeartbeats = activity.member.counts.heartbeats.lastMs > 0
   return hasSentHeartbeats && !hasSentJoinGroup
 }

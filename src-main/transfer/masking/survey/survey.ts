@@ -1,11 +1,14 @@
 // Masking replaces private values in records with pseudonyms. The survey is the first of its two passes over a topic, and changes
-// nothing. It builds the tree of fields, and collects statistics for each:
+// nothing. It builds the tree of fields, with a `FieldNode` for each path such as `value.customer.email`, and collects their statistics:
 // 1. `add` walks the selected records, which are those that will be masked. The decoders call the `visit…` methods for each value.
-//    In the first records, the fields are also compared with each other, to find for example a key that equals `value.customerId`.
-// 2. If only few records were selected, `addSample` walks other records of the topic. These only help to tell field names from map
-//    keys, and to find the values that are safe to keep, such as enums.
-// 3. `finish` decides which fields look private, and which JSON property names are map keys. A map key is data and may be private
-//    itself, such as `ada` in `{"visits": {"ada": 3}}`.
+// 2. If only few records were selected, `addSample` walks other records of the topic, which only add to the counts of names and values.
+// 3. `finish` decides which fields look private, and which JSON property names are map keys.
+//
+// Terms:
+// - A map key is a property name that is data, and may be private itself, such as `ada` in `{"visits": {"ada": 3}}`.
+// - A name is unreviewed if no schema, rule or user has confirmed that it is a field name. So it may be a map key.
+// - A safe value can stay unmasked, such as the enum in `"status": "PAID"`.
+// - Fields with equal values, such as a key and `value.customerId`, must get the same pseudonyms, so the survey looks for such pairs.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../../contract/masking.ts'
 import type { SchemaSources } from '../../../formats/decoders/decoding.ts'
 import { isSearchable } from '../copies.ts'
@@ -22,7 +25,7 @@ import { mayRepeatValue } from './name-forms.ts'
 import { mayHoldPrivate } from './private-values.ts'
 import { SafeFields } from './safe-fields.ts'
 
-/** In this many records of a topic, all fields are examined and compared with each other. */
+/** The first records of a topic, up to this many, are "detailed": all their fields are examined and compared with each other. */
 const detailedRecordsMax = 1_000
 /** Within one record, about this many values are compared with each other. */
 const comparedValuesMax = 500
@@ -30,6 +33,8 @@ const comparedValuesMax = 500
 const keysMax = 200
 /** A selection of this many records needs no sample, because a sample would hardly change its statistics. */
 const smallSelectionMax = 10_000
+/** In this many records of a topic, the unreviewed names are compared with the masked values, which they must not reveal. */
+const nameCheckedRecordsMax = smallSelectionMax
 
 export interface SurveyOptions {
   readonly masking: Masking
@@ -50,25 +55,25 @@ export class TopicSurvey implements FieldVisitor {
   readonly matchedRules = new Set<MaskRule | KeepRule>()
   /** Counts the records that could not be decoded, by reason. */
   readonly unread = new ReasonCounts()
-  /** Some records with keys, without their values. */
+  /** The first records that have a key, up to `keysMax`. Their values are left out. */
   readonly keys: SurveyedRecord[] = []
   /** For pairs of fields, the number of records in which they had the same value. */
   readonly equalCounts = new Map<FieldNode, Map<FieldNode, number>>()
-  /** Set if safe values are kept or suggested. */
+  /** Finds the safe values. Set if the user has chosen to keep them, or if the survey decides which fields to mask. */
   readonly safeFields: SafeFields | undefined
   /** Finds the columns of CSV-like text that look like enums. */
   readonly enumColumns = new EnumColumns()
-  /** The number of selected records so far. Unlike `tree.surveyedRecords`, it omits the extra sample. */
+  /** The number of selected records so far. `tree.surveyedRecords` also counts those of `addSample`. */
   records = 0
   /** Limits the memory that the distinct values of all fields take. */
   readonly #budget: DistinctValueBudget
-  /** The first field of the current record that has each value. */
+  /** For each value in the current record, the first field that had it. Only filled in detailed records. */
   readonly #fieldByValue = new Map<string, FieldNode>()
   /** The masked texts of the current record in lower case, with their fields. */
   #maskedTexts: { readonly text: string; readonly node: FieldNode }[] = []
-  /** Whether the survey itself decides which fields to mask. It then checks every value for being private, not only the first ones. */
+  /** Whether the survey itself decides which fields to mask. It then checks the values of all records, not only of the detailed ones. */
   readonly #masksPrivateFields: boolean
-  /** The partitions and offsets of the first records, so that the sample does not count them again. */
+  /** The partitions and offsets of the selected records, up to `smallSelectionMax`, so that `addSample` does not count them again. */
   readonly #selectedPositions = new Set<string>()
 
   constructor(name: string, partitionCount: number, { masking, schemas, budget }: SurveyOptions) {
@@ -86,6 +91,7 @@ export class TopicSurvey implements FieldVisitor {
     this.safeFields = masking.keepSafe === true || this.#masksPrivateFields ? new SafeFields() : undefined
   }
 
+  /** Converts the user's rules for this topic. When the tree creates a field that a rule matches, it adds the rule to `matchedRules`. */
   #listFieldRules({ rules, keep = [] }: Masking): FieldRule[] {
     const applies = (rule: MaskRule | KeepRule) => appliesTo(rule, this.name)
     const toTrackedRule = (rule: MaskRule | KeepRule) => ({
@@ -107,8 +113,10 @@ export class TopicSurvey implements FieldVisitor {
 
   /** The schemas of the records must have been loaded with `parts.decoding.prepare`. */
   add(records: readonly SurveyedRecord[]): void {
+    // These two detect whether the keys and values are binary numbers.
     if (this.keys.length < keysMax) this.parts.learnKeys(records)
     this.parts.learnValues(records)
+    // During the callback, the tree reports each value to this survey's `visit…` methods.
     this.tree.visit(this, root => {
       for (const record of records) this.#addRecord(record, root)
     })
@@ -116,11 +124,9 @@ export class TopicSurvey implements FieldVisitor {
 
   #addRecord(record: SurveyedRecord, root: FieldNode): void {
     if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
-    if (this.records < smallSelectionMax) {
-      this.#selectedPositions.add(formatPosition(record))
-      // The walk fills this set with the record's property names that the user has not reviewed. They are checked below.
-      this.tree.unreviewedNamesInRecord = new Set()
-    }
+    if (this.records < smallSelectionMax) this.#selectedPositions.add(formatPosition(record))
+    // While this set exists, the walk adds the record's unreviewed names to it, and `visitValue` fills `#maskedTexts`.
+    if (this.records < nameCheckedRecordsMax) this.tree.unreviewedNamesInRecord = new Set()
     const failure = this.#walk(record, root)
     if (failure !== undefined) this.unread.add(failure)
     if (this.tree.unreviewedNamesInRecord) this.#noteNamesEqualToMaskedValues(this.tree.unreviewedNamesInRecord)
@@ -128,23 +134,30 @@ export class TopicSurvey implements FieldVisitor {
     this.records += 1
   }
 
-  /** Notes the property names in the current record that equal one of its masked values, and would therefore reveal it. */
+  /**
+   * Notes the names that would reveal a masked value of the current record, such as `ada` in `{"user": "ada", "visits": {"ada": 3}}`.
+   * Then clears the names and values for the next record.
+   */
   #noteNamesEqualToMaskedValues(unreviewedNamesInRecord: ReadonlySet<string>): void {
     const byLowerCase = new Map(Array.from(unreviewedNamesInRecord, name => [name.toLowerCase(), name]))
     for (const { text, node } of this.#maskedTexts) {
       const name = byLowerCase.get(text)
-      // A short name is not searchable, because it may equal a value by chance.
-      const revealsValue = name !== undefined && isSearchable(name) && !mayRepeatValue(name, node.path)
-      if (revealsValue) this.tree.namesEqualToMaskedValues.add(detachString(name))
+      if (name !== undefined && revealsValue(name, node)) this.tree.namesEqualToMaskedValues.add(detachString(name))
     }
     this.#maskedTexts = []
     this.tree.unreviewedNamesInRecord = undefined
   }
 
-  /** Whether too few records were selected to find the safe values, to recognize schema ids, or to tell field names from map keys. */
+  /**
+   * Whether `addSample` should be called. A small selection may have too few records to find the safe values, to recognize the schema ids
+   * in undecoded records, or to tell field names from map keys.
+   */
   needsSample(): boolean {
     if (this.records >= smallSelectionMax) return false
-    if (this.safeFields !== undefined || this.unread.all().length > 0) return true
+    const looksForSafeValues = this.safeFields !== undefined
+    const hasUndecodedRecords = this.unread.all().length > 0
+    if (looksForSafeValues || hasUndecodedRecords) return true
+    // The names in an object only matter if the object may be masked.
     const jsonObjects = this.tree.listNodes().filter(node => node.stats.objects > 0)
     return jsonObjects.some(node => node.isMasked || this.#masksPrivateFields)
   }
@@ -152,6 +165,7 @@ export class TopicSurvey implements FieldVisitor {
   /** Counts the names and the safe values in other records of the topic. Call it after the last `add`. */
   addSample(records: readonly SurveyedRecord[]): void {
     const { tree, safeFields } = this
+    // The walk itself counts the names. This visitor counts the safe values, and its results leave each value unchanged.
     const safeValueCounter: FieldVisitor = {
       visitValue(node, text) {
         safeFields?.count(node, text, tree.surveyedRecords)
@@ -181,7 +195,7 @@ export class TopicSurvey implements FieldVisitor {
     return [key, value, headers].find(result => result instanceof Unmaskable)
   }
 
-  /** Ends the survey. `earlier` is what an interrupted run had decided. */
+  /** Ends the survey. When an interrupted run is resumed, `earlier` says which objects it treated as maps, and which names as fields. */
   finish(earlier?: MaskingState): void {
     const earlierNames = earlier && { maps: new Set(earlier.maps), fields: earlier.fields && new Set(earlier.fields) }
     decideNames(this.tree.root, earlierNames)
@@ -205,7 +219,7 @@ export class TopicSurvey implements FieldVisitor {
     if (mayBeMasked(node)) this.#addToStats(node, text, type, constraint)
   }
 
-  /** In the first records, property names are compared with the masked values, which they must not reveal. */
+  /** True during the first `nameCheckedRecordsMax` records. */
   #comparesNamesWithValues(): boolean {
     return this.tree.unreviewedNamesInRecord !== undefined
   }
@@ -216,6 +230,7 @@ export class TopicSurvey implements FieldVisitor {
 
   #examineInDetail(node: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): void {
     node.stats.checkPrivacy(text)
+    // Counts whether the text looks hexadecimal.
     if (type === 'text') node.stats.countHex(text)
     this.#addToStats(node, text, type, constraint)
     const isFirstInRecord = this.#countRecord(node, text)
@@ -223,12 +238,16 @@ export class TopicSurvey implements FieldVisitor {
   }
 
   #addToStats({ stats }: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): void {
-    const hasGrown = stats.addValue(text, type)
-    if (hasGrown) this.#budget.noteGrowth(stats.distinct)
+    const hasMoreDistinctValues = stats.addValue(text, type)
+    if (hasMoreDistinctValues) this.#budget.noteGrowth(stats.distinct)
+    // A constraint is what a JSON Schema demands of the value.
     stats.hasSchemaLimits ||= constraint !== undefined
   }
 
-  /** The fast path: updates the statistics without decoding the value. Returns false if the value needs `visitValue` instead. */
+  /**
+   * The fast path for a value in plain ASCII, which updates the statistics without creating a string. Returns false if the value's text is
+   * needed after all. The decoder then calls `visitValue`.
+   */
   visitAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType): boolean {
     if (this.#isDetailedRecord()) return false
     if (this.#masksPrivateFields && mayHoldPrivate(bytes, from, to)) return false
@@ -236,8 +255,8 @@ export class TopicSurvey implements FieldVisitor {
     if (mayBeMasked(node)) {
       const needsText = this.#comparesNamesWithValues() || this.safeFields?.mayHaveSafeValues(node) === true
       if (needsText) return false
-      const hasGrown = stats.addBytes(bytes, from, to, type)
-      if (hasGrown) this.#budget.noteGrowth(stats.distinct)
+      const hasMoreDistinctValues = stats.addBytes(bytes, from, to, type)
+      if (hasMoreDistinctValues) this.#budget.noteGrowth(stats.distinct)
     }
     // `mayHoldPrivate` has found nothing above, so the value counts as checked.
     if (this.#masksPrivateFields) stats.privacyChecks += 1
@@ -279,17 +298,24 @@ export class TopicSurvey implements FieldVisitor {
 }
 
 /**
+ * Whether a name that equals a masked value of this field gives the value away. It does not if it is so short that it may be equal by
+ * chance, or if the repetition is harmless, as with a common word or the field's own name.
+ */
+const revealsValue = (name: string, field: FieldNode): boolean => isSearchable(name) && !mayRepeatValue(name, field.path)
+
+/**
  * Whether a field is masked, or may turn out to be because it has values that look private. Only such a field needs the
  * statistics that decide which other fields must get the same pseudonyms.
  */
 const mayBeMasked = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.privacySigns.size > 0
 
-function chooseDefaultMasking({ anonymize, proposed }: Masking): FieldTree['defaultMasking'] {
+/** Returns what is masked where no rule applies. */
+function chooseDefaultMasking({ anonymize, proposed: masksPrivateFields }: Masking): FieldTree['defaultMasking'] {
   if (anonymize) return 'everything'
-  return proposed ? 'private fields' : 'nothing'
+  return masksPrivateFields ? 'private fields' : 'nothing'
 }
 
-/** Returns undefined if nobody has reviewed the names of the topic. */
+/** Returns the property names that the user has confirmed as field names, or undefined if nobody has reviewed those of this topic. */
 function findConfirmedNames({ names = [] }: Masking, topic: string): Set<string> | undefined {
   const reviews = names.filter(review => appliesTo(review, topic))
   return reviews.length === 0 ? undefined : new Set(reviews.flatMap(review => review.keep))

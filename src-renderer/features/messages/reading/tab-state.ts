@@ -39,7 +39,7 @@ export interface TabState {
 export interface TopicTab {
   readonly connection: string
   readonly topic: string
-  /** The position in the topic at which the tab was opened, if any. A saved state is only restored for the same position. */
+  /** The record or time that the tab's link points to, if any. A saved state is only restored for a link with the same target. */
   readonly at: TopicStart | undefined
   /** The topic was deleted and created again, so nothing is restored. */
   readonly isRecreated: boolean
@@ -51,14 +51,14 @@ const toTabId = ({ connection, topic }: Pick<TopicTab, 'connection' | 'topic'>):
 const serializeStart = ({ at }: Pick<TopicTab, 'at'>): string => JSON.stringify(at ?? null)
 
 interface Entry {
-  /** The tab's `at`, as JSON. */
+  /** The target of the tab's link (`TopicTab.at`), as JSON. */
   readonly start: string
   readonly view: TabState
 }
 
 /** The states by tab id. There are at most `tabsMax`. */
 const tabStates = new Map<string, Entry>(readStoredEntries())
-/** The save function of each mounted view. They are called when the page is closed. */
+/** The save function of each mounted Messages tab. They are called when the page is closed or reloaded. */
 const mountedSavers = new Set<() => void>()
 
 export function findTabState(tab: TopicTab): TabState | undefined {
@@ -66,12 +66,12 @@ export function findTabState(tab: TopicTab): TabState | undefined {
   return entry?.start === serializeStart(tab) ? entry.view : undefined
 }
 
-/** Saves the result of `snapshot` when the page is reloaded, and when the view is unmounted. Returns the function to call on unmounting. */
-export function autoSaveTabState(tab: Omit<TopicTab, 'isRecreated'>, snapshot: () => TabState): () => void {
+/** Saves the tab's state when the page is closed or reloaded. Returns a function to call on unmounting, which saves it a last time. */
+export function autoSaveTabState(tab: Omit<TopicTab, 'isRecreated'>, getState: () => TabState): () => void {
   const save = () => {
     const id = toTabId(tab)
-    if (useTabs.getState().tabs.some(openTab => openTab.id === id))
-      tabStates.set(id, { start: serializeStart(tab), view: snapshot() })
+    const isStillOpen = useTabs.getState().tabs.some(openTab => openTab.id === id)
+    if (isStillOpen) tabStates.set(id, { start: serializeStart(tab), view: getState() })
   }
   mountedSavers.add(save)
   return () => {
@@ -105,7 +105,8 @@ function readStoredEntries(): [string, Entry][] {
 
 /** Must be a function declaration, because `tabStates` calls it while this module is being loaded. */
 function isEntry({ start, view }: Entry): boolean {
-  // Earlier releases stored the search draft with a `kind`. Such an entry is ignored, and its search is restored from the URL instead.
+  // The draft is what is typed in the search box. Earlier releases stored it with a `kind`. Such an entry is ignored, and its search is
+  // restored from the URL instead.
   const hasCurrentDraftFormat = typeof view.search.draft.text === 'string' && !('kind' in view.search.draft)
   return typeof start === 'string' && isStartKind(view.choice.kind) && hasCurrentDraftFormat
 }
