@@ -54,7 +54,8 @@ const topologiesMax = 200
 
 /**
  * The topologies of streams groups, by group id. Such a group assigns tasks, and only its topology says which topics they
- * consume. Members send the topology only when they join. So a broker that becomes a group's coordinator also adds the stored topology here.
+ * consume. Members send the topology only when they join. So a broker that becomes a group's coordinator also adds the stored
+ * topology here.
  */
 export class StreamsTopologies {
   readonly #byGroup = new Map<string, Topology>()

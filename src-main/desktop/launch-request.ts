@@ -95,8 +95,9 @@ function splitArguments(args: readonly string[]): {
     const [name = '', ...inlineValueParts] = text.split('=')
     const flag = windowFlags.get(name)
     if (flag === undefined) continue
-    // The value is either the next argument, as in `--brokers 1`, or inline, as in `--brokers=1`.
+    // `flag.value` is the placeholder that the help shows, such as `N`.
     const takesValue = flag.value !== undefined
+    // The value is either the next argument, as in `--brokers 1`, or inline, as in `--brokers=1`.
     const isValueNextArgument = takesValue && inlineValueParts.length === 0
     if (isValueNextArgument) {
       options.push({ name, value: args[index + 1], args: args.slice(index, index + 2) })
@@ -165,9 +166,8 @@ function rejectMistypedOptions(args: readonly string[]): void {
 /** The window takes either no positional arguments, or `open` and its target. */
 function parseWindowRequest([command, target, extra]: readonly string[], options: readonly WindowOption[]): WindowRequest {
   if (command !== undefined && command !== 'open') {
-    // The message repeats the argument only if it looks like the name of a command.
-    const isQuotable = /^[\w-]{1,40}$/.test(command)
-    throw new UsageFailure(`there is no ${isQuotable ? `command ${command}` : 'such command'}; --help lists the commands`)
+    const looksLikeCommand = /^[\w-]{1,40}$/.test(command)
+    throw new UsageFailure(`there is no ${looksLikeCommand ? `command ${command}` : 'such command'}; --help lists the commands`)
   }
   if (command !== undefined && target === undefined) throw new UsageFailure('open needs a DIR or HOST:PORT')
   if (extra !== undefined) throw new UsageFailure(`open takes one DIR or HOST:PORT; what is ${JSON.stringify(extra)}?`)
@@ -179,7 +179,7 @@ function parseWindowRequest([command, target, extra]: readonly string[], options
   }
 }
 
-/** True for options that configure the cluster. The others select what the window shows. */
+/** True for options that configure the cluster: all that `serve` has too, except `--open`, which selects what the window shows. */
 const isClusterOption = ({ name }: WindowOption): boolean =>
   name !== '--open' && Object.hasOwn(ownCommands.serve.flags, name.slice('--'.length))
 

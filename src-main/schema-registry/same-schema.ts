@@ -32,7 +32,7 @@ interface LookupOptions {
 
 /**
  * Finds the version of a subject that has this schema. If there is none, retries with the metadata and rules that the schema would get on
- * registration. A Protobuf descriptor also finds the .proto file that it was compiled from.
+ * registration. `parsedVersions` is a cache of the stored schemas in parsed form.
  */
 export function lookUpSchema(
   state: RegistryView,
@@ -45,6 +45,7 @@ export function lookUpSchema(
     const parsedCandidate = parseSchemaRequest(state, subject, candidate, options)
     const sameVersion = findSameSchema(state, parsedVersions, subject, parsedCandidate, options)
     if (sameVersion !== undefined) return sameVersion
+    // A Protobuf schema may be sent as a compiled descriptor, but be stored as a .proto file. So it is decompiled and tried again.
     const protoSource = restoreProtoSource(candidate.type, candidate.schema)
     return protoSource === undefined ? undefined : find({ ...candidate, schema: protoSource })
   }
@@ -68,6 +69,7 @@ export function findSameSchema(
   const guid = computeGuid(content)
   const exactMatch = versions.findLast(it => computeGuid(it.content) === guid)
   if (exactMatch !== undefined) return exactMatch
+  // Equivalent schemas have the same canonical form, whatever their formatting.
   const canonicalHash = hashCanonicalForm(schema.canonicalForm(isNormalized))
   return versions.findLast(
     stored =>
@@ -116,6 +118,7 @@ export function withDefaults(
   const ownRules = request.ruleSet ?? parseRuleSet(previous?.ruleSet)
   const mergedMetadata = mergeMetadata(mergeMetadata(defaultMetadata, ownMetadata), overrideMetadata)
   // As in Confluent's registry, `confluent:version` is set if the request names a version, or if the metadata already has the property.
+  // A `version` of 0 means the same as none.
   const hasExplicitVersion = (request.version ?? 0) !== 0
   const needsVersionInMetadata = newVersion !== undefined && (hasExplicitVersion || metadataVersion(mergedMetadata) !== undefined)
   const metadata = needsVersionInMetadata ? withMetadataVersion(mergedMetadata, newVersion) : mergedMetadata

@@ -1,5 +1,8 @@
 // One partition's log. This class ties together the segments, the leader epoch cache, the producer state and an in-memory cache of the
-// newest batches. Most methods pass `#state` to a function in another file. partition-log.ts documents the methods that it declares.
+// newest batches (`tail`). Most methods pass `#state` to a function in another file, and are documented in partition-log.ts.
+//
+// A disk error normally takes the whole log directory offline. Work inside `files.toleratingLocks` is an exception: if another program
+// has locked one of its files, only that call fails, with the DiskError `busy`, and it can be repeated.
 
 import { batchBaseOffset, batchLeaderEpoch } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
@@ -111,8 +114,9 @@ export class Log implements PartitionLog {
   }
 
   /**
-   * The offset ranges that were found to be lost at startup, and that have been neither fetched again nor reported as lost. A range is
-   * either a gap, which has records after it, or the lost end of the log.
+   * At startup, a log is compared with its checkpoints to find the offset ranges that it has lost. A range is either a gap, which has
+   * records after it, or the lost end of the log. This returns the ranges that are unresolved: they have not been fetched again from the
+   * leader, and have not been reported as lost for good.
    */
   get missing(): readonly MissingRange[] {
     const ranges = this.#state.context.missingRecords.get(this)
@@ -135,6 +139,7 @@ export class Log implements PartitionLog {
     const verdict = judgeLeaderAppend(batches, options, config, this.#rules, this, context.env)
     if (verdict.kind === 'rejected') return { ok: false, rejection: verdict.rejection }
     if (verdict.kind === 'duplicate') {
+      // A retry is acknowledged with the offsets that the batch got the first time.
       const { lastOffset, offsetDelta, timestampMs } = verdict.batch
       const logAppendTimeMs = config.timestampType === 'LogAppendTime' ? timestampMs : -1
       return { ok: true, firstOffset: lastOffset - offsetDelta, lastOffset, logAppendTimeMs, duplicate: true, appendedBytes: 0 }
@@ -150,15 +155,15 @@ export class Log implements PartitionLog {
 
   appendAsFollower(batches: Uint8Array, options: { leaderEpochMax: number }): { lastOffset: number; batchCount: number } {
     assertOpen(this.#state)
-    // Only the first `sizeBytes` are appended. The response may end with a partial batch, for example.
-    const { sizeBytes, batchCount } = validFromLeader(this.#state, batches, options.leaderEpochMax)
-    for (let position = 0; position < sizeBytes; position = batchEnd(batches, position)) {
+    // Only the valid batches at the start are appended. For example, the response may end with a partial batch.
+    const { sizeBytes: validBytes, batchCount } = validFromLeader(this.#state, batches, options.leaderEpochMax)
+    for (let position = 0; position < validBytes; position = batchEnd(batches, position)) {
       const epoch = batchLeaderEpoch(batches, position)
       if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, position))
     }
-    const validBatches = sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes)
+    const validBatches = validBytes === batches.length ? batches : batches.subarray(0, validBytes)
     try {
-      if (sizeBytes > 0) appendBatches(this.#state, validBatches, 'follower')
+      if (validBytes > 0) appendBatches(this.#state, validBatches, 'follower')
     } catch (error) {
       // The append has failed, for example on a locked file. Remove the epochs of the batches that were not written, so that the
       // next fetch does not report them to the leader.
@@ -176,14 +181,14 @@ export class Log implements PartitionLog {
     if (query.fromOffset >= query.belowOffset || query.fromOffset >= this.#state.logEndOffset) return emptyRead(query.fromOffset)
     const isInMemory = query.fromOffset >= this.#state.tail.startOffset
     if (isInMemory) return this.#state.tail.read(query)
-    // With `toleratingLocks`, a file that another program has locked fails only this call, and does not take the log directory offline.
     return this.#state.context.files.toleratingLocks(() => readSegments(this.segments, query))
   }
 
   /** DISK-39: opens the log's files before work that must not fail halfway. Throws DiskError `busy` if another program has locked one. */
   openFiles(): void {
-    // Reloading the producer state from offset 0 would read every segment and producer snapshot, so this opens them all.
-    this.#state.snapshots.openForReload(this.segments, 0)
+    // `openForReload` opens the segments and producer snapshots from an offset on. From offset 0, that is all of them.
+    const fromOffset = 0
+    this.#state.snapshots.openForReload(this.segments, fromOffset)
   }
 
   advanceHighWatermark(newOffset: number): boolean {
@@ -203,7 +208,8 @@ export class Log implements PartitionLog {
   /** Clears `missing`, after those records have been fetched again or reported as lost. */
   resolveMissingRanges(): void {
     const { missingRecords } = this.#state.context
-    // Store the new log start. Otherwise a restart after a crash would detect and report a lost first segment again.
+    // Store the new log start. Otherwise a restart after a crash would detect and report a lost first segment again. The start is stored
+    // as the first entry of the leader epoch checkpoint, and writing that checkpoint needs the log end offset.
     this.#state.durability.storeLogStart(this.logEndOffset)
     // Gaps that still exist are remembered as reported, so that the next startup does not report them again.
     const remainingGaps = missingRecords.get(this).filter(range => isGap(range) && range.to > this.logStartOffset)
@@ -245,11 +251,12 @@ export class Log implements PartitionLog {
     this.#state.logEndOffset = offset
   }
 
-  /** REPL-18: completes a future log. Takes over the leader epochs and the producer state of `source`, and flushes everything. */
+  /** REPL-18: called on a future log once it has caught up. Takes over the leader epochs and producer state of `source`, and flushes. */
   inherit(source: Log): void {
     this.epochs.replaceWith(source.epochs.entries)
     this.#state.producers = source.#state.producers
     this.#state.snapshots.takeOrReplace(this.#state.producers, this.#state.logEndOffset)
+    // The new snapshot file has changed the directory, so the flush must sync the directory too.
     this.#state.durability.directoryChanged()
     this.#state.durability.flush(this.#state.logEndOffset)
   }
@@ -275,7 +282,10 @@ export class Log implements PartitionLog {
     return this.epochs.epochOf(offset)
   }
 
-  /** Whether the record at this offset was written before the local cluster was restored from a snapshot. */
+  /**
+   * The user can save a snapshot of the whole local cluster, and restore it later. Returns true if the record at this offset came from
+   * such a restore, and false if it was written afterwards.
+   */
   isRestored(offset: number): boolean {
     const epoch = this.epochOfOffset(Math.max(offset, this.logStartOffset))
     const firstEpochAfterRestore = this.#state.context.restoredEpoch(this) ?? 0
@@ -336,7 +346,10 @@ export class Log implements PartitionLog {
     this.#state.durability.writeEpochs(this.#state.logEndOffset)
   }
 
-  /** Deletes old segments and returns their size. With `below-start`, only segments below the log start offset are deleted. */
+  /**
+   * Deletes old segments and returns their size. `due` deletes all that the retention settings allow, and `below-start` only those below
+   * the log start offset.
+   */
   applyRetention(scope: 'due' | 'below-start' = 'due'): number {
     return applyRetention(this.#state, scope)
   }

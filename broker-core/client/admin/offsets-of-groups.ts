@@ -14,7 +14,7 @@ export interface LocatedGroup {
 
 type OffsetsOrError = readonly CommittedOffset[] | KafkaClientError
 
-/** A response has an entry for each requested partition of each group, even if nothing is committed there. */
+/** Limits the size of a response. It has an entry for each requested partition of each group, even if nothing is committed there. */
 const entriesPerRequest = 8_000
 const groupsPerRequestMax = 1_000
 /** The assumed size of a group whose offsets are all requested. */
@@ -31,61 +31,64 @@ export async function readOffsetsOfGroups(
   groups: readonly LocatedGroup[],
   options: OffsetFetchOptions = {},
 ): Promise<ReadonlyMap<string, OffsetsOrError>> {
-  const results = new Map<string, OffsetsOrError>()
-  const readCoordinator = async ([coordinatorId, coordinatedGroups]: [number | null, LocatedGroup[]]) => {
-    const groupIds = coordinatedGroups.filter(it => it.type !== 'share').map(it => it.groupId)
-    if (coordinatorId !== null) await readBatches(client, coordinatorId, groupIds, options, results)
-    const remainingGroups = coordinatedGroups.filter(it => !results.has(it.groupId))
-    await readOneByOne(client, remainingGroups, options, results)
-  }
-  await Promise.all([...groupedBy(groups, it => it.coordinatorId)].map(readCoordinator))
-  return results
+  const reader = new OffsetsReader(client, options)
+  const groupsByCoordinator = [...groupedBy(groups, it => it.coordinatorId)]
+  await Promise.all(groupsByCoordinator.map(([coordinatorId, itsGroups]) => reader.readCoordinator(coordinatorId, itsGroups)))
+  return reader.results
 }
 
-/**
- * Adds the results of batched requests to `results`. Leaves out groups with a retriable error, and stops if the broker is
- * unreachable or too old for batches.
- */
-async function readBatches(
-  client: KafkaClient,
-  coordinatorId: number,
-  groupIds: readonly string[],
-  options: OffsetFetchOptions,
-  results: Map<string, OffsetsOrError>,
-): Promise<void> {
-  const entriesPerGroup = options.partitions?.length ?? assumedPartitionsPerGroup
-  const batchSize = Math.min(groupsPerRequestMax, Math.ceil(entriesPerRequest / entriesPerGroup))
-  for (let start = 0; start < groupIds.length; start += batchSize) {
-    const batchIds = groupIds.slice(start, start + batchSize)
-    const batch = await requestOffsetsAt(client, coordinatorId, batchIds, options).catch(toClientError)
-    if (batch instanceof KafkaClientError) return
-    for (const [groupId, result] of batch) {
-      if (!(result instanceof KafkaClientError)) results.set(groupId, result.filter(isCommitted))
-      else if (!result.retriable) results.set(groupId, result)
-    }
-  }
-}
+/** Collects the results for all coordinators. */
+class OffsetsReader {
+  /** By group id. */
+  readonly results = new Map<string, OffsetsOrError>()
+  readonly #client: KafkaClient
+  readonly #options: OffsetFetchOptions
 
-/** Sends one request per group, with retries, and adds a result for every group to `results`. */
-async function readOneByOne(
-  client: KafkaClient,
-  groups: readonly LocatedGroup[],
-  options: OffsetFetchOptions,
-  results: Map<string, OffsetsOrError>,
-): Promise<void> {
-  // The concurrent readers share this iterator, so each group is read once.
-  const pendingGroups = groups.values()
-  // Once one group has used up its retries or was cancelled, the remaining groups get the same error. Otherwise each of them
-  // would wait for the whole timeout again.
-  let coordinatorError: KafkaClientError | undefined
-  const readPendingGroups = async () => {
-    for (const group of pendingGroups) {
-      const result = coordinatorError ?? (await readGroup(client, group, options).catch(toClientError))
-      if (result instanceof KafkaClientError && (result.retriable || result.code === 'CANCELLED')) coordinatorError = result
-      results.set(group.groupId, result)
+  constructor(client: KafkaClient, options: OffsetFetchOptions) {
+    this.#client = client
+    this.#options = options
+  }
+
+  async readCoordinator(coordinatorId: number | null, groups: readonly LocatedGroup[]): Promise<void> {
+    // OffsetFetch does not cover share groups, so they are always read one by one.
+    const batchableIds = groups.filter(it => it.type !== 'share').map(it => it.groupId)
+    if (coordinatorId !== null) await this.#readBatches(coordinatorId, batchableIds)
+    await this.#readOneByOne(groups.filter(it => !this.results.has(it.groupId)))
+  }
+
+  /** Groups with a retriable error get no result yet. Stops if the broker is unreachable or too old for batches. */
+  async #readBatches(coordinatorId: number, groupIds: readonly string[]): Promise<void> {
+    const entriesPerGroup = this.#options.partitions?.length ?? assumedPartitionsPerGroup
+    const batchSize = Math.min(groupsPerRequestMax, Math.ceil(entriesPerRequest / entriesPerGroup))
+    for (let start = 0; start < groupIds.length; start += batchSize) {
+      const batchIds = groupIds.slice(start, start + batchSize)
+      const batch = await requestOffsetsAt(this.#client, coordinatorId, batchIds, this.#options).catch(toClientError)
+      if (batch instanceof KafkaClientError) return
+      for (const [groupId, result] of batch) {
+        if (result instanceof KafkaClientError) {
+          if (!result.retriable) this.results.set(groupId, result)
+        } else this.results.set(groupId, result.filter(isCommitted))
+      }
     }
   }
-  await Promise.all(Array.from({ length: Math.min(concurrentRequestsMax, groups.length) }, readPendingGroups))
+
+  /** Sends one request per group, with retries. Every group gets a result. */
+  async #readOneByOne(groups: readonly LocatedGroup[]): Promise<void> {
+    // The concurrent loops share this iterator, so each group is read once.
+    const pendingGroups = groups.values()
+    // Once one group has used up its retries or was cancelled, the remaining groups get the same error. Otherwise each of them
+    // would wait for the whole timeout again.
+    let sharedError: KafkaClientError | undefined
+    const readPendingGroups = async () => {
+      for (const group of pendingGroups) {
+        const result = sharedError ?? (await readGroup(this.#client, group, this.#options).catch(toClientError))
+        // `readGroup` retries by itself, so a retriable error means that it has used up its retries.
+        if (result instanceof KafkaClientError && (result.retriable || result.code === 'CANCELLED')) sharedError = result
+        this.results.set(group.groupId, result)
+      }
+    }
+    await Promise.all(Array.from({ length: Math.min(concurrentRequestsMax, groups.length) }, readPendingGroups))
+  }
 }
 
 async function readGroup(client: KafkaClient, { groupId, type }: LocatedGroup, options: OffsetFetchOptions) {

@@ -3,6 +3,8 @@
 // 2. requests a producer id and epoch (the `identity`), if it has none;
 // 3. sends the batches that are due to their leaders, and sets a timer for the next one.
 // After a response, each batch is acknowledged, retried, split or failed.
+// When a batch is first sent, it gets a `stamp`: the producer id, epoch and base sequence, which its retries keep. Without
+// idempotence, the base sequence is -1.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
@@ -18,6 +20,12 @@ import type { ProducerEvent } from './producer-types.ts'
 import type { SendRules } from './send-rules.ts'
 import type { SenderSettings } from './sender-settings.ts'
 import type { TransactionSender } from './transactions.ts'
+
+/** The wake-up time of an immediate timer. It is earlier than that of any other timer. */
+const asSoonAsPossibleMs = 0
+const noPauseMs = 0
+
+const everyBatch = (): boolean => true
 
 /** The content of one Produce request. */
 interface BatchesForBroker {
@@ -35,7 +43,7 @@ export class Sender implements TransactionSender {
   readonly #settings: SenderSettings
   readonly #accumulator: Accumulator
   readonly #identity: ProducerIdentity
-  /** Can stop the sending, for example because the transaction has failed. */
+  /** Hooks, such as those of a transaction. They prepare each request, learn of failed batches, and can forbid further sending. */
   readonly #rules: SendRules
   readonly #events: Observers<ProducerEvent>
   readonly #leaders: TopicLeaders
@@ -72,8 +80,7 @@ export class Sender implements TransactionSender {
   /** Sets the only timer, for the earliest time at which something can be sent. */
   wakeIn(delayMs: number): void {
     const { clock, timers } = this.#client.env
-    // Time 0 stands for "as soon as possible", and so is earlier than any other timer.
-    const atMs = delayMs <= 0 ? 0 : clock.monotonicMs() + delayMs
+    const atMs = delayMs <= 0 ? asSoonAsPossibleMs : clock.monotonicMs() + delayMs
     if (this.#wakeUp !== undefined && this.#wakeUp.atMs <= atMs) return
     this.#wakeUp?.cancel()
     const wake = (): void => {
@@ -94,19 +101,16 @@ export class Sender implements TransactionSender {
 
   /** Fails all waiting batches, because their transaction has ended or failed. */
   dropWaiting(reason: KafkaClientError): void {
-    this.#drop(
-      () => true,
-      () => reason,
-    )
+    this.#failWaiting(everyBatch, () => reason)
   }
 
-  /** Fails the waiting batches that `isDropped` selects, without reporting that to the rules. */
-  #drop(isDropped: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
+  /** Fails the waiting batches that `isDropped` selects. The failures are not reported to the rules. */
+  #failWaiting(isDropped: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
     let hasDropped = false
     for (const partition of this.#accumulator.activePartitions()) {
       for (const batch of partition.removeWaiting(isDropped)) {
         hasDropped = true
-        // A batch that has been sent before is stamped with sequence numbers, which will now be missing.
+        // A batch that was sent before may have used up sequence numbers, which will now be missing.
         if (batch.stamp !== undefined) this.#identity.noteSequenceGap()
         this.#fail(batch, findReason(batch))
       }
@@ -114,9 +118,9 @@ export class Sender implements TransactionSender {
     if (hasDropped) this.#wakeWaiters()
   }
 
-  /** Like `#drop`, but also reports each failure to the rules, so that it fails the current transaction, if there is one. */
-  #failWaiting(isGivenUp: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
-    this.#drop(isGivenUp, batch => {
+  /** Like `#failWaiting`, but also reports each failure to the rules. That fails the current transaction, if there is one. */
+  #giveUpWaiting(isGivenUp: (batch: ProducerBatch) => boolean, findReason: (batch: ProducerBatch) => KafkaClientError): void {
+    this.#failWaiting(isGivenUp, batch => {
       const reason = findReason(batch)
       this.#rules.failed(reason)
       return reason
@@ -130,8 +134,9 @@ export class Sender implements TransactionSender {
   #run(): void {
     const nowMs = this.#client.env.clock.monotonicMs()
     const { deliveryTimeoutMs } = this.#settings
-    if (this.#accumulator.waitingSinceMs() <= nowMs - deliveryTimeoutMs) {
-      this.#failWaiting(
+    const hasExpiredBatches = this.#accumulator.waitingSinceMs() <= nowMs - deliveryTimeoutMs
+    if (hasExpiredBatches) {
+      this.#giveUpWaiting(
         batch => nowMs - batch.createdAtMs >= deliveryTimeoutMs,
         batch => createTimeoutError(batch, deliveryTimeoutMs),
       )
@@ -155,10 +160,7 @@ export class Sender implements TransactionSender {
     try {
       await this.#identity.get()
     } catch (error) {
-      this.#failWaiting(
-        () => true,
-        () => asKafkaError(error),
-      )
+      this.#giveUpWaiting(everyBatch, () => asKafkaError(error))
     }
     this.#isRequestingIdentity = false
     this.wakeIn(0)
@@ -200,8 +202,9 @@ export class Sender implements TransactionSender {
     if (brokerBatches !== undefined && !this.#hasRoomFor(partition, brokerBatches)) return
     const batch = partition.take(brokerId, identity, conditions)
     if (batch === undefined) return
-    // Taking a batch closes it, which is reported on its first attempt. A full batch was already reported when it filled up.
-    if (batch.attempts === 0 && batch.closedFor !== 'full') this.#events.emit?.(toBatchClosedEvent(batch))
+    // A batch is closed to further records when it fills up, or else when it is first taken. The event for a full one was already emitted.
+    const wasClosedJustNow = batch.attempts === 0 && batch.closedFor !== 'full'
+    if (wasClosedJustNow) this.#events.emit?.(toBatchClosedEvent(batch))
     if (brokerBatches === undefined) {
       brokerBatches = { brokerId, batches: new Map(), partitions: new Set(), bytes: 0 }
       byBroker.set(brokerId, brokerBatches)
@@ -234,7 +237,7 @@ export class Sender implements TransactionSender {
       // Within a transaction, the partitions may first have to be added to it.
       await this.#rules.prepare(batchList)
       for (const batch of batchList) {
-        // `stamp` has the producer id, epoch and base sequence. A producer without idempotence has none.
+        // `seal` compresses the records and writes the batch header. A retry reuses the result.
         batch.encoded ??= batch.builder.seal(batch.stamp ?? notNumbered, this.#settings.packing, this.#client.env)
       }
       this.#events.emit?.(toRequestSentEvent(request, brokerId, batchList))
@@ -260,7 +263,7 @@ export class Sender implements TransactionSender {
         return this.#renumber(partition, batch, error)
       case 'retry':
         // If the response has named the new leader, there is nothing to wait for.
-        if (result.hasNewLeader === true) return this.#retry(partition, batch, error, 0)
+        if (result.hasNewLeader === true) return this.#retry(partition, batch, error, noPauseMs)
         return this.#retryAfterBackoff(partition, batch, error)
       case 'give up':
         return this.#giveUp(partition, batch, error)
@@ -287,11 +290,11 @@ export class Sender implements TransactionSender {
     // If an earlier batch is still unacknowledged, that explains the error, and a retry is enough.
     if (!partition.hasPredecessor(batch)) {
       if (!this.#rules.mayRenumber) return this.#giveUp(partition, batch, error)
-      // The sequence restarts in the next epoch. If there is none, the producer needs a new id.
+      // The sequence restarts at 0 in the next producer epoch. If the epochs are used up, the producer needs a new id.
       const hasNextEpoch = partition.renumber()
       if (!hasNextEpoch) this.#identity.renew()
     }
-    this.#retry(partition, batch, error, 0)
+    this.#retry(partition, batch, error, noPauseMs)
   }
 
   #retry(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError, pauseMs: number): void {
@@ -313,7 +316,7 @@ export class Sender implements TransactionSender {
   /** Called when a topic's metadata cannot be fetched. Its batches keep waiting after a retriable error, unless the topic is missing. */
   #failTopic(topic: string, error: KafkaClientError): void {
     if (error.retriable && error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') return
-    this.#failWaiting(
+    this.#giveUpWaiting(
       batch => batch.topic === topic,
       () => error,
     )

@@ -10,6 +10,8 @@ import type { DecodeGuard } from './decode-guard.ts'
 
 const skippedCheck = { unknown: 'decoding this value took too much time or memory' }
 const skippedReason = 'decoding this value took too much time or memory: showing its bytes'
+/** The decoder that detects the format by itself. */
+const detectingDecoder = 'auto'
 
 /**
  * A `Decoding` has the methods that decode the parts (key, value, headers) of one topic's records. This one skips the values that have
@@ -30,9 +32,12 @@ export function guardedDecoding(choice: DecodingChoice, guard: DecodeGuard): Dec
     }
   }
   // To detect a topic's format, the decoding tries the decoders on sample values. That can crash too, so each sample is tried here first.
-  const canSample = (part: Part, bytes: Uint8Array) => runGuarded(part, bytes, () => detectDecoder(bytes), 'auto') !== 'skipped'
+  const canSample = (part: Part, bytes: Uint8Array) =>
+    runGuarded(part, bytes, () => detectDecoder(bytes), detectingDecoder) !== 'skipped'
   // `isPlain` turns off the fast paths, which would bypass the methods below.
   const decoding = newDecoding({ ...choice, canSample, isPlain: true })
+  // Every method that runs a decoder is wrapped. For a skipped value, those that display it (`preview` in a row, `whole` in the detail
+  // view) fall back to hex. Those that need its content throw, and those that classify it treat it as unknown binary data.
   return {
     ...decoding,
     preview: guardMethod(decoding.preview.bind(decoding), bytes => ({ ...decodePreview(bytes, 'hex'), reason: skippedReason })),
@@ -58,15 +63,19 @@ function throwSkipped(): never {
 /** The note while no value is being decoded. */
 const emptyNote = ''
 
-/** Returns a function that calls `decode` while the value's id is in the note file, unless that value has crashed a worker before. */
+/**
+ * Returns a function that calls `decode` while the value's id is in the note file, unless that value has crashed a worker before.
+ * The id includes the name of the decoder, so that a value is tried again when the user chooses another one.
+ */
 function createGuardedRunner(choice: DecodingChoice, guard: DecodeGuard) {
   const crashingValueIds = new Set(guard.known)
   const writeNote = guard.notePath === null ? () => undefined : openNoteFile(guard.notePath)
+  const findChosenDecoder = (part: Part) => (part === 'header' ? detectingDecoder : choice[part])
   return <Result>(
     part: Part,
     bytes: Uint8Array,
     decode: () => Result,
-    decoder = part === 'header' ? 'auto' : choice[part],
+    decoder = findChosenDecoder(part),
   ): { readonly result: Result } | 'skipped' => {
     const valueId = identifyValue(`${choice.topic} ${part} ${decoder}`, bytes)
     if (crashingValueIds.has(valueId)) return 'skipped'

@@ -10,7 +10,12 @@ interface ClusterSelection {
   readonly problem: string | undefined
 }
 
-/** Selects the cluster that the user chose. Otherwise selects the one that Kafka's tools would use for `--command-config`, or the first. */
+/**
+ * Selects, in this order of preference:
+ * 1. the cluster that the user chose;
+ * 2. the main cluster, which Kafka's tools would use, if the text is a file that was passed to the CLI as `--command-config`;
+ * 3. the first cluster.
+ */
 export function selectCluster(
   clusters: readonly PastedClusterSettings[],
   chosenName: string | undefined,
@@ -31,6 +36,7 @@ export function selectCluster(
 
 /** In a file without sections, Kafka's tools use `bootstrap.servers` and ignore addresses with a prefix, such as an interceptor's. */
 function findMainCluster(clusters: readonly PastedClusterSettings[]): PastedClusterSettings | undefined {
+  // A setting has an `impliedPrefix` if it is nested in something that prefixes its name, such as the ini section `[sasl]`.
   const hasSections = clusters.some(({ settings }) =>
     settings.some(it => it.section !== undefined || it.impliedPrefix !== undefined),
   )

@@ -4,10 +4,11 @@ import type { Setting } from './connection-draft.ts'
 import { isPlausibleName, type KnownSetting, lookUpSetting } from './setting-names.ts'
 
 const secretWord = String.raw`(?:pass(?:word|wd|phrase)?|pwd|secret|token|jaas\.config|user\.info)`
-/** Captures `hunter2` in `password: hunter2` or `<password>hunter2`. */
-const wordAfterSecretWord = new RegExp(String.raw`${secretWord}(?=[\s"'=:>|(,-]{1,200}(?<word>[\w.-]+))`, 'gi')
+const spacesOrPunctuation = String.raw`[\s"'=:>|(,-]{1,200}`
+/** Captures `hunter2` in `password: hunter2` or `<password>hunter2`. It looks ahead, so that the captured word can start the next match. */
+const wordAfterSecretWord = new RegExp(String.raw`${secretWord}(?=${spacesOrPunctuation}(?<word>[\w.-]+))`, 'gi')
 /** A name such as `client.rack`, which is unlikely to be a password. */
-const severalWords = /^[a-z]+(?:[._-][a-z]+)+$/i
+const compoundName = /^[a-z]+(?:[._-][a-z]+)+$/i
 
 /**
  * Returns the unknown settings whose name may in fact be a secret. For example, `hunter2` on the line after `password:` is parsed
@@ -26,7 +27,9 @@ function mayBeStrayPassword({ name, value, propertySyntax }: Setting): boolean {
   const isInPropertiesFile = propertySyntax !== undefined
   if (!isInPropertiesFile) return false
   const isEmptyOrPadding = /^=*$/.test(value)
-  return isEmptyOrPadding || (propertySyntax === 'without equals sign' && !severalWords.test(name))
+  // Java also reads `name value` and `name: value` as a property. But such a line may just be a password with a space or a colon.
+  const mayBeSplitPassword = propertySyntax === 'without equals sign' && !compoundName.test(name)
+  return isEmptyOrPadding || mayBeSplitPassword
 }
 
 /** A name that ends in a secret word, such as `sasl.password`, `"token"`, `--password` or `<secret`. */
@@ -40,7 +43,7 @@ const confidentialName = /pass(?:word|phrase)?$|secret|jaas\.(?:config|section)|
 
 /**
  * True if a value contains a further setting with a secret, as when a chat has removed the line breaks: `sasl.username=alice
- * sasl.password=hunter2`.
+ * sasl.password=hunter2`. `knownName` is the name under which the app knows the setting, however it was spelled in the text.
  */
 export const runsIntoSecret = ({ knownName, setting }: KnownSetting): boolean =>
   !confidentialName.test(knownName) && furtherSecret.test(setting.value)
@@ -51,8 +54,10 @@ export const mayContainSecret = (address: string): boolean => /[@=]/.test(addres
 // The preview shows a value only if the setting's name begins or ends with one of these words. A newly supported setting is therefore
 // hidden until it is known not to be a secret.
 const publicNameStart = /^(?:bootstrap|metadata)/
-const publicNameEnd =
-  /(?:^|\.)(?:brokers?|list|hosts?|port|url|protocol|mechanisms?|user(?:name)?|ssl|tls|enabled|location|type|source|scope|(?:client|pool)\.id|logical\.cluster)$/
+const addressWords = 'brokers?|list|hosts?|port|url'
+const securityWords = 'protocol|mechanisms?|user(?:name)?|ssl|tls|enabled|location|type|source|scope'
+const idWords = String.raw`(?:client|pool)\.id|logical\.cluster`
+const publicNameEnd = new RegExp(String.raw`(?:^|\.)(?:${addressWords}|${securityWords}|${idWords})$`)
 
 /** Whether the preview may show a value. A URL may have a token in its query, or a password before an at sign. */
 export function isPublic(knownName: string, value: string): boolean {

@@ -1,13 +1,15 @@
-// Ties Fetch connections to groups. A Fetch request names no group, and most applications share their library's default client id.
-// But a consumer starts in a recognizable way: it looks up its committed offset, and right afterwards a connection of the same client
-// begins to fetch there. For example, a member of `billing` is told offset 40, and 100 ms later a connection fetches from offset 40.
-// The steps are:
+// Finds out which group each Fetch connection of one partition belongs to, from the requests that the brokers have observed.
+// A Fetch request names no group. The client's identity (its `key`: address, client id, user and library) is not enough either, because
+// most applications use their library's default client id. But a consumer starts in a recognizable way: it looks up its committed
+// offset, and right afterwards a connection of the same client begins to fetch there. For example, a member of `billing` is told
+// offset 40, and 100 ms later a connection fetches from offset 40. The steps are:
 // 1. List the moments at which consumers started.
 // 2. For each start, find the connections that fit its time and offset. These are its candidates.
 // 3. Consumers that started together have the same candidates. Decide those cases where possible, and drop the others.
 // 4. Match the remaining connections by their client id, if only one group uses it.
+// A broker's "incarnation" lasts from its start until it stops. An "ownership" is a period in which the partition was assigned to a member.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
-import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
+import type { Author as ClientIdentity } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { Ownership } from '../../../broker-core/traffic/members.ts'
 import type { ApplicationModel } from '../applications/application-model.ts'
 import { hasDefaultClientId } from '../applications/client-ids.ts'
@@ -17,8 +19,8 @@ import type { FetchConnection, OffsetFetch, ObservedGroupMember, PartitionTraffi
 /** A moment at which a consumer of a group was about to fetch the partition. */
 interface ConsumerStart {
   readonly groupId: string
-  readonly client: Author
-  /** Null for a consumer that assigns partitions itself, and if it could be any of several members. */
+  readonly client: ClientIdentity
+  /** Null if the consumer assigns partitions itself, or if it could be any of several members. */
   readonly member: ObservedGroupMember | null
   readonly atMs: number
   /** When it gave up the partition or started anew; Infinity if it has not. */
@@ -28,7 +30,7 @@ interface ConsumerStart {
 }
 
 export interface GroupConsumer extends ConsumerStart {
-  /** One of these is its connection. There are several if consumers with one identity started together. */
+  /** One of these is its connection. There are several if consumers with the same client identity started together. */
   readonly candidateConnections: readonly FetchConnection[]
 }
 
@@ -52,8 +54,8 @@ export function matchConsumers(traffic: PartitionTraffic, nowMs: number): GroupC
 const byTime = (one: ConsumerStart, other: ConsumerStart): number => one.atMs - other.atMs
 
 /**
- * A consumer keeps its connection to the coordinator when it rejoins under a new member id. Connection ids are unique only
- * within one incarnation of a broker.
+ * Whether both used the same connection to their group's coordinator. That identifies a process better than a member id, which changes
+ * when a consumer rejoins. Connection ids are unique only within one incarnation of a broker.
  */
 export const isSameProcess = (one: ObservedGroupMember | OffsetFetch, other: ObservedGroupMember | OffsetFetch): boolean =>
   one.connectionId === other.connectionId && one.brokerIncarnation === other.brokerIncarnation && one.groupId === other.groupId
@@ -61,7 +63,7 @@ export const isSameProcess = (one: ObservedGroupMember | OffsetFetch, other: Obs
 export const isOpenAt = ({ connection, firstMs }: FetchConnection, atMs: number): boolean =>
   firstMs <= atMs && (connection.closedMs ?? Infinity) > atMs
 
-/** A member starts with each OffsetFetch request while it owns the partition, or with the assignment if no request was seen. */
+/** Each OffsetFetch request during an ownership counts as a start. If none was seen, the beginning of the ownership counts instead. */
 function listMemberStarts({ members, offsetFetches }: PartitionTraffic, nowMs: number): ConsumerStart[] {
   const offsetFetchesByGroup = groupedBy(offsetFetches, it => it.groupId)
   return members.flatMap(member =>
@@ -80,8 +82,8 @@ function listMemberStarts({ members, offsetFetches }: PartitionTraffic, nowMs: n
 }
 
 /**
- * Finds a member's OffsetFetch requests. Most libraries send them on the member's connection; otherwise the first after the
- * assignment counts.
+ * Finds a member's OffsetFetch requests during one ownership. Most libraries send them on the member's connection to the coordinator.
+ * If there are none on it, this takes the first one that the same client sent on any connection soon after the assignment.
  */
 function findOffsetFetches(
   member: ObservedGroupMember,
@@ -109,19 +111,19 @@ function listStandaloneStarts({ members, offsetFetches }: PartitionTraffic): Con
     })
 }
 
-/** Finds the connections that began at each start. A consumer that is still connected to a broker opens no second connection to it. */
+/** Finds the connections that fit each start, and drops the starts that have none. */
 function findCandidates(starts: readonly ConsumerStart[], fetchers: readonly FetchConnection[]): GroupConsumer[] {
   const consumers: GroupConsumer[] = []
   for (const start of starts) {
     const { member } = start
-    const previousOfSameProcess = consumers.findLast(
+    const previousStartOfProcess = consumers.findLast(
       it => member !== null && it.member !== null && isSameProcess(it.member, member),
     )
-    const isAlreadyConnected = ({ brokerIncarnation, firstMs }: FetchConnection) =>
-      previousOfSameProcess?.candidateConnections.some(
-        it => it.brokerIncarnation === brokerIncarnation && isOpenAt(it, firstMs),
-      ) === true
-    const candidateConnections = fetchers.filter(it => fitsStart(it, start) && !isAlreadyConnected(it))
+    const earlierConnections = previousStartOfProcess?.candidateConnections ?? []
+    // A process that is still connected to a broker opens no second connection to it. So such a connection must be someone else's.
+    const wouldBeSecondConnection = ({ brokerIncarnation, firstMs }: FetchConnection) =>
+      earlierConnections.some(it => it.brokerIncarnation === brokerIncarnation && isOpenAt(it, firstMs))
+    const candidateConnections = fetchers.filter(it => fitsStart(it, start) && !wouldBeSecondConnection(it))
     if (candidateConnections.length > 0) consumers.push({ ...start, candidateConnections })
   }
   return consumers
@@ -148,10 +150,10 @@ const isClosedLongBefore = ({ connection: { closedMs } }: FetchConnection, until
 function narrowCandidates(consumers: readonly GroupConsumer[]): readonly GroupConsumer[] {
   const taken = new Set(consumers.flatMap(it => (it.candidateConnections.length === 1 ? it.candidateConnections : [])))
   const narrowed = consumers.map(consumer => {
-    const candidateConnections = consumer.candidateConnections.filter(it => !taken.has(it))
-    return candidateConnections.length > 0 && candidateConnections.length < consumer.candidateConnections.length
-      ? { ...consumer, candidateConnections }
-      : consumer
+    const freeConnections = consumer.candidateConnections.filter(it => !taken.has(it))
+    // A consumer is never left without candidates. In particular, it keeps its own only candidate.
+    const canNarrow = freeConnections.length > 0 && freeConnections.length < consumer.candidateConnections.length
+    return canNarrow ? { ...consumer, candidateConnections: freeConnections } : consumer
   })
   const hasChanged = narrowed.some((it, index) => it !== consumers[index])
   return hasChanged ? narrowCandidates(narrowed) : consumers
@@ -165,8 +167,10 @@ interface CandidateOverlap {
 }
 
 /**
- * Keeps a consumer in two cases: all contested connections belong to its group, so it does not matter which member has which. Or exactly
- * one of them does, and the consumer keeps all as candidates. In any other case the consumer is dropped.
+ * Decides between consumers that have the same candidates. Suppose that two consumers both have the connections A and B:
+ * - If both are in `billing`, then A and B belong to `billing`, and it does not matter which consumer has which.
+ * - If one is in `billing` and the other in `shipping`, each group has one of the connections. Both consumers keep both candidates.
+ * A consumer is dropped if neither rule applies. A consumer with a single candidate of its own is kept by the first rule.
  */
 function resolveSharedCandidates(consumers: readonly GroupConsumer[], applications: ApplicationModel): GroupConsumer[] {
   const claims = groupedBy(
@@ -213,30 +217,29 @@ function isOneConnectionOfGroup(
 }
 
 /** Other libraries fetch on one connection to each broker. Ours opens another while a Fetch request is waiting. */
-export const opensSpareConnections = ({ software }: Author): boolean => software?.name === 'brokerbench'
+export const opensSpareConnections = ({ software }: ClientIdentity): boolean => software?.name === 'brokerbench'
 
 /** True if the application has chosen the client id, and only one group uses it. */
-const hasExclusiveClientId = ({ key, clientId }: Author, applications: ApplicationModel): boolean =>
+const hasExclusiveClientId = ({ key, clientId }: ClientIdentity, applications: ApplicationModel): boolean =>
   !hasDefaultClientId(clientId) && new Set(applications.listGroups(key).map(it => it.groupId)).size === 1
 
 /**
- * A consumer also connects without an assignment: to a new leader, or after it has restored its state. Such a connection is known by a
- * client id that only one group uses, if it is that client's only connection to the broker and stays as long as the member does.
+ * Matches a connection that fits no start. A consumer opens one when the partition gets a new leader, or after it has restored its state.
+ * The connection is attributed to a group if all of these hold:
+ * - Only that group uses the client id.
+ * - The client was a member when the connection began, and the connection stayed open for about as long as that member.
+ * - The client had no other connection to that broker at the same time, unless its library opens spare ones.
  */
 function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): GroupConsumer | undefined {
   const { client, firstMs } = fetcher
   if (!hasExclusiveClientId(client, traffic.applications)) return undefined
-  // A member whose subscription is unknown (`topics` is null) may consume the topic too.
+  // Only members that are known to have no topics are left out. `topics` is null if the subscription is unknown.
   const subscribers = traffic.members.filter(it => it.client.key === client.key && it.topics?.length !== 0)
   const presentMembers = subscribers.filter(it => it.firstMs <= firstMs && (it.untilMs ?? Infinity) >= firstMs)
   const member = presentMembers.findLast(it => !isClosedLongBefore(fetcher, it.untilMs ?? Infinity))
-  const isConcurrentConnection = (other: FetchConnection) =>
-    other !== fetcher &&
-    other.client.key === client.key &&
-    other.brokerIncarnation === fetcher.brokerIncarnation &&
-    (isOpenAt(other, firstMs) || isOpenAt(fetcher, other.firstMs))
   if (member === undefined) return undefined
-  if (!opensSpareConnections(client) && traffic.fetchers.some(isConcurrentConnection)) return undefined
+  const isAmbiguous = !opensSpareConnections(client) && traffic.fetchers.some(other => areConcurrent(fetcher, other))
+  if (isAmbiguous) return undefined
   const start = {
     groupId: member.groupId,
     client,
@@ -246,3 +249,10 @@ function matchByClientId(fetcher: FetchConnection, traffic: PartitionTraffic): G
   }
   return { ...start, member: presentMembers.length === 1 ? member : null, candidateConnections: [fetcher] }
 }
+
+/** Whether these are two connections of one client to one broker that were open at the same time. */
+const areConcurrent = (one: FetchConnection, other: FetchConnection): boolean =>
+  other !== one &&
+  other.client.key === one.client.key &&
+  other.brokerIncarnation === one.brokerIncarnation &&
+  (isOpenAt(other, one.firstMs) || isOpenAt(one, other.firstMs))

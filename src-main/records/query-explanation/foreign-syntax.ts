@@ -17,34 +17,50 @@ export interface ForeignSyntax {
 
 const excerptsMax = 8
 
-/** Patterns for a word that is code by itself. A word is a token of the query that is not part of a condition such as `status:PAID`. */
-const codeWords = [
-  /[\w$]\(/, // a call: lower(status)
-  /^!?(?:\.|(?:record\.)?value\.)[\p{L}_].*[^\p{L}\p{N}_.]/u, // a path with an operator: .tags[]?!="a"
-  /[\p{L}\p{N}'")\]];$/u, // the end of a statement: 100;
-  /\w->\w|^`.+`$/, // ksqlDB: address->city or `name`
-]
-/** An operator such as `==`, `&&`, `|` or `=>`. It is code only if the query has other tokens too. */
-const operatorWord = /^(?:[!=]==?|=|<>|[<>]=?|[=!]?~=?|\|\|?|&&?|\/\/|=>|[%?*+/-]|\?\?)$/
-const sqlWord = /^(?:SELECT|WHERE|IS|IN|[IR]?LIKE|REGEXP|BETWEEN|CONTAINS|MATCHES|EXISTS|LIMIT|INTERVAL|EMIT)$/
-/** A keyword that starts a statement. */
-const leadingWord = /^(?:select|where|return|typeof)$/
-/** A keyword between a field and a value, as in `name contains Ada`. */
-const infixWord = /^(?:is|in|i?like|between|contains|matches|exists|startswith|endswith|eq|ne|[gl]te?)$/i
-/** A field name followed by a foreign operator and a value, such as `email~amy`. Does not match Lucene's fuzzy search `word~1`. */
-const fieldWithOperator = /^(?<field>[\p{L}_][\p{L}\p{N}_.]*)[!~^$%*?|&+]+=?["'\p{L}]/u
-const logicWord = /^(?:and|or|not)$/
-/** Patterns for the value of a condition that is really code. */
+// The parser splits a query into tokens. A condition such as `status:PAID` has a `field`, an `operator` and a `value` token. A search
+// term outside of a condition is a `word`.
+
+/** `lower(status)` */
+const functionCall = /[\w$]\(/
+/** `.tags`, `value.tags` or `record.value.tags`, perhaps negated with `!`. Matches up to the first letter of `tags`. */
+const pathStart = String.raw`^!?(?:\.|(?:record\.)?value\.)[\p{L}_]`
+const nonPathCharacter = String.raw`[^\p{L}\p{N}_.]`
+/** `.tags[0]` or `value.total!=5` */
+const pathWithOperator = new RegExp(`${pathStart}.*${nonPathCharacter}`, 'u')
+/** `100;` or `f(x);` */
+const statementEnd = /[\p{L}\p{N}'")\]];$/u
+/** `address->city`, or a name in backticks. */
+const ksqlName = /\w->\w|^`.+`$/
+/** The words that are code, whatever surrounds them. */
+const codeWords = [functionCall, pathWithOperator, statementEnd, ksqlName]
+
+/** The values of a condition that are really code. */
 const codeValues = [
   /^[^"'].*\w\(/, // an unquoted call: now()
   /^[^"'].*;$/, // the end of a statement: 100;
   /^["'].*["'];$/, // the same after a quoted value: 'PAID';
 ]
-/** A whole query that consists of a field name, a space and a value, such as `status PAID`. */
-const fieldAndValue = /^(?<field>[\p{L}_][\p{L}\p{N}_.]*) [\p{L}\p{N}_.-]+$/u
-/** Quotes or a backslash show that a word is meant literally, unless a semicolon follows. */
-const literalWord = /^["\\].*[^;]$/
+
+const comparisonOperators = ['=', '==', '===', '!=', '!==', '<>', '<', '<=', '>', '>=']
+const regexOperators = ['~', '~=', '=~', '=~=', '!~', '!~=']
+const otherOperators = ['|', '||', '&', '&&', '//', '??', '=>', '%', '?', '*', '+', '/', '-']
+const foreignOperators = new Set([...comparisonOperators, ...regexOperators, ...otherOperators])
+
+const sqlWord = /^(?:SELECT|WHERE|IS|IN|[IR]?LIKE|REGEXP|BETWEEN|CONTAINS|MATCHES|EXISTS|LIMIT|INTERVAL|EMIT)$/
 const sqlClause = /^(?:order|group|sort) by$/i
+/** A keyword that starts a statement. */
+const leadingWord = /^(?:select|where|return|typeof)$/
+/** A keyword between a field and a value, as in `name contains Ada`. */
+const infixWord = /^(?:is|in|i?like|between|contains|matches|exists|startswith|endswith|eq|ne|[gl]te?)$/i
+const logicWord = /^(?:and|or|not)$/
+
+const fieldName = String.raw`(?<field>[\p{L}_][\p{L}\p{N}_.]*)`
+/** A field name, a foreign operator, and then a letter or a quote, as in `email~amy`. Does not match Lucene's fuzzy search `word~1`. */
+const fieldWithOperator = new RegExp(String.raw`^${fieldName}[!~^$%*?|&+]+=?["'\p{L}]`, 'u')
+/** A whole query that consists of a field name, a space and a value, such as `status PAID`. */
+const fieldAndValue = new RegExp(String.raw`^${fieldName} [\p{L}\p{N}_.-]+$`, 'u')
+/** A word that begins with a double quote or a backslash is meant literally, unless it ends with a semicolon. */
+const literalWord = /^["\\].*[^;]$/
 
 interface TokenizedQuery {
   readonly text: string
@@ -73,8 +89,8 @@ function checkToken(query: TokenizedQuery, index: number): ForeignSyntax | undef
       // Lucene's `_exists_:name` is three tokens: the field, the colon and the name.
       return tokenText === '_exists_' ? asCode(sliceTokens(query, index, index + 2)) : undefined
     case 'value':
-      // The start of a foreign operand, as in `name =~ x` or `total:{1 TO 5}`.
-      // The excerpt includes the field, its operator and the next token.
+      // In `name =~ x` and `total:{1 TO 5}`, the parser takes `~` and `{` for the value.
+      // The excerpt has the field and the operator before that value, and one token after it.
       if (tokenText === '~' || tokenText === '{') return asCode(sliceTokens(query, index - 2, index + 1))
       return codeValues.some(pattern => pattern.test(tokenText)) ? asCode(tokenText) : undefined
     case 'word':
@@ -97,14 +113,19 @@ function checkWordInContext(query: TokenizedQuery, index: number): ForeignSyntax
   const word = sliceTokens(query, index)
   const withNext = sliceTokens(query, index, index + 1)
   const withNeighbours = sliceTokens(query, index - 1, index + 1)
-  // A token of the kind `operator` is what follows the field of a condition, such as `:` or `>`.
   const hasCondition = tokens.some(token => token.kind === 'operator')
+  // `select` or `return` may be an ordinary search term. It counts as code only if the query also has a condition or mentions `value`.
   const refersToRecord = hasCondition || /\bvalue\b/.test(text)
   const startsStatement = index === 0 && leadingWord.test(word) && refersToRecord
-  if (operatorWord.test(word) || sqlWord.test(word) || startsStatement) return asCode(withNeighbours)
-  if (hasCondition && sqlClause.test(withNext)) return asCode(withNext)
-  if (logicWord.test(word) && index < tokens.length - 1) return { excerpt: withNext, kind: 'operator' }
-  if (infixWord.test(word) && tokens[index - 1]?.kind === 'word')
-    return { ...asCode(withNeighbours), field: sliceTokens(query, index - 1) }
-  return undefined
+  if (foreignOperators.has(word) || sqlWord.test(word) || startsStatement) return asCode(withNeighbours)
+
+  const startsSqlClause = hasCondition && sqlClause.test(withNext)
+  if (startsSqlClause) return asCode(withNext)
+
+  const isLowercaseLogic = logicWord.test(word) && index < tokens.length - 1
+  if (isLowercaseLogic) return { excerpt: withNext, kind: 'operator' }
+
+  // In `name contains Ada`, the previous word may be a field.
+  const mayFollowField = infixWord.test(word) && tokens[index - 1]?.kind === 'word'
+  return mayFollowField ? { ...asCode(withNeighbours), field: sliceTokens(query, index - 1) } : undefined
 }

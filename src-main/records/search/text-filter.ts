@@ -26,6 +26,28 @@ interface Scope {
   readonly caseSensitive: boolean
 }
 
+const partsByScope: Readonly<Record<SearchScope, readonly Part[]>> = {
+  key: ['key'],
+  value: ['value'],
+  headers: ['header'],
+  any: ['key', 'value', 'header'],
+}
+
+/** A filter's `parts` say whether it may have to decode the key, the value or both. Headers are not listed there. */
+const listKeyAndValueParts = (scope: SearchScope) => partsByScope[scope].filter(part => part !== 'header')
+
+const spaceOrJsonPunctuation = /[\s{}[\],"]/
+/**
+ * A colon that may separate a JSON name from its value: one at the start of the text, or after white space, JSON's punctuation or a
+ * backslash. Any other colon, as in `12:30`, can only be inside a string.
+ */
+const structuralColon = /(?<![^\s{}[\],:"\\]):/
+/** Matches the characters at which compact and pretty-printed JSON, its two layouts, may differ. */
+const jsonLayout = new RegExp(`${spaceOrJsonPunctuation.source}|${structuralColon.source}`)
+/** The characters that end a needle: those of `jsonLayout`, and the backslash, because JSON may escape it. */
+const needleEnd = new RegExp(`${jsonLayout.source}|\\\\`)
+const needleEndOrNonAscii = new RegExp(`${needleEnd.source}|[\\u0080-\\uffff]`)
+
 /** Returns one filter for each word. */
 export const listWordFilters = (search: TextSearch & Scope, fields: RecordFields): RecordFilter[] =>
   parseSearchTerms(search).map(term => compileTermFilter(term, search, fields))
@@ -36,10 +58,11 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
   const needleScreen = textScreen(term.text, search)
 
   // 1. In the text of the key, the value or a header.
-  // `dependsOnLayout` says that the term may match only one of compact and pretty-printed JSON.
   const matchesPayload = createShownTextMatcher(search.in, decoding, {
     test: term.matchesText,
+    // `isWhole` means that the term must equal the whole text, including any white space.
     dependsOnLayout: search.isWhole === true || jsonLayout.test(term.text),
+    // A shortcut: a key or value need not be decoded if neither its bytes nor any of its fields contain the needle.
     provesAbsence: createAbsenceTest(needleScreen, fields),
   })
 
@@ -53,8 +76,9 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
 
   // 4. In the other columns of a row: the offset or time, or the size or a label such as `tombstone`.
   const { matchesPosition: matchesOffsetOrTime, matchesTraits: matchesSizeOrLabel } = term
+  // Each of these two tests is undefined if the term does not look like the content of those columns.
   if (matchesOffsetOrTime !== undefined)
-    screens.push({ kind: 'position', test: (_, offset, timeMs) => matchesOffsetOrTime(offset, timeMs) })
+    screens.push({ kind: 'position', test: (_partition, offset, timeMs) => matchesOffsetOrTime(offset, timeMs) })
 
   return {
     // A term that may match a size or a label has no screen, because it can match without occurring in the bytes.
@@ -69,13 +93,21 @@ function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields:
   }
 }
 
-/** A key that is shown as text is only tried as a number if the search is limited to keys. A binary key is always tried. */
+/**
+ * Matches the keys that are another encoding of the text, such as the four bytes of the integer 42 for `42`. A search that is limited to
+ * keys tries this on every key. A search of the whole record tries it only on binary keys, and not on those that are shown as text.
+ */
 function compileEncodedKeyTest(text: string, { in: scope, caseSensitive }: Scope, decoding: Decoding) {
   const searchesKeys = partsByScope[scope].includes('key')
   const searchesOnlyKeys = scope === 'key'
-  const keyMatcher = compileKeyMatcher(searchesKeys ? [text] : [], decoding, caseSensitive)
+  // Without any texts, the matcher matches no key.
+  const wantedTexts = searchesKeys ? [text] : []
+  const keyMatcher = compileKeyMatcher(wantedTexts, decoding, caseSensitive)
   return {
-    /** Extends a screen so that it also passes keys that have the text in another encoding. */
+    /**
+     * Extends a screen so that it also passes the keys that `matches` accepts. Binary keys without a schema pass every screen for text
+     * anyway. So if only binary keys are tried, it is enough to add those with a schema.
+     */
     widenScreen: searchesOnlyKeys ? keyMatcher.widen : keyMatcher.widenForSchemaKeys,
     matches: (record: LogRecord): boolean =>
       record.key !== null && keyMatcher.matches(record.key) && (searchesOnlyKeys || decoding.isBinary('key', record.key, record)),
@@ -89,31 +121,14 @@ const matchesWholeHeader = ({ matchesText }: SearchTerm, record: LogRecord, deco
   })
 
 /**
- * Matches the characters at which compact and pretty-printed JSON may differ: white space, brackets, commas, quotes and colons. The
- * lookbehind excludes a colon that follows ordinary text, as in `12:30`, because that colon can only be inside a string.
- */
-const jsonLayout = /[\s{}[\],"]|(?<![^\s{}[\],:"\\]):/
-/** The characters that end a needle: those of `jsonLayout`, and the backslash, because JSON may escape it. */
-const separator = new RegExp(`${jsonLayout.source}|\\\\`)
-const separatorOrNonAscii = new RegExp(`${separator.source}|[\\u0080-\\uffff]`)
-
-const partsByScope: Readonly<Record<SearchScope, readonly Part[]>> = {
-  key: ['key'],
-  value: ['value'],
-  headers: ['header'],
-  any: ['key', 'value', 'header'],
-}
-
-const listKeyAndValueParts = (scope: SearchScope) => partsByScope[scope].filter(part => part !== 'header')
-
-/**
  * Creates a screen from the longest piece of the text whose bytes don't depend on JSON formatting. Non-ASCII characters end a piece too,
- * if their bytes may vary with letter case or Unicode normalization.
+ * if their bytes may vary with letter case or Unicode normalization. Returns undefined if the text has no such piece.
+ * `decodedParts` names the parts in which decoding may reveal the needle although their bytes lack it, as with an Avro enum.
  */
 export function textScreen(text: string, { caseSensitive, in: scope }: Scope): Extract<Screen, { kind: 'needle' }> | undefined {
   // A text has two forms if Unicode can write it composed or decomposed, as it can `é`.
   const hasFixedBytes = caseSensitive && !hasTwoForms(text)
-  const pieces = hasFixedBytes ? text.split(separator) : text.normalize('NFC').split(separatorOrNonAscii)
+  const pieces = hasFixedBytes ? text.split(needleEnd) : text.normalize('NFC').split(needleEndOrNonAscii)
   const longest = pieces.reduce((a, b) => (b.length > a.length ? b : a), '')
   return longest === ''
     ? undefined
@@ -125,6 +140,13 @@ function createHeaderScreen(text: string, caseSensitive: boolean): Screen | unde
   const needles = text.split(/[=∅]/).flatMap(piece => textScreen(piece, { in: 'headers', caseSensitive }) ?? [])
   return everyScreen(needles.map(needle => ({ ...needle, isInHeaders: true })))
 }
+
+/** Letters, digits, groups, alternatives, quantifiers, and punctuation that is not part of JSON's syntax. */
+const harmlessCharacter = /[\w|()*+?/@#%&=;<>~'-]/
+/** `\d`, `\w`, or escaped punctuation such as `\.`. */
+const harmlessEscape = /\\[dw./+*?()|-]/
+/** Matches a user's pattern that can match neither white space nor JSON's punctuation, such as `order-\d+`. */
+const layoutIndependentPattern = new RegExp(`^(?:${harmlessCharacter.source}|${harmlessEscape.source})+$`)
 
 export function regexFilter(pattern: string, scope: Scope, fields: RecordFields): RecordFilter {
   // `requiredText` is a literal that every match of the pattern contains.
@@ -151,13 +173,11 @@ export function compileRegex(pattern: string, caseSensitive: boolean): RegExp {
   }
 }
 
-/** Matches patterns that whitespace can't affect: they consist only of words, digits, escaped punctuation, groups and quantifiers. */
-const layoutIndependentPattern = /^(?:[\w|()*+?/@#%&=;<>~'-]|\\[dw./+*?()|-])+$/
-
 /** Matches a header with this name that contains the text, if one is given. */
 export function headerFilter(headerName: string, text: string | null, decoding: Decoding): RecordFilter {
   const textTest = { test: (headerText: string) => text !== null && headerText.includes(text), dependsOnLayout: true }
   return {
+    // A header's name is always in the raw bytes, so no decoding can reveal it. The filter decodes neither the key nor the value.
     screen: { kind: 'needle', bytes: Buffer.from(headerName), caseSensitive: true, decodedParts: [] },
     parts: [],
     matches: (_partition, record) =>

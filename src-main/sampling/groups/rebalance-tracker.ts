@@ -10,7 +10,7 @@ import { compareDescriptions, type RebalanceChange } from './compare-description
 
 /** How many groups are described per round. If there are more, they take turns. */
 const describedPerRound = 32
-/** A group that is rebalancing, or was passed to `describeSoon`, is described this many times as often as the others. */
+/** Multiplies a group's waiting time if it is rebalancing, and again if it was passed to `describeSoon`. It is then described sooner. */
 const priorityFactor = 30
 const eventsMax = 2_000
 const recentPeriodMs = 3_600_000
@@ -60,8 +60,8 @@ interface RoundOptions<Group = GroupToDescribe> {
 export interface RebalanceTracker {
   /**
    * Starts a round, and returns the groups to describe in it: those that have waited longest. A group that is rebalancing, or
-   * was passed to `describeSoon`, counts as having waited longer. Groups that have just become empty are always included, because
-   * they can be described without a request.
+   * was passed to `describeSoon`, counts as having waited longer. Groups that have just become empty are always included. They
+   * cost no request, because ListGroups has already shown that they have no members.
    */
   startRound<Group extends GroupToDescribe>(groups: readonly Group[], options?: RoundOptions<Group>): readonly Group[]
   /** Stores a description, and emits an event if it shows that a rebalance has finished. */
@@ -70,7 +70,7 @@ export interface RebalanceTracker {
   readonly events: Feed<NoticedRebalance>
   /** The rebalances of one group within an hour before its latest one, oldest first. Unlike `events`, it is kept per group. */
   recent(group: string): readonly RecentRebalance[] | undefined
-  /** The number of members after the last finished rebalance; null before the first. */
+  /** The number of members when the group was last described outside of a rebalance. Null if that is not known yet. */
   memberCount(group: string): number | null
   /** The latest description, even if a rebalance is in progress. */
   description(group: string): DescribedGroup | undefined
@@ -102,7 +102,9 @@ export function createRebalanceTracker(): RebalanceTracker {
     recent: group => histories.get(group)?.recent,
     memberCount(group) {
       const history = histories.get(group)
-      return history?.latest === undefined ? null : (history.lastStable?.members.length ?? null)
+      // Until a new group is first described, its `lastStable` is only the placeholder `emptyGroup`.
+      if (history?.latest === undefined) return null
+      return history.lastStable?.members.length ?? null
     },
     description: group => histories.get(group)?.latest,
     describedMs: group => histories.get(group)?.describedMs ?? null,
@@ -122,7 +124,7 @@ export function createRebalanceTracker(): RebalanceTracker {
     add(atMs, group, description) {
       const history = histories.get(group)
       if (history === undefined) return
-      const sinceMs = history.describedMs
+      const previouslyDescribedMs = history.describedMs
       history.latest = description
       history.isPrioritized = false
       history.lastDescribedRound = round
@@ -133,7 +135,8 @@ export function createRebalanceTracker(): RebalanceTracker {
       }
       const rebalance = finishRebalance(history, description, atMs)
       if (rebalance === undefined) return
-      events.push({ id: events.pushed + 1, atMs, sinceMs, group, ...rebalance })
+      // The rebalance happened at some time between `sinceMs` and `atMs`.
+      events.push({ id: events.pushed + 1, atMs, sinceMs: previouslyDescribedMs, group, ...rebalance })
       rememberRebalance(history, atMs, rebalance)
     },
   }

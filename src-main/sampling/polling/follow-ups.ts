@@ -1,7 +1,8 @@
-// Runs two jobs after each poll:
+// The monitoring polls a cluster's offsets to compute the lag of its groups. This file runs two further jobs after each poll:
 // - 'members' describes groups, to learn their members and to detect rebalances.
 // - 'timestamps' fetches the records that lagging groups will consume next, to learn the age of their lag.
-// In a large cluster (`budget.isLimited`), each job has a traffic budget of the same name, and the groups on screen come first.
+// In a large cluster (`budget.isLimited`), each job has a traffic budget: a balance of bytes that refills over time, and is negative
+// when it is overdrawn. The groups on screen then come first: a group whose page is open, and then those in the visible rows of a list.
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { takeHighest } from '../../base/take-highest.ts'
 import type { Time } from '../../base/scheduling/time.ts'
@@ -28,26 +29,20 @@ const openPageOverdraftBytes = 20_000_000
 const visibleRowOverdraftBytes = 4_000_000
 /** With less budget than this, only urgent groups are described, such as those that are rebalancing. */
 const membersReserveBytes = 20_000
-/** A small lag may consist only of transaction markers. In a large cluster, that is checked only once the lag has lasted this long. */
-const markersAfterMs = 10_000
+/**
+ * A small lag may consist only of transaction markers, which a fetch reveals. In a large cluster, that fetch is only made once the lag has
+ * lasted this long.
+ */
+const markerCheckAfterMs = 10_000
 /** The cache of timestamps has an entry for each committed offset, and this many more. */
 const spareCacheEntries = 1_000
-/** The groups with the highest rank get their timestamps first. */
-const ranks = {
-  pageIsOpen: 2 * Number.MAX_SAFE_INTEGER,
-  inVisibleRow: Number.MAX_SAFE_INTEGER,
-  /** Other groups with members rank from here upwards, by their lag. Empty groups rank between `skipped` and this. */
-  withMembersMin: 1,
-  /** `takeHighest` leaves these groups out. */
-  skipped: 0,
-} as const
 
 type Job = 'members' | 'timestamps'
 
 interface FinishedPoll {
-  /** True if the poll has recomputed the totals of all groups. The jobs then consider all groups too, not only those on screen. */
+  /** True every few seconds, when a poll recomputes the cluster's totals. The jobs then consider all groups, not only those on screen. */
   readonly renewsTotals: boolean
-  /** True while a large cluster is getting its first samples. The user is waiting for those, so the budget for members is ignored. */
+  /** True while a large cluster is getting its first samples, for which the user is waiting. */
   readonly isWarmingUp: boolean
 }
 
@@ -58,6 +53,7 @@ export interface FollowUpSources extends Time {
   readonly offsets: ClusterOffsets
   readonly onScreen: OnScreen
   readonly rebalances: RebalanceTracker
+  /** Fetches and caches the timestamps of the records that groups will consume next. */
   readonly unread: UnreadRecords
   readonly stopped: AbortSignal
 }
@@ -74,10 +70,9 @@ export class FollowUps {
   start(atMs: number, { renewsTotals, isWarmingUp }: FinishedPoll): void {
     const { budget, groups, onScreen, unread } = this.#sources
     const candidates = renewsTotals ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
+    // While the user is waiting, an overdrawn budget is reset to zero, so that the job can run.
     if (isWarmingUp) budget.forgive('members')
-    // Size the cache of timestamps to the number of committed offsets.
-    if (renewsTotals)
-      unread.entriesMax = groups.all.reduce((count, group) => count + (group.committedCount ?? 0), spareCacheEntries)
+    if (renewsTotals) unread.entriesMax = countCommittedOffsets(groups.all) + spareCacheEntries
     this.#startUnlessRunning('members', () => this.#describeGroups(atMs, candidates))
     this.#startUnlessRunning('timestamps', () => this.#readTimestamps(atMs, candidates))
   }
@@ -93,6 +88,7 @@ export class FollowUps {
     const availableBytes = budget.available('members')
     if (availableBytes < 0) return
     // A group whose page is open is described after every poll, unless its thousands of partitions would use up the budget.
+    // The other groups take turns, and `startRound` returns those that are due now.
     const isAlwaysDue = (group: string) =>
       onScreen.groups.isOpen(group) && (groups.get(group)?.committedCount ?? 0) <= foregroundOffsetsMax
     const dueGroups = rebalances.startRound(groups.all, {
@@ -130,6 +126,7 @@ export class FollowUps {
   async #readTimestamps(atMs: number, candidates: readonly TrackedGroup[]): Promise<void> {
     const { probe, budget, onScreen, unread, stopped } = this.#sources
     const { isLimited } = budget
+    // If the budget is used up, a group on screen may still overdraw it.
     const mayReadAny = budget.available('timestamps') > 0 || onScreen.groups.list().some(name => this.#mayReadTimestamps(name))
     if (!mayReadAny) return
     const groupsMax = isLimited ? timestampGroupsMax : candidates.length
@@ -140,7 +137,7 @@ export class FollowUps {
       signal: stopped,
       concurrency: isLimited ? limitedConcurrency : concurrency,
       mayRead: ({ group }) => this.#mayReadTimestamps(group),
-      markersAfterMs: isLimited ? markersAfterMs : 0,
+      markersAfterMs: isLimited ? markerCheckAfterMs : 0,
     })
   }
 
@@ -160,22 +157,37 @@ export class FollowUps {
     if (!needsTimestamps) return ranks.skipped
     if (onScreen.groups.isOpen(group)) return ranks.pageIsOpen
     if (onScreen.groups.has(group)) return ranks.inVisibleRow
-    // Two samples that are close together tell the age of a lag much more cheaply than a fetch from each partition. If the group's last
-    // two were too far apart (`stepMs`), another one is about to be taken.
-    const isSamplePending = needsSampleForLagAge && state !== 'Empty' && lag.now.stepMs > closeSamplesMs
-    if (budget.isLimited && isSamplePending) return ranks.skipped
+    // The age of a lag can also be estimated from two samples of the offsets, if they are close together. That is much cheaper than a
+    // fetch from each partition. If a group's last two samples were too far apart, it gets an extra sample soon, so its fetches can wait.
+    const { stepMs: timeBetweenSamplesMs } = lag.now
+    const getsExtraSample = needsSampleForLagAge && state !== 'Empty' && timeBetweenSamplesMs > closeSamplesMs
+    if (budget.isLimited && getsExtraSample) return ranks.skipped
     const lagPerRead = measureLagPerRead(lag)
     return state === 'Empty' ? scaleBelowOne(lagPerRead) : ranks.withMembersMin + lagPerRead
   }
 }
 
+/** The ranks that `#rankForTimestamps` returns. An empty group ranks between 0 and 1, so it comes after every group with members. */
+const ranks = {
+  pageIsOpen: 2 * Number.MAX_SAFE_INTEGER,
+  inVisibleRow: Number.MAX_SAFE_INTEGER,
+  /** The other groups with members rank from here upwards, by their lag. */
+  withMembersMin: 1,
+  /** `takeHighest` leaves these groups out. */
+  skipped: 0,
+} as const
+
+const countCommittedOffsets = (groups: readonly TrackedGroup[]): number =>
+  groups.reduce((count, group) => count + (group.committedCount ?? 0), 0)
+
 /**
- * Weighs the benefit of reading a group's timestamps, its mean lag, against the cost, which is one fetch for each partition. So a group
- * with thousands of partitions does not hold up the others.
+ * Divides the benefit of reading a group's timestamps by the cost. The benefit is the mean lag of its partitions, and the cost is one
+ * fetch for each partition. So a group with thousands of partitions does not hold up the others.
  */
 function measureLagPerRead({ now, partitionCount }: TrackedGroup['lag']): number {
   const meanLag = (knownRecords(now.lag) ?? 0) / partitionCount
-  return meanLag / partitionCount
+  const fetchCount = partitionCount
+  return meanLag / fetchCount
 }
 
 /** Maps a value that is not negative into the range from 0 to 1, and preserves the order. */

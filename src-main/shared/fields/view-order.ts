@@ -14,7 +14,7 @@ export type SortKey = number | bigint | string | null
 
 export const isNumberText = (text: string): boolean => /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(text)
 
-/** A cell that has only a number as text is converted to a number, because the natural order ignores signs and decimals. */
+/** A text such as `-1.5` is converted to a number, because the natural order of text ignores signs and decimals. */
 export function toSortKey(cell: Cell): SortKey {
   if (typeof cell !== 'string') return cell
   if (cell === 'null') return null
@@ -31,7 +31,7 @@ const combiningAccents = /[\u0300-\u036f]/g
 const removeAccents = (text: string): string =>
   printableAscii.test(text) ? text : text.normalize('NFD').replaceAll(combiningAccents, '')
 
-/** In both directions, numbers come first, then text, and last the empty cells and JSON's `null`. */
+/** Numbers come first, then text, and last the empty cells and JSON's `null`. `descending` reverses only the order within a type. */
 export function compareSortKeys(a: SortKey, b: SortKey, descending: boolean): number {
   const rankDifference = rankType(a) - rankType(b)
   if (rankDifference !== 0 || a === null || b === null) return Math.sign(rankDifference)
@@ -49,10 +49,6 @@ function compareAscending(a: NonNullable<SortKey>, b: NonNullable<SortKey>): num
   return a > b ? 1 : 0
 }
 
-/** A number's length is written as one character: `1` to `9`, then the next ones in ASCII. The limit keeps it below lowercase letters. */
-const zeroCharCode = 0x30
-const lengthMax = 40
-
 /**
  * Returns the text in lower case, with the length of each number in front of it: `Order-9` becomes `order-19`, and `Order-10`
  * becomes `order-210`. Comparing such keys by code units gives the natural order.
@@ -60,5 +56,12 @@ const lengthMax = 40
 export const toNaturalKey = (text: string): string =>
   text.toLowerCase().replaceAll(/\d+/g, digits => {
     const withoutLeadingZeros = digits.replace(/^0+(?=\d)/, '')
-    return String.fromCharCode(zeroCharCode + Math.min(withoutLeadingZeros.length, lengthMax)) + withoutLeadingZeros
+    return encodeDigitCount(withoutLeadingZeros.length) + withoutLeadingZeros
   })
+
+const zeroCharCode = 0x30
+/** The character for this length, `X`, still sorts before all lowercase letters. */
+const digitCountMax = 40
+
+/** Writes a number's length as one character: `1` to `9`, and for longer numbers the characters that follow `9` in ASCII. */
+const encodeDigitCount = (digitCount: number): string => String.fromCharCode(zeroCharCode + Math.min(digitCount, digitCountMax))

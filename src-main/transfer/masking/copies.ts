@@ -1,9 +1,12 @@
-// Finds copies of masked values: a record may repeat such a value in a field that is kept. For example, if `name` is masked, the
-// kept field `error` may still say "no account for Ada". replace-copies.ts then replaces what was found here.
-// The input is one outcome for each value of the record. It says whether the value was masked or kept, and has the value either as a
-// string (`isDecoded`: its text `before` and `after` masking) or as a range of ASCII bytes.
+// Masking replaces some values of a record with pseudonyms, and keeps the others. A kept value may contain a "copy" of a masked one: if
+// `name` is masked, the kept field `error` may still say "no account for Ada". This file finds copies, and replace-copies.ts replaces them.
+//
+// The input has an "outcome" for each value of the record, in one of two forms:
+// - A decoded outcome has the value's text in `before`, and its pseudonym in `after`. `after` is undefined if the value was kept.
+// - For speed, plain ASCII is not decoded. Its outcome has a range of `bytes`, and the value was masked if its field (`node`) is.
+//
 // Most records have no copies, so a cheap test comes first: a masked value can only occur in the kept text if all its trigrams
-// (sequences of three bytes) do. Only the values that pass this test are decoded and searched for.
+// (sequences of three bytes) do. Only the values that pass this test are searched for.
 import { escape as escapeQuery } from 'node:querystring'
 import { percentSign, plusSign } from './ascii.ts'
 import type { MaskingOutcome } from './outcomes.ts'
@@ -44,20 +47,23 @@ export function findCopies(
 /** The trigrams of what the current record keeps. The set is reused for every record. */
 const keptTrigrams = new Trigrams()
 
-/** Rules out most masked values without decoding them: a copy would have the same sequences of three bytes. */
+/** Returns the masked values that pass the trigram test. */
 function findCandidates(outcomes: readonly MaskingOutcome[]): MaskingOutcome[] {
   const candidates: MaskingOutcome[] = []
   if (!outcomes.some(isKeptData)) return candidates
-  const mayHaveEscapes = collectKeptTrigrams(outcomes) === 'has escapes'
+  const mayHaveEscapes = fillKeptTrigrams(outcomes) === 'has escapes'
   for (const outcome of outcomes) {
-    // An escaped copy has other trigrams than its original, so nothing can be ruled out then.
+    // An escaped copy, such as `Ada%20L` for `Ada L`, has other trigrams than its original. So with escapes, nothing can be ruled out.
     if (isMaskedData(outcome) && (mayHaveEscapes || hasOnlyKeptTrigrams(outcome))) candidates.push(outcome)
   }
   return candidates
 }
 
-/** Fills `keptTrigrams`, and tells whether any kept value has escapes. Only decoded values can have them: see `mayBeEncoded`. */
-function collectKeptTrigrams(outcomes: readonly MaskingOutcome[]): 'has escapes' | 'no escapes' {
+/**
+ * Fills `keptTrigrams`, and tells whether any kept value has escapes. Undecoded values need no check for escapes, because the masker
+ * decodes every kept value that may have some.
+ */
+function fillKeptTrigrams(outcomes: readonly MaskingOutcome[]): 'has escapes' | 'no escapes' {
   let hasFoundEscapes = false
   keptTrigrams.clear()
   for (const outcome of outcomes) {
@@ -87,8 +93,9 @@ const isKeptData = (outcome: MaskingOutcome): boolean => !wasMasked(outcome) && 
 const readOriginal = (outcome: MaskingOutcome): string =>
   outcome.isDecoded ? outcome.before : outcome.bytes.toString('latin1', outcome.from, outcome.to)
 
-/** Returns the text of a kept value in which to search for copies. Bytes and Base64 are decoded. */
+/** Returns the text in which to search for copies. For a value that looks like Base64, that is both the value and its decoded form. */
 function readKeptText(outcome: MaskingOutcome): string {
+  // The type `hex` is for bytes, which the outcome has in hexadecimal.
   if (outcome.type === 'hex') return Buffer.from(outcome.before, 'hex').toString()
   const text = readOriginal(outcome)
   if (outcome.type === 'number' || !looksLikeBase64(text)) return text
@@ -99,19 +106,19 @@ function readKeptText(outcome: MaskingOutcome): string {
 const hasEscapes = (text: string): boolean => /[%+\\]/.test(text)
 
 const searchableCharsMin = 4
+/** Three letters, or two characters beyond ASCII, as in a Chinese name. */
+const shortWordPattern = /^\p{L}{3}$|[^\p{ASCII}]{2}/u
 
-/** Whether a value is long enough to search for. Shorter values occur in other fields by chance. */
+/** Whether a value is long enough to search for. Shorter values occur in other fields by chance, unless they are short words. */
 export function isSearchable(text: string): boolean {
   if (text.length >= searchableCharsMin) return true
   return text.length > 1 && shortWordPattern.test(text)
 }
 
-/** Three letters, or two characters beyond ASCII, as in a Chinese name. */
-const shortWordPattern = /^\p{L}{3}$|[^\p{ASCII}]{2}/u
-
 /** The Base64 of four bytes, without padding. */
 const base64CharsMin = 6
 export const looksLikeBase64 = (text: string): boolean => text.length >= base64CharsMin && /^[A-Za-z\d+/]+={0,2}$/.test(text)
+/** A lookup table by byte: 1 for the characters of Base64, and 0 for the others. */
 const isBase64Byte = Uint8Array.from({ length: 256 }, (_, byte) => Number(/[A-Za-z\d+/=]/.test(String.fromCharCode(byte))))
 
 /** Whether ASCII text may be Base64 or URL-encoded. Such a value must be decoded, because a copy in it would have other bytes. */
@@ -129,6 +136,7 @@ export function mayBeEncoded(bytes: Buffer, from: number, to: number): boolean {
 export function listSpellings(text: string): string[] {
   // The round trip through UTF-8 replaces lone surrogates, which cannot be escaped.
   const inUrl = escapeQuery(Buffer.from(text).toString())
+  // A form with one unnamed field is encoded as `=TEXT`.
   const inForm = String(new URLSearchParams({ '': text })).slice('='.length)
   const inJson = JSON.stringify(text).slice(1, -1)
   return [...new Set([text, inUrl, inForm, inJson])]

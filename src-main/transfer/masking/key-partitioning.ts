@@ -1,8 +1,9 @@
-// Keeps masked keys in their partitions. For example, if the key "C-17" hashes to partition 2 of 6, candidates for its
-// pseudonym are generated until one hashes to partition 2 too, which takes 6 tries on average.
-// A domain is a set of fields in which equal values get equal pseudonyms, such as a key and the `customerId` of another topic.
-// A pseudonym must not depend on the field in which its value is found, or joins would break. So every value in the domain of a
-// key is treated as if it were a key of each topic with that domain.
+// Masking replaces private values with pseudonyms. This file keeps masked keys in their partitions: if the key "C-17" hashes to
+// partition 2 of 6, candidates for its pseudonym are generated until one hashes to partition 2 too, which takes 6 tries on average.
+//
+// The same test also applies to values that are not keys. Suppose that "C-17" is a key in `customers`, and a `customerId` in the values of
+// `orders`. It needs the same pseudonym in both, or joins would break. Fields that share their pseudonyms like this form a "domain".
+// So the pseudonym of every `customerId` is also chosen as if it were a key of `customers`.
 import { crc32, murmur2 } from '../../../broker-core/kafka/base/bytes/hashes.ts'
 import { isVerbatimInJson } from './ascii.ts'
 import type { CreatePartitionFilter, LeafType, PartitionFilter, PartitionFilters } from './pseudonyms/domain.ts'
@@ -20,6 +21,7 @@ export type KeyHash = keyof typeof keyHashes
 
 /** How the keys of a topic are serialized, if they differ only in one masked field. */
 export interface KeySerializer {
+  /** The type of the masked field: `text`, `number`, a unit of time, or `hex` for bytes that are written in hexadecimal. */
   readonly type: LeafType
   /** Returns the key that has this text in the masked field. */
   readonly serialize: (text: string) => Uint8Array
@@ -34,6 +36,7 @@ export interface KeyedTopic {
   readonly partitionCount: number
 }
 
+/** CRC-32 is assumed if it explains the partitions of more than this share of the keys. */
 const crc32ShareMin = 0.75
 
 /**
@@ -52,7 +55,7 @@ export function detectKeyHashes(
   return countMatchingKeys(['crc32']) > keys.length * crc32ShareMin ? ['crc32'] : ['murmur2']
 }
 
-/** Serializers are compared by their output for an arbitrary value. */
+/** Returns the key that the serializer makes of an arbitrary text. Serializers that make the same key are considered equal. */
 export const identifySerializer = ({ serialize }: KeySerializer): string => Buffer.from(serialize('10')).toString('latin1')
 
 /** Topics whose keys are serialized and hashed alike share a partitioner. */
@@ -82,7 +85,10 @@ export function createPartitionFilters(topics: readonly KeyedTopic[]): Partition
 /** Topics that would raise the expected number of tries beyond this limit are ignored, so their keys may change partition. */
 const expectedTriesMax = 10_000
 
-/** Merges the topics that share a partitioner. A pseudonym must satisfy all partitioners, so their expected tries multiply. */
+/**
+ * Returns the distinct partitioners of the topics. A pseudonym must satisfy all of them, so their expected tries multiply: two
+ * partitioners with the moduli 6 and 4 need 24 tries.
+ */
 function listPartitioners(topics: readonly KeyedTopic[]): readonly Partitioner[] {
   let acceptedPartitioners = new Map<string, Partitioner>()
   for (const { serializer, hashes, partitionCount } of topics) {
@@ -90,7 +96,8 @@ function listPartitioners(topics: readonly KeyedTopic[]): readonly Partitioner[]
     for (const hash of hashes) {
       const id = `${hash} ${serializer.type} ${identifySerializer(serializer)}`
       const modulus = findLeastCommonMultiple(acceptedPartitioners.get(id)?.modulus ?? 1, partitionCount)
-      const extendedPartitioners = new Map(acceptedPartitioners).set(id, { serializer: withTemplates(serializer), hash, modulus })
+      const partitioner = { serializer: speedUpSerializer(serializer), hash, modulus }
+      const extendedPartitioners = new Map(acceptedPartitioners).set(id, partitioner)
       if (computeExpectedTries([...extendedPartitioners.values()]) <= expectedTriesMax)
         acceptedPartitioners = extendedPartitioners
     }
@@ -108,6 +115,7 @@ const findLeastCommonMultiple = (left: number, right: number): number => (left /
 function canHold(serializer: KeySerializer, text: string, type: LeafType): boolean {
   if (serializer.type === 'text') return true
   if (serializer.type === 'hex') return type === 'hex' || dashedUuidPattern.test(text)
+  // The remaining serializers are for numbers and times. Only an integer can be such a key.
   const integerPattern = /^(?:0|-?[1-9]\d*)$/
   return type !== 'hex' && integerPattern.test(text)
 }
@@ -124,7 +132,7 @@ function createFilter(text: string, partitioners: readonly Partitioner[]): Parti
   }
 }
 
-/** A serialized key, into which any text of one length can be written at `textAt`. */
+/** A serialized key whose text, which starts at the byte `textAt`, can be overwritten with another text of the same length. */
 interface Template {
   readonly key: Buffer
   readonly textAt: number
@@ -136,7 +144,7 @@ const templateCharsMax = 100
  * Returns a faster version of the serializer. Most keys contain their text verbatim, as `{"id":"C-17"}` does. Overwriting the text in
  * such a key is ten times as fast as serializing a new one. The result of `serialize` is only valid until its next call.
  */
-function withTemplates({ type, serialize }: KeySerializer): KeySerializer {
+function speedUpSerializer({ type, serialize }: KeySerializer): KeySerializer {
   const templatesByLength: (Template | 'not verbatim')[] = []
   return {
     type,

@@ -1,7 +1,9 @@
-// Masking replaces private data with pseudonyms, in two passes over a topic. The first pass, the survey, builds a tree with a `FieldNode`
-// for each field, and the second replaces the values. Each pass sets its own visitor on the tree. The survey's visitor replaces nothing.
-// A part is the key, the value or a header of a record. Walking a part means decoding it, passing the value of each field to the visitor,
-// and returning the part with the visitor's replacements.
+// Decodes the parts of a record (its key, its value and each header) for masking, which replaces private data with pseudonyms.
+// The fields of a topic form a tree of `FieldNode`s, and the tree has a visitor. Walking a part means decoding it, passing the value of
+// each field to that visitor, and returning the part with the visitor's replacements.
+// A topic is walked twice. The first pass, the survey, only builds the tree, and its visitor replaces nothing. The second pass masks.
+//
+// A decoder that has a schema can tell a part's `layout`: its format, its type, and the `start` of its data after the schema id.
 // A part that cannot be decoded throws `Unmaskable`. It can then be replaced by a placeholder, which is filler of the same length.
 import { findEnvelopePart } from '../../contract/envelope.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
@@ -31,7 +33,7 @@ export interface SurveyedRecord extends RecordParts {
   readonly offset: number
 }
 
-/** If values begin with more different unknown schema ids than this, those bytes are data and not ids. */
+/** Binary data can begin like a schema id by chance. If a topic seems to have more unknown ids than this, they are assumed to be data. */
 const unknownSchemaIdsMax = 8
 const longBytes = 8
 /** The key, value or header itself is not nested in anything. */
@@ -42,7 +44,7 @@ export class TopicParts {
   /** Loads the schemas that the records need. */
   readonly decoding: Pick<Decoding, 'needsSchemas' | 'prepare'>
   readonly #decodingChoice: DecodingChoice
-  /** The schemas whose fields are in the tree, with the node at which each was found. */
+  /** The schemas whose fields have been added to the tree, each with the node under which they were added. */
   readonly #declaredSchemas = new WeakMap<object, FieldNode>()
   /** Keys of this size are integers, even if they look like text by chance. */
   #integerKeyBytes: number | undefined
@@ -51,6 +53,7 @@ export class TopicParts {
   #hasLearnedValues = false
   /** The prefixes of values that look like schema ids, but for which no schema was found. */
   readonly #unknownSchemaIds = new Set<string>()
+  /** Whether the topic is the changelog of a store that Kafka Streams keeps for an outer join. */
   readonly #isOuterJoinStore: boolean
 
   constructor(topic: string, schemas: SchemaSources) {
@@ -60,11 +63,14 @@ export class TopicParts {
     this.decoding = newDecoding({ ...this.#decodingChoice, key: 'hex', value: 'hex' })
   }
 
-  /** Detects whether the keys are binary integers, as Kafka's serializers write them. A decoder without a `layout` has no schema. */
+  /** Detects whether the keys are binary integers, as Kafka's serializers write them. */
   learnKeys(records: readonly RecordParts[]): void {
+    // `withoutWindow` removes the times that Kafka Streams appends to a windowed key.
     const keys = records.flatMap(({ key }) => (key === null ? [] : [toBuffer(withoutWindow(key))]))
+    // Each key is judged by its own bytes, without the headers of its record.
+    const noRecord = undefined
     const hasNoSchema = (key: Buffer) =>
-      findSchemaDecoders(this.#decodingChoice, 'key', key, undefined).every(it => it.layout === undefined)
+      findSchemaDecoders(this.#decodingChoice, 'key', key, noRecord).every(it => it.layout === undefined)
     this.#integerKeyBytes ??= detectIntegerKeySize(keys, hasNoSchema)
   }
 
@@ -87,8 +93,8 @@ export class TopicParts {
   }
 
   /**
-   * Kafka Streams appends the times of a window to a key, or prepends a time in an outer-join store. Only the inner key is
-   * masked. The times are shifted by `shiftDays`, like the record's timestamp.
+   * Kafka Streams wraps the application's key, the inner key: it appends the times of a window, or prepends a time in an outer-join store.
+   * Only the inner key is masked. Masking moves the timestamps of records by `shiftDays`, so the times in the key are moved as well.
    */
   walkKey(record: RecordParts, root: FieldNode, shiftDays = 0): Uint8Array | null {
     const { key } = record
@@ -99,7 +105,8 @@ export class TopicParts {
     const innerKey = outerJoinKey?.inner ?? withoutWindow(key)
     const looksWindowed = innerKey !== key
     // The end of a key with a schema may look like a window by chance, so the whole key is tried first.
-    if (!looksWindowed || this.#fitsSchema(key, record)) return this.#walkPlainKey(key, record, node)
+    const isWindowed = looksWindowed && !this.#fitsSchema(key, record)
+    if (!isWindowed) return this.#walkPlainKey(key, record, node)
 
     const maskedInnerKey = this.#walkPlainKey(innerKey, record, node)
     if (outerJoinKey !== undefined) {
@@ -111,9 +118,10 @@ export class TopicParts {
   }
 
   #walkPlainKey(key: Uint8Array, record: RecordParts, node: FieldNode): Uint8Array {
-    return walkPart('the key', key, node, bytes =>
-      bytes.length === this.#integerKeyBytes ? maskBinary(bytes, node) : this.#maskPart('key', bytes, record, node),
-    )
+    return walkPart('the key', key, node, bytes => {
+      const isInteger = bytes.length === this.#integerKeyBytes
+      return isInteger ? maskBinary(bytes, node) : this.#maskPart('key', bytes, record, node)
+    })
   }
 
   walkValue(record: RecordParts, root: FieldNode): Uint8Array | null {
@@ -130,31 +138,34 @@ export class TopicParts {
       if (value === null) return header
       const namesSchema = findEnvelopePart(name) !== undefined || isSpringSchemaHeader(header)
       if (!namesSchema) return { name, value: walkPart('a header', value, node, bytes => maskHeader(bytes, node)) }
-      // Nobody could read the record without the headers that name its schema.
+      // A header that names the record's schema is kept, because nobody could decode the record without it.
       node.tree.visitor.noteSchemaHeader?.(node)
       return header
     })
   }
 
-  /** Creates the replacement of a key or value that cannot be masked. Undefined for a key that names no schema. */
+  /** Creates the replacement of a key or value that cannot be masked. Undefined for a key without a schema, which the caller replaces. */
   createPlaceholder(part: 'key' | 'value', record: RecordParts): Uint8Array | undefined {
     const bytes = toBuffer(record[part] as Uint8Array)
     const placeholder = this.#createPlaceholderForSchema(part, bytes, record)
-    if (placeholder !== undefined || part === 'key') return placeholder
-    // A schema id is kept even if its schema is unknown, unless there are so many different ones that they must be data.
+    if (placeholder !== undefined) return placeholder
+    if (part === 'key') return undefined
+    // The value may begin with the id of an unknown schema. The placeholder keeps that prefix, unless it is probably data.
     const mayHaveSchemaId = this.#unknownSchemaIds.size <= unknownSchemaIdsMax
     const prefixBytes = mayHaveSchemaId ? this.#measurePrefix(bytes) : 0
     return createPlaceholder(bytes, prefixBytes)
   }
 
-  /** Returns undefined if no schema is found. A decoder's `layout` gives the schema's format, and where the data starts after its id. */
+  /** Returns a placeholder that keeps the schema id, or undefined if no schema is found. */
   #createPlaceholderForSchema(part: 'key' | 'value', bytes: Buffer, record: RecordParts): Uint8Array | undefined {
     for (const decoder of findSchemaDecoders(this.#decodingChoice, part, bytes, record))
       try {
         const layout = decoder.layout?.(bytes)
         if (layout === undefined) continue
-        // A corrupt record must stay corrupt. For a binary format, the decoder is passed to check that it rejects the filler too.
-        return createPlaceholder(bytes, layout.start, layout.format === 'json' ? undefined : decoder)
+        // A consumer must fail on the placeholder, as it did on the original. The filler for JSON ensures that by keeping the
+        // punctuation. For a binary format, fillers are tried until the decoder rejects one.
+        const decoderThatMustFail = layout.format === 'json' ? undefined : decoder
+        return createPlaceholder(bytes, layout.start, decoderThatMustFail)
       } catch (error) {
         if (!(error instanceof DecodeError)) throw error
       }
@@ -166,7 +177,7 @@ export class TopicParts {
     return measurePrefix(bytes, this.#decodingChoice.schemas?.hasGlobalIds === true)
   }
 
-  /** Whether a schema decodes the whole key. Only a decoder with a schema has a `layout`. */
+  /** Whether a schema decodes the whole key. */
   #fitsSchema(key: Uint8Array, record: RecordParts): boolean {
     try {
       const decoder = findSchemaDecoders(this.#decodingChoice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
@@ -185,13 +196,18 @@ export class TopicParts {
       this.#declareFields(layout, node)
       return maskWithSchema(bytes, layout, node, decoder)
     }
-    // Without its schema, Avro may look like text.
+    // If the headers name a schema that was not found, the format must not be guessed, because Avro may look like text.
     if (this.#hasSchemaInHeaders(part, bytes, record)) throw new Unmaskable(missingSchemaReason)
     if (part === 'key') return maskWithoutSchema(bytes, node)
+    return this.#maskValueWithoutSchema(bytes, node)
+  }
+
+  #maskValueWithoutSchema(value: Buffer, node: FieldNode): Uint8Array {
     const isWholeValue = true
-    if (this.#shortOrFloatDecoder?.recognise(bytes, isWholeValue) !== undefined) return maskShortOrFloat(bytes, node)
-    this.#noteUnknownSchemaId(bytes)
-    return maskWithoutSchema(bytes, node)
+    const isShortOrFloat = this.#shortOrFloatDecoder?.recognise(value, isWholeValue) !== undefined
+    if (isShortOrFloat) return maskShortOrFloat(value, node)
+    this.#noteUnknownSchemaId(value)
+    return maskWithoutSchema(value, node)
   }
 
   /** Adds the fields of an Avro or Protobuf schema to the tree, once. */
@@ -202,6 +218,7 @@ export class TopicParts {
     else declareProtobuf(layout.type, node)
   }
 
+  /** Whether Confluent's or Apicurio's headers name a schema for the part. JSON is exempt, because it can be masked without its schema. */
   #hasSchemaInHeaders(part: 'key' | 'value', bytes: Buffer, { headers }: RecordParts): boolean {
     if (!hasEnvelopeHeader(part, headers) || beginsLikeJson(bytes)) return false
     // Any kind of schema id counts here, including Apicurio's global ids.
@@ -229,15 +246,16 @@ function shiftWindow(window: Uint8Array, shiftDays: number): Buffer {
 }
 
 /**
- * Applies `mask` to a part. If the part cannot be decoded, this throws Unmaskable if it may contain something that must be masked, and
- * otherwise returns it unchanged. `label` starts the error message.
+ * Applies `mask` to a part. A part that cannot be decoded is returned unchanged, provided that nothing in it needs masking. Otherwise,
+ * this throws Unmaskable, with a message that starts with `label`.
  */
 function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes: Buffer) => Uint8Array): Uint8Array {
   if (part.length === 0) return part
   try {
     const bytes = toBuffer(part)
     const masked = mask(bytes)
-    return masked === bytes ? part : masked
+    const isUnchanged = masked === bytes
+    return isUnchanged ? part : masked
   } catch (error) {
     if (!(error instanceof Unmaskable || error instanceof DecodeError)) throw error
     // The message of a DecodeError is not used, because it may quote private data from the record.
@@ -259,13 +277,14 @@ function maskWithSchema(bytes: Buffer, layout: ValueLayout, node: FieldNode, dec
   }
   const schema = layout.schema()
   const masked = maskJson(bytes, layout.start, node, topLevelDepth, schema && getJsonSchemaType(schema))
-  // Conditions that span several fields can only be checked on the result.
-  if (masked !== bytes && violatesSchema(decoder, masked) && !violatesSchema(decoder, bytes))
-    throw new Unmaskable('would violate its JSON schema when masked')
+  // A JSON schema can have conditions that span several fields. They can only be checked after all fields have been masked.
+  const isBrokenByMasking = masked !== bytes && violatesSchema(decoder, masked) && !violatesSchema(decoder, bytes)
+  if (isBrokenByMasking) throw new Unmaskable('would violate its JSON schema when masked')
   return masked
 }
 
 function violatesSchema(decoder: Decoder, bytes: Uint8Array): boolean {
-  const problem = decoder.check?.(bytes)
-  return problem !== undefined && 'misfit' in problem
+  const validation = decoder.check?.(bytes)
+  // Only `misfit` is a violation. The result may also say that the check was not possible.
+  return validation !== undefined && 'misfit' in validation
 }

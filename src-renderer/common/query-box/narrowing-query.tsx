@@ -47,14 +47,16 @@ export function useNarrowingQuery(): NarrowingQuery {
     const togglesCaseOfSubmitted = filter !== null && nextDraft.caseSensitive !== submitted.caseSensitive
     if (togglesCaseOfSubmitted) return submit(nextDraft)
     setDraft(nextDraft)
-    // A query that is no longer in the box must not keep hiding rows.
+    // A query that is no longer in the box must not keep hiding rows. The added spaces make the comparison end at a whole word, so that
+    // `status:PAIDX` does not count as starting with `status:PAID`.
     const startsWithSubmitted = `${nextDraft.text.trim()} `.startsWith(`${submitted.text} `)
     if (!startsWithSubmitted) setSubmitted(nothingSubmitted)
   }
   const addedText = draft.text.trim().slice(submitted.text.length).trim()
   const debouncedText = useDebounced(addedText, debounceMs)
-  // `debouncedText` is null while the user is typing, and the previous text then stays in effect. Deleting it all takes effect at once.
+  // `debouncedText` is null while the user is typing. `useLast` then returns the previous text, so that it stays in effect.
   const settledText = useLast(debouncedText ?? undefined) ?? ''
+  // Deleting all of the added text takes effect at once.
   const narrowing = { text: addedText === '' ? '' : settledText, caseSensitive: draft.caseSensitive }
   return { draft, submitted, filter, narrowing, edit, submit }
 }

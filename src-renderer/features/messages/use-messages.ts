@@ -52,10 +52,10 @@ export function useMessages(props: MessagesViewProps, initialState: TabState) {
   // Following keeps the list at the newest record, until the user scrolls away.
   const following = useFollowing(pager, canFollowNewRecords)
   const formats = useFormats(loadedRows)
-  // The inspector shows the selected record. It is closed if a new filter excludes that record.
   const { selected, select } = useSelection(props.onInspect, initialState, source)
   const { addTerm, isSelectedMatch } = useSelectedMatch(searching, selected, narrowed.rows)
   const listFilter = combineFilters([scan?.request.filter ?? null, narrowed.typedFilter])
+  // The inspector is the side pane that shows the selected record. It is closed if a new filter excludes that record.
   useInspectorReset(props.onInspect, listFilter, isSelectedMatch)
   const { urlState, onTopRow } = useSavedChoices(props, source, { selected, isFollowing: following.isFollowing })
   return {
@@ -83,6 +83,7 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
     [unsubmittedText, caseSensitive, timeZone],
   )
   const matching = useMatchingRows(context, loadedRows, typedFilter, live !== null)
+  // The submitted query runs either as a scan or in the live stream, and each reports how it understood the query.
   const explainSubmittedQuery = () => (scan === null ? live?.buffer.explanation : totals(scan.state).explanation)
   const filterToHighlight = typedFilter ?? submittedFilter
   const highlight = useMemo(() => filterToHighlight && buildHighlight(filterToHighlight), [filterToHighlight])
@@ -99,8 +100,8 @@ function useNarrowedRows({ context, searching, live, scan, loadedRows, unsubmitt
 }
 
 /** Tells the user if the query in the link that opened the view contained JavaScript. Code from a link is never run. */
-function useCodeNotice(shown: MessagesShown | undefined): void {
-  const [hasIgnoredCode] = useState(() => hasCode(shown?.query) || hasCode(shown?.draft))
+function useCodeNotice(stateFromLink: MessagesShown | undefined): void {
+  const [hasIgnoredCode] = useState(() => hasCode(stateFromLink?.query) || hasCode(stateFromLink?.draft))
   useEffect(() => {
     if (hasIgnoredCode) toast({ level: 'info', title: texts.foot.codeIgnored, detail: texts.foot.linkWithoutCode })
   }, [hasIgnoredCode])

@@ -24,8 +24,9 @@ interface ClusterHeadProps {
 }
 
 /**
- * The header of the cluster overview. Its headline is the diagnosis's verdict, which usually states the most severe finding. The other
- * findings that need attention (alarms) are listed below it. Findings about the settings of clients (advice) are only counted.
+ * The header of the cluster overview. It shows the result of the cluster's diagnosis, which the UI calls the doctor. Each problem that
+ * the diagnosis detects is a finding. Findings that need attention are "alarms", and those about the settings of clients are "advice".
+ * The headline (`verdict`) usually states the most severe finding. The other alarms are listed below it, and the advice is only counted.
  */
 export function ClusterHead({ connection, children }: ClusterHeadProps) {
   const [isExpanded, setExpanded] = useRemembered('overview.findings', false, isBoolean)
@@ -41,6 +42,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
     <header>
       <div className={pageStyles.head}>
         {verdict === null ? <span className="grow" /> : <VerdictHeadline verdict={verdict} isTitle wraps={shouldWrap} />}
+        {/* This button only appears if the finding is that a poison record is blocking a group. */}
         <PoisonRecordButton connection={connection} finding={headlineFinding} kind="skip" />
         {headlineFinding && headlineFinding.about.kind !== 'cluster' && (
           <FindingLink connection={connection} about={headlineFinding.about} isButton />

@@ -1,3 +1,4 @@
+// The options of the Produce form for sending many records at once: their defaults, their validation, and the request built from them.
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { partInput, type PartField } from './part-field.ts'
 import type { ProduceForm } from './produce-form.ts'
@@ -12,8 +13,10 @@ export type KeyOrValue = 'key' | 'value'
 /** The options for producing many records, as typed. */
 export interface BulkOptions {
   readonly count: string
+  /** Records per second. Empty for no limit. */
   readonly rate: string
   readonly transaction: TransactionChoice
+  /** The path of a file, or empty. Each line of the file becomes one record. */
   readonly file: string
   /** Makes the random values repeatable. */
   readonly seed: string
@@ -68,13 +71,16 @@ export const toProduceManyOptions = ({ count, rate, transaction, file, seed }: B
   seed: parseWholeNumber(seed).value ?? null,
 })
 
-/** The parts that have a subject of the registry, and so can be generated. */
+/** Lists the parts (key, value) for which the user has chosen a subject in the schema registry. Only those can be generated. */
 export const listSchemaParts = (form: ProduceForm): KeyOrValue[] =>
   (['key', 'value'] as const).filter(
     name => !form[name].isNull && form[name].encoding === 'registry' && form[name].subject !== '',
   )
 
-/** The input for a generated part: its schema, without its text or the bytes of the record that it was copied from. */
+/**
+ * Builds the request's input for a part that is generated, which needs only the schema. So the typed text is dropped, and so is
+ * `original`, which the part has if the form was filled from an existing record.
+ */
 export function generatedInput(part: PartField): ReturnType<typeof partInput> {
   const { original: _original, ...partWithoutOriginal } = part
   return partInput({ ...partWithoutOriginal, text: '' })

@@ -45,15 +45,15 @@ export async function readStats(
       signal,
       ...(onProgress && { onItem: onProgress }),
     })
-    // An earlier release ignores options that it doesn't know.
+    // The app may be an earlier release, which silently ignores `by` (group by a field) and `latest` (count only each key's newest record).
     const wasGroupingIgnored = request.by !== undefined && stats.grouping === undefined
     const wasLatestIgnored = request.latest === true && stats.latest === undefined
     if (wasGroupingIgnored || wasLatestIgnored)
       throw new CommandFailure('the running app is too old for groups and latest values: restart it, or give its address with -b')
     return stats
   }
-  // `source` already has the client and the decoders. The request's connection is only there to pass validation, and its decoders are
-  // removed because they may be file paths.
+  // The request is validated like a call to the app, which also fills in its defaults. That validation requires a connection name, and
+  // does not expect a decoder that is a file path. Neither field is used afterwards, because `source` has the client and the decoders.
   const input = { ...request, connection: 'local', keyDecoder: undefined, valueDecoder: undefined }
   const parsedRequest = parseInput(searchCalls['records.stats'].input, input)
   return await computeStats({ ...source, request: parsedRequest, signal, ...(onProgress && { onProgress }) })

@@ -2,7 +2,8 @@
 //
 // In the Confluent wire format, "message indexes" between the schema id and the message say which message it is: `[1, 0]` is the first
 // message nested in the second message of the file. Indexes can be ambiguous, because some serializers also count the message that
-// Google's compiler generates for each `map<…>` field, and Java's serializer does not.
+// Google's compiler generates for each `map<…>` field, and Java's serializer does not. So each parsed message has its `index` as
+// Java counts it, and the range from `indexMin` to `indexMax` that other serializers may write for it.
 import { DecodeError, describeDecodeError, SchemaMismatch } from '../decoder.ts'
 import { parseProto, type ProtoFile, type ProtoMessage } from './proto-source.ts'
 import { ProtoTypes, type KnownProto, type MessageType } from './proto-types.ts'
@@ -15,10 +16,13 @@ import type { ProtobufMessage } from '../../../contract/envelope.ts'
 export function readProtobuf(type: MessageType, bytes: Uint8Array): string {
   const reader = new ProtobufReader(bytes)
   try {
-    return reader.message(type, bytes.length, 0)
+    const depth = 0
+    return reader.message(type, bytes.length, depth)
   } catch (error) {
+    // An error with a `path` names a field that could not be read. Only such an error is reported as a mismatch with the schema.
     if (!(error instanceof DecodeError) || error.path === undefined) throw error
-    throw new SchemaMismatch('Protobuf', describeDecodeError(error), Math.max(0, bytes.length - reader.at))
+    const unreadBytes = Math.max(0, bytes.length - reader.at)
+    throw new SchemaMismatch('Protobuf', describeDecodeError(error), unreadBytes)
   }
 }
 
@@ -48,6 +52,7 @@ export function registeredMessages(
   references: readonly ReferencedSchema[],
   findExternalMessage?: FindMessage,
 ): RegisteredMessages {
+  // Only imported files have a path.
   const mainProto: KnownProto = { path: '', file: parseOrThrow(source, 'not a Protobuf schema') }
   const importedProtos = references.map(({ name, schema }) => ({
     path: name,
@@ -92,9 +97,11 @@ export const messageNames = (source: string): readonly string[] =>
 
 interface IndexedMessage {
   readonly message: ProtoMessage
+  /** Its message indexes, as Java clients write them. */
   readonly path: readonly number[]
 }
 
+/** Lists the messages of a file or a message, each followed by those nested in it. */
 const listMessages = (
   { messages }: Pick<ProtoMessage, 'messages'>,
   parentPath: readonly number[] = [],
@@ -104,11 +111,11 @@ const listMessages = (
     return [{ message, path }, ...listMessages(message, path)]
   })
 
-function parseOrThrow(source: string, what: string): ProtoFile {
+function parseOrThrow(source: string, errorPrefix: string): ProtoFile {
   try {
     return parseProto(source)
   } catch (error) {
-    throw new DecodeError(`${what}: ${(error as Error).message}`)
+    throw new DecodeError(`${errorPrefix}: ${(error as Error).message}`)
   }
 }
 

@@ -1,5 +1,6 @@
-// Indexes the client activity that the local brokers have observed, so that a group's diagnosis can look up each of its members:
-// its requests, its commits and its fetch positions. In that activity, a row names its client by key.
+// The local brokers record what their clients do. This client activity consists of flat lists: `clients`, group `members`, `commits`, and
+// the fetch positions in each `consumed` topic. This file indexes them, so that a group's diagnosis can look up each of its members.
+// An entry's `client` is the client's key, which stands for its address, client id, user and library together.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
@@ -32,13 +33,15 @@ interface StandaloneConsumer {
 
 interface ActivityIndex {
   member(group: string, memberId: string): MemberActivity | undefined
-  clientId(key: string): string
+  clientId(clientKey: string): string
   standalone(group: GroupSummary): StandaloneConsumer | undefined
 }
 
-/** Cached, because the same client activity serves thousands of groups. */
+// `oncePer` caches a result for each argument object. That matters because the same client activity serves thousands of groups.
 export const getActivityIndex = oncePer(indexActivity)
+/** Returns a function that finds a member's assignments of a partition. */
 export const indexAssigned = oncePer((member: ObservedMember) => indexByPartition(member.assigned ?? []))
+/** Returns a function that finds the fetch positions in a partition. */
 const indexPositions = oncePer((consumed: ClientActivity['consumed']) =>
   indexByPartition(
     consumed.flatMap(({ topic, isReadCommitted, positions }) => positions.map(it => ({ ...it, topic, isReadCommitted }))),
@@ -59,6 +62,7 @@ function indexActivity(clientActivity: ClientActivity): ActivityIndex {
       member,
       client: clients.get(member.client),
       commits: commits.get(`${memberId} ${group}`),
+      // If the client has several positions in the partition, the last one in the list is used.
       position: at => findPositions(at).at(-1),
       restoredMs: at => findRestoredMs(member, at),
     }
@@ -67,19 +71,20 @@ function indexActivity(clientActivity: ClientActivity): ActivityIndex {
 }
 
 /**
- * Returns a lookup of when a Kafka Streams instance last fetched a changelog of one of its active tasks, which it does only to restore
- * that task. The changelogs of standby tasks do not count.
+ * Returns a function that tells when a Kafka Streams task last received records to restore its state, or 0 if it never has.
+ * A Streams instance restores through a separate "restore consumer", whose client id names the same instance as those of its members.
+ * So the lookup goes from a member to its instance, and from the member's partition to the changelogs of the task that consumes it.
+ * The restore consumer also reads the changelogs of standby tasks. Those are never looked up, because only active tasks are assigned.
  */
 function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string, ObservedClient>) {
-  const parseId = (client: string) => parseStreamsClientId(clients.get(client)?.clientId ?? '')
-  // An instance restores through a separate consumer. Its client id names the same instance as those of the members.
-  const toKey = (client: string, topic: string, partition: number): string =>
-    `${partitionName(topic, partition)} ${parseId(client)?.instance ?? ''}`
-  const restoreFetches = consumed.filter(it => parseId(it.client)?.role === 'restore-consumer')
+  const parseClientId = (clientKey: string) => parseStreamsClientId(clients.get(clientKey)?.clientId ?? '')
+  const toInstancePartitionKey = (clientKey: string, topic: string, partition: number): string =>
+    `${partitionName(topic, partition)} ${parseClientId(clientKey)?.instance ?? ''}`
+  const restoreFetches = consumed.filter(it => parseClientId(it.client)?.role === 'restore-consumer')
   const lastDeliveryMs = new Map<string, number>()
   for (const { client, topic, positions } of restoreFetches)
     for (const { partition, deliveredMs } of positions) {
-      const key = toKey(client, topic, partition)
+      const key = toInstancePartitionKey(client, topic, partition)
       lastDeliveryMs.set(key, Math.max(lastDeliveryMs.get(key) ?? 0, deliveredMs ?? 0))
     }
 
@@ -90,19 +95,21 @@ function indexRestores({ consumed }: ClientActivity, clients: ReadonlyMap<string
     if (!changelogs) return 0
     // A table can use its source topic as its changelog.
     const topics = [source.topic, ...changelogs]
-    return Math.max(0, ...topics.map(topic => lastDeliveryMs.get(toKey(member.client, topic, source.partition)) ?? 0))
+    const keys = topics.map(topic => toInstancePartitionKey(member.client, topic, source.partition))
+    return Math.max(0, ...keys.map(key => lastDeliveryMs.get(key) ?? 0))
   }
 }
 
 /** Returns a lookup of the connected consumer, if any, that uses a group's offsets without being a member. */
 function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] {
-  const model = modelApplications(activity)
+  // This model lists the clients that act for a group, each with the `evidence` for that, such as a commit.
+  const applications = modelApplications(activity)
   const fetchesByClient = groupedBy(listNonMemberFetches(activity), it => it.client)
   const commitsByGroup = groupedBy(activity.commits, it => it.groupId)
   return ({ group, protocolType, topics }) => {
     const groupTopics = new Set(topics)
     const fetchesGroupTopic = (client: string) => fetchesByClient.get(client)?.some(it => groupTopics.has(it.topic))
-    const consumer = model
+    const consumer = applications
       .listClients(group)
       .find(({ client, evidence }) => provesStandaloneUse(evidence, protocolType) && fetchesGroupTopic(client))
     if (consumer === undefined) return undefined
@@ -120,7 +127,10 @@ function listNonMemberFetches({ clients, consumed, members }: ClientActivity): C
   return consumed.filter(it => !excludedClients.has(it.client) && it.positions.some(position => position.isConnected))
 }
 
-/** Committing for the group is proof. Merely fetching its offsets is not, if the client could be a member that has left. */
+/**
+ * A client that commits for the group is using it. A client that has only fetched the group's offsets could be a member that has left,
+ * so it counts only if the group has never had members.
+ */
 function provesStandaloneUse(evidence: GroupEvidence, protocolType: string): boolean {
   const hasCommitted = evidence === 'commit' || evidence === 'transaction'
   const hasFetchedOffsets = evidence === 'lookup'

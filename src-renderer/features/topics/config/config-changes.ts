@@ -51,9 +51,9 @@ function isApplied(line: ChangeLine, entry: ConfigEntryView | undefined): boolea
 }
 
 /** Compares parsed values, because brokers report a value in their own format, such as `1.0E-4` for `0.0001`. */
-function hasValue({ type, value }: ConfigEntryView, typed: string | null): boolean {
-  if (value === null || typed === null) return value === typed
-  return parseValue(type, value.trim()) === parseValue(type, typed.trim())
+function hasValue({ type, value }: ConfigEntryView, expected: string | null): boolean {
+  if (value === null || expected === null) return value === expected
+  return parseValue(type, value.trim()) === parseValue(type, expected.trim())
 }
 
 function parseValue(type: ConfigEntryView['type'], text: string): string | number | bigint {

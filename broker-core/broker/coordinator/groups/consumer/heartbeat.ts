@@ -35,26 +35,31 @@ export function decideConsumerHeartbeat(
   context: GroupContext,
 ): GroupDecision {
   const { group } = lookup
+  const reject = (reply: GroupHeartbeatReply): GroupDecision => answer(command.ticket, reply)
   const isLeaving = command.memberEpoch === leaveEpoch || command.memberEpoch === staticLeaveEpoch
   if (isLeaving) {
-    if (group === undefined) return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
+    if (group === undefined) return reject(refusedHeartbeat('GROUP_ID_NOT_FOUND'))
     return decideConsumerLeave(group, command, nowMs, context)
   }
-  if (lookup.isUpgradeRejected === true || (group === undefined && command.memberEpoch !== joinEpoch))
-    return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
+  // Only a join may create a missing group.
+  const isJoining = command.memberEpoch === joinEpoch
+  const isGroupMissing = group === undefined && !isJoining
+  if (isGroupMissing || lookup.isUpgradeRejected === true) return reject(refusedHeartbeat('GROUP_ID_NOT_FOUND'))
   // In version 0, a new member sends no id and gets a generated one.
   const memberId = command.memberId === '' ? command.freshId : command.memberId
   const errorReply = validateMember(group, { ...command, memberId }, context)
-  if (errorReply !== undefined) return answer(command.ticket, errorReply)
+  if (errorReply !== undefined) return reject(errorReply)
+
   const draft = lookup.createDraft()
   const previousMember = group?.members.get(memberId)
   replaceInstance(draft, memberId, command)
-  if (command.memberEpoch === joinEpoch && previousMember !== undefined) resetAssignment(draft, previousMember)
+  if (isJoining && previousMember !== undefined) resetAssignment(draft, previousMember)
   const hasNewSubscription = updateMemberMetadata(draft, memberId, command)
   // A regex subscription matches only the topics that the sender is authorized to see. The `viewer` knows which those are.
   refreshEpoch(draft, context, nowMs, { hasChangedMembers: hasNewSubscription, viewer: command.viewer ?? seesAllTopics })
   updateTarget(draft, context, nowMs)
   reconcileMember(draft, memberId, command.ownedPartitions, hasNewSubscription)
+
   const timeoutMs = sessionTimeoutMs(context, command.groupId)
   if (previousMember === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)
@@ -65,7 +70,7 @@ export function decideConsumerHeartbeat(
 
 type HeartbeatRequest = Omit<ConsumerHeartbeatCommand, 'kind' | 'ticket' | 'freshId'>
 
-/** CG-01, CG-02: checks the request itself; undefined when it is valid. */
+/** CG-01, CG-02: the coordinator calls this before it looks up the group. Returns undefined if the request is valid. */
 export function validateConsumerHeartbeat(
   request: HeartbeatRequest,
   assignors: readonly string[],

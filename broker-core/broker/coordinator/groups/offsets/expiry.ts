@@ -13,7 +13,7 @@ import type { Group, GroupsState } from '../state.ts'
 import { offsetTombstones } from './deletion.ts'
 import type { StoredOffset } from './offset-store.ts'
 
-/** The most tombstones that one run writes; the next run continues. */
+/** A run stops after the group with which it reaches this many tombstones. The next run continues. */
 const expiredPerRunMax = 10_000
 
 /**
@@ -35,30 +35,32 @@ export function decideExpireOffsets(
     // SH-09: a share group does not expire. Only deleted topics are removed from its ledger, the list of partitions with share state.
     if (group.type === 'share')
       facts.push(...removeDeletedTopicsFromLedger(group, topicId => metadata.topicById(topicId) === undefined))
-    else appendTombstones(facts, state, group, shouldRemove)
+    else for (const tombstone of listTombstones(state, group, shouldRemove)) facts.push(tombstone)
   }
   const timers = [expiryTimer(settings)]
   return { facts, replies: [], timers, effects: [] }
 }
 
-/** Adds to `facts` the tombstones for a group's offsets, and for the group itself if nothing is left of it. */
-function appendTombstones(
-  facts: GroupFact[],
+/** Returns the tombstones for a group's offsets, and for the group itself if nothing is left of it. */
+function listTombstones(
   state: GroupsState,
   group: Group,
   shouldRemove: (group: Group, topic: string, stored: StoredOffset) => boolean,
-): void {
+): GroupFact[] {
   const { groupId } = group
+  const tombstones: GroupFact[] = []
   let keptOffsetCount = 0
   for (const topic of state.offsets.topicsOf(groupId)) {
     for (const [partition, stored] of state.offsets.partitionsOf(groupId, topic)) {
       const isInOpenTransaction = state.offsets.isPending(groupId, topic, partition)
       if (isInOpenTransaction || !shouldRemove(group, topic, stored)) keptOffsetCount++
-      else facts.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
+      else tombstones.push({ kind: 'offset', groupId, topic, partition, offset: undefined })
     }
   }
-  if (hasNoMembersOrJoiners(group) && keptOffsetCount === 0 && !state.offsets.hasPending(groupId))
-    facts.push(...groupTombstones(group))
+  // Pending offsets are those that an open transaction is committing.
+  const isNothingLeft = hasNoMembersOrJoiners(group) && keptOffsetCount === 0 && !state.offsets.hasPending(groupId)
+  if (isNothingLeft) tombstones.push(...groupTombstones(group))
+  return tombstones
 }
 
 function isExpired(group: Group, topic: string, stored: StoredOffset, nowMs: number, retentionMs: number): boolean {
@@ -88,7 +90,9 @@ function findClassicRetentionStartMs(group: ClassicGroup, topic: string, commitT
     // Groups stored by old brokers do not say since when they have been empty.
     return group.stateSinceMs < 0 ? commitTimestampMs : Math.max(group.stateSinceMs, commitTimestampMs)
   }
-  return group.state === 'Stable' && !maySubscribeTo(group, topic) ? commitTimestampMs : undefined
+  // During a rebalance, the subscriptions are not settled, so nothing expires.
+  const isTopicUnused = group.state === 'Stable' && !maySubscribeTo(group, topic)
+  return isTopicUnused ? commitTimestampMs : undefined
 }
 
 export const expiryTimer = (settings: GroupSettings) =>

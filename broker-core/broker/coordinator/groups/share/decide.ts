@@ -1,6 +1,7 @@
 // Handles the commands for a share group (KIP-932). Besides its members, a group manages the state of its partitions in the share
 // coordinators: that state must be initialized before a partition is assigned, and deleted with the group's offsets. The steps are:
-// 1. `share-plan` lists what has to be initialized or deleted, and records that in `group.ledger` (ShareGroupStatePartitionMetadata).
+// 1. `share-plan` lists what has to be initialized or deleted, and records that in the group's ledger. The ledger is Kafka's
+//    ShareGroupStatePartitionMetadata: it lists the `initializing` and `initialized` partitions, and the `deleting` topics.
 // 2. The caller sends the requests to the share coordinators.
 // 3. `share-done` records the outcome. If work remains, the timer command `share-retry` starts again.
 // Nothing is changed here. Each command yields a decision: the records to write (facts), the replies and the timers. A draft, which is a
@@ -85,8 +86,9 @@ export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal
 /** SH-10, SH-11: decides which state the share coordinators must initialize or delete, and notes that in the group's ledger. */
 function planStateWork(draft: ShareDraft, purpose: StatePurpose, { metadata }: GroupContext): StatePlan | ShareRefusal {
   const { group } = draft
-  // `catch-up` is the coordinator's own work. The other purposes are admin requests, which need an empty group.
-  if (purpose.kind !== 'catch-up' && group.members.size > 0) return { error: 'NON_EMPTY_GROUP' }
+  // With `catch-up`, the coordinator itself initializes newly subscribed partitions, and finishes interrupted work.
+  const isAdminRequest = purpose.kind !== 'catch-up'
+  if (isAdminRequest && group.members.size > 0) return { error: 'NON_EMPTY_GROUP' }
   const work = listStateWork(group, purpose, metadata)
   // Skip topics whose state is being deleted: the pending deletion would also remove the new state.
   const toInitialize = work.partitionsToInitialize.filter(({ topicId }) => !group.ledger.deleting.has(topicId))
@@ -96,6 +98,7 @@ function planStateWork(draft: ShareDraft, purpose: StatePurpose, { metadata }: G
   // A topic that no longer exists needs no request, because the share coordinators drop its state by themselves.
   const isAlreadyGone = (topicId: string) => ledger.deleting.has(topicId) && metadata.topicById(topicId) === undefined
   draft.putLedger(withoutTopics(ledger, isAlreadyGone))
+  // `withDeleting` has marked only the topics for which the group has any state. The others need no request either.
   const toDelete = work.topicIdsToDelete
     .filter(topicId => ledger.deleting.has(topicId))
     .flatMap(topicId => metadata.topicById(topicId) ?? [])
@@ -126,6 +129,7 @@ function listStateWork(group: ShareGroup, purpose: StatePurpose, metadata: Group
 
 /** Returns the partitions whose initialization is unfinished, and the subscribed ones whose initialization has not begun. */
 function listPartitionsWithoutState(group: ShareGroup, metadata: GroupContext['metadata']): StartOfPartition[] {
+  // This copy of the ledger is not stored. It only serves to merge the two sets of partitions.
   const { initializing } = withInitializing(group.ledger, uninitializedPartitions(group, metadata))
   // SH-06: a partition that was added to an initialized topic starts at offset 0. With `latest`, the group would skip the
   // records that are produced before its first fetch (KAFKA-20742).
