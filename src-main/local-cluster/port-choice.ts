@@ -62,8 +62,8 @@ export async function anyFreePorts(host: string, count: number, isFree: IsPortFr
 }
 
 /**
- * The range above `firstControllerPort` is divided into this many blocks, and a cluster's client port selects the block in which its
- * search starts. The number is a prime, so that client ports such as 9092 and 19092 select different blocks.
+ * The range above `firstControllerPort` is divided into this many blocks. A cluster's first client port selects the block in which the
+ * search for its controller ports starts. The number is a prime, so that client ports such as 9092 and 19092 select different blocks.
  */
 const blockCount = 907
 /** A block has room for the three controllers of a usual cluster. */

@@ -10,7 +10,7 @@ import type { GroupDetail, GroupMember, GroupPartition, LagHistory, LagItem, Lag
 /** The minimum time between two selections of partitions, because each selection sends their whole history. */
 const reselectAfterMs = 60_000
 
-/** Returns the indexes of the highest lags, in ascending order. */
+/** Finds the highest lags, and returns their indexes in the order of the list. */
 function selectIndexesOfHighestLags(lags: readonly (number | null)[]): number[] {
   return takeHighest(lags.keys(), abridgedPartitionsMax, index => scoreLag(lags[index] ?? null)).sort((a, b) => a - b)
 }
@@ -74,7 +74,8 @@ function abridgeMember(member: GroupMember, listedByTopic: ReadonlyMap<string, R
 
 /** Keeps what the diagnosis says about the listed partitions. */
 export function abridgeDiagnosis(diagnosis: GroupDiagnosis, listedPartitions: readonly TopicPartition[]): GroupDiagnosis {
-  // `topicLags` is left out. In the API, `standing` means stalled, and `held` means blocked by an open transaction.
+  // `topicLags` is left out. Three lists of partitions are filtered: those in which the group is `keepingUp` (by name), those that are
+  // `held` by an open transaction, and those in which it is stalled.
   const { topicLags: _topicLags, keepingUp, held, standing: stalled, members, ...otherFields } = diagnosis
   const names = new Set(listedPartitions.map(it => partitionName(it.topic, it.partition)))
   const topics = new Set(listedPartitions.map(it => it.topic))
@@ -86,7 +87,7 @@ export function abridgeDiagnosis(diagnosis: GroupDiagnosis, listedPartitions: re
     standing: stalled.filter(isListed),
     members: members.map(member => ({
       ...member,
-      // Of the member's stalled partitions, the page needs only one example and their count.
+      // `standing` lists the member's stalled partitions. The page needs only one example and their count.
       standing: takeHighest(member.standing, 1, it => it.sinceMs),
       stalledPartitions: member.standing.length,
     })),

@@ -12,7 +12,7 @@ import { WatchList } from './delayed/watch-list.ts'
 import { startWithWhole as alignEmptyLogToBatch } from './follower-rules.ts'
 import { Leadership } from './leadership.ts'
 import type { AppendOptions, AppendOutcome, PartitionAssignment, PartitionPorts } from './partition-types.ts'
-import { appendPlaced, type PlacedBatches } from './placed-batches.ts'
+import { appendPlaced as appendAtOwnOffsets, type PlacedBatches } from './placed-batches.ts'
 import type { FetchSeen, ReplicaProgress } from './replica-progress.ts'
 
 /**
@@ -34,14 +34,16 @@ export class Partition {
   readonly lowWatermarkMoved = new WatchList()
   #log: PartitionLog
   readonly #brokerId: number
+  /** The replica's dependencies, such as the clock and the channel to the controller. */
   readonly #ports: PartitionPorts
   #assignment: PartitionAssignment
   #leadership: Leadership | undefined
-  /** The leader epoch since which this replica has led without interruption. Its log was not truncated since. */
+  /** The leader epoch in which this replica last became the leader. Its log has not been truncated since, even if the epoch has risen. */
   #leadsSince = -1
+  /** Set once the replica is offline. All requests then get this error. */
   #offlineError: KafkaErrorName | undefined
   #minInsyncReplicas = 1
-  /** The previous log start offset, which a crash would bring back. Undefined once the current one has been flushed to disk. */
+  /** The log start offset on disk, which a crash would bring back. Only set while a higher one has not been flushed yet. */
   #earlierLogStartOffset: number | undefined
 
   constructor(log: PartitionLog, brokerId: number, assignment: PartitionAssignment, ports: PartitionPorts) {
@@ -55,7 +57,7 @@ export class Partition {
     this.#assignment = { ...assignment, leader: -1, leaderEpoch: -1, partitionEpoch: -1 }
   }
 
-  /** For the follower loop, the cleaner and the checkpoints, which change the log while this replica does not lead. */
+  /** Direct access to the log, for the follower's fetch loop, the log cleaner and the checkpoints. */
   get log(): PartitionLog {
     return this.#log
   }
@@ -82,7 +84,7 @@ export class Partition {
   get isUnderMinIsr(): boolean {
     return this.isr.length < this.#effectiveMinIsr()
   }
-  /** RET-08: the log start offset that would survive a crash. A follower reports only this, since DeleteRecords relies on it. */
+  /** RET-08: the log start offset that would survive a crash. A follower reports this one, so that DeleteRecords waits for the flush. */
   get storedLogStartOffset(): number {
     return Math.min(this.#earlierLogStartOffset ?? Number.POSITIVE_INFINITY, this.#log.logStartOffset)
   }
@@ -96,7 +98,8 @@ export class Partition {
   /** Applies the metadata. Returns true when the leader or its epoch changed. */
   assign(assignment: PartitionAssignment): boolean {
     const isNewEpoch = assignment.leaderEpoch > this.#assignment.leaderEpoch
-    if (!isNewEpoch && assignment.partitionEpoch <= this.#assignment.partitionEpoch) return false
+    const isNewer = isNewEpoch || assignment.partitionEpoch > this.#assignment.partitionEpoch
+    if (!isNewer) return false
     this.#assignment = assignment
     if (isNewEpoch) {
       if (!this.isLeader) this.#leadsSince = assignment.leaderEpoch
@@ -153,14 +156,15 @@ export class Partition {
   /** For imports: appends batches at the offsets that they already have. The followers fetch them like any others. */
   place(importedBatches: PlacedBatches): KafkaErrorName {
     if (!this.isLeader) return this.#offlineError ?? 'NOT_LEADER_OR_FOLLOWER'
-    const outcome = this.#guardDisk(() => appendPlaced(this.#log, importedBatches, this.leaderEpoch))
+    const outcome = this.#guardDisk(() => appendAtOwnOffsets(this.#log, importedBatches, this.leaderEpoch))
     if (outcome === 'NONE') this.#handleLogGrowth()
     return outcome ?? 'KAFKA_STORAGE_ERROR'
   }
 
   /**
    * PROD-09: returns the result of an acks=all write that ends at `lastOffset`, or `waiting` until the high watermark has passed it.
-   * `leaderEpoch` is that of the write. It may be older than the current one, because removing a replica also raises the epoch (REPL-10).
+   * `leaderEpoch` is that of the write. An older epoch is fine if this replica has been the leader ever since. That happens because
+   * removing a replica raises the epoch without changing the leader (REPL-10).
    */
   acknowledgement(lastOffset: number, leaderEpoch: number): 'waiting' | KafkaErrorName {
     if (this.#offlineError !== undefined) return this.#offlineError
@@ -193,9 +197,10 @@ export class Partition {
   followerFetched(brokerId: number, fetch: FetchSeen): void {
     const leadership = this.#leadership
     if (leadership === undefined) return
-    // The low watermark is computed only if a request is waiting for it.
+    // Computing the low watermark takes time, so it is skipped unless a request is waiting for it. The 0 is only a placeholder.
     const previousLowWatermark = this.lowWatermarkMoved.size > 0 ? leadership.lowWatermark() : 0
-    if (leadership.followerFetched(brokerId, fetch)) this.watermarkMoved.notify()
+    const hasHighWatermarkMoved = leadership.followerFetched(brokerId, fetch)
+    if (hasHighWatermarkMoved) this.watermarkMoved.notify()
     if (this.lowWatermarkMoved.size > 0 && leadership.lowWatermark() !== previousLowWatermark) this.lowWatermarkMoved.notify()
   }
 
@@ -290,9 +295,10 @@ export class Partition {
    */
   truncateToFirstGap(): string | undefined {
     assert(this.#leadership === undefined, 'a leader does not truncate')
-    const outcome = this.#guardDisk(() => ({ keptIn: this.#log.truncateToFirstGap() }))
+    // The result is wrapped in an object, to tell a failed operation from one without a backup.
+    const outcome = this.#guardDisk(() => ({ backupDirectory: this.#log.truncateToFirstGap() }))
     if (outcome === undefined) this.goOffline()
-    return outcome?.keptIn
+    return outcome?.backupDirectory
   }
 
   /** REPL-14: for followers, deletes all records and starts an empty log at `offset`. */

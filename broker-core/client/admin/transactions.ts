@@ -78,7 +78,7 @@ export interface TransactionDescription {
   readonly partitions: readonly TopicPartition[]
 }
 
-/** Throws TRANSACTIONAL_ID_NOT_FOUND. */
+/** Throws TRANSACTIONAL_ID_NOT_FOUND if the coordinator does not know the id. */
 export async function describeTransaction(
   client: KafkaClient,
   transactionalId: string,
@@ -147,6 +147,7 @@ const lastVersionBeforeTwoPhaseCommit = 5
 /** Aborts the open transaction of an id by sending InitProducerId, as a new producer would. This also fences the current producer. */
 export async function abortTransaction(client: KafkaClient, transactionalId: string, options: RetryOptions = {}): Promise<void> {
   const destination = { to: 'coordinator', of: 'transaction', key: transactionalId } as const
+  // The request needs a transaction timeout, but no transaction is begun with it.
   const body = { ...initProducerId.request.zero, transactionalId, transactionTimeoutMs: 1_000 }
   await client.retry(async () => {
     const response = await client.send(initProducerId, body, destination, {
@@ -239,6 +240,7 @@ export async function abortHangingTransaction(
     topics: [{ name: topic, partitionIndexes: [partition] }],
     // The reported epoch is -1 if no coordinator has written a marker for this producer yet. Use 0 in that case.
     coordinatorEpoch: Math.max(producer.coordinatorEpoch, 0),
+    // The marker follows the original transaction protocol, in which it need not have a higher epoch than the producer (KIP-1228).
     transactionVersion: 0,
   }
   await client.retry(async () => {
@@ -249,7 +251,8 @@ export async function abortHangingTransaction(
       signalOf(options),
     )
     const code = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? unknownServerError
-    const detail = code === unknownServerError ? errorName(code) : undefined
-    throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, detail)
+    // The message of UNKNOWN_SERVER_ERROR is just its name. Other errors get Kafka's standard text.
+    const message = code === unknownServerError ? errorName(code) : undefined
+    throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, message)
   }, options)
 }

@@ -1,6 +1,8 @@
-// Decides whether a pasted setting belongs to a Kafka address, or to another service of the same application, by the prefix of its name.
+// A user can paste an application's configuration to create a connection. It may also have settings for other services, such as a database.
+// This file decides whether a setting belongs to a Kafka *address*, which is a setting with bootstrap servers.
+// A name is split into a *prefix* and a *known name*: `spring.mail` and `password`. The prefix gives the setting its *location*.
 // Example: `events.password` and `sasl.mechanism` belong to the address `events.bootstrap.servers`. `mail.password` and a plain `password`
-// do not. `events.db.password` does not either, but is nested in it.
+// do not. `events.db.password` does not either, but is *nested* in it.
 import { isInProfile, type Setting } from './connection-draft.ts'
 import { isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
 
@@ -50,7 +52,7 @@ export function locateByPrefix(setting: Setting, prefix: readonly string[]): Set
 
 export const asKafkaSpecific = (location: SettingLocation): SettingLocation => ({ ...location, isKafkaSpecific: true })
 
-/** Locates a setting by its prefix and by its known ending. */
+/** Locates a setting by its prefix, and by whether only Kafka uses its known name. */
 export function locate({ setting, prefix, knownName }: KnownSetting): SettingLocation {
   // Confluent's examples call the Kafka credentials CLUSTER_API_KEY and CLUSTER_API_SECRET, so there `cluster` means `kafka`.
   const isConfluentKey = prefix.join('.') === 'cluster' && knownName.startsWith('api.')
@@ -72,8 +74,8 @@ export function isKafkaSetting(knownSetting: KnownSetting): boolean {
 }
 
 /**
- * True if `setting` cannot apply to `other`: it is in another Spring profile or ini section, or the two are in different
- * containers. Other kinds of sections, such as the variables of one program, do not hide their settings.
+ * True if `setting` cannot apply to `other`, because it is in another *section* of the pasted text. That is the case if its section is a
+ * Spring profile or an ini section, or if the two are in different containers. Other sections, such as two commands, share their settings.
  */
 export function isHiddenFrom(setting: Setting, other: Setting): boolean {
   if (setting.section === other.section) return false
@@ -91,18 +93,19 @@ export function belongsTo(location: SettingLocation, address: SettingLocation): 
   return location.isKafkaSpecific || isNextTo(location, address)
 }
 
-/** True if a setting names the same service as the address. The caller has checked that one service path starts with the other. */
-function isNextTo({ setting, servicePath }: SettingLocation, address: SettingLocation): boolean {
+/** True if a generic setting is in the same section as the address, and has the same service. */
+function isNextTo(location: SettingLocation, address: SettingLocation): boolean {
   // Beside `KAFKA_BROKERS`, Kafka's password would be `KAFKA_PASSWORD`, so a plain `PASSWORD` belongs to another service.
   if (address.hasKafkaPrefix) return false
-  const hasSameService = servicePath.length === address.servicePath.length
-  const isInSameSection = setting.section === address.setting.section
-  if (!hasSameService || !isInSameSection) return false
-  const sharesNamedService = servicePath.length > 0
-  if (sharesNamedService) return true
+  return location.setting.section === address.setting.section && hasSameService(location, address)
+}
+
+function hasSameService({ setting, servicePath }: SettingLocation, address: SettingLocation): boolean {
+  const hasSamePath = servicePath.length === address.servicePath.length && startsWith(address.servicePath, servicePath)
+  if (!hasSamePath) return false
+  if (servicePath.length > 0) return true
   // Neither names a service, so their full prefixes decide: `CLIENT_PASSWORD` belongs to `CLIENT_BROKERS`, but not to `BROKERS`.
-  const addressPrefix = findPrefix(address.setting)
-  return startsWith(addressPrefix, findPrefix(setting))
+  return startsWith(findPrefix(address.setting), findPrefix(setting))
 }
 
 const findPrefix = (setting: Setting): readonly string[] => lookUpSetting(setting)?.prefix ?? []
@@ -116,7 +119,10 @@ export function isNestedIn(location: SettingLocation, address: SettingLocation):
   return location.hasKafkaPrefix ? isNestedByKafkaPrefix(location, address) : isNestedByServiceName(location, address)
 }
 
-/** The last word of the address's service path is ignored, because it may be part of the name, like `seed` in `kafka.seed_brokers`. */
+/**
+ * The last word of the address's service path is ignored, because it may not name a service at all. For example, `kafka.seed_brokers` has
+ * the service path `seed`, but `kafka.login.password` should still count as nested in it.
+ */
 function isNestedByKafkaPrefix(location: SettingLocation, address: SettingLocation): boolean {
   const pathWithoutLastWord = address.servicePath.slice(0, -1)
   return startsWith(location.servicePath, pathWithoutLastWord)

@@ -17,10 +17,10 @@ export interface LocalClusterView {
   readonly state: 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
   /** The bootstrap address of the plaintext listener. */
   readonly bootstrap: string
-  /** The same address as `secured`. It is only set while the plaintext listener is closed to applications, so that they must use it. */
-  readonly onlySecured?: string
   /** The address of the listener with TLS and SASL, once the cluster is secured. */
   readonly secured?: string
+  /** The same address as `secured`, but only set while the plaintext listener is closed to applications. */
+  readonly onlySecured?: string
   readonly dataDirectory: string
   readonly brokers: readonly LocalBrokerView[]
   /** The time from the start until all brokers accepted requests; null until then. */
@@ -171,7 +171,7 @@ export interface LostRecordsView {
   readonly partition: number
   /** For example `offsets 0 to 99`. */
   readonly offsets: string
-  /** If the records were truncated although they were committed, the directory where they were saved. Absent if their files are gone. */
+  /** The directory with a backup, which a broker makes before it truncates committed records. Absent if the records' files are gone. */
   readonly keptIn?: string
 }
 
@@ -203,7 +203,7 @@ export interface RetireProgress {
 
 export interface DataDirectorySize {
   readonly brokers: readonly { readonly brokerId: number; readonly bytes: number }[]
-  /** Settings, lag history, exports. */
+  /** The size of the files that belong to no broker, such as settings, the lag history and exports. */
   readonly otherBytes: number
   /** The free space of the volume; null if unknown. */
   readonly freeBytes: number | null

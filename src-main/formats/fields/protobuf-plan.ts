@@ -1,8 +1,10 @@
-// The plans that tell `protobuf-walk.ts` what to do with each field of a message: skip it, read it, or leave it to the full decoder,
-// which is slower because it builds the whole JSON. `protobuf-compile.ts` fills them in from a schema and a query.
-// A query has field paths, whose values it needs, and search words ("needles"), which it looks for in the decoded JSON.
-// The walk reads the raw bytes to find out which needles that JSON would contain ("show"), without building it. It also adds up an
-// upper bound for the length of the JSON, from the `textCharsMax` of the plans. A `NeedleMask` is a set with one bit for each needle.
+// To search Protobuf records quickly, the *walk* (`protobuf-walk.ts`) reads their raw bytes, instead of having the *full decoder* turn
+// them into JSON. The plans in this file tell it what to do with each field: skip it, read it, or leave it to the full decoder.
+// `protobuf-compile.ts` fills them in from a schema and a query. A query has two parts:
+// - *Paths*, such as `customer.id`, name the fields whose values it needs. A `PathTree` holds several paths.
+// - *Needles* are words that it looks for in the JSON. A `NeedleMask` is a set of them, with one bit for each.
+// The JSON can *show* a needle that is not in the bytes. For example, "total" may be a field's name, and "42" may be stored as a varint.
+// The walk gives up if the JSON might be too long for the full decoder. To know that, it adds up the `textCharsMax` of the plans.
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
 import type { PathTree } from '../json/json-path.ts'
 import type { NeedleMask } from './needles.ts'
@@ -22,7 +24,7 @@ export class FieldPlan {
   readonly wireType: number
   readonly isPackable: boolean
   readonly isString: boolean
-  /** An integer without zigzag encoding. */
+  /** True for int32, int64, uint32 and uint64, which are varints without zigzag encoding. */
   readonly isPlainInteger: boolean
   /** The field refers to a type that the schema does not define. */
   readonly hasUndefinedType: boolean
@@ -33,17 +35,17 @@ export class FieldPlan {
   /** Set if a path leads into the field, but the walk cannot follow it there. */
   needsFullDecoder = false
   /**
-   * The walk keeps a bit mask of the fields that it has seen, to detect duplicate and absent ones. This is the bit of the field, or of
-   * its oneof. 0 if the field is not tracked that way.
+   * For some fields, the walk must notice if they are absent or occur twice. It marks those in a bit mask when it sees them. This is the
+   * field's bit, which all fields of a oneof share. It is 0 for a field that is not marked.
    */
   seenBit = 0
-  /** Set if the mask had no bit left for the field. The walk then rules out a duplicate by requiring ascending field numbers. */
+  /** Set if the field needs a `seenBit`, but none was left. The walk then rules out a duplicate by requiring ascending field numbers. */
   requiresAscendingNumbers = false
   /** The needles in the field's name, which the JSON contains whenever the field is present. */
   needlesAlwaysShown: NeedleMask = 0
-  /** The needles that may or may not be in the text of a value, such as "42" for an int32. */
+  /** The needles that depend on the value, such as "42" for an int32. The walk must look at each value to find them. */
   needlesToCheck: NeedleMask = 0
-  /** For an enum: the JSON of each value and the needles in it, indexed by number. It covers only the numbers that take one byte. */
+  /** For an enum: the JSON of each value and the needles in it, indexed by the value's number from 0 to 127. */
   symbols: readonly { readonly text: string; readonly needlesAlwaysShown: NeedleMask }[] = []
   /** Whether no path or needle concerns the field's values. */
   isSkipped = false
@@ -61,19 +63,22 @@ export class FieldPlan {
   }
 }
 
-/** The default value that the JSON shows for a field without presence (as in proto3) if the field is not in the bytes. */
+/** For a proto3 field that is not in the bytes, the JSON shows its default, such as 0. A path or a needle can match that too. */
 interface FieldDefault {
+  /** The default applies if the walk has not marked this bit by the end of the message. */
   readonly seenBit: number
+  /** The default as JSON. */
   readonly text: string
+  /** Set if a path selects the field. */
   readonly path: PathTree | undefined
   readonly needlesAlwaysShown: NeedleMask
 }
 
-/** Skip modes, which tell the walk how to pass over a field that no path or needle concerns. */
+// A *skip mode* tells the walk how to pass over a field quickly, from its tag alone and without looking up its `FieldPlan`.
 export const cannotSkip = 0
 export const skipsVarint = 1
 const skipsLengthDelimited = 2
-/** Skips a string unless it has control characters. JSON escapes those, as in `\n`, and the escape could be part of a needle. */
+/** Skips a string unless it has control characters. JSON shows a line break before "ote" as `\note`, which has the needle "note". */
 export const skipsUnescapedString = 3
 export const skipsFixed32 = 4
 export const skipsFixed64 = 5
@@ -90,8 +95,8 @@ const smallNumbersMax = 4_096
 const firstTwoByteTagNumber = 16
 
 /**
- * What to do with a message of one type at one position in the field paths. It is filled in on first use, because types may be
- * recursive.
+ * What to do with a message. One type can have several plans: with the path `billing.city`, the `Address` in `billing` is read, but the
+ * one in `shipping` is skipped. A plan is filled in on first use, because types may be recursive.
  */
 export class MessagePlan {
   /** Undefined for the entry of a map. */
@@ -112,9 +117,9 @@ export class MessagePlan {
   fullDecoderPath: PathTree | undefined = undefined
   /** The needles that the message's JSON always contains. */
   needlesAlwaysShown: NeedleMask = 0
-  /** The needles that the special JSON form of a well-known type may show. */
+  /** For a well-known type: the needles that its special JSON form may show, such as the ISO time of a `Timestamp`. */
   needlesToCheck: NeedleMask = 0
-  /** The needles that an unknown field may show. */
+  /** The needles that the JSON may show for a field that is not in the schema. */
   unknownFieldNeedles: NeedleMask = 0
   /** An upper bound for the text of the default values. */
   textCharsMax = 0
@@ -142,14 +147,22 @@ export class MessagePlan {
   }
 
   add(plan: FieldPlan): void {
+    this.#registerSkipMode(plan)
+    this.#indexByNumber(plan)
+  }
+
+  #registerSkipMode(plan: FieldPlan): void {
     const { number } = plan.field
     const hasOneByteTag = number > 0 && number < firstTwoByteTagNumber
     const skipMode = hasOneByteTag ? chooseSkipMode(plan) : cannotSkip
-    if (skipMode !== cannotSkip) {
-      const tag = (number << wireTypeBits) | plan.wireType
-      this.skipModesByTag[tag] = skipMode
-      this.skippedFieldTextCharsMax = Math.max(this.skippedFieldTextCharsMax, plan.textCharsMax)
-    }
+    if (skipMode === cannotSkip) return
+    const tag = (number << wireTypeBits) | plan.wireType
+    this.skipModesByTag[tag] = skipMode
+    this.skippedFieldTextCharsMax = Math.max(this.skippedFieldTextCharsMax, plan.textCharsMax)
+  }
+
+  #indexByNumber(plan: FieldPlan): void {
+    const { number } = plan.field
     const isSmallNumber = number > 0 && number < smallNumbersMax
     if (!isSmallNumber) {
       this.fieldsByLargeNumber.set(number, plan)
@@ -165,7 +178,7 @@ function chooseSkipMode(plan: FieldPlan): number {
   const isOccurrenceTracked = plan.seenBit !== 0 || plan.requiresAscendingNumbers
   if (isOccurrenceTracked || plan.needsFullDecoder) return cannotSkip
   if (plan.isSkipped) return skipModesByWireType[plan.wireType] ?? cannotSkip
-  // Needles in a string's own characters can be found in the raw bytes, so only its escapes need a check here.
+  // A string's characters are the same in the bytes as in the JSON, so the walk need not search them. Only its escapes differ.
   const needsOnlyEscapeCheck = plan.isString && plan.path === undefined && plan.needlesAlwaysShown === 0
   return needsOnlyEscapeCheck ? skipsUnescapedString : cannotSkip
 }

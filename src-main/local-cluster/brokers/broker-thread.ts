@@ -1,6 +1,7 @@
 // Runs each local broker in a worker thread. This file is the side of the host, which is the thread that manages the cluster. It starts
 // the worker, forwards calls to it, and watches for its exit. The worker's side is `broker-worker.ts`. Both talk through RPC: `call` waits
 // for a result, and `notify` doesn't.
+// The host can also inject a failure (a *fault*), and block the broker while a snapshot copies its files (a *hold*).
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { RecoveryProgress } from '../../../broker-core/broker/cluster/broker.ts'
 import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'
@@ -27,7 +28,7 @@ export interface BrokerStart {
 
 /** The methods of a broker's thread, implemented in `broker-worker.ts`. */
 export interface BrokerThreadMethods extends BrokerCalls {
-  /** Called once, before any other method. Injected faults arrive on `faultPort`, and requests to block for a snapshot on `holdPort`. */
+  /** Called once, before any other method. Faults arrive on `faultPort`, and holds on `holdPort`. */
   start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void>
   /** Exits the thread. With `handsOver`, other brokers take over its partitions first, which is pointless if all of them stop. */
   stop(handsOver: boolean): Promise<void>
@@ -40,7 +41,7 @@ export interface BrokerThreadMethods extends BrokerCalls {
 export interface BrokerHostMethods {
   ready(metadataOffset: number): void
   log(event: BrokerEvent): void
-  /** Called before `ready`. A thread that is recovering its logs does not respond to pings. */
+  /** Reports the progress of log recovery, before `ready`. The host cannot poll for it, because the thread is blocked meanwhile. */
   recovering(progress: RecoveryProgress): void
   /** The broker waits for this call before it changes feature levels, and leaves them unchanged if it throws. */
   beforeLevels(levels: ReadonlyMap<string, number>): void
@@ -99,11 +100,11 @@ export function brokersInThreads(
       return startInThread(worker, start, superviseThread(worker, timers, onEvent, onRecovery, beforeLevels))
     },
     prepare(count) {
-      // A count above the limit is reported later, when the cluster is opened.
+      // A count above the limit is only capped here. The user gets an error for it later, when the cluster is opened.
       while (preparedWorkers.size < Math.min(count, brokersMax)) {
         const worker = newThread()
         preparedWorkers.add(worker)
-        // Ignore the error: a broker then starts its own thread and reports the same problem.
+        // If a prepared thread fails, it is just forgotten. A broker then starts its own thread, which reports the same problem.
         const forget = () => preparedWorkers.delete(worker)
         worker.once('error', forget).once('exit', forget)
       }
@@ -123,6 +124,11 @@ function takePrepared(prepared: Set<Worker>): Worker | undefined {
   return worker
 }
 
+function createPortError(message: string): Error {
+  const hint = undefined
+  return refused(message, hint, 'PORT_UNAVAILABLE')
+}
+
 interface Supervisor extends Pick<BrokerHandle, 'ready' | 'ended' | 'kill'> {
   /** Waits for the thread to exit. Terminates it if it makes no progress in closing its logs for `timeoutMs`. */
   awaitExit(timeoutMs: number): Promise<void>
@@ -136,6 +142,7 @@ function superviseThread(
   onRecovery: BrokerHostMethods['recovering'],
   beforeLevels: BrokerHostMethods['beforeLevels'] = () => undefined,
 ): Supervisor {
+  // The handlers below set these, and the `exit` listener reports them through `ready` and `ended`.
   let failure: string | undefined
   let failureCause: FailureCause | undefined
   let portInUseError: Error | undefined
@@ -165,7 +172,7 @@ function superviseThread(
     },
     failed({ message, stack, isPortInUse, cause }) {
       failureCause = cause
-      if (isPortInUse) portInUseError = refused(message, undefined, 'PORT_UNAVAILABLE')
+      if (isPortInUse) portInUseError = createPortError(message)
       // A failure that the broker has logged itself is reported again only for a bug, to add the stack trace.
       const isBug = stack !== ''
       if (isBug || !hasLoggedFailure) reportFailure(message, stack)
@@ -200,10 +207,10 @@ function superviseThread(
 }
 
 function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...supervisor }: Supervisor): BrokerHandle {
+  // Once the thread has exited, calls to it fail with this reason.
   const exitReason = supervisor.ended.then(({ failure }) => failure ?? 'the broker was stopped')
   const thread = rpcClient<BrokerThreadMethods>(worker, exitReason)
-  // A fault is an injected failure, and a hold blocks the broker while a snapshot is taken. These calls have their own channels,
-  // because they must also reach a thread that is blocked, as during a pause.
+  // Faults and holds have their own channels, because they must also reach a thread that is blocked, as during an injected pause.
   const [faults, faultPort] = openChannel<FaultCalls>(exitReason)
   const [holds, holdPort] = openChannel<HoldCalls>(exitReason)
   thread.notify('start', start, faultPort, holdPort)
@@ -219,6 +226,7 @@ function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...super
       const pong = await resultWithin(nodeTimers, pingTimeoutMs, thread.call('ping'))
       return pong === undefined ? undefined : performance.now() - startMs
     },
+    // The remaining methods only forward their call to the thread.
     changeSecurity: change => thread.call('changeSecurity', change),
     continueOffsets: offsets => thread.call('continueOffsets', offsets),
     maintain: request => thread.call('maintain', request),

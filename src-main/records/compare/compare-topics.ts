@@ -1,8 +1,9 @@
 // Compares two topics, to find the records of the first that are missing, duplicated or out of order in the second.
-// Records are matched by their link: their key, a field such as `value.orderId`, or their whole content. The links of the first topic
-// are hashed into a table, those of the second are looked up in it, and then each link is judged.
+// A record in the first topic is called a *source*, and its counterpart in the second a *target*. The two are matched by their *link*:
+// their key, a field such as `value.orderId`, or their whole content. The links of the sources are hashed into a table, and those of the
+// targets are looked up in it. Then the sources and targets of each link are compared.
 // Example: the keys a, b, c in the first topic and a, a, c in the second → a is duplicated, and b is missing.
-// A record in the first topic is called a source, and its counterpart in the second a target.
+// Reading a topic gives a `LinkReading`, which has the number of records and says whether any were absent or unreadable.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ComparedRecord, Comparison } from '../../contract/views/comparison.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -16,7 +17,7 @@ import { judgeLinks, type LinkEvidence } from './judge-links.ts'
 import { ComparisonTally } from './comparison-tally.ts'
 import { LinkHash, toLinkText } from './link-hash.ts'
 import { LinkTable } from './link-table.ts'
-import { PositionEncoder } from './position-encoder.ts'
+import { noPosition, PositionEncoder } from './position-encoder.ts'
 import { findDeletedUntilMs, type LinkedTopic, type LinkReading, readLinks } from './linked-topic.ts'
 import { type ResolvedTopics, resolveTopics, tooManyRecords } from './resolve-topics.ts'
 import { type ReadLinks, readSelectedRecords, type SelectedRecords } from './selected-records.ts'
@@ -29,7 +30,7 @@ interface CompareContext {
   readonly second: TopicSource
   readonly signal: AbortSignal
   readonly onProgress?: (share: number) => void
-  /** Called before a step that blocks the process. */
+  /** Called before a step that blocks the process, with its expected duration. */
   readonly busy?: (forMs: number) => void
   /** The most records of the first topic that the table may hold. */
   readonly recordsMax?: number
@@ -42,8 +43,9 @@ interface Side {
   /** Records up to this time may have been deleted from the topic. -Infinity if none were. */
   readonly deletedUntilMs: number
   /**
-   * For each partition, the position of the last record that is so old that retention may have removed its counterpart from the other
-   * topic. The same is assumed for all records before it, because timestamps need not ascend. It is filled in while the topic is read.
+   * A record is unverifiable if it is so old that retention may have removed its counterpart from the other topic. This has the position
+   * of the last such record in each partition, and is filled in while the topic is read. All earlier records of the partition count as
+   * unverifiable too, even those with a newer timestamp.
    */
   readonly lastUnverifiablePositions: number[]
 }
@@ -56,7 +58,7 @@ interface ComparisonRun {
   readonly hash: LinkHash
   /** Reads a topic. For each record, it sets `hash` and then calls the given function. */
   readonly read: ReadLinks
-  /** Undefined if the whole first topic is compared. */
+  /** The records of the first topic that the user wants to compare. Undefined if that is all of them. */
   readonly selected: SelectedRecords | undefined
   readonly table: LinkTable
   /** Counts the differences. */
@@ -87,21 +89,19 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   const countsExtra = selected === undefined && hasEveryRecord(firstReading)
   const { reading: secondReading, hasAnyMatch } = await matchSecondTopic(run, { countsExtra })
 
-  // Step 3: judge each link. `judgeLinks` adds the differences that it finds to `tally`.
+  // Step 3: compare the sources and targets of each link. `judgeLinks` adds the differences that it finds to `tally`.
   context.busy?.(table.count / judgedEntriesPerMs)
   const uncertainty = createUncertaintyTests(run, firstReading, secondReading)
   const pairedCount = judgeLinks({ table, first: first.positions, second: second.positions, ...uncertainty, isSettled }, tally)
 
   // Step 4: build the result, and add hints if it is surprising.
-  const result = await buildResult(run, request, {
-    firstReading: selected ?? firstReading,
-    secondReading,
-    pairedCount,
-    countsExtra,
-  })
+  const selectionReading: LinkReading = selected ?? firstReading
+  const result = await buildResult(run, request, { selectionReading, secondReading, pairedCount, countsExtra })
+  // For a compacted second topic, `findHints` compares the latest value of each key. That requires all of the first topic to be readable.
+  const canCompareLatestValues = isCompacted(secondReading) && !hasUnreadRecords(firstReading)
   const hints = await findHints(topics, result, {
     hasAnyMatch,
-    isSecondCompacted: isCompacted(secondReading) && !hasUnreadRecords(firstReading),
+    isSecondCompacted: canCompareLatestValues,
     isSelected: (partition, offset) => selected?.has(first.positions.toPosition(partition, offset)) ?? true,
     isSettled,
   })
@@ -141,14 +141,16 @@ function indexFirstTopic(run: ComparisonRun, recordsMax: number): Promise<LinkRe
   return read(topics.first, (partition, { offset, timestampMs }) => {
     const position = first.positions.toPosition(partition, offset)
     if (timestampMs <= second.deletedUntilMs) first.lastUnverifiablePositions[partition] = position
-    if (selected?.isLinkNeeded(hash) === false) return
+    // An unselected record is still needed if, for example, it has the same link as a selected one.
+    const isNeeded = selected?.isLinkNeeded(hash) ?? true
+    if (!isNeeded) return
     const isSelected = selected?.has(position) ?? true
     const isAdded = table.add(hash, position, timestampMs, isSelected)
     if (!isAdded) throw tooManyRecords(recordsMax)
   })
 }
 
-/** Assigns the records of the second topic to those in the table, and counts the others if `countsExtra` is set. */
+/** Assigns each record of the second topic to its source in the table. With `countsExtra`, those without a source are added to `tally`. */
 async function matchSecondTopic(
   { topics, first, second, hash, read, table, tally }: ComparisonRun,
   { countsExtra }: { readonly countsExtra: boolean },
@@ -166,7 +168,7 @@ async function matchSecondTopic(
   return { reading, hasAnyMatch }
 }
 
-/** Decides for which records an absent counterpart proves nothing. It may have been deleted, compacted or unreadable. */
+/** Returns two tests for whether a record's counterpart may be absent for a harmless reason: deletion, compaction or a failed read. */
 function createUncertaintyTests(
   { first, second, table }: ComparisonRun,
   firstReading: LinkReading,
@@ -189,28 +191,31 @@ function mayAnySourceBeAbsent(first: Side, reading: LinkReading, table: LinkTabl
 }
 
 const mayHaveDeletedCounterpart = ({ positions, lastUnverifiablePositions }: Side, position: number): boolean =>
-  position <= (lastUnverifiablePositions[positions.findPartition(position)] ?? 0)
+  position <= (lastUnverifiablePositions[positions.findPartition(position)] ?? noPosition)
 
 /** Returns the function that reads a topic's links. It reports the progress of all reads together, from 0 to 1. */
 function createReader({ onProgress }: CompareContext, topics: ResolvedTopics, hash: LinkHash): ReadLinks {
-  const total = countOffsets(Object.values(topics).flatMap(topic => topic?.resolved.ranges ?? []))
+  // There are up to three reads: of the selected part of the first topic, of the whole first topic, and of the second.
+  const totalOffsets = countOffsets(Object.values(topics).flatMap(topic => topic?.resolved.ranges ?? []))
+  // If no record has the chosen link, the error message suggests another. A hint of the kind `note` has no suggestion.
+  const listLinkSuggestions = async () => (await suggestLink(topics)).flatMap(hint => (hint.kind === 'note' ? [] : hint.message))
   let offsetsDone = 0
   return async (topic, onLink) => {
     const offsetCount = countOffsets(topic.resolved.ranges)
     const result = await readLinks(topic, {
       hash,
       onLink,
-      onProgress: share => onProgress?.((offsetsDone + share * offsetCount) / total),
-      suggestLink: async () => (await suggestLink(topics)).flatMap(hint => (hint.kind === 'note' ? [] : hint.message)),
+      onProgress: share => onProgress?.((offsetsDone + share * offsetCount) / totalOffsets),
+      suggestLink: listLinkSuggestions,
     })
     offsetsDone += offsetCount
     return result
   }
 }
 
-interface Judgement {
-  /** Covers only the selected records. */
-  readonly firstReading: LinkReading
+interface StepResults {
+  /** The reading of the first topic, limited to the selected records. */
+  readonly selectionReading: LinkReading
   readonly secondReading: LinkReading
   /** The number of records whose counterpart is certain. */
   readonly pairedCount: number
@@ -220,19 +225,20 @@ interface Judgement {
 async function buildResult(
   { topics, table, tally }: ComparisonRun,
   { comparesContent }: CompareContext['request'],
-  { firstReading, secondReading, pairedCount, countsExtra }: Judgement,
+  { selectionReading, secondReading, pairedCount, countsExtra }: StepResults,
 ): Promise<Comparison> {
   const { records, oldestInFlightMs } = await readExampleRecords(tally.examples, topics)
   const totals = {
-    first: firstReading.summary,
+    first: selectionReading.summary,
     second: secondReading.summary,
     counts: { ...tally.counts, extra: countsExtra ? tally.counts.extra : null },
     paired: pairedCount,
     records,
   }
   return concludeComparison(totals, {
+    // A sample of how long records took from the first topic to the second.
     delays: table.takeDelays(),
-    hints: firstReading.hints,
+    hints: selectionReading.hints,
     comparesContent,
     ranges: { first: topics.first.resolved.ranges, second: topics.second.resolved.ranges },
     inFlightAgeMs: Date.now() - oldestInFlightMs,
@@ -251,7 +257,8 @@ async function readExampleRecords(examples: ComparisonTally['listed'], topics: R
     const topic = kind === 'extra' ? topics.second : topics.first
     const link = await readIntactRecord(topic.client, { topic: topic.selection.topic, partition, offset }, topic.signal)
       .then(({ record }) => {
-        if (kind === 'inFlight' && record.timestampMs > 0) oldestInFlightMs = Math.min(oldestInFlightMs, record.timestampMs)
+        const hasTimestamp = record.timestampMs > 0
+        if (kind === 'inFlight' && hasTimestamp) oldestInFlightMs = Math.min(oldestInFlightMs, record.timestampMs)
         return decodeLink(topic, partition, record)
       })
       // A record that can no longer be read is listed without its link.

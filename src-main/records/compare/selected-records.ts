@@ -1,6 +1,7 @@
 // A comparison checks whether the records of a first topic have been copied to a second. If the user compares only some records of the
-// first topic, this remembers which. A link is what identifies a record in both topics, such as its key. A position is a single number
-// for a record's partition and offset in the first topic.
+// first topic, this file remembers which, in two sets:
+// - their *positions*. A position is a single number for a record's partition and offset in the first topic.
+// - their *links*. A link is what identifies a record in both topics, such as its key. It is known here only by its hash.
 import { refused } from '../../base/failures.ts'
 import { countOffsets } from '../search/record-selection.ts'
 import { LinkHash } from './link-hash.ts'
@@ -23,32 +24,31 @@ export interface SelectedRecords extends LinkReading {
  */
 const sampledLinkCount = 100_000
 
-/** Links are remembered by the first 27 bits of their hash. If an unselected link has the same bits, it only costs some memory. */
+/** Links are remembered by the first bits of their hash. An unselected link with the same bits is compared too, which is harmless. */
 const hashPrefixBits = 27
 const getHashPrefix = (link: LinkHash): number => link.high >>> (32 - hashPrefixBits)
 
 /**
- * Reads the selected records, and remembers their positions and links. The first two arguments are both the first topic: limited to the
- * selection, and whole. Before each callback, `read` overwrites `currentLink` with the hash of that record's link.
+ * Reads the selected records, and remembers their positions and links.
+ * `currentLink` is one object that `read` reuses for all records. During each of its callbacks, it holds the hash of that record's link.
  */
 export async function readSelectedRecords(
-  selected: LinkedTopic,
-  { resolved: wholeTopic }: LinkedTopic,
+  selectedPart: LinkedTopic,
+  wholeTopic: LinkedTopic,
   read: ReadLinks,
   currentLink: LinkHash,
 ): Promise<SelectedRecords> {
-  const readablePartitions = new Set(wholeTopic.ranges.map(({ partition }) => partition))
-  if (selected.resolved.ranges.some(({ partition }) => !readablePartitions.has(partition)))
-    // `unreadable` is a note that names the partitions which cannot be read.
-    throw refused(`${selected.selection.topic} ${wholeTopic.unreadable}`)
-  const encoder = new PositionEncoder(wholeTopic.ranges)
-  const offsetCount = countOffsets(wholeTopic.ranges)
+  assertReadable(selectedPart, wholeTopic)
+  const offsetRanges = wholeTopic.resolved.ranges
+  const encoder = new PositionEncoder(offsetRanges)
+  const offsetCount = countOffsets(offsetRanges)
   // Positions start at 1.
   const selectedPositions = new BitSet(offsetCount + 1)
   const neededHashPrefixes = new BitSet(2 ** hashPrefixBits)
-  // Hashes are evenly spread, so a share of all prefixes is a random sample of the same share of all links.
+  // This samples the unselected links. For 10 million offsets, it adds the lowest 1% of all prefixes. Hashes are evenly spread, so 1% of
+  // the links have one of these prefixes, which is about 100,000.
   neededHashPrefixes.addShare(sampledLinkCount, Math.max(1, offsetCount))
-  const reading = await read(selected, (partition, { offset }) => {
+  const reading = await read(selectedPart, (partition, { offset }) => {
     selectedPositions.add(encoder.toPosition(partition, offset))
     neededHashPrefixes.add(getHashPrefix(currentLink))
   })
@@ -57,6 +57,14 @@ export async function readSelectedRecords(
     has: position => selectedPositions.has(position),
     isLinkNeeded: link => neededHashPrefixes.has(getHashPrefix(link)),
   }
+}
+
+/** Throws if the selection includes a partition that could not be read when the offsets of the whole topic were looked up. */
+function assertReadable(selectedPart: LinkedTopic, wholeTopic: LinkedTopic): void {
+  const { ranges: readableRanges, unreadable: unreadablePartitionsText } = wholeTopic.resolved
+  const readablePartitions = new Set(readableRanges.map(({ partition }) => partition))
+  if (selectedPart.resolved.ranges.some(({ partition }) => !readablePartitions.has(partition)))
+    throw refused(`${selectedPart.selection.topic} ${unreadablePartitionsText}`)
 }
 
 /** A set of integers from 0 to `size - 1`, with one bit for each. */

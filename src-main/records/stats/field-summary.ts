@@ -22,6 +22,17 @@ type Summary = Omit<
   'field' | 'state' | 'problem' | 'progress' | 'recordsRead' | 'coverage' | 'explanation' | 'tookMs'
 >
 
+/**
+ * False for a missing timestamp, and for one that seems to be in another unit, such as seconds. A single one of those would stretch the
+ * time axis so far that all other records fall into one bucket.
+ */
+function fitsTimeAxis(timestampMs: number): boolean {
+  // A fast path for ordinary timestamps.
+  if (isPlausibleTime(timestampMs)) return true
+  const hasTimestamp = timestampMs > 0
+  return hasTimestamp && detectOddTime(timestampMs) === undefined
+}
+
 /** Uses a bounded amount of memory, however many records are added. Distinct counts, top values and percentiles may thus be estimates. */
 export class FieldSummary {
   /** Returns the field's values in a record: none if it is missing, and possibly several. */
@@ -71,6 +82,7 @@ export class FieldSummary {
     else this.#addValues(values, record.timestampMs)
   }
 
+  /** `topCount` is the number of most frequent values to list. Unless `isFinal`, percentiles use a smaller sample, which is faster. */
   summarize(topCount: number, isFinal: boolean): Summary {
     const { numbers, hasExactPercentiles } = this.#numbers.summarize(isFinal)
     const typeCounts = Object.entries(this.#typeCounts).filter(([, count]) => count > 0)
@@ -110,10 +122,7 @@ export class FieldSummary {
   }
 
   #addValues(values: readonly CanonicalValue[], timestampMs: number): void {
-    // Leave out a timestamp that seems to be in seconds or microseconds (`detectOddTime`): a single one would stretch the time axis so
-    // far that all other records fall into one bucket.
-    const hasValidTime = isPlausibleTime(timestampMs) || (timestampMs > 0 && detectOddTime(timestampMs) === undefined)
-    const bucket = hasValidTime ? this.#overTime.at(timestampMs) : undefined
+    const bucket = fitsTimeAxis(timestampMs) ? this.#overTime.at(timestampMs) : undefined
     if (bucket === undefined) this.#withoutTimeCount += 1
     else bucket.count += 1
     for (let index = 0; index < values.length; index += 1) this.#addValue(values[index] as CanonicalValue, bucket)

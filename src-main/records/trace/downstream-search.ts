@@ -1,5 +1,5 @@
-// The searches with which a record is followed into downstream topics. They read uncommitted records too, so that an output in an open or
-// aborted transaction is found.
+// A *trace* follows a record into downstream topics: from an order in `orders` to the record with the same key in `payments`, for example.
+// These are its searches. They read uncommitted records too, so that an output in an open or aborted transaction is found.
 import { searchCalls } from '../../contract/calls/search.ts'
 import type { InputOf, ParsedOf } from '../../contract/contract.ts'
 import { listGaps } from '../../contract/coverage.ts'
@@ -19,7 +19,7 @@ export const clockSkewMs = 60_000
 export interface Scanner {
   readonly scan: (request: ParsedOf<'records.scan'>) => AsyncIterable<ScanItem>
   readonly connection: string
-  /** What connects a record with the records that it caused: its trace ID, its key or a field. */
+  /** What connects a record with those that it caused: its trace ID, its key or a field. Each row gets the values of its `columns`. */
   readonly link: RecordLink
 }
 
@@ -62,16 +62,22 @@ export async function search(
 ): Promise<SearchResult> {
   const filter = { kind: 'query', text: query, caseSensitive: true }
   const input = { ...selection, connection, filter, fields: link.columns, isolation: 'read-uncommitted' }
+  // Parsing fills in the defaults of the other options.
+  const request = searchCalls['records.scan'].input.parse(input)
   const rows: RecordRow[] = []
-  // The scan streams matches (`hits`) and progress reports, and ends with `done`, whose coverage lists what could not be read.
-  for await (const item of scan(searchCalls['records.scan'].input.parse(input))) {
-    if (item.kind === 'done') {
-      const incompleteReason = listGaps(item.coverage)[0] ?? (item.reason === 'range-done' ? undefined : 'the search ended early')
-      return { rows, ranges: item.partitions, incompleteReason }
-    }
-    if (item.kind === 'hits') rows.push(...item.rows.filter(row => row.damage === undefined))
-    const shouldStop = item.kind === 'hits' ? rows.some(isEnough) : item.scanned > scannedRecordsMax
-    if (shouldStop) break
+  // The scan streams matches (`hits`) and progress reports, and ends with `done`.
+  for await (const item of scan(request)) {
+    if (item.kind === 'done') return { rows, ranges: item.partitions, incompleteReason: findIncompleteReason(item) }
+    if (item.kind === 'hits') {
+      rows.push(...item.rows.filter(row => row.damage === undefined))
+      if (rows.some(isEnough)) break
+    } else if (item.scanned > scannedRecordsMax) break
   }
   return { rows, ranges: [], incompleteReason: `the search stopped after ${plural(scannedRecordsMax, 'record')}` }
+}
+
+/** A finished scan is incomplete if it has a gap, such as a partition that could not be read, or did not reach the end of its range. */
+function findIncompleteReason({ coverage, reason }: Extract<ScanItem, { kind: 'done' }>): string | undefined {
+  const [firstGapText] = listGaps(coverage)
+  return firstGapText ?? (reason === 'range-done' ? undefined : 'the search ended early')
 }

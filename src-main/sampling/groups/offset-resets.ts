@@ -37,6 +37,7 @@ export interface OffsetJump extends TopicPartition {
   readonly toMs: number
 }
 
+/** How many jumps from earlier samples are remembered. */
 const jumpsMax = 200
 
 export type PartitionOffset = Pick<Committed, 'topic' | 'partition' | 'offset'>
@@ -44,6 +45,7 @@ export type PartitionOffset = Pick<Committed, 'topic' | 'partition' | 'offset'>
 type SampledOffset = PartitionOffset & { readonly removed?: number }
 type SampleTimes = Pick<OffsetJump, 'fromMs' | 'toMs'>
 
+const unknownTimes: SampleTimes = { fromMs: 0, toMs: 0 }
 const noJumps: readonly OffsetJump[] = []
 
 /** Notices when a group's committed offsets change for a reason other than consumption. */
@@ -70,7 +72,7 @@ export class ResetDetector {
   compareSamples(
     before: readonly (SampledOffset | undefined)[],
     after: readonly SampledOffset[],
-    times: SampleTimes = { fromMs: 0, toMs: 0 },
+    times: SampleTimes = unknownTimes,
   ): OffsetReset | null {
     const jumps: OffsetJump[] = []
     for (const [index, current] of after.entries()) {
@@ -91,8 +93,8 @@ export class ResetDetector {
       if (isAnnounced) return { cause: 'app', from, to }
       return to < from ? { cause: 'rewind', from, to } : undefined
     }
-    // A sample reads the start offset after the committed offset, so the group may have consumed the records in between. A deletion is
-    // therefore taken from the previous sample, now that this one shows that the group had not moved.
+    // A deletion is reported one sample late. A sample reads the committed offset first, and the log start offset later. The group may have
+    // consumed the removed records between the two reads. That is only ruled out when the next sample has the same committed offset.
     const removed = before?.removed ?? 0
     return removed > 0 ? { cause: 'deletion', from, to: from + removed } : undefined
   }

@@ -5,6 +5,7 @@ import type { PastEnd } from '../../contract/views/groups.ts'
 import { findLowerBound, PartitionRows } from './partition-rows.ts'
 import type { Committed } from '../polling/probe.ts'
 
+/** Adds to a committed `offset`. For a share group, that also has a `shareLag`, which is the lag as the broker reports it. */
 export interface PartitionLag extends Committed {
   readonly endOffset: number | null
   /** The number of unconsumed records that still exist. Null if the start or end offset is unknown, or if the commit is past the end. */
@@ -15,7 +16,7 @@ export interface PartitionLag extends Committed {
   readonly lagMs: number | null
   /** How far the committed offset is beyond the end offset, for example after the topic was recreated. Normally 0. */
   readonly recordsPastEnd: number
-  /** Unread records that retention has removed. */
+  /** The number of records that retention has removed before the group consumed them. */
   readonly removed: number
 }
 
@@ -73,6 +74,7 @@ export class PartitionLags {
       topic,
       partition,
       offset,
+      // The table has only numbers, so the commit's metadata string is not kept.
       metadata: null,
       endOffset,
       lag: rows.get(row, column.lag),

@@ -5,10 +5,10 @@ import { neverMs, type TopicDetailsReader, type TopicEntry } from './topic-detai
 
 /** The shortest interval between two reads of a detail, even if the budget allows more. */
 export const intervalMinMs = 10_000
-/** The age of a value that was never read. Reads are ranked by age times a weight, which would have no effect on Infinity. */
+/** The age of a value that was never read. It is finite, because topics are ranked by age times a weight, and Infinity would always tie. */
 const neverReadAgeMs = 2 ** 45
 
-/** A time in the future counts as old too, because the clock has then gone back. */
+/** If the clock has been set back, `readAtMs` may be in the future. Its distance from now then counts as the age. */
 export const measureAgeMs = (nowMs: number, readAtMs: number): number => Math.min(neverReadAgeMs, Math.abs(nowMs - readAtMs))
 
 /** Returns the earliest time at which one of a topic's partitions was last read, or `neverMs` if one has never been read. */
@@ -19,7 +19,8 @@ export function findOldestPartitionMs(partitionCount: number, findReadAtMs: (par
   return oldestMs
 }
 
-/** Estimated bytes of request and response together. They decide how many topics a batch gets; the budget counts the real traffic. */
+// The estimates below cover request and response together. They only decide how many topics a batch gets.
+// The budget is charged with the real traffic afterwards.
 const describeLogDirsBytesPerPartition = 26
 const describeConfigsBytesWithoutName = 150
 

@@ -79,7 +79,7 @@ class EarlierRecords {
   finish(): PartitionPositions {
     return [...this.#partitions.values()].map(({ acknowledged, readCount, arrived, checksum }) => {
       if (readCount < arrived) throw createChangedFileError()
-      // `unsureAfter: null` says that the number of records is exact: no record with a lost acknowledgement is left to check.
+      // `unsureAfter` is set while more records may have arrived than were acknowledged. They have now been counted, so it is cleared.
       return { ...acknowledged, records: arrived, sum: checksum, unsureAfter: null }
     })
   }

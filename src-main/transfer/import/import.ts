@@ -40,7 +40,10 @@ export async function importRecords(job: ImportJob): Promise<void> {
 
 const progressEveryMs = 250
 
-/** Reports the progress of an import, at most every quarter of a second unless `isForced`. */
+/**
+ * Reports the progress of an import, at most every quarter of a second unless `isForced`. `progress` is only called if a report is due.
+ * `scanned` counts the records that were read from the file, and `records` those that the brokers have acknowledged.
+ */
 type ReportProgress = (
   progress: () => Pick<TransferProgress, 'records' | 'scanned' | 'bytes' | 'recordsTotal'> & Partial<TransferProgress>,
   options?: { readonly isForced: boolean },
@@ -57,6 +60,7 @@ function createProgressReporter(path: string, emit: (progress: TransferProgress)
   }
 }
 
+/** Returns what decides a record's partition, such as the partition count. A resumed import must use the rules of its first attempt. */
 async function readPartitionerRules({ client, request, signal }: ImportJob): Promise<PartitionerRules> {
   const { topic, keepPartition, continueFrom } = request
   const rules = await rulesOfTopic(client, topic, keepPartition, signal)
@@ -70,7 +74,7 @@ async function readPartitionerRules({ client, request, signal }: ImportJob): Pro
 }
 
 interface CheckedFile {
-  /** What an earlier, failed attempt has already written. */
+  /** For each partition, how many records an earlier, failed attempt has already written. Empty for a first attempt. */
   readonly earlier: ImportPosition['partitions']
   /** The number of records in the file. */
   readonly total: number
@@ -83,6 +87,7 @@ async function checkFile(
   rules: PartitionerRules,
   reportProgress: ReportProgress,
 ): Promise<CheckedFile> {
+  // For a resumed import, this is shown each record, and throws if the file no longer begins with the records that were written.
   const earlierRecords = continueFrom === undefined ? null : await findEarlierRecords(client, topic, continueFrom, signal)
   const choosePartition = newPartitioner(rules)
   const { counts, problem } = await validateRecords(file, {
@@ -110,7 +115,7 @@ async function produceFile(
 ): Promise<void> {
   const { topic, keepTimestamp } = request
   const writer = await openWriter({ client, topic, check, rules, keepTimestamp, earlier, signal })
-  const progress = ({ bytes, scanned }: { readonly bytes: number; readonly scanned: number }) => ({
+  const describeProgress = ({ bytes, scanned }: { readonly bytes: number; readonly scanned: number }) => ({
     phase: 'writing' as const,
     records: writer.records,
     scanned,
@@ -123,18 +128,18 @@ async function produceFile(
     await writer.write(file.records(), {
       // The file is read from its start, so the writer skips the records in `earlier`.
       beginsAgain: true,
-      onSent: ({ bytes }, scanned) => reportProgress(() => progress({ bytes, scanned })),
+      onSent: ({ bytes }, scanned) => reportProgress(() => describeProgress({ bytes, scanned })),
     })
     await writer.close()
-    // The preview gives this warning too, but may have missed it, because it checks only the start of a large file.
+    // Warns if an exported file is not in the order of its original offsets. The preview may have missed that in a large file.
     const offsetOrderWarning = file.offsetOrder?.warning
     const notes = offsetOrderWarning === undefined ? {} : { notes: [offsetOrderWarning] }
-    reportProgress(() => ({ ...progress({ bytes: file.file.sizeBytes, scanned: total }), ...notes, done: true }), {
-      isForced: true,
-    })
+    const wholeFile = { bytes: file.file.sizeBytes, scanned: total }
+    reportProgress(() => ({ ...describeProgress(wholeFile), ...notes, done: true }), { isForced: true })
   } catch (error) {
     signal.throwIfAborted()
-    reportProgress(() => progress({ bytes: 0, scanned: writer.records }), { isForced: true })
+    // This report is sent for its `position`. The number of bytes is not known here.
+    reportProgress(() => describeProgress({ bytes: 0, scanned: writer.records }), { isForced: true })
     throw withImportedCount(error, writer)
   }
 }

@@ -33,25 +33,28 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
   const file = await openCheckedFile({ ...request, path, timeZone, detectBytesMax }, check)
   const { partitions } = await client.topic(request.topic, { signal })
   const options = { keepPartition: request.keepPartition, partitionCount: partitions.length, bytesMax: detectBytesMax }
+  // `problem` is the error of the first line that cannot be imported, if there is one.
   const { counts, problem } = await validateRecords(file, options)
 
-  // The first records are read again, because the types of a table's columns are only known after the validation.
+  // The validation has learned the types of a CSV file's columns, so the first records are read again with those types.
   const firstRecords = await readFirstRecords(file, Math.min(checkedRecordsMax, counts.records))
   const formatCheck = await checkFormat(check, firstRecords)
   const shownRecords = firstRecords.slice(0, rowsShown)
+  // Fetches the schemas that are needed to show these records.
   await decoding.prepare(shownRecords.map(it => toBytes(it.record)))
 
   const { warnings: fileWarnings, totalRowLine, apostropheLine } = file.findings()
+  const { file: textFile, reading: parseOptions, names: fieldNames } = file
+  // Completes the offer "Encode as …". The target topic's format is preferred to the one that the records had before their export.
+  const encodeAs = formatCheck.encodeAs ?? (canRestoreEncoding(request, firstRecords) ? 'in the exported topic' : undefined)
   return {
     path,
-    sizeBytes: file.file.sizeBytes,
-    // How the file is parsed, its field or column names, and any ambiguity that the user has to resolve before importing.
-    reading: file.reading,
-    names: file.names,
+    sizeBytes: textFile.sizeBytes,
+    reading: parseOptions,
+    names: fieldNames,
+    // Says why the file can be parsed in more than one way, if it can. The user has to resolve that before importing.
     unclear: file.unclear(),
-    // `encodeAs` lets the user choose to encode the records. If `formatCheck` has an `encodeAs` too, it overwrites this one.
-    ...(canRestoreEncoding(request, firstRecords) && { encodeAs: 'in the exported topic' }),
-    ...formatCheck,
+    ...(encodeAs !== undefined && { encodeAs }),
     warnings: [
       ...formatCheck.warnings,
       ...warnOfOrder(file),
@@ -59,7 +62,7 @@ export async function previewImport(job: PreviewJob): Promise<ImportPreview> {
       ...(request.keepTimestamp ? warnOfTimes(shownRecords) : []),
       ...fileWarnings,
     ],
-    // The lines of a spreadsheet's total row, and of the first formula that is escaped with an apostrophe.
+    // Two line numbers in a CSV file from a spreadsheet: of a last row with totals, and of the first cell such as `'=1+1`.
     totalRowLine,
     apostropheLine,
     problem: problem === null ? null : describeProblem(problem),
@@ -112,22 +115,28 @@ async function isCompacted(client: KafkaClient, topic: string, signal: AbortSign
   }
 }
 
-function warnOfNulls({ records, nullKeys, nullValues }: ImportCounts, isCompactedTopic: boolean | undefined): string[] {
-  const describeCount = (count: number, one: string, many: string) =>
-    count === 1 ? `1 ${one}` : `${count.toLocaleString('en-US')} ${many}`
-  const nullValuesText = describeCount(nullValues, 'value is null', 'values are null')
-  const nullKeysText = describeCount(nullKeys, 'record has no key', 'records have no key')
-  const warnings: string[] = []
-  // In a topic that is known not to be compacted, null values are only suspicious if there is nothing else.
-  const isWorthMentioning = isCompactedTopic === undefined || nullValues === records
-  if (nullValues > 0 && isCompactedTopic === true)
-    warnings.push(`${nullValuesText}. This topic is compacted, so a null value deletes its key.`)
-  else if (nullValues > 0 && isWorthMentioning)
-    warnings.push(`${nullValuesText}. In a compacted topic, a null value deletes its key.`)
-  if (nullKeys > 0 && isCompactedTopic === true)
-    warnings.push(`${nullKeysText}. A compacted topic rejects such records, so the import would stop there.`)
-  return warnings
+function warnOfNulls(counts: ImportCounts, isCompactedTopic: boolean | undefined): string[] {
+  return [...warnOfNullValues(counts, isCompactedTopic), ...warnOfNullKeys(counts, isCompactedTopic)]
 }
+
+function warnOfNullValues({ records, nullValues }: ImportCounts, isCompactedTopic: boolean | undefined): string[] {
+  if (nullValues === 0) return []
+  const countText = describeCount(nullValues, 'value is null', 'values are null')
+  if (isCompactedTopic === true) return [`${countText}. This topic is compacted, so a null value deletes its key.`]
+  // In a topic that is known not to be compacted, null values are only suspicious if all values are null.
+  const isWorthMentioning = isCompactedTopic === undefined || nullValues === records
+  return isWorthMentioning ? [`${countText}. In a compacted topic, a null value deletes its key.`] : []
+}
+
+function warnOfNullKeys({ nullKeys }: ImportCounts, isCompactedTopic: boolean | undefined): string[] {
+  const wouldBeRejected = nullKeys > 0 && isCompactedTopic === true
+  if (!wouldBeRejected) return []
+  const countText = describeCount(nullKeys, 'record has no key', 'records have no key')
+  return [`${countText}. A compacted topic rejects such records, so the import would stop there.`]
+}
+
+const describeCount = (count: number, one: string, many: string): string =>
+  count === 1 ? `1 ${one}` : `${count.toLocaleString('en-US')} ${many}`
 
 /** Warns about the first timestamp that seems to be in another unit than milliseconds. */
 function warnOfTimes(shownRecords: readonly ReadRecord[]): string[] {

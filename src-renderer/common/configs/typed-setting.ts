@@ -24,13 +24,18 @@ export function typedSetting(name: string, text: string): TypedSetting {
     const isRetention = /(^|\.)retention\./.test(name)
     return { value: isRetention ? '-1' : longMax }
   }
-  const plainNumber = parseBigInteger(input)
-  const isPlainNumber = plainNumber.value !== undefined || plainNumber.ambiguity !== undefined
-  if (isPlainNumber) return toSetting(plainNumber, problemTexts.duration)
-  const isSize = name.endsWith('.bytes')
-  return isSize ? toSetting(parseSizeBytes(input), problemTexts.size) : toSetting(parseDurationMs(input), problemTexts.duration)
+  return name.endsWith('.bytes')
+    ? toSetting(parsePlainNumber(input) ?? parseSizeBytes(input), problemTexts.size)
+    : toSetting(parsePlainNumber(input) ?? parseDurationMs(input), problemTexts.duration)
 }
 
+/** Returns undefined unless the input is a number without a unit. An ambiguous number counts too. */
+function parsePlainNumber(input: string): ParsedNumber<number | bigint> | undefined {
+  const parsed = parseBigInteger(input)
+  return parsed.value === undefined && parsed.ambiguity === undefined ? undefined : parsed
+}
+
+/** A `ParsedNumber` has a `value` if the input is valid, a message in `ambiguity` if it is ambiguous, and neither if it is invalid. */
 function toSetting({ value, ambiguity }: ParsedNumber<number | bigint>, invalidMessage: string): TypedSetting {
   if (value !== undefined) return { value: String(value) }
   return ambiguity === undefined ? { problem: invalidMessage } : { problem: ambiguity, isAmbiguous: true }
@@ -77,6 +82,7 @@ function parseRatio(input: string): TypedSetting {
 }
 
 const throttleBytesMin = 1_024
+const invalidNumber: ParsedNumber = {}
 
 /**
  * Parses `500 kB/s`, or a plain number of megabytes, into bytes per second. The value is null for empty input, which means no
@@ -86,9 +92,9 @@ export function parseThrottle(text: string): ParsedNumber<number | null> {
   if (text.trim() === '') return { value: null }
   const amount = text.trim().replace(/\/s$/, '')
   const lacksUnit = /\d$/.test(amount)
-  const withLeadingZero = amount.replace(/^[.,]/, '0.')
-  const size = lacksUnit ? `${withLeadingZero} MB` : amount
+  // `.5` becomes `0.5 MB`.
+  const size = lacksUnit ? `${amount.replace(/^[.,]/, '0.')} MB` : amount
   const bytes = parseSizeBytes(size)
   const isTooLow = bytes.value !== undefined && bytes.value < throttleBytesMin
-  return isTooLow ? {} : bytes
+  return isTooLow ? invalidNumber : bytes
 }

@@ -9,8 +9,12 @@ interface QueryInputProps extends Omit<ComponentProps<'textarea'>, 'onChange'> {
   readonly onChange: (text: string, caret: number) => void
 }
 
-/** A native text area, whose transparent text lies over a highlighted copy. The query is one line, which wraps. */
+/**
+ * The input for a search query, with syntax highlighting. A text area cannot colour its text, so that text is transparent and lies over a
+ * coloured copy. The query is one line, which wraps.
+ */
 export function QueryInput({ value, parsed, onChange, ...textareaProps }: QueryInputProps) {
+  // While an input method (IME) is composing text, the text area's own text is shown instead of the copy, so that its underline is visible.
   const [isComposing, setComposing] = useState(false)
   // A saved script may have several lines. Each line break becomes one space, so that the positions of the tokens stay valid.
   const text = value.replaceAll(/[\r\n]/g, ' ')
@@ -50,12 +54,12 @@ function removeLineBreaks(input: HTMLTextAreaElement): void {
 
 /** Splits the text at the edges of the tokens and of the error, and marks each piece for the style sheet. */
 function highlightSyntax(text: string, { tokens, error }: ParsedQuery): ReactNode[] {
-  const spans = error === null ? tokens : [...tokens, error]
-  const edges = [...new Set([0, ...spans.flatMap(({ from, to }) => [from, to])])].toSorted((a, b) => a - b)
-  const kinds = new Map(tokens.map(({ from, kind }) => [from, kind]))
+  const markedRanges = error === null ? tokens : [...tokens, error]
+  const edges = [...new Set([0, ...markedRanges.flatMap(({ from, to }) => [from, to])])].toSorted((a, b) => a - b)
+  const tokenKindsByStart = new Map(tokens.map(({ from, kind }) => [from, kind]))
   const isInError = (position: number) => error !== null && position >= error.from && position < error.to
   return edges.map((from, index) => (
-    <span key={from} data-token={kinds.get(from)} data-error={isInError(from) || undefined}>
+    <span key={from} data-token={tokenKindsByStart.get(from)} data-error={isInError(from) || undefined}>
       {text.slice(from, edges[index + 1])}
     </span>
   ))

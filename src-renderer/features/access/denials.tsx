@@ -24,6 +24,15 @@ const toDenialKey = ({ host, operation, principal, resource, resourceType }: Ref
 const toClientKey = ({ clientId, host, refusal, user }: ClientView): string =>
   JSON.stringify([host, clientId, user, refusal?.reason])
 
+const byFirstRejection = (one: ClientView, other: ClientView): number =>
+  (one.refusal?.firstMs ?? 0) - (other.refusal?.firstMs ?? 0)
+
+/** Returns a sentence such as "Rejected 3 times, most recently just now: …". It says nothing about injected faults. */
+function describeRejections(client: ClientView, nowMs: number): string {
+  const injectedFault = null
+  return summarizeClient(client, injectedFault, nowMs).text
+}
+
 const lockedOutClientsMax = 3
 
 interface DenialsProps {
@@ -41,11 +50,12 @@ export function Denials({ acls, cluster, activity }: DenialsProps) {
   const { refused: denials, rehearsal: injectedFault } = activity
   // Only one denial is shown at a time. The others are counted.
   const [shownDenial, ...otherDenials] = listOpenDenials(denials, acls).filter(denial => !ignoredKeys.has(toDenialKey(denial)))
-  // A client is locked out if it has recently failed to authenticate.
+  // A client is locked out if it has recently failed to authenticate. That doesn't count if an injected fault caused it and has ended.
   const lockedOutClients = activity.clients.filter(
     client => isLockedOut(client, injectedFault, nowMs) && !ignoredKeys.has(toClientKey(client)),
   )
-  const hiddenCount = otherDenials.length + Math.max(0, lockedOutClients.length - lockedOutClientsMax)
+  const shownClients = lockedOutClients.toSorted(byFirstRejection).slice(0, lockedOutClientsMax)
+  const hiddenCount = otherDenials.length + lockedOutClients.length - shownClients.length
   if (shownDenial === undefined && lockedOutClients.length === 0) return null
   return (
     <section className={styles.refusals} aria-label={labels.label}>
@@ -59,19 +69,16 @@ export function Denials({ acls, cluster, activity }: DenialsProps) {
           onIgnore={() => ignore(toDenialKey(shownDenial))}
         />
       )}
-      {lockedOutClients
-        .toSorted((a, b) => (a.refusal?.firstMs ?? 0) - (b.refusal?.firstMs ?? 0))
-        .slice(0, lockedOutClientsMax)
-        .map(client => (
-          <div key={toClientKey(client)} className={styles.shutOut}>
-            <p className="grow">
-              <b>{labels.rejectedClient(client)}</b> {summarizeClient(client, null, nowMs).text}
-            </p>
-            <Button tone="quiet" onClick={() => ignore(toClientKey(client))}>
-              {labels.ignore}
-            </Button>
-          </div>
-        ))}
+      {shownClients.map(client => (
+        <div key={toClientKey(client)} className={styles.shutOut}>
+          <p className="grow">
+            <b>{labels.rejectedClient(client)}</b> {describeRejections(client, nowMs)}
+          </p>
+          <Button tone="quiet" onClick={() => ignore(toClientKey(client))}>
+            {labels.ignore}
+          </Button>
+        </div>
+      ))}
       {hiddenCount > 0 && <p className="muted">{labels.more(hiddenCount)}</p>}
     </section>
   )
@@ -85,19 +92,18 @@ interface DenialProps extends DenialsProps {
 /**
  * Shows one denied operation, with a button for each proposed set of ACLs, and the equivalent CLI commands.
  *
- * A consumer needs both a topic and a group, but is denied only one at a time. The other one is called the companion. The user can edit
- * its name, which is `*` if the client has not requested it yet.
+ * A consumer needs access to both a topic and a group, but is denied only one at a time. The proposal covers the other one too, which is
+ * called the *companion*. The user can edit the companion's name, which is `*` if the client has not requested it yet.
  */
 function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
   const timeZone = useTimeZone()
   const [typedCompanionName, setTypedCompanionName] = useState<string>()
-  const companion = findCompanion(denial, activity.refused, acls)
-  const proposals = proposeAcls(
-    denial,
-    activity.refused,
-    companion && { ...companion, resource: typedCompanionName?.trim() ?? companion.resource },
-  )
-  // An `exact` proposal allows only the denied operation. It is secondary to those that allow all that a consumer or producer needs.
+  const { refused: allDenials } = activity
+  const companion = findCompanion(denial, allDenials, acls)
+  const editedCompanion = companion && { ...companion, resource: typedCompanionName?.trim() ?? companion.resource }
+  const proposals = proposeAcls(denial, allDenials, editedCompanion)
+  // There are several proposals only if Describe was denied, which clients need before they read or write. The main proposals then allow
+  // reading or writing. The secondary one, of the kind `exact`, allows only Describe.
   const isSecondary = ({ kind }: AclProposal) => kind === 'exact' && proposals.length > 1
   const { isDenied: matchesDenyAcl } = denial
   const allow = useAction(async (proposal: AclProposal) => {
@@ -152,14 +158,14 @@ function Denial({ acls, cluster, denial, onIgnore, activity }: DenialProps) {
         {matchesDenyAcl ? (
           <b>{labels.blockedByDenyAcl}</b>
         ) : (
-          <Proposals offers={proposals.filter(it => !isSecondary(it))} server={cluster.server} />
+          <ProposalCommands proposals={proposals.filter(it => !isSecondary(it))} server={cluster.server} />
         )}
       </div>
     </div>
   )
 }
 
-const Proposals = ({ offers: proposals, server }: { readonly offers: readonly AclProposal[]; readonly server: string }) => (
+const ProposalCommands = ({ proposals, server }: { readonly proposals: readonly AclProposal[]; readonly server: string }) => (
   <>
     {proposals.map(({ acls, kind }) => (
       <CommandPreview

@@ -27,9 +27,12 @@ import { texts } from './texts.ts'
 /**
  * The charts on the cluster overview: the produce and consume rates, and below them the total consumer lag. The live samples only
  * cover a short time. For a longer range, the card shows only the lag, from the stored history.
+ * A `Flow` has the three lists of points: the produce rate (`written`), the consume rate (`read`) and the lag (`behind`).
  */
 
 const words = texts.flow
+/** Passed instead of a group's name. */
+const allGroups = null
 
 interface FlowCardProps {
   readonly connection: string
@@ -45,8 +48,7 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
   const { flow, rateSeries, lagSeries, fullRange, needsStoredHistory } = useFlowSeries(connection, samples, spanMs)
   const hasSamples = samples.length > 0
   const range = zoom ?? fullRange
-  // Null selects the rebalances of all groups.
-  const rebalanceMarks = useRebalanceMarks(connection, null, range)
+  const rebalanceMarks = useRebalanceMarks(connection, allGroups, range)
   const chartsRef = useRef<HTMLDivElement>(null)
   const openLagHistory = (atMs: number) => openLagPageAround(connection, atMs, range, fullRange.toMs)
   const sharedChartProps = {
@@ -56,6 +58,7 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
     onOpen: openLagHistory,
     openHint: words.openHint,
   }
+  // While the charts are zoomed, a small overview below them shows their first series over the full range.
   const [overviewSeries] = needsStoredHistory ? lagSeries : rateSeries
   const drawnSeries = needsStoredHistory ? lagSeries : [...rateSeries, ...lagSeries]
   const isEmpty = !needsStoredHistory && isIdle(flow)
@@ -106,7 +109,7 @@ export const FlowCard = memo(function FlowCard({ connection, samples, isCurrent 
 })
 
 /** On either side of the clicked time, the lag page shows a fortieth of the chart's range, but at least 45 seconds. */
-const marginsPerRange = 40
+const marginDivisor = 40
 const minMarginMs = 45_000
 
 function openLagPageAround(
@@ -116,15 +119,12 @@ function openLagPageAround(
   newestMs: number,
 ): void {
   const route = { kind: 'lag', connection } as const
-  const marginMs = Math.max(minMarginMs, (chartRange.toMs - chartRange.fromMs) / marginsPerRange)
+  const marginMs = Math.max(minMarginMs, (chartRange.toMs - chartRange.fromMs) / marginDivisor)
   presetZoom(routeId(route), { fromMs: atMs - marginMs, toMs: Math.min(newestMs, atMs + marginMs) })
   openPage(route)
 }
 
-/**
- * Builds the series for the last `spanMs`. A `flow` has three lists of points: the produce rate (`written`), the consume rate (`read`) and
- * the lag (`behind`). If the live samples don't reach that far back, the stored lag history is added.
- */
+/** Builds the series for the last `spanMs`. If the live samples don't reach that far back, the stored lag history is added. */
 function useFlowSeries(connection: string, samples: readonly RateSample[], spanMs: number) {
   const newestMs = samples.at(-1)?.atMs
   const firstMs = samples[0]?.atMs ?? 0
@@ -166,6 +166,7 @@ function FlowFigures({ connection, flow, isCurrent }: { readonly flow: Flow } & 
   const lag = findCurrentValue(lagPoints)
   // Without consumer groups, there is neither a consume rate nor a lag.
   const unknownConsumerNote = hasNoGroups ? words.noGroups : words.notKnown
+  // Besides its value, a point says whether the lag is only a lower bound.
   const lagFigure =
     lag === null
       ? describeUnknown(unknownConsumerNote)

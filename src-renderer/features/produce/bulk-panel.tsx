@@ -30,6 +30,7 @@ export interface BulkPanelProps {
   /** The record that serves as a template. */
   readonly form: ProduceForm
   readonly onForm: (form: ProduceForm) => void
+  /** Starts and cancels the producing. */
   readonly run: ProduceRun
   /** Why the template cannot be sent. */
   readonly disabledReason: string | undefined
@@ -42,7 +43,10 @@ const transactionOptions: readonly { readonly value: TransactionChoice; readonly
   { value: 'ask', label: words.askAtEnd, hint: words.askHint },
 ]
 
-/** Produces many records from the template. The options are their number, rate, transaction and a file with values. */
+/**
+ * Produces many records from a template, whose placeholders are filled in anew for each record. The options are the number of records,
+ * their rate, a transaction, a seed for random values, and a file that supplies one line for each record.
+ */
 export function BulkPanel({ connection, topic, form, onForm, run, disabledReason: templateProblem }: BulkPanelProps) {
   const [options, setOptions] = useState<BulkOptions>(defaultBulkOptions)
   const changeOptions = (next: BulkOptions) => {

@@ -21,6 +21,8 @@ const tones = { problem: 'bad', risk: 'warn', hint: 'info' } as const satisfies 
 const earlierFindingsRefreshMs = 10_000
 /** An application that uses a new client id per connection can cause a thousand findings. The headline still counts them all. */
 const cardsMax = 30
+/** Shown while loading, and the defaults afterwards. `rest` is the text after `main`. A non-breaking space keeps the line's height. */
+const blankHeadline = { tone: 'muted', main: '\u00a0', rest: '' } as const
 
 interface ClientFindingsProps {
   readonly connection: string
@@ -47,11 +49,11 @@ export function ClientFindings({ connection, keys, clients }: ClientFindingsProp
   const isResolved = (finding: Finding) =>
     currentFindings !== undefined && !currentFindings.some(({ key }) => key === finding.key)
   const earlierFindings = findingHistory.filter(it => isAboutSelection(it) && isResolved(it))
-  // While loading, there is no headline, and a non-breaking space keeps the height of its line.
-  const headline = currentFindings && clients && buildHeadline(currentFindings, clients, keys === undefined, isLocal)
+  const isAllSelected = keys === undefined
+  const headline = currentFindings && clients && buildHeadline(currentFindings, clients, { isAllSelected, isLocal })
   return (
     <section className={styles.doctor} aria-label={words.label} tabIndex={0}>
-      <Headline tone="muted" main={'\u00a0'} rest="" {...headline} />
+      <Headline {...blankHeadline} {...headline} />
       <Cards findings={currentFindings ?? []} connection={connection} />
       {earlierFindings.length > 0 && (
         <details className={styles.earlier}>
@@ -69,10 +71,9 @@ const listFormat = new Intl.ListFormat('en-GB')
 function buildHeadline(
   findings: readonly Finding[],
   clients: readonly ObservedClientView[],
-  isAllSelected: boolean,
-  isLocal: boolean,
+  { isAllSelected, isLocal }: { readonly isAllSelected: boolean; readonly isLocal: boolean },
 ) {
-  // Returns the name for the selection in a sentence, or undefined if all are selected. The sentence then speaks of all applications.
+  // The texts name the selected clients, by `fallback` if they share no name. Given undefined, they speak of all applications instead.
   const nameSelection = (fallback: string) => (isAllSelected ? undefined : (findCommonName(clients) ?? fallback))
   const selectionName = nameSelection(clients.length === 0 ? 'this client' : 'these clients')
   const [worstFinding] = findings
@@ -103,7 +104,8 @@ const Cards = ({ findings, connection }: { readonly findings: readonly Finding[]
 
 function FindingCard({ finding, connection }: { readonly finding: Finding; readonly connection: string | undefined }) {
   const { cost, cure: suggestedFix, evidence, level, lines: configLines, sentence } = finding
-  // The suggested fix repeats the config lines at its end, for text-only output. The card shows them separately.
+  // `configLines` has the setting to change in each client library. For the CLI, the suggested fix ends with these lines too.
+  // The card shows them separately, so they are removed from its text.
   const advice = configLines.reduce((text, line) => text.replace(`\nWith ${line.library}: ${line.text}`, ''), suggestedFix)
   return (
     <article className={styles.card} aria-label={sentence}>
@@ -136,6 +138,7 @@ function FindingCard({ finding, connection }: { readonly finding: Finding; reado
 
 /** Draws two bars, which compare a rate such as requests per second before and after the fix. */
 function CostBars({ cost: { now, cured: afterFix, unit } }: { readonly cost: Cost }) {
+  // The 1 avoids a division by zero.
   const highestCost = Math.max(now, afterFix ?? 0) || 1
   const renderBar = (name: string, amount: number, colour: string) => (
     <>

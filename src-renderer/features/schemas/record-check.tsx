@@ -16,7 +16,7 @@ import { texts } from './texts.ts'
 
 const recordCounts = ['100', '1000', '10000'] as const
 
-/** Checks a draft against the newest records of the subject's topic or a selected one. Does nothing if `draft` is null. */
+/** Checks a draft (the schema that is being edited) against the subject's topic or a selected one. Does nothing if `draft` is null. */
 export function useRecordCheck(connection: string, subject: string, draft: InputOf<'registry.judge'> | null) {
   const topics = useTopicSummaries(connection)?.map(({ name }) => name) ?? []
   // The topic that the subject is named after, such as `orders` for `orders-value`.
@@ -24,7 +24,7 @@ export function useRecordCheck(connection: string, subject: string, draft: Input
   const [chosenTopic, setTopic] = useState<string | undefined>()
   const [count, setCount] = useState<(typeof recordCounts)[number]>('1000')
   const topic = chosenTopic ?? subjectTopic?.topic
-  // Only for its own topic does the subject's name say whether it describes keys or values.
+  // For its own topic, the subject's name says whether the schema is for keys or values. For any other topic, that is left open (null).
   const isSubjectTopic = subjectTopic !== undefined && topic === subjectTopic.topic
   const keyOrValue = isSubjectTopic ? subjectTopic.part : null
   const request = draft === null || topic === undefined ? null : { ...draft, topic, part: keyOrValue, count: Number(count) }
@@ -63,10 +63,19 @@ export function RecordCheckPanel({ connection, recordCheck, isInvalid, children 
   )
 }
 
-function summarizeCheck({ records, checked: checkedCount, misfits: incompatibleCount, unchecked }: RecordsFit): string {
+/**
+ * Returns the panel's heading. Of the records that were read, only those with a schema of this subject are checked. `unchecked` is set if
+ * some records could not be compared with the draft. The panel explains that below, so the heading then stays neutral.
+ */
+function summarizeCheck({
+  records: readCount,
+  checked: checkedCount,
+  misfits: incompatibleCount,
+  unchecked,
+}: RecordsFit): string {
   if (checkedCount > 0) return texts.recordCheck.result(incompatibleCount, checkedCount)
   if (unchecked !== undefined) return texts.recordCheck.title
-  return records === 0 ? texts.recordCheck.noRecords : texts.recordCheck.noneOfSubject(records)
+  return readCount === 0 ? texts.recordCheck.noRecords : texts.recordCheck.noneOfSubject(readCount)
 }
 
 const RecordCheckOptions = ({
@@ -103,7 +112,7 @@ interface RecordCheckResultsProps {
 const RecordCheckResults = ({
   connection,
   topic,
-  result: { checked, unchecked, causes, examples, missing: unreadableParts },
+  result: { checked: checkedCount, unchecked, causes, examples, missing: unreadableParts },
 }: RecordCheckResultsProps) => (
   <>
     {unchecked !== undefined && <p className="warn">{texts.recordCheck.unchecked(unchecked.records, unchecked.reason)}</p>}
@@ -111,7 +120,7 @@ const RecordCheckResults = ({
     <ul className={styles.causes} aria-label={texts.recordCheck.causes}>
       {causes.map(({ cause, records }) => (
         <li key={cause}>
-          <span>{cause}</span> <i style={{ width: `${(100 * records) / checked}%` }} />{' '}
+          <span>{cause}</span> <i style={{ width: `${(100 * records) / checkedCount}%` }} />{' '}
           <span className="number">{formatCount(records)}</span>
         </li>
       ))}

@@ -22,7 +22,7 @@ export interface DelegationTokenRules {
   keyOf(tokenId: string): Uint8Array
   /** Compares two HMACs. */
   equals(left: Uint8Array, right: Uint8Array): boolean
-  /** By the wall clock. */
+  /** Returns the time by the wall clock. */
   nowMs(): number
 }
 
@@ -42,7 +42,8 @@ export function decideCreateToken(
   rules: DelegationTokenRules,
 ): ControllerDecision<CreateResponse> {
   const owner = request.ownerPrincipalName ? `${request.ownerPrincipalType || 'User'}:${request.ownerPrincipalName}` : requester
-  const emptyReply = { ...createDelegationToken.response.zero, ...parseTokenOwner(owner), ...parseTokenRequester(requester) }
+  const { zero: defaultFields } = createDelegationToken.response
+  const emptyReply = { ...defaultFields, ...parseTokenOwner(owner), ...parseTokenRequester(requester) }
   if (request.renewers.some(({ principalType }) => principalType !== 'User'))
     return { records: [], reply: { ...emptyReply, errorCode: errorCode('INVALID_PRINCIPAL_TYPE') } }
   const nowMs = rules.nowMs()
@@ -66,10 +67,10 @@ export function decideCreateToken(
     tokenId: token.tokenId,
     hmac: rules.keyOf(token.tokenId),
   }
-  return { records: [...removeExpiredTokens(state, nowMs), token], reply }
+  return { records: [...listExpiredTokenRemovals(state, nowMs), token], reply }
 }
 
-const removeExpiredTokens = ({ image }: ControllerState, nowMs: number): MetadataRecord[] =>
+const listExpiredTokenRemovals = ({ image }: ControllerState, nowMs: number): MetadataRecord[] =>
   [...image.delegationTokens.values()]
     .filter(({ expirationTimestamp }) => expirationTimestamp < nowMs)
     .map(({ tokenId }) => ({ type: 'RemoveDelegationTokenRecord', tokenId }))
@@ -91,7 +92,7 @@ export function decideRenewToken(
   if (isExpired(token, nowMs)) return reject('DELEGATION_TOKEN_EXPIRED')
   if (!mayRenew(token, user)) return reject('DELEGATION_TOKEN_OWNER_MISMATCH')
   const periodMs = limitRequestedMs(renewPeriodMs, rules.renewalMs)
-  return setExpiry(token, Math.min(token.maxTimestamp, nowMs + periodMs))
+  return decideNewExpiry(token, Math.min(token.maxTimestamp, nowMs + periodMs))
 }
 
 /** ExpireDelegationToken (40): a negative period removes the token at once. */
@@ -111,10 +112,10 @@ export function decideExpireToken(
     return { records: [{ type: 'RemoveDelegationTokenRecord', tokenId }], reply }
   }
   if (isExpired(token, nowMs)) return reject('DELEGATION_TOKEN_EXPIRED')
-  return setExpiry(token, Math.min(token.maxTimestamp, nowMs + expiryTimePeriodMs))
+  return decideNewExpiry(token, Math.min(token.maxTimestamp, nowMs + expiryTimePeriodMs))
 }
 
-const setExpiry = (token: DelegationToken, expirationTimestamp: number): ControllerDecision<RenewResponse> => ({
+const decideNewExpiry = (token: DelegationToken, expirationTimestamp: number): ControllerDecision<RenewResponse> => ({
   records: [{ ...token, type: 'DelegationTokenRecord', expirationTimestamp }],
   reply: { errorCode: 0, expiryTimestampMs: expirationTimestamp, throttleTimeMs: 0 },
 })
@@ -125,7 +126,7 @@ const findToken = ({ image }: ControllerState, hmac: Uint8Array, rules: Delegati
 const isExpired = ({ expirationTimestamp, maxTimestamp }: DelegationToken, nowMs: number): boolean =>
   maxTimestamp < nowMs || expirationTimestamp < nowMs
 
-/** As in Kafka, a user who requested a token on behalf of another may not renew or expire it. */
+/** Only the owner and the renewers may renew or expire a token. As in Kafka, having requested it on the owner's behalf is not enough. */
 export const mayRenew = ({ owner, renewers }: DelegationToken, user: string): boolean => [owner, ...renewers].includes(user)
 
 const splitPrincipal = (principal: string): [type: string, name: string] => {

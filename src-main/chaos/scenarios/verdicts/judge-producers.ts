@@ -1,8 +1,8 @@
-// Judges the expectations that compare what applications have produced with what the logs contain: no acknowledged record is lost, no
-// record is dropped after an error, and none is written twice. An attempt is one try to produce one record, as the brokers saw it.
-// Attempts and stored records are matched by their content, which means their topic and the checksum of their key and value.
-// Only attempts up to `endMs`, the end of the scenario's timeline, can count as lost or failed. A `provisional` verdict, or any other with
-// a `pendingCount`, may still change because that many records may yet arrive.
+// Judges three expectations of a chaos scenario: no acknowledged record is lost, no record is dropped after an error, and none is
+// written twice. The `Evidence` of a run has the partitions' logs, and every *attempt* to produce a record that the brokers have seen.
+// Attempts and stored records are matched by their *content*, which means their topic and the checksum of their key and value.
+// Faults are injected until `endMs`. The application may keep producing after that, but later attempts never count as lost or failed.
+// A verdict is *provisional* if it may still change. Its `pendingCount` is then the number of records that may yet arrive.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
@@ -19,7 +19,7 @@ import {
   hasSucceeded,
 } from './run-evidence.ts'
 import {
-  checkGaps as judgeIfRecordsDeleted,
+  checkGaps as inconclusiveIfRecordsDeleted,
   describePosition,
   type Evidence,
   failed,
@@ -27,7 +27,7 @@ import {
   isOrAre,
   passed,
   provisional,
-  timedOut,
+  timedOut as failedOrTimedOut,
   type ScenarioVerdict,
 } from './verdict.ts'
 
@@ -35,22 +35,9 @@ import {
 export function judgeLost(evidence: Evidence): ScenarioVerdict {
   const attempts = listApplicationAttempts(evidence)
   const acknowledged = listAcknowledgedRecords(attempts, evidence)
-  const lostRecords = acknowledged.filter(isLost)
-  const [firstLost] = lostRecords
-  if (firstLost?.log !== undefined) {
-    const { offset, acks } = firstLost.attempt
-    const count = `${formatCount(lostRecords.length)} of ${plural(acknowledged.length, 'acknowledged record')} ${isOrAre(lostRecords.length)}`
-    const lostAttempts = lostRecords.map(it => it.attempt)
-    const verdict = {
-      ...failed(
-        `${count} not in the log, first in ${describePosition(firstLost.log, offset)} (acks=${acks < 0 ? 'all' : acks}).`,
-      ),
-      explanation: explainAttempts('lost', lostAttempts, evidence),
-    }
-    // Followers may still be replicating the records past the high watermark.
-    const areAllBeyondLogEnd = lostRecords.every(it => it.storedRecord === undefined)
-    return areAllBeyondLogEnd ? provisional(verdict, lostRecords.length) : verdict
-  }
+  const lossVerdict = failIfAnyLost(acknowledged, evidence)
+  if (lossVerdict !== undefined) return lossVerdict
+  // A record that is absent without being lost was removed by retention or compaction, or together with its topic.
   const deletedRecord = acknowledged.find(it => it.storedRecord === undefined)
   if (deletedRecord !== undefined)
     return inconclusive(
@@ -59,6 +46,25 @@ export function judgeLost(evidence: Evidence): ScenarioVerdict {
   if (acknowledged.length === 0 && attempts.length > 0)
     return inconclusive(`No record was acknowledged, ${describeFirstFailure(attempts)}.`)
   return passWithoutLoss(acknowledged.length, listDroppedAttempts(listFailedRecords(attempts, evidence)))
+}
+
+function failIfAnyLost(acknowledged: readonly AcknowledgedRecord[], evidence: Evidence): ScenarioVerdict | undefined {
+  const lostRecords = acknowledged.filter(isLost)
+  const [firstLost] = lostRecords
+  // Every lost record has a log, so the log is only undefined here if no record is lost.
+  if (firstLost?.log === undefined) return undefined
+  const { offset, acks } = firstLost.attempt
+  const countText = `${formatCount(lostRecords.length)} of ${plural(acknowledged.length, 'acknowledged record')} ${isOrAre(lostRecords.length)}`
+  const lostAttempts = lostRecords.map(it => it.attempt)
+  const verdict = {
+    ...failed(
+      `${countText} not in the log, first in ${describePosition(firstLost.log, offset)} (acks=${acks < 0 ? 'all' : acks}).`,
+    ),
+    explanation: explainAttempts('lost', lostAttempts, evidence),
+  }
+  // A log is read only up to its high watermark. A record beyond that may still appear, once the followers have replicated it.
+  const mayAllStillAppear = lostRecords.every(it => it.storedRecord === undefined)
+  return mayAllStillAppear ? provisional(verdict, lostRecords.length) : verdict
 }
 
 const listApplicationAttempts = ({ history }: Evidence): ClientEvent[] => history.produced.filter(isFromApplication)
@@ -73,7 +79,7 @@ interface AcknowledgedRecord {
   readonly isOffsetReused: boolean
 }
 
-/** Lists the records that were acknowledged with an offset before the scenario's timeline ended. */
+/** Lists the records that were acknowledged up to `endMs`. Attempts with acks=0 get no offset (-1), and are left out. */
 function listAcknowledgedRecords(attempts: readonly ClientEvent[], { logs, endMs }: Evidence): AcknowledgedRecord[] {
   const logsByPartition = new Map(logs.map(log => [partitionKey(log), log]))
   const recordsByLog = new Map(logs.map(log => [log, new Map(log.records.map(it => [it.offset, it]))]))
@@ -85,8 +91,8 @@ function listAcknowledgedRecords(attempts: readonly ClientEvent[], { logs, endMs
     .map(attempt => {
       const log = logsByPartition.get(partitionKey(attempt))
       const storedRecord = log && recordsByLog.get(log)?.get(attempt.offset)
-      // An application that repeats its work can put an equal record at the offset of a lost one. The timestamp tells them apart: a
-      // client's retry of the same record keeps it, while a new record has another.
+      // After a loss, the application may produce a new record with the same content, which may get the same offset. The checksum
+      // cannot reveal that loss, but the timestamp can: a new record has a new timestamp, whereas a client's retry keeps the old one.
       const isOffsetReused = lastAttemptsByPosition.get(toPosition(attempt))?.timestamp !== attempt.timestamp
       return { attempt, log, storedRecord, isOffsetReused }
     })
@@ -98,13 +104,15 @@ function isLost({ attempt, log, storedRecord, isOffsetReused }: AcknowledgedReco
   return log !== undefined && attempt.offset >= log.end
 }
 
-/** Dropped records were never acknowledged, so they are no loss, but they are worth mentioning. */
-function passWithoutLoss(count: number, droppedAttempts: readonly ClientEvent[]): ScenarioVerdict {
+/** A *dropped* record is one that failed, and that the application gave up on. It is mentioned, although it does not count as lost. */
+function passWithoutLoss(acknowledgedCount: number, droppedAttempts: readonly ClientEvent[]): ScenarioVerdict {
   const droppedRemark =
     droppedAttempts.length === 0
       ? ''
       : `, but ${plural(droppedAttempts.length, 'other')} never got there, ${describeFirstFailure(droppedAttempts)}`
-  return passed(`${formatCount(count)} of ${plural(count, 'record')} ${isOrAre(count)} in the log${droppedRemark}.`)
+  return passed(
+    `${formatCount(acknowledgedCount)} of ${plural(acknowledgedCount, 'record')} ${isOrAre(acknowledgedCount)} in the log${droppedRemark}.`,
+  )
 }
 
 function describeFirstFailure([firstAttempt]: readonly ClientEvent[]): string {
@@ -115,14 +123,14 @@ function describeFirstFailure([firstAttempt]: readonly ClientEvent[]): string {
 
 /** Fails if the application has given up on a record that got an error or no response. */
 export function judgeDropped(evidence: Evidence): ScenarioVerdict {
-  const deletionVerdict = judgeIfRecordsDeleted(evidence.logs)
+  const deletionVerdict = inconclusiveIfRecordsDeleted(evidence.logs)
   if (deletionVerdict !== undefined) return deletionVerdict
   const failedRecords = listFailedRecords(listApplicationAttempts(evidence), evidence)
   const droppedAttempts = listDroppedAttempts(failedRecords)
   if (droppedAttempts.length > 0)
-    // `timedOut` is a failure that may only mean that the run ended too early.
+    // The application may only be slow, and still retry these records.
     return {
-      ...timedOut(
+      ...failedOrTimedOut(
         `${plural(droppedAttempts.length, 'record')} never got into the log, ${describeFirstFailure(droppedAttempts)}.`,
       ),
       explanation: explainAttempts('dropped', droppedAttempts, evidence),
@@ -137,7 +145,7 @@ export function judgeDropped(evidence: Evidence): ScenarioVerdict {
   return passed(`${plural(failedRecords.length, 'record')} got an error or no response, and none of them is missing.`)
 }
 
-/** The attempts with one content, of which at least one got an error or no response during the timeline. */
+/** A record that got an error or no response at least once up to `endMs`. All attempts with its content count as attempts for it. */
 interface FailedRecord {
   readonly failures: readonly ClientEvent[]
   readonly lastFailure: ClientEvent
@@ -147,7 +155,7 @@ interface FailedRecord {
 }
 
 function listFailedRecords(attempts: readonly ClientEvent[], evidence: Evidence): FailedRecord[] {
-  // Aborted records count as stored, since the application may have aborted them on purpose.
+  // Records count as stored whether they are visible to consumers, in an open transaction, or aborted. An abort may be intended.
   const storedRecords = (['visible', 'open', 'aborted'] as const).flatMap(state => listLoggedRecords(evidence.logs, state))
   const storedByContent = groupByContent(storedRecords, evidence)
   return [...groupedBy(attempts, toContentKey)].flatMap(([content, equalAttempts]) => {
@@ -171,15 +179,19 @@ const listDroppedAttempts = (records: readonly FailedRecord[]): ClientEvent[] =>
   records.filter(it => hasNoLaterSuccess(it) && countStoredByFailures(it) <= 0).map(it => it.lastFailure)
 
 /**
- * Whether a record may have been dropped although the log has its content. A client's retry keeps the timestamp, and is recognized by it.
- * But a record that the application sends again cannot be told from a different record with the same key and value.
+ * Whether a record may have been dropped although the log has its content. That is assumed only for content that is stored more than once.
+ * Example: the application sends "ping" three times, and only the second attempt fails. The third may be the second record sent again, or
+ * a new record. Only if it has the timestamp of the second is it certain to be a retry.
  */
 function mayBeHiddenByEqualRecord(record: FailedRecord): boolean {
-  const { failures, successes, storedCount } = record
+  return record.storedCount > 1 && countNeverRetried(record) > countStoredByFailures(record)
+}
+
+/** Tells records with equal content apart by their timestamps, and counts those whose failure was not followed by a successful retry. */
+function countNeverRetried({ failures, successes }: FailedRecord): number {
   const lastSuccessOrderByTimestamp = new Map(successes.map(it => [it.timestamp, it.order]))
   const failuresWithoutRetry = failures.filter(it => (lastSuccessOrderByTimestamp.get(it.timestamp) ?? 0) < it.order)
-  const unretriedRecordCount = new Set(failuresWithoutRetry.map(it => it.timestamp)).size
-  return storedCount > 1 && unretriedRecordCount > countStoredByFailures(record)
+  return new Set(failuresWithoutRetry.map(it => it.timestamp)).size
 }
 
 /** Fails if the logs have a record of the application more than once. */
@@ -200,7 +212,8 @@ export function judgeDuplicated(evidence: Evidence): ScenarioVerdict {
   if (storedContents.length === 0 && attempts.length > 0)
     return provisional(inconclusive('No record of an application is in the log, or committed.'))
   const verdict =
-    judgeIfRecordsDeleted(evidence.logs) ?? passed(`Each of ${plural(storedContents.length, 'record')} is in the log once.`)
+    inconclusiveIfRecordsDeleted(evidence.logs) ??
+    passed(`Each of ${plural(storedContents.length, 'record')} is in the log once.`)
   // A retry that is still to come may write a duplicate. A producer with acks=0 never retries.
   const awaitedRetries = listFailedRecords(attempts, evidence).filter(it => hasNoLaterSuccess(it) && it.lastFailure.acks !== 0)
   return awaitedRetries.length === 0 ? verdict : provisional(verdict, awaitedRetries.length)

@@ -22,8 +22,8 @@ export interface KeyedProducer {
 const defaultPartitioners: Partial<Readonly<Record<Library, PartitionerName>>> = { librdkafka: 'CRC32', sarama: 'FNV-1a' }
 
 /**
- * Partitions that were chosen manually, or from an earlier partition count, can match a partitioner by chance. A match is accepted if the
- * odds against chance are at least these. The library's default needs little evidence, so that a short test is enough.
+ * Keys can match a partitioner by chance, for example if the application chose their partitions itself. With `otherwise: 1_000`, a match is
+ * accepted if chance would produce it at most once in 1,000 times. The library's default is likely anyway, so it needs less evidence.
  */
 const oddsNeeded = { libraryDefault: 8, libraryDefaultInOnePartition: 100, otherwise: 1_000 }
 
@@ -42,6 +42,7 @@ export function identifyPartitioner(
   const defaultPartitioner = findDefaultPartitioner(client)
   const partitioner = possiblePartitioners.find(it => it === defaultPartitioner) ?? possiblePartitioners[0]
   if (partitioner === undefined) return undefined
+  // If partitions were added, some keys may have been assigned with the old partition count, so even the default needs more evidence.
   const werePartitionsAdded = activity.grownTopics.includes(row.topic)
   const isExpectedMatch = partitioner === defaultPartitioner && !werePartitionsAdded
   const oddsMin = isExpectedMatch ? chooseOddsForDefault(keys) : oddsNeeded.otherwise
@@ -60,6 +61,7 @@ function chooseOddsForDefault(keys: readonly SampledKey[]): number {
   return areInOnePartition ? oddsNeeded.libraryDefaultInOnePartition : oddsNeeded.libraryDefault
 }
 
+/** Keys are told apart by one of their hashes. */
 const countDistinctKeys = (keys: readonly SampledKey[]): number => new Set(keys.map(key => key.hashes.murmur2)).size
 
 /** Producers are compared in pairs, which is slow. Of those with the same possible partitioners, only this many are compared. */

@@ -1,6 +1,7 @@
-// Hints about producers that work correctly but wastefully: a new producer for each record, and no compression. Each check turns the
-// activity that the brokers have observed into drafts of findings, with the cost now and after the fix (`cured`).
-// A `Count` has the `total` of some event, and the number of `seconds` in which it occurred. A row is one client's activity of one kind.
+// Hints about producers that work correctly but wastefully: they create a new producer for each record, or use no compression.
+// The checks read the `activity` that the brokers have observed. `activity.producers` has a row for each producer, and `activity.produced`
+// for each producer and topic. A row's counters are `Count`s: the `total` of some event, and the number of `seconds` in which it occurred.
+// A check returns *drafts* of findings. A draft has the suggested fix (`cure`), and the `cost` now and after the fix (`cured`).
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
 import { type Count, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
@@ -27,6 +28,7 @@ export const listProducedTopics = ({ client }: ProducerActivity, { produced }: C
 const reconnectingSecondsMin = 7
 const connectionsPerSecondMin = 5
 
+/** Reports an application that opens a connection for nearly every record. Its short-lived producers are counted together. */
 export const producerPerRecord: Check = context =>
   groupByApplication(context.activity.producers, context).flatMap(application => {
     const { activity } = context
@@ -54,11 +56,12 @@ function connectsForEachRecord(connections: Count, records: Count): boolean {
   return keepsConnecting && !reusesConnections
 }
 
+/** The requests that show that a client creates topics or consumes. */
 const apisOfTests = ['CreateTopics', 'JoinGroup', 'ListOffsets']
 
 /**
- * A test suite rightly creates many producers. Unlike a service, it opens connections to create topics or to consume about as
- * often as it opens one to produce.
+ * A test suite rightly creates many producers. It is recognized by also opening many connections to create topics or to consume: at least
+ * half as many as it opens to produce.
  */
 function isTestSuite({ clients }: ClientContext['activity'], producerConnections: Count): boolean {
   const testClients = clients.filter(it => it.apis.some(({ api }) => apisOfTests.includes(api)))
@@ -66,7 +69,7 @@ function isTestSuite({ clients }: ClientContext['activity'], producerConnections
   return testConnections.total >= producerConnections.total / 2
 }
 
-/** kcat in a shell loop has to create a producer for each record. It reports its software only as librdkafka. */
+/** kcat in a shell loop has to create a producer for each record. It identifies itself as librdkafka, with one of two client ids. */
 const mayBeKcat = ({ clientId, software }: ObservedClient): boolean =>
   software?.name === 'librdkafka' && /^(rdkafka|kcat)$/.test(clientId)
 
@@ -79,14 +82,18 @@ function describeProducerIdRequests(clients: readonly ObservedClient[], connecti
 }
 
 const uncompressedBytesPerSecondMin = 50_000
+const producingSecondsMin = 3
 
-/** Always suggests gzip: it is the only codec that every library supports out of the box, and some consumers may not be running now. */
+/**
+ * Reports a producer that sends much uncompressed data which would compress well. The fix is always gzip, because every library supports it
+ * out of the box. Another codec could break a consumer that is not running now, and whose library is therefore unknown.
+ */
 export const uncompressed: Check = ({ clientOf, activity }) =>
   activity.produced.flatMap(row => {
     const { batches, bytes } = row.counts
     // The broker has compressed the start of one sampled batch, to see how much that saves.
     const trial = row.sample.gzipTrial
-    const hasLowVolume = bytes.seconds < 3 || roundRate(bytes) < uncompressedBytesPerSecondMin
+    const hasLowVolume = bytes.seconds < producingSecondsMin || roundRate(bytes) < uncompressedBytesPerSecondMin
     if (row.codec !== 'none' || trial === null || hasLowVolume) return []
     const compressionRatio = trial.gzipBytes / trial.bytes
     const savesLittle = compressionRatio > 0.5
@@ -95,6 +102,7 @@ export const uncompressed: Check = ({ clientOf, activity }) =>
     if (savesLittle || isSampleUntypical) return []
     return clientDraft([clientOf(row)], {
       id: 'uncompressed',
+      // Keeps the findings about different topics of one producer apart.
       of: row.topic,
       topics: [row.topic],
       role: 'advice',

@@ -1,3 +1,6 @@
+// A group whose committed offset doesn't move although it has a lag is *stalled*. That need not be its own fault, so this file finds out
+// what lies ahead of it: records, only transaction markers, or an open transaction that holds back read_committed consumers.
+// Example: a group at offset 10 of a log that ends at 11 has a lag of 1, but nothing to consume if offset 10 is a commit marker.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
@@ -15,7 +18,7 @@ type Offset = TopicPartition & { readonly offset: number }
 
 interface ObstacleSources {
   readonly client: KafkaClient
-  /** Keeps requests from being repeated after an authorization error. */
+  /** Its `guard` runs a request, unless one with the same name has recently failed with an authorization error. */
   readonly denials: DenialCache
   readonly endOffset: (topic: string, partition: number) => number | undefined
   readonly nowMs: () => number
@@ -39,11 +42,7 @@ const transactionsMaxAgeMs = 3_000
 
 const toOffsetKey = ({ topic, partition, offset }: Offset): string => `${topic}/${partition} ${offset}`
 
-/**
- * Finds out what lies ahead of stalled groups: an open transaction, only transaction markers, or records. If a request fails,
- * that stays unknown. Example: a group at offset 10 of a log that ends at 11 has a lag of 1, but nothing to consume if offset 10
- * is a commit marker.
- */
+/** The two `check…` methods send the requests. Their results can then be read from `hasRecordsFrom` and `held`. */
 export class GroupObstacles {
   readonly #sources: ObstacleSources
   /** The results for the offsets at which groups are currently stalled. */
@@ -62,15 +61,16 @@ export class GroupObstacles {
     if (end - committed.offset > markersMax) return true
     const check = this.#checks.get(toOffsetKey(committed))
     if (check?.hasRecords === true) return true
+    // A check that has found no records is outdated once the partition has grown.
     return check?.end === end ? check.hasRecords : undefined
   }
 
   /** Fetches from the committed offsets of stalled groups, and stores the results for `hasRecordsFrom`. */
   async checkRecords(stalled: readonly Offset[], signal: AbortSignal): Promise<void> {
     const { client, denials, fetchesMax } = this.#sources
-    const offsets = new Map(stalled.map(it => [toOffsetKey(it), it]))
-    this.#checks = new Map([...this.#checks].filter(([key]) => offsets.has(key)))
-    const uncheckedOffsets = [...offsets.values()].filter(it => this.#needsFetch(it))
+    const stalledByKey = new Map(stalled.map(it => [toOffsetKey(it), it]))
+    this.#checks = new Map([...this.#checks].filter(([key]) => stalledByKey.has(key)))
+    const uncheckedOffsets = [...stalledByKey.values()].filter(it => this.#needsFetch(it))
     await mapConcurrently(uncheckedOffsets.slice(0, fetchesMax), fetchConcurrency, async committed => {
       const end = this.#findEnd(committed)
       const read = () => fetchHasRecords(client, committed, end, signal)
@@ -105,8 +105,9 @@ export class GroupObstacles {
     // No transactions are known in advance, so `findHeldPartitions` fetches those that it needs.
     const sources = { transactions: [], groups, cluster: { ...cluster, topics }, nowMs, signal }
     const result = await findHeldPartitions(client, sources).catch(() => undefined)
-    // Keep the previous result after a timeout: a slow cluster has not ended its transactions.
-    if (result === undefined && signal.aborted) return
+    // After a timeout, the previous result is kept, because those transactions may still be open. Any other failure clears it.
+    const hasTimedOut = result === undefined && signal.aborted
+    if (hasTimedOut) return
     const { held: withKnownProducer = [], unnamed: withUnknownProducer = [] } = result ?? {}
     this.held = [...withKnownProducer, ...withUnknownProducer.map(it => toHeldByUnknownProducer(it, groups, nowMs()))]
   }
@@ -122,17 +123,20 @@ export class GroupObstacles {
 }
 
 /**
- * Describes a transaction that shows only in the last stable offset. Its producer is unknown if the user may not read the topic.
- * A group counts as waiting for it even one offset before the last stable offset, because that offset may be a marker.
+ * A last stable offset below the end offset proves that a transaction is open. Its producer may still be unknown, for example if the user
+ * is not authorized to read the topic. This describes such a partition, with placeholders for all that is unknown.
  */
 function toHeldByUnknownProducer(
   partitionEnds: HeldPartitions['unnamed'][number],
   groups: readonly SampledGroup[],
   nowMs: number,
 ): HeldPartition {
+  // The offset just before the transaction may be a marker, which a consumer does not commit. A group at that offset is waiting too.
   const hasReachedTransaction = ({ topic, partition, offset }: Offset) =>
     topic === partitionEnds.topic && partition === partitionEnds.partition && offset >= partitionEnds.lastStableOffset - 1
   const waitingGroups = groups.filter(it => it.committed.some(hasReachedTransaction)).map(it => it.group)
   const unknownProducer = { producerId: -1, producerEpoch: -1, transactionalId: null, isHanging: false }
-  return { ...partitionEnds, ...unknownProducer, lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false, waitingGroups }
+  // The transaction's age is unknown too. It is treated as just active, and so not as blocking the group for too long.
+  const unknownAge = { lastWrittenAtMs: nowMs, lastActiveAtMs: nowMs, isBlocking: false }
+  return { ...partitionEnds, ...unknownProducer, ...unknownAge, waitingGroups }
 }

@@ -1,5 +1,6 @@
-// Reads the records around the offsets at which consumers of the local cluster have stopped: they are stuck, keep retrying, or have
-// disconnected. It looks for an odd record there, whose format differs from that of its neighbours or contradicts its schema.
+// Looks for the record that has made a consumer of the local cluster fail. A *stop* is an offset at which a consumer is stuck, keeps
+// retrying, or has disconnected. The inspector reads the records around each stop, and looks for an *odd* one: its format differs from
+// that of its neighbours, or contradicts its schema.
 // Example: a group keeps retrying offset 42, which is plain text among Avro records. After `inspect`, `at` returns that record.
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { once } from '../../../base/once.ts'
@@ -15,17 +16,21 @@ import type { openFormatReader } from '../records/record-formats.ts'
 export interface RecordSources {
   /** Reads committed records from a position on, or from the start of the partition if that is later. */
   read(from: PartitionPosition, recordsMax: number): Promise<readonly LogRecord[]>
+  /** The address of the schema registry, if there is one. */
   registry(): HttpAddress | null
 }
 
 interface Inspection {
   readonly startedMs: number
   readonly done: Promise<unknown>
+  /** Holds the previous inspection's result until this one is `done`. */
   oddRecord: OddRecord | undefined
 }
 
+/** Loads the registry's `subjects`, and returns them with `readFormats`, which determines the format of each record's key and value. */
 type OpenReader = () => ReturnType<typeof openFormatReader>
 
+/** How many records are read on each side of a stop. */
 const recordsBefore = 10
 const recordsAfter = 200
 /** One call inspects at most this many stops, and the others take turns. Callers list the most important ones first. */
@@ -35,8 +40,10 @@ const freshMs = 10_000
 /** The cache keeps this many results for each current stop, but at least `resultsKeptMin`. */
 const resultsKeptPerStop = 4
 const resultsKeptMin = 1_000
+/** A time long ago. It is finite, so that ages can be subtracted for sorting. */
+const neverInspectedMs = -Number.MAX_SAFE_INTEGER
 
-/** A `Stop` is the offset at which a consumer has stopped. `exit` is set if it has disconnected there, and says how it had committed. */
+/** A stop has an `exit` if the consumer has disconnected there. That is part of the key, because it affects which record counts as odd. */
 const toStopKey = ({ topic, partition, offset, exit }: Stop): string => JSON.stringify([topic, partition, offset, exit])
 
 /** Caches the result for each stop. If the records cannot be read in time, `at` says nothing about them. */
@@ -59,7 +66,7 @@ export class RecordInspector implements OddRecords {
   /** Inspects the stops that are due, and waits at most `withinMs`. Slower inspections continue in the background. */
   async inspect(stops: readonly Stop[], withinMs: number): Promise<void> {
     if (stops.length === 0) return
-    // An injected fault may be limited to a number of requests. The fetches here must not use those up.
+    // The user can inject a fault such as "fail the next 3 fetches". The inspector's own fetches must not use it up.
     const hasActiveFault = this.#host.faults.list().some(it => it.ended === null)
     if (hasActiveFault) return
     const openReader = once(async () => {
@@ -75,7 +82,7 @@ export class RecordInspector implements OddRecords {
     await resultWithin(this.#time.timers, withinMs, Promise.all(pending))
   }
 
-  /** The previous result stays in place until the new one has arrived, and also if the records cannot be read. */
+  /** If the records cannot be read, the previous result is kept. */
   #startInspection(stop: Stop, openReader: OpenReader): Inspection {
     const inspection: Inspection = {
       startedMs: this.#time.clock.nowMs(),
@@ -95,7 +102,7 @@ export class RecordInspector implements OddRecords {
     const callsToInspectAll = Math.ceil(stops.length / stopsAtOnce)
     const maxAgeMs = freshMs * callsToInspectAll
     const nowMs = this.#time.clock.nowMs()
-    const findInspectedMs = (stop: Stop) => this.#inspections.get(toStopKey(stop))?.startedMs ?? -Number.MAX_SAFE_INTEGER
+    const findInspectedMs = (stop: Stop) => this.#inspections.get(toStopKey(stop))?.startedMs ?? neverInspectedMs
     return stops
       .map(stop => ({ stop, ageMs: Math.abs(nowMs - findInspectedMs(stop)) }))
       .filter(({ ageMs }) => ageMs >= maxAgeMs)
@@ -106,7 +113,8 @@ export class RecordInspector implements OddRecords {
 
   async #examine(stop: Stop, openReader: OpenReader): Promise<OddRecord | undefined> {
     const { subjects, readFormats } = await openReader()
-    // After an ordinary exit, only a record that contradicts the schema registry is reported. An empty registry rules that out.
+    // If the consumer has disconnected without a sign of failure, a record is only odd if it contradicts the schema registry.
+    // No record can contradict an empty registry, so the records need not be read.
     if (isOrdinaryExit(stop) && subjects.size === 0) return undefined
     const { topic, partition, offset } = stop
     const read = (from: number, count: number) => this.#sources.read({ topic, partition, offset: Math.max(0, from) }, count)
@@ -115,12 +123,14 @@ export class RecordInspector implements OddRecords {
       read(offset, recordsAfter),
     ])
     const records = [...earlierRecords.filter(it => it.offset < offset), ...laterRecords].filter(isIntactDataRecord)
-    const { registry } = this.#host.traffic
-    // The schemas that clients have requested from the registry without success.
-    const missedSchemas = new Set(registry.activity('all', this.#time.clock.nowMs()).flatMap(it => findMissedSchema(it) ?? []))
+    const { registry: registryTraffic } = this.#host.traffic
+    const failedRegistryRequests = registryTraffic.activity('all', this.#time.clock.nowMs())
+    // The schemas that clients have requested by id, but that the registry does not have.
+    const missedSchemas = new Set(failedRegistryRequests.flatMap(it => findMissedSchema(it) ?? []))
     return findOddRecord(stop, await readFormats(topic, records), {
       subjects,
-      hasServedIds: registry.hasServedIds,
+      // Whether any client has fetched a schema by its id, which shows that the registry is in use.
+      hasServedIds: registryTraffic.hasServedIds,
       missedSchemas,
     })
   }

@@ -9,18 +9,18 @@ import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import { checkpointPauseMs } from '../../../admin/transactions/blocking.ts'
 
 const unknownProducerId = -1
+/** A healthy stream processing job may keep a transaction open from one checkpoint to the next. */
+const healthyTransactionMaxMs = checkpointPauseMs
 
-/**
- * Returns the partitions in which an open transaction is blocking the group. If the producer is unknown, the transaction's age is unknown
- * too. It then counts as blocking once the group has not committed for `checkpointPauseMs`, the time for which a healthy stream processing
- * job may keep a transaction open between two checkpoints.
- */
-export function findBlockedPartitions({ partitions, nowMs, progress }: GroupContext): PartitionState[] {
+/** Returns the partitions in which an open transaction has kept the group waiting for too long. */
+export function findBlockedPartitions({ partitions, nowMs, progress: groupProgress }: GroupContext): PartitionState[] {
   return partitions.filter(partition => {
     const hasUnknownProducer = partition.openTransaction?.producerId === unknownProducerId
+    // If the producer is known, its activity has already been judged: `isBlocking` is false while the transaction is making progress.
     if (!hasUnknownProducer) return partition.openTransaction?.isBlocking === true
-    const waitingSinceMs = partition.progress?.lastCommitMs ?? progress.inStateSinceMs
-    return nowMs - waitingSinceMs >= checkpointPauseMs
+    // Otherwise, the wait is measured from the group's last commit. If none was seen, it is measured from the group's last change of state.
+    const waitingSinceMs = partition.progress?.lastCommitMs ?? groupProgress.inStateSinceMs
+    return nowMs - waitingSinceMs >= healthyTransactionMaxMs
   })
 }
 
@@ -40,7 +40,8 @@ export function checkTransactions(context: GroupContext): Draft[] {
       id: 'held-by-transaction',
       sharedCause: `${transaction.producerId} ${transaction.topic}`,
       role: 'cause',
-      // Only a hanging transaction (KIP-664), which will never end, counts as harm. That makes the finding a problem instead of a risk.
+      // A hanging transaction (KIP-664) will never end, so it does `harm`, which makes the finding a problem. Any other transaction gives
+      // an empty list, and so no harm. The finding is then only a risk, and says when it is `harmless`.
       harm: Harm.fromState('records-unreachable', transaction.isHanging ? [transaction] : []),
       harmless: 'This is harmless if the transaction is meant to take that long.',
       topics: distinct(partitions.map(it => it.topic)),
@@ -51,8 +52,8 @@ export function checkTransactions(context: GroupContext): Draft[] {
   ]
 }
 
-function nameProducer({ transactionalId, idOfProducer, producerId }: HeldPartition): string {
-  // `idOfProducer` is the transactional id that the producer had, if no coordinator knows the transaction any more.
-  const name = transactionalId ?? idOfProducer
+function nameProducer({ transactionalId, idOfProducer: formerTransactionalId, producerId }: HeldPartition): string {
+  // `transactionalId` is null if no coordinator knows the transaction any more.
+  const name = transactionalId ?? formerTransactionalId
   return name ?? (producerId >= 0 ? `producer ${producerId}` : 'its producer')
 }

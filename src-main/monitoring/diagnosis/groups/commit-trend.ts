@@ -1,19 +1,22 @@
-// Estimates how fast a group's lag is changing now, from the lag right after each commit. Sampling gives each of those lags only as an
-// error bar, from `low` to `high`. So the result is a range too: the slopes of all straight lines that pass through the bars. If that
-// range excludes 0, the lag has a direction.
+// Estimates how fast a group's lag is changing now, from its lag right after each commit.
+// The lag is only sampled now and then, so the lag at a commit is known only as an *error bar*, from `low` to `high`. The result is
+// therefore a range too: the slopes of all straight lines that pass through the bars. If it excludes 0, the lag has a *direction*.
+// Example: a lag of 0 to 10 records, and of 30 to 40 records 10 s later, allows any slope from 2 to 4 records per second.
 // 1. Fit lines to the last 3 commits, then to the last 5, 8 and so on. Each longer period narrows the range.
 // 2. Stop at the first period that contradicts the more recent ones, because the trend has changed within it.
-// Before each fit, the bars are lengthened by the lag's ordinary fluctuation, so that it is not mistaken for a trend.
-// A "decline" is a run of commits that each leave a lower lag than the one before. It is "short" if it has up to three commits.
+// Before each fit, the bars are lengthened by the lag's ordinary fluctuation, so that the fluctuation is not mistaken for a trend.
 import { type CommitLag, type Decline, isShortDecline, listDeclines } from './lag-at-commits.ts'
 import { commitIntervalMaxMs } from './lag-points.ts'
 import { computeMidpoint, type ErrorBar, findSlopeRange, measureNoise, type SlopeRange } from './slope-range.ts'
 
 /** How much the lag at commits fluctuates without any trend, in records. */
 interface Fluctuation {
-  /** The height of the sawtooth that results if the members commit at different times. */
+  /**
+   * If members commit at different times, the total lag after one member's commit still includes what the others have yet to commit.
+   * It therefore keeps rising and falling by this much.
+   */
   readonly sawtoothHeight: number
-  /** How far the lag strays from one straight line through all commits. */
+  /** The larger of two measures over all commits: the noise with its margin, and the most that the lag has fallen in one go. */
   readonly deviation: number
 }
 
@@ -33,27 +36,33 @@ export function estimateSlopeRange(commits: readonly CommitLag[]): SlopeRange | 
 
 /** Each period has this many times the commits of the previous one. */
 const periodFactor = 1.5
-/** A period must last for two usual commit intervals, less some jitter. */
+/** A period must last for two of the default commit intervals of 5 s, less some jitter. */
 const periodMinMs = 8_000
-/** Any line fits two commits, so they show no noise and must be far apart. */
+/** A period of only two commits must be much longer. Two bars always fit on a line, so they cannot reveal how noisy the lag is. */
 const twoCommitsMinMs = 120_000
 
 /** Returns ever longer periods that end at the last commit. */
 function listPeriods(commits: readonly CommitLag[]): (readonly CommitLag[])[] {
   const periods: (readonly CommitLag[])[] = []
   for (let count = 3; count < commits.length; count = Math.ceil(count * periodFactor)) periods.push(commits.slice(-count))
-  return [...periods, commits].filter(period => {
-    const spanMs = (period.at(-1)?.atMs ?? 0) - (period[0]?.atMs ?? 0)
-    return spanMs >= (period.length < 3 ? twoCommitsMinMs : periodMinMs)
-  })
+  return [...periods, commits].filter(isLongEnough)
 }
 
-/** Noise is measured as the distance from a fitted line. That can be as little as a third of a sudden step in the lag, so it is tripled. */
+function isLongEnough(period: readonly CommitLag[]): boolean {
+  const durationMs = (period.at(-1)?.atMs ?? 0) - (period[0]?.atMs ?? 0)
+  return durationMs >= (period.length < 3 ? twoCommitsMinMs : periodMinMs)
+}
+
+/**
+ * The *noise* of some bars is how much they must be lengthened for one straight line to pass through all of them. A tilted line absorbs
+ * much of a sudden step in the lag, so the noise can be as little as a third of that step. It is therefore multiplied by this margin.
+ */
 const noiseMargin = 3
-/** The safety factor for sawtooth heights and bursts. */
+/** The height of the sawtooth is multiplied by this safety factor. */
 const sawtoothMargin = 1.5
 
 function measureFluctuation(commits: readonly CommitLag[]): Fluctuation {
+  // A *decline* is a run of commits that each leave a lower lag. The lags 90, 60, 50, 80 contain a decline of 40 `records`.
   const declines = listDeclines(commits)
   const largestDecline = declines.reduce((most, it) => Math.max(most, it.records), 0)
   return {
@@ -62,32 +71,46 @@ function measureFluctuation(commits: readonly CommitLag[]): Fluctuation {
   }
 }
 
-/** Returns the size of the largest decline that is likely to recur. */
-function estimateSawtoothHeight(declines: readonly Decline[], nowMs: number): number {
-  const isRecent = ({ last: lastCommit }: Decline) => nowMs - lastCommit.atMs <= commitIntervalMaxMs
+/** The height of the sawtooth is that of the largest decline that is likely to recur. */
+function estimateSawtoothHeight(declines: readonly Decline[], lastCommitMs: number): number {
+  const isRecent = ({ last: endOfDecline }: Decline) => lastCommitMs - endOfDecline.atMs <= commitIntervalMaxMs
   // Only declines that are larger than the error bars count.
   const largestFirst = declines.filter(it => it.exceedsError).sort((one, other) => other.records - one.records)
-  // The largest short decline counts only if it is recent. An old one may have been a single event, so the second largest is used.
-  const [largest, secondLargest] = largestFirst.filter(isShortDecline)
-  const recurringShortDecline = largest !== undefined && isRecent(largest) ? largest : secondLargest
-  // Many members that commit one after the other cause long declines. Those count if at least three have occurred recently.
+
+  // A short decline, of up to three commits, comes from members that commit less often than the others. The largest one is used if it is
+  // recent. If it is old, it may have been a single event, so the second largest is used.
+  const [largestShort, secondLargestShort] = largestFirst.filter(isShortDecline)
+  const recurringShortDecline = largestShort !== undefined && isRecent(largestShort) ? largestShort : secondLargestShort
+
+  // A longer decline may just be a backlog that was worked off. But it recurs if many members commit one after the other.
+  // So a height also counts if three recent declines of any length have reached it.
   const thirdLargestRecent = largestFirst.filter(isRecent)[2]
   return Math.max(recurringShortDecline?.records ?? 0, thirdLargestRecent?.records ?? 0)
 }
 
 /** Returns the slopes that fit the commits of one period. */
 function fitPeriod(period: readonly CommitLag[], { sawtoothHeight, deviation }: Fluctuation): SlopeRange {
-  // A commit's `burst` is the largest sudden rise in lag since the previous commit. For the first commit, that lies before the period.
-  const largestBurst = period.slice(1).reduce((most, it) => Math.max(most, it.burst), 0)
-  const noiseAllowance = noiseMargin * measureNoise(period)
-  const sawtoothAllowance = sawtoothMargin * Math.max(sawtoothHeight, largestBurst)
-  // Each error bar is lengthened by this many records. Offsets are whole numbers, which adds one record.
-  const allowance = 1 + Math.max(noiseAllowance, sawtoothAllowance)
+  const allowance = computeAllowance(period, sawtoothHeight)
   const range = findSlopeRange(period, allowance)
 
-  // Noise, or the end of an earlier trend, can tilt a line within the bars. So a direction counts only if longer bars show it too.
-  const cautiousRange = findSlopeRange(period, allowance + Math.min(deviation, computeMeanBarLength(period)))
+  // Noise, or the end of an earlier trend, can suggest a direction that is not real. So the fit is repeated with even longer bars.
+  // If the direction disappears, the range is extended to include 0.
+  const extraAllowance = Math.min(deviation, computeMeanBarLength(period))
+  const cautiousRange = findSlopeRange(period, allowance + extraAllowance)
   return hasDirection(cautiousRange) ? range : extendToZero(range)
+}
+
+/** Offsets are whole numbers, so the lag can be one record off a straight line. */
+const roundingAllowance = 1
+
+/** Returns the number of records by which each error bar of the period is lengthened before lines are fitted. */
+function computeAllowance(period: readonly CommitLag[], sawtoothHeight: number): number {
+  // A commit's `burst` is the largest sudden rise in lag since the previous commit. The first commit's burst lies before the period.
+  const largestBurst = period.slice(1).reduce((most, it) => Math.max(most, it.burst), 0)
+  const noiseAllowance = noiseMargin * measureNoise(period)
+  // A burst makes the lag rise and fall too, so it is treated like the sawtooth.
+  const sawtoothAllowance = sawtoothMargin * Math.max(sawtoothHeight, largestBurst)
+  return roundingAllowance + Math.max(noiseAllowance, sawtoothAllowance)
 }
 
 const computeMeanBarLength = (bars: readonly ErrorBar[]): number =>
@@ -103,5 +126,7 @@ const extendToZero = ({ min, max }: SlopeRange): SlopeRange => ({ min: Math.min(
  */
 function isContradiction(recent: SlopeRange, longer: SlopeRange): boolean {
   const isDisjoint = longer.min > recent.max || longer.max < recent.min
-  return isDisjoint || Math.abs(computeMidpoint(longer) - computeMidpoint(recent)) > recent.max - recent.min
+  const midpointDistance = Math.abs(computeMidpoint(longer) - computeMidpoint(recent))
+  const recentWidth = recent.max - recent.min
+  return isDisjoint || midpointDistance > recentWidth
 }

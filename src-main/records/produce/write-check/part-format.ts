@@ -15,7 +15,7 @@ export interface PartFormat {
   readonly hasUnavailableSchema: boolean
   /** `text` includes JSON. */
   readonly kind: 'envelope' | 'text' | 'binary'
-  /** Equal for parts that the same deserializer can read. */
+  /** Identifies the format. Two parts have the same signature if the same deserializer can read both. */
   readonly signature: string
   /** Completes "the value is…". */
   readonly label: string
@@ -25,6 +25,7 @@ export interface PartFormat {
   readonly problem?: string | undefined
 }
 
+/** Matches the names of the decoders for text, such as `json` or `windows-1252`. */
 const textFormats = /^(?:json|xml|text|utf-|windows-|iso-)/
 
 /** Call `decoding.prepare` for the record first. Returns undefined for null and empty parts, which fit every format. */
@@ -49,6 +50,7 @@ export function describePart(decoding: Decoding, part: 'key' | 'value', record: 
   if (partClass === 'unknown')
     return { ...commonFields, kind: 'binary', signature: 'unknown', label: 'encoded with an unavailable schema' }
   if (textFormats.test(decoder)) return { ...commonFields, kind: 'text', signature: 'text', label: 'plain text' }
+  // `hex` is the decoder for bytes in no known format.
   const isRecognized = decoder !== 'hex' && failure === null
   const title = isRecognized ? findDecoderInfo(decoder)?.title : undefined
   return { ...commonFields, kind: 'binary', signature: decoder, label: title === undefined ? 'binary data' : `binary (${title})` }
@@ -63,11 +65,12 @@ const defaultIdBytes = 4
 function toSignature({ framing, id, format, messageNaming }: Envelope): string {
   const hasIdPrefix = framing === 'confluent' || framing === 'apicurio'
   const frame = hasIdPrefix ? `prefix ${id?.sizeBytes ?? defaultIdBytes}` : framing
+  // A Protobuf payload may identify its message type by name, instead of by its index in the schema.
   const hasMessageNameInPayload = messageNaming?.endsWith('name') === true
   return `${frame} ${format} ${hasMessageNameInPayload}`
 }
 
-/** Returns the first part of the most frequent format. */
+/** Finds the most frequent signature, and returns the first of the formats that have it. */
 export function findMostFrequent(formats: readonly PartFormat[]): PartFormat | undefined {
   const signatures = [...new Set(formats.map(it => it.signature))]
   const groups = signatures.map(signature => formats.filter(it => it.signature === signature))

@@ -3,8 +3,9 @@
 // - Booleans and the enums of a schema, if their name is harmless: `active` is, but `smoker` is not.
 // - Standard codes, such as `currency: "EUR"`.
 // - Envelope metadata, which frameworks add to a record, such as Debezium's `op` or Spring's `__TypeId__` header.
-// Before records are masked, a first pass (the survey) counts their values. A `FieldNode` is one field with its statistics from that pass.
-// The patterns for names match them as lowercase words, so `orderStatus` is tested as `order status`.
+// Before records are masked, a first pass (the survey) counts their values. A `FieldNode` is one field, with a `path` such as
+// `value.order.status` and the `stats` from that pass. A *symbol* is one value of an enum, such as `PAID`.
+// A field's name is split into lowercase words before it is matched, so `orderStatus` is tested as `order status`.
 import type { SafeValues } from '../../../contract/views/masking.ts'
 import { detachString } from '../detach-string.ts'
 import type { FieldNode } from './field-node.ts'
@@ -21,6 +22,7 @@ const harmlessNames =
 failed|error|done|completed?|finished|final|last|more|new|default|primary|required|optional|public|private|visible|hidden|draft|locked|
 read only|expired|cancell?ed|paid|refunded|captured|approved|shipped|available|in stock|gift|express|urgent|duplicate|snapshot|plan|tier|
 channel|unit|result|outcome|stage|format`.replaceAll('\n', '')
+/** Matches `active`, `is active`, and any name that ends in ` enabled`. */
 const harmlessName = new RegExp(`^(?:(?:is|has|was) )?(?:${harmlessNames})$| enabled$`)
 /** Even a boolean or an enum is private in such a field. */
 const sensitiveName =
@@ -39,12 +41,22 @@ const standardCodes: readonly { readonly name: RegExp; readonly codes: RegExp }[
 export const enumRepeatsMin = 5
 /** A field with more different values than this is not an enum. */
 export const enumSymbolsMax = 30
+/** A longer value is never safe. */
 export const valueCharsMax = 120
 
+/** Such as `com.example.OrderCreated`. */
 const classNamePattern = /^(?:[a-z]\w*\.){2,}[A-Z][\w$]*$/
+/** Such as `application/json; charset=utf-8`. */
 const mediaTypePattern = /^(?:application|text|avro)\/[a-z\d.+-]+(?:; ?charset=[\w-]+)?$/i
-/** Matches one word of a symbol, such as `paid`, `PAID`, `OrderCreatedV2` or `404`, but not a random token such as `x7Kq2`. */
-const wordPattern = /^(?:(?:[a-z]{1,20}|[A-Z]{1,20}(?![a-z])|[A-Z]{1,5}[a-z]{2,20})(?:[A-Z][a-z]{1,20})*(?:V?\d{1,2})?|\d{0,5})$/
+
+/** Such as `paid`, `PAID`, `Order` or `HTTPError`. */
+const wordStart = '(?:[a-z]{1,20}|[A-Z]{1,20}(?![a-z])|[A-Z]{1,5}[a-z]{2,20})'
+/** The rest of a camel-case word, such as `Created` in `OrderCreated`. */
+const capitalizedParts = '(?:[A-Z][a-z]{1,20})*'
+const versionSuffix = String.raw`(?:V?\d{1,2})?`
+const shortNumber = String.raw`\d{0,5}`
+/** Matches one word of a symbol, such as `paid`, `OrderCreatedV2` or `404`, but not a random token such as `x7Kq2`. */
+const wordPattern = new RegExp(`^(?:${wordStart}${capitalizedParts}${versionSuffix}|${shortNumber})$`)
 
 /** Such as `2`, `1.0.3` or `2.5.0.Final`. */
 const versionPattern = /^\d{1,3}(?:\.\d{1,2}){0,2}(?:\.[A-Z][a-z]+\d?)?$/
@@ -59,10 +71,15 @@ function isSymbol(text: string): boolean {
 }
 
 /** A state such as Ohio or OH may be part of an address. */
-const mayBeAddressState = (path: string, text: string): boolean =>
-  /^[A-Z](?:[A-Z]|[a-z]+)$/.test(text) && /state(?:_?code)?$/i.test(path)
+function mayBeAddressState(path: string, text: string): boolean {
+  const looksLikeStateName = /^[A-Z](?:[A-Z]|[a-z]+)$/.test(text)
+  return looksLikeStateName && /state(?:_?code)?$/i.test(path)
+}
 
 const isTypeName = (text: string): boolean => mediaTypePattern.test(text) || (classNamePattern.test(text) && isSymbol(text))
+
+/** The headers in which a dead-letter record names the partition and offset of its original. */
+const positionHeaderPath = /^header\..*(?:partition|offset)$/
 
 /** What the path of a field says about keeping its values, and which values it has had. */
 interface FieldProfile {
@@ -73,11 +90,11 @@ interface FieldProfile {
   readonly mayBeEnum: boolean
   /** Whether booleans, and the symbols of an enum that a schema declares, are kept in this field. */
   readonly isSafeEnumOrBoolean: boolean
-  /** For each value, how many records have it. `lastRecord` keeps a record from being counted twice. */
+  /** For each value, how many records have it. `lastRecord` is the number of the last of them, so that none is counted twice. */
   readonly counts: Map<string, { records: number; lastRecord: number }>
 }
 
-/** Decides which values of a topic `--keep-safe` keeps, and which fields `mask` suggests. */
+/** Decides which values of a topic the option `--keep-safe` leaves unmasked, and which fields the `mask` command suggests keeping. */
 export class SafeFields {
   readonly #profilesByPath = new Map<string, FieldProfile>()
 
@@ -88,6 +105,7 @@ export class SafeFields {
     if (!node.stats.safeValues.has(text) && this.isSafeValue(node, text)) node.stats.addSafeValue(text)
   }
 
+  /** Like `count`, for a boolean or for the symbol of an enum that a schema declares. These are safe however rare they are. */
   countEnumOrBoolean(node: FieldNode, text: string): void {
     if (this.keepsEnumOrBoolean(node)) node.stats.addSafeValue(text)
   }
@@ -97,9 +115,10 @@ export class SafeFields {
     const byField = new Map<string, Set<string>>()
     for (const node of root.descendants()) {
       if (node.rule !== undefined) continue
-      const isSafeEnumOrBoolean = this.keepsEnumOrBoolean(node) && node.stats.enumsAndBooleans > 0
-      // The values are checked again, because the field may have turned out to have too many for an enum.
-      const values = [...node.stats.safeValues].filter(text => isSafeEnumOrBoolean || this.isSafeValue(node, text))
+      const hasSafeEnumsOrBooleans = this.keepsEnumOrBoolean(node) && node.stats.enumsAndBooleans > 0
+      // Other values are checked again, because the field may since have turned out to have too many for an enum.
+      const values = [...node.stats.safeValues].filter(text => hasSafeEnumsOrBooleans || this.isSafeValue(node, text))
+      // Several nodes can have the same path, so their values are merged.
       if (values.length > 0) byField.set(node.path, new Set([...(byField.get(node.path) ?? []), ...values]))
     }
     return Array.from(byField, ([field, values]) => ({
@@ -109,13 +128,16 @@ export class SafeFields {
     }))
   }
 
+  /** Notes that one more record has this value, as long as the field may still turn out to be an enum. */
   #countRecord(node: FieldNode, text: string, recordNumber: number): void {
     const { mayBeEnum, counts } = this.#getProfile(node)
-    if (!mayBeEnum || node.isMapKey || counts.size > enumSymbolsMax) return
+    const isEnumCandidate = mayBeEnum && !node.isMapKey && counts.size <= enumSymbolsMax
+    if (!isEnumCandidate) return
     const count = counts.get(text)
     if (count === undefined) {
-      // A value that is too long is truncated, but remains too long to be kept.
-      counts.set(detachString(text.slice(0, valueCharsMax + 1)), { records: 1, lastRecord: recordNumber })
+      // To save memory, a long value is truncated. One extra character remains, so that it is still too long to be safe.
+      const storedText = detachString(text.slice(0, valueCharsMax + 1))
+      counts.set(storedText, { records: 1, lastRecord: recordNumber })
     } else if (count.lastRecord !== recordNumber) {
       count.records += 1
       count.lastRecord = recordNumber
@@ -145,7 +167,7 @@ export class SafeFields {
 
   /** Decides about a value of a field that is named like an enum, or is envelope metadata. */
   #isSafeSymbol(node: FieldNode, text: string, profile: FieldProfile): boolean {
-    // `source` is metadata only in a record of Debezium.
+    // Debezium puts its metadata into `value.source`. In other records, a field with that name may hold anything.
     if (node.path.startsWith('value.source.') && !this.#hasSeenDebeziumConnector()) return false
     // Class names, media types, partitions and offsets say nothing about a person, so even a rare one is safe.
     if (profile.isEnvelope && isTypeName(text)) return true
@@ -153,15 +175,18 @@ export class SafeFields {
     return isFrequentSymbol(text, profile)
   }
 
-  /** A profile is created for a field's first value, so having one shows that the field has occurred. */
+  /** Debezium is recognized by its field `source.connector`. A field has a profile as soon as its first value has been counted. */
   #hasSeenDebeziumConnector(): boolean {
     return this.#profilesByPath.has('value.source.connector')
   }
 
   /** Returns the end of the sentence "… looks safe to keep because …", or null if the field does not look safe. */
   explain(node: FieldNode): string | null {
-    const { values, enumsAndBooleans, examples } = node.stats
-    if (values === 0) return enumsAndBooleans > 0 && this.keepsEnumOrBoolean(node) ? 'it is a boolean or an enum' : null
+    const { enumsAndBooleans: enumOrBooleanCount, values: otherValueCount, examples } = node.stats
+    if (otherValueCount === 0) {
+      const hasSafeEnumsOrBooleans = enumOrBooleanCount > 0 && this.keepsEnumOrBoolean(node)
+      return hasSafeEnumsOrBooleans ? 'it is a boolean or an enum' : null
+    }
     const { isEnvelope, counts } = this.#getProfile(node)
     const hasSafeValue = [...examples, ...counts.keys()].some(text => this.isSafeValue(node, text))
     if (!hasSafeValue) return null
@@ -176,9 +201,6 @@ export class SafeFields {
     return profile
   }
 }
-
-/** The headers in which a dead-letter record names the partition and offset of its original. */
-const positionHeaderPath = /^header\..*(?:partition|offset)$/
 
 function isFrequentSymbol(text: string, { counts }: FieldProfile): boolean {
   const records = counts.get(text)?.records ?? 0

@@ -19,6 +19,7 @@ export type SecretPart = (typeof secretParts)[number]
 /** The raw input for both services. `…Url` may contain several addresses. */
 type ServiceDraft = Readonly<
   Record<`${Service}${ServiceTextField}`, string> &
+    // Whether the server's TLS certificate is verified.
     Record<`${Service}Verify`, boolean> &
     Record<`${Service}${SecretPart}`, SecretDraft>
 >
@@ -31,6 +32,7 @@ export interface AllServicesDraft extends ServiceDraft, RegistryOauthDraft, Glue
   readonly identityPool: string
 }
 
+/** An error message for each field that is invalid. */
 type ServiceProblems = { -readonly [Field in keyof AllServicesDraft]?: string }
 
 export const serviceSecrets = (service: Service) => secretParts.map(part => `${service}${part}` as const)
@@ -85,9 +87,14 @@ export const validateServices = (draft: AllServicesDraft, storedSecrets: StoredS
   ...validateGlue(draft),
 })
 
-/** HTTP(S) URLs without credentials, query or fragment. A service's URL may have a path, but a proxy's may not. */
+/** Such as `https://host:8081/registry`, without credentials, query or fragment. */
 const serviceUrlPattern = /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/
+/** Such as `http://proxy:3128`, without credentials, path, query or fragment. */
 const proxyUrlPattern = /^https?:\/\/[^\s/?#@]+\/?$/
+/** A Glue endpoint has the form of a proxy's URL, and may not be a comma-separated list. */
+const glueEndpointPattern = /^https?:\/\/[^\s/?#@,]+\/?$/
+/** An OAuth token endpoint may be any HTTP(S) URL without a fragment. */
+const tokenUrlPattern = /^https?:\/\/[^\s#]+$/
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
 function validateService(service: Service, draft: AllServicesDraft, storedSecrets: StoredSecrets): ServiceProblems {
@@ -140,7 +147,7 @@ function validateRegistryOauth(draft: AllServicesDraft, storedSecrets: StoredSec
   const { text, isForgotten } = draft.registryClientSecret
   const hasSecret = text !== '' || (storedSecrets?.registryClientSecret === true && !isForgotten)
   return {
-    ...(/^https?:\/\/[^\s#]+$/.test(oauth.tokenUrl) ? {} : { registryTokenUrl: endpointError }),
+    ...(tokenUrlPattern.test(oauth.tokenUrl) ? {} : { registryTokenUrl: endpointError }),
     ...(oauth.clientId === '' ? { registryClientId: required(clientId) } : {}),
     ...(hasSecret ? {} : { registryClientSecret: required(clientSecret) }),
   }
@@ -168,14 +175,14 @@ export function buildGlueSettings({
   glueEndpoint,
 }: GlueDraft): GlueSettings | null {
   const region = glueRegion.trim()
-  const profile = usesAwsProfile(credentials) ? glueProfile.trim() || null : null
-  return region === '' ? null : { region, credentials, profile, endpoint: glueEndpoint.trim() || null }
+  const profile = usesAwsProfile(credentials) ? trimToNull(glueProfile) : null
+  return region === '' ? null : { region, credentials, profile, endpoint: trimToNull(glueEndpoint) }
 }
 
 function validateGlue(draft: GlueDraft): Partial<Record<keyof GlueDraft, string>> {
   const glue = buildGlueSettings(draft)
   if (glue === null) return {}
-  const isEndpointValid = glue.endpoint === null || /^https?:\/\/[^\s/?#@,]+\/?$/.test(glue.endpoint)
+  const isEndpointValid = glue.endpoint === null || glueEndpointPattern.test(glue.endpoint)
   const isRegionValid = /^[a-z0-9-]{1,50}$/.test(glue.region)
   return {
     ...(isRegionValid ? {} : { glueRegion: dialogTexts.glue.regionError }),

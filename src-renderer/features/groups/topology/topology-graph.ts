@@ -38,20 +38,25 @@ const listTopics = ({ sources, sinks }: Subtopology): string[] => [...sources, .
 export function chooseDrawn(subtopologies: readonly Subtopology[], selectedId: string | undefined): Subtopology[] {
   const sortedById = subtopologies.toSorted((one, other) => compareIds(one.id, other.id))
   const selectedIndex = sortedById.findIndex(({ id }) => id === selectedId)
+  // Without a selection, start with the first one.
   const start = Math.max(0, selectedIndex)
   const chosenSubtopologies = new Set<Subtopology>()
   const candidates = [...sortedById.slice(start), ...sortedById.slice(0, start).reverse()]
-  for (const origin of candidates) addConnected(chosenSubtopologies, origin, sortedById)
+  for (const origin of candidates) {
+    for (const subtopology of walkConnected(origin, sortedById)) {
+      if (chosenSubtopologies.size === drawnMax) break
+      chosenSubtopologies.add(subtopology)
+    }
+  }
   return sortedById.filter(it => chosenSubtopologies.has(it))
 }
 
-/** Adds `origin` and the subtopologies that are connected to it by topics, nearest first, until the drawing is full. */
-function addConnected(chosen: Set<Subtopology>, origin: Subtopology, subtopologies: readonly Subtopology[]): void {
+/** Yields `origin` and the subtopologies that are connected to it by topics, nearest first. */
+function* walkConnected(origin: Subtopology, subtopologies: readonly Subtopology[]): Generator<Subtopology, void> {
   // A set's iterator also visits what is added meanwhile, which makes this a breadth-first search.
   const queue = new Set([origin])
   for (const subtopology of queue) {
-    if (chosen.size === drawnMax) return
-    chosen.add(subtopology)
+    yield subtopology
     const topics = new Set(listTopics(subtopology))
     for (const other of subtopologies) if (listTopics(other).some(topic => topics.has(topic))) queue.add(other)
   }
@@ -114,11 +119,13 @@ function rankNode(node: GraphNode, subtopologyNodes: readonly GraphNode[], edges
   if (node.kind === 'subtopology') return subtopologyNodes.indexOf(node)
   const producerRanks = edges.filter(({ to }) => to === node).map(({ from }) => subtopologyNodes.indexOf(from))
   const consumerRanks = edges.filter(({ from }) => from === node).map(({ to }) => subtopologyNodes.indexOf(to))
-  // Infinity for a node without consumers, so that all its producers count as earlier.
+  // A node goes right after the last of the producers that come before its first consumer.
+  // `firstConsumerRank` is Infinity for a node without consumers, so that all its producers count.
   const firstConsumerRank = Math.min(...consumerRanks)
   const earlierProducerRanks = producerRanks.filter(rank => rank < firstConsumerRank)
   if (earlierProducerRanks.length > 0) return justAfter(Math.max(...earlierProducerRanks))
-  // A topic that a later subtopology produces to closes a cycle. It goes between the two, and both of its arrows point left.
+  // No producer comes before the first consumer. If one comes after it, the topic closes a cycle. It then goes between that consumer and
+  // that producer, and both of its arrows point left. Otherwise it is an input, and goes before its first consumer.
   const closesCycle = producerRanks.some(rank => rank > firstConsumerRank)
   return closesCycle ? justAfter(firstConsumerRank) : justBefore(firstConsumerRank)
 }

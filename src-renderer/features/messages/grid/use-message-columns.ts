@@ -1,7 +1,10 @@
-// Chooses the columns of the message table, and keeps them stable while rows are loaded. The steps are: summarize the rows seen so
-// far in a profile, use it to fit the columns to the available width, and apply the user's own widths and choices.
-// A field has a column if the user has stored it, or temporarily if the submitted query names it. Until the user stores any, the
-// first fields of the JSON value get columns automatically.
+// Chooses the columns of the message table, and keeps them stable while rows are loaded. Besides the built-in columns, such as the offset,
+// a field of the records can have a column:
+// - a *stored* column, if the user has added it;
+// - a *temporary* column, while the submitted query names the field;
+// - an *automatic* column, if it is one of the first fields of the JSON value, and the user has stored no columns.
+// A *profile* sums up the rows seen so far: which fields they have, and how wide their content is. The columns are fitted to that profile
+// and to the width of the list. Then the user's own widths and choices, the *layout*, are applied.
 import { useContext, useMemo, useState } from 'react'
 import { appendColumnPaths } from '../../../../src-main/shared/fields/column-path.ts'
 import type { RecordField } from '../../../../src-main/shared/fields/record-field.ts'
@@ -49,7 +52,9 @@ export interface ColumnsInput {
   readonly sortedBy: string
   /** The fields in the submitted query. The rows must have been read with `appendColumnPaths(fields, temporaryFields)`. */
   readonly temporaryFields?: readonly RecordField[]
+  /** Matches the text to highlight in the cells. */
   readonly highlight: RegExp | null
+  /** Has the topic's timestamp type. That and `isLive` decide the text that explains the order of the rows. */
   readonly session: RecordSession | null
   readonly isLive: boolean
 }
@@ -60,9 +65,9 @@ export interface MessageColumns {
   readonly fields: readonly string[]
   /** The paths of the stored and the temporary columns, whose values each row carries in its `fields`. */
   readonly rowFields: readonly string[]
-  /** The fields that have columns automatically. They are kept when the user adds the first column. */
+  /** The fields of the automatic columns. They are kept when the user adds the first column. */
   readonly automaticFields: readonly string[]
-  /** The visible columns. The object is stable while rows are added. */
+  /** The visible columns, and the functions to resize, show and hide them. The object is stable while rows are added. */
   readonly choice: ColumnChoice<RecordRow>
 }
 
@@ -80,6 +85,7 @@ interface FittedTable {
   /** The widths, and which columns are empty or repeat another. */
   readonly fitted: ReturnType<typeof fitColumns>
   readonly allColumns: readonly Column<RecordRow>[]
+  /** The width that is available for the columns. */
   readonly roomPx: number
 }
 
@@ -123,15 +129,18 @@ function useFittedTable(input: ColumnsInput, rowFields: readonly string[]): Fitt
 function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: FittedTable): ColumnChoice<RecordRow> {
   const informativeColumns = useMemo(() => {
     const isRedundant = (id: string) => id in fitted.redundant
-    const lacksRoom = (id: string) => id === 'size' && !fitted.showsSize
-    return allColumns.filter(({ id }) => !isRedundant(id) && !lacksRoom(id))
+    // The size column is only shown if it leaves enough room for the value.
+    const isSizeWithoutRoom = (id: string) => id === 'size' && !fitted.showsSize
+    return allColumns.filter(({ id }) => !isRedundant(id) && !isSizeWithoutRoom(id))
   }, [allColumns, fitted])
   const storageKey = layoutKey(input.context.topic)
   const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
+  // A ref to the newest function, so that the result below doesn't change with every render.
   const showColumn = useLatestValue((id: string, isShown: boolean) => {
     const automaticField = fitted.firstFields.find(({ name }) => id === toAutomaticColumnId(name))
-    // Once the user has stored fields, only those get columns. An automatic field must then be stored to be shown.
-    if (input.fields.length > 0 && automaticField !== undefined)
+    // Once the user has stored a column, there are no automatic ones. Switching one of them on then stores its field.
+    const hasStoredColumns = input.fields.length > 0
+    if (hasStoredColumns && automaticField !== undefined)
       input.setFields([...appendColumnPaths(input.fields, [{ root: 'value', steps: [automaticField.name] }])])
     else show(id, isShown)
   })
@@ -155,13 +164,14 @@ function useProfile({ context, rows }: ColumnsInput): ColumnProfile {
   return profile
 }
 
+/** Says why a column is hidden: it is empty, repeats another one, or has no room. A column that the user has hidden needs no reason. */
 function explainHiddenColumn(redundancy: Redundancy | undefined, isSwitchedOff: boolean): string | undefined {
   const words = texts.grid.hiddenBecause
   if (redundancy === undefined) return isSwitchedOff ? undefined : words.noRoom
   return redundancy.kind === 'field' ? words.field(redundancy.name) : words[redundancy.kind]
 }
 
-/** A narrow list drops these columns, in this order, rather than its fields. The inspector shows them all. */
+/** If the list is too narrow, these columns are dropped in this order, so that the columns of fields can stay. */
 const droppableColumns = ['size', 'headers', 'offset', 'partition']
 
 /** Marks a column as one that a narrow list may drop, unless the query names it or the rows are sorted by it. */
@@ -177,5 +187,6 @@ export function useSameContent<T>(value: T): T {
   return useMemo(() => JSON.parse(text) as T, [text])
 }
 
+/** Says by what the rows are ordered: by their arrival in the live view, and otherwise by the topic's type of timestamp. */
 export const orderText = (session: RecordSession | null, { isLive }: { readonly isLive: boolean }): string =>
   isLive ? texts.foot.byArrival : texts.foot.orders[session?.timestampType ?? 'unknown']

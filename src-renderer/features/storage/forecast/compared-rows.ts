@@ -15,7 +15,7 @@ const words = texts.comparison
 
 /** The forecasts for one set of settings. */
 export interface ComparedForecast {
-  /** What retention would delete. Its `compaction` is null if these settings don't compact the topic. */
+  /** Its `deletion` says what retention would delete. Its `compaction` is null if these settings don't compact the topic. */
   readonly forecast: ReplicaForecast
   /** The forecast of a compaction pass. 'none' if there is nothing to compact, and undefined until the whole log has been read. */
   readonly pass: PassResult
@@ -73,6 +73,7 @@ const compactionFigures: readonly Figure[] = [
     getRange: it => it.savedBytes,
   },
   {
+    // The keys that remain after compaction.
     key: 'kept',
     isSmallerWorse: true,
     format: formatCount,
@@ -88,6 +89,7 @@ const countUnread = ({ deletion: { groups } }: ReplicaForecast): number => group
 
 /** Builds the rows of what would be removed under one or two sets of settings, omitting rows that apply to neither. */
 export function buildComparedRows(columns: readonly ComparedForecast[]): ComparedRow[] {
+  // If a topic is only subject to retention, the deletion rows are shown even if nothing would be deleted.
   const showsDeletion = columns.some(({ forecast }) => forecast.deletion.segments > 0 || forecast.compaction === null)
   const showsCompaction = columns.some(({ forecast }) => forecast.compaction !== null)
   const figures = [...(showsDeletion ? deletionFigures : []), ...(showsCompaction ? compactionFigures : [])]

@@ -42,8 +42,13 @@ export function computeSeekPath(
 /** The fraction of the width that the scanned range fills. */
 const scannedWidthFraction = 0.8
 
-/** If `part` is the batch that the lookup has found, returns a zoom that shows the whole scanned range. No further zoom follows it. */
+/** If `part` is the batch that the lookup has found, returns a zoom that shows the whole scanned range. */
 export function viewOfSeek(path: SeekPath | undefined, part: StoragePart, wholeView: StripView): ZoomTarget | undefined {
-  if (path === undefined || part.segment !== path.segment || part.batch !== path.position) return undefined
-  return { view: fitView({ start: path.from, size: path.end - path.from }, wholeView, scannedWidthFraction), isFinal: true, part }
+  if (path === undefined) return undefined
+  // A part identifies its batch by the position in the segment.
+  const isFoundBatch = part.segment === path.segment && part.batch === path.position
+  if (!isFoundBatch) return undefined
+  const view = fitView({ start: path.from, size: path.end - path.from }, wholeView, scannedWidthFraction)
+  // `isFinal` tells the map that it need not zoom again after loading the part.
+  return { view, isFinal: true, part }
 }

@@ -48,7 +48,10 @@ export const initialProgress: MemberProgress = {
 
 export type AssignmentState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable'
 
-/** CG-12: a group's state is derived from its epochs and members, and is never set directly. */
+/**
+ * CG-12: a group's state is derived from its epochs and members, and is never set directly. The group's `epoch` rises when its members or
+ * their subscriptions change. `targetEpoch` is the group epoch for which the target assignment was last computed.
+ */
 export function computeAssignmentState(group: {
   readonly epoch: number
   readonly targetEpoch: number
