@@ -1,5 +1,6 @@
 // Assembles the app: the local cluster, its schema registry, the API, and the control server through which the CLI reaches that API.
 // Startup has two phases. `openApp` locks the data directory and creates the parts, and `startCluster` then starts the brokers.
+// A cluster's `host` manages its brokers. `host.shape` is its configuration, and `host.view` is its current state, which can be watched.
 import { join, resolve } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
 import type { Network } from '../../broker-core/kafka/env/network.ts'
@@ -116,6 +117,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       startState.isStarting = true
       await startBrokers(cluster).finally(async () => {
         startState.isStarting = false
+        // Ends the threads that were started in advance, but that no broker has used.
         threads.discard()
         const isClosing = close.started !== undefined
         // The control server starts after the brokers, because it could otherwise take a port that was chosen for one of them.
@@ -181,6 +183,7 @@ async function checkOpenable(path: string, notices: Notices): Promise<void> {
   // This is only a warning, because opening a damaged snapshot is the way to see what is left of it.
   const damage = findDamageOfDirectory(resolve(path))
   if (damage !== undefined) notices.add('warning', 'Snapshot', damage)
+  // Throws if the directory cannot be read or has no partition.
   openDirectoryFiles(path)
 }
 
@@ -218,12 +221,14 @@ async function openRegistryOnFreePort(
   return registry
 }
 
-/** The registry shares the cluster's security settings and injected faults, and reports the errors that it returns for the diagnosis. */
+/** The registry shares the cluster's security settings and injected faults. It records its error responses for the diagnosis. */
 const registryOptions = ({ host }: LocalCluster) => ({
   ...registryAccess(host),
   fault: host.faults.forRegistry(),
   errors: host.traffic.registry,
 })
+
+const localConnectionId = 'local'
 
 async function openCluster(
   options: AppOptions,
@@ -242,7 +247,8 @@ async function openCluster(
       notice: (level, title, detail) => notices.add(level, title, detail),
       onEvent(brokerId, event) {
         const notice = isExpectedRejection(event) ? undefined : toBrokerNotice(event, startState.isStarting)
-        if (notice !== undefined) notices.add(notice.level, `Broker ${brokerId}`, notice.detail, 'local', noticeCause(event))
+        if (notice !== undefined)
+          notices.add(notice.level, `Broker ${brokerId}`, notice.detail, localConnectionId, noticeCause(event))
       },
       nowMs: Date.now,
     },

@@ -5,9 +5,9 @@ import {
   type Flag,
   formatSections,
   type HelpSection,
-  type OwnCommand,
-  ownCommands,
-  windowCommand,
+  type OwnCommand as CommandDescription,
+  ownCommands as standaloneCommands,
+  windowCommand as desktopOpenCommand,
 } from '../setup/flags.mjs'
 import { allCommandNames, commandNames, commands, commandsByTask, findsRunningApp, findUsage, listOptions } from './commands.ts'
 import type { Command } from './shell/command.ts'
@@ -21,19 +21,20 @@ type Program = 'package' | 'desktop'
 const usageWidth = 31
 
 /** Returns a command's usage, examples and flags, for the help and for completion. Undefined if there is no such command. */
-export async function describeCommand(name: string): Promise<OwnCommand | undefined> {
+export async function describeCommand(name: string): Promise<CommandDescription | undefined> {
   const load = Object.hasOwn(commands, name) ? commands[name] : undefined
   if (load !== undefined) return toDescription(name, await load())
   // The commands that run as separate programs, such as `serve`, already have a description.
-  return new Map<string, OwnCommand>(Object.entries(ownCommands)).get(name)
+  return new Map<string, CommandDescription>(Object.entries(standaloneCommands)).get(name)
 }
 
-function toDescription(name: string, command: Command): OwnCommand {
+function toDescription(name: string, command: Command): CommandDescription {
   const { summary, actions } = command
   const needsCluster = command.isLocal !== true
+  // Brokerbench's own commands use the running app's cluster by default. Kafka's commands must be given an address.
   const needsAddress = needsCluster && !findsRunningApp(name, command)
   const addressExample = needsAddress ? '--bootstrap-server localhost:9092 ' : ''
-  // `listOptions` includes the command's own options too. Spreading them first lists them before the shared ones.
+  // `listOptions` returns all options, starting with those that all commands share. The help shows the command's own options first.
   const options = needsCluster ? { ...command.options, ...listOptions(name, command) } : command.options
   return {
     usage: findUsage(name) ?? (actions === undefined ? name : `${name} ACTION`),
@@ -57,17 +58,19 @@ export const formatCommandHelp = (name: string, command: Command, columns?: numb
 /** The output of `brokerbench help [NAME]`. Throws UsageFailure for an unknown name. */
 export async function formatRequestedHelp(program: Program, name: string | undefined, columns?: number): Promise<string> {
   if (name === undefined || name === 'help') return formatAppHelp(program)
-  const description = program === 'desktop' && name === 'open' ? windowCommand : await describeCommand(name)
+  const description = program === 'desktop' && name === 'open' ? desktopOpenCommand : await describeCommand(name)
   if (description !== undefined) return commandHelp(description, 'brokerbench', columns)
   const closestName = closest(name, allCommandNames)
   const hint = closestName === undefined ? 'brokerbench help lists the commands' : `did you mean ${closestName}?`
   throw new UsageFailure(`no command ${JSON.stringify(name)}: ${hint}`)
 }
 
-/** The output of `brokerbench --help`. In the desktop app, `open` and an empty command line both open the window. */
+/** The output of `brokerbench --help`. The desktop app has its own description of `open`, because there it opens the app's window. */
 export function formatAppHelp(program: Program): string {
   const tasks = Object.entries(commandsByTask).map(([task, rows]): HelpSection => {
-    const visibleRows = Object.values(rows).map(row => (program === 'desktop' && row === ownCommands.open ? windowCommand : row))
+    const visibleRows = Object.values(rows).map(row =>
+      program === 'desktop' && row === standaloneCommands.open ? desktopOpenCommand : row,
+    )
     return [task, visibleRows.map(({ usage, summary }) => [usage.padEnd(usageWidth), summary])]
   })
   return [

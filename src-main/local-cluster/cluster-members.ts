@@ -27,6 +27,7 @@ import { localBroker, type LocalBroker } from './brokers/local-broker.ts'
 
 export interface MembersOptions {
   readonly shape: ClusterShape
+  /** Starts a broker with the given server properties. */
   readonly run: RunBroker
   readonly onEvent: (brokerId: number, event: BrokerEvent) => void
   readonly nowMs: () => number
@@ -57,7 +58,10 @@ export interface ClusterMembers {
   add(brokerId: number | null): Promise<LocalBrokerView>
   /** Removes a stopped broker and its files from the cluster. Voters cannot be removed. */
   remove(brokerId: number): Promise<void>
-  /** Removes the replicas of a stopped broker. When it is started again, it copies them from the other brokers. */
+  /**
+   * Removes the replicas of a stopped broker. When it is started again, it copies them from the other brokers. A voter keeps the files
+   * of the metadata quorum, and any other broker loses its whole folder.
+   */
   empty(brokerId: number): Promise<void>
 }
 
@@ -143,16 +147,17 @@ function createChangeQueue() {
 }
 
 /**
- * Returns a function that creates brokers. At each start, a broker gets an extra property with the addresses of all nodes. It is
- * kept out of the regular properties, because adding a node would otherwise mark all other brokers as needing a restart.
+ * Returns a function that creates brokers. At each start, a broker gets an extra property with the addresses of all nodes.
+ * A broker needs a restart whenever its regular properties change. The extra property is not one of them, so that adding a node does not
+ * require a restart of all other brokers.
  */
 function createBrokerFactory(options: MembersOptions, shapeNow: () => ClusterShape, onChange: () => void) {
   const runId = createRunId(uuidFromRandom(randomBytes(16)))
-  const run: RunBroker = (properties, ...callbacks) => {
+  const runWithAddresses: RunBroker = (properties, ...callbacks) => {
     const hostedNodes = JSON.stringify(describeHostedNodes(shapeNow(), runId))
     return options.run(new Map(properties).set(hostedNodesProperty, hostedNodes), ...callbacks)
   }
-  return (brokerId: number): LocalBroker => newBroker({ ...options, run }, shapeNow, brokerId, onChange)
+  return (brokerId: number): LocalBroker => newBroker({ ...options, run: runWithAddresses }, shapeNow, brokerId, onChange)
 }
 
 function refuseUnlessStopped({ view: { brokerId, state } }: LocalBroker): void {

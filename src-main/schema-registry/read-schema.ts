@@ -44,7 +44,7 @@ export type ReadSchema = TypedSchema & {
 }
 
 export interface ReadingOptions {
-  /** Also ignores the order of attributes, and how numbers and names are written. */
+  /** Normalizes the stored text, so that it does not depend on the order of attributes, or on how numbers and names are written. */
   readonly isNormalized?: boolean
   /** Applies the stricter rules for new schemas. Registered schemas may predate some of them. */
   readonly isNew?: boolean
@@ -71,8 +71,9 @@ function readJson(inputText: string, references: readonly ReferencedSchema[], op
   const referencedSchemas = references.map(({ name, schema }) => ({ name, json: JSON.parse(schema) as unknown }))
   const schema = readJsonSchema(JSON.parse(inputText), referencedSchemas, options.isNew)
   // Normalizing sorts the members of each object, and writes numbers as Java's BigDecimal does.
+  const sortsMembers = true
   const format = (isNormalized: boolean) =>
-    isNormalized ? writeJson(parseJson(inputText, formatAsDecimal), isNormalized) : formatStoredJson(inputText)
+    isNormalized ? writeJson(parseJson(inputText, formatAsDecimal), sortsMembers) : formatStoredJson(inputText)
   const text = format(options.isNormalized === true)
   return { type: 'JSON', schema, text, canonicalForm: format, resolved: () => text }
 }
@@ -103,17 +104,24 @@ function formatAvroCanonicalForm(schema: AvroType): string {
   return formatAvroSchema(schema, namesLeftAsReferences, isNormalized)
 }
 
+/**
+ * A map can be written as a `map<…>` field, or as a repeated field with a nested entry message. Folding turns the second form into the
+ * first. The form matters, because a record refers to its message type by position, and an entry message takes up a position.
+ * - A Java serializer that requests normalization does not count entry messages, so they are folded.
+ * - A client that sends a compiled descriptor does count them, so they stay.
+ */
+const shouldFoldMapEntries = (inputText: string, { isNormalized }: ReadingOptions): boolean =>
+  isNormalized === true && !isCompiledProto(inputText)
+
 function readProtobuf(inputText: string, references: readonly ReferencedSchema[], options: ReadingOptions): ReadSchema {
+  // The input is either the text of a .proto file, or a compiled descriptor in Base64, which is first turned back into text.
   const schema = readProtoSchema(decompileProto(inputText), references)
   const { document } = schema
   if (options.isNew === true) checkDocument(document)
   const format = (protoDocument: ProtoDocument, isNormalized: boolean) =>
     formatDocument(isNormalized ? normalizeDocument(protoDocument, createTypeResolver(schema)) : protoDocument)
-  // Protobuf generates a nested entry type for each `map<…>` field. Whether the stored text has these types matters, because a record
-  // refers to its message type by position. A Java serializer that requests normalization does not count them, so they are turned back
-  // into `map<…>` fields. A client that sends a compiled descriptor does count them, so they stay.
-  const foldsMapEntries = options.isNormalized === true && !isCompiledProto(inputText)
-  const text = format(foldsMapEntries ? foldAllMapEntries(document) : document, options.isNormalized === true)
+  const documentToStore = shouldFoldMapEntries(inputText, options) ? foldAllMapEntries(document) : document
+  const text = format(documentToStore, options.isNormalized === true)
   return { type: 'PROTOBUF', schema, text, canonicalForm: isNormalized => format(document, isNormalized), resolved: () => text }
 }
 

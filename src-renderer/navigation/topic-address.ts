@@ -62,7 +62,7 @@ export interface TopicChoice {
   readonly part?: StoragePart
   /** The state of the record list, as far as it differs from the defaults; only for `messages`. */
   readonly shown?: MessagesShown
-  /** The points in time to show and compare; only for `keys`. */
+  /** Only for `keys`, which shows the latest value of each key at one point in time, and can compare it with an earlier one. */
   readonly moments?: KeyMoments
 }
 
@@ -80,12 +80,18 @@ export const topicAddress: Address<TopicChoice> = {
  * which therefore lasts only while the tab is open.
  */
 function writeViewState({ view, at, seek, part, moments, shown }: TopicChoice): string[] {
-  if (view === 'messages') return [...writeTopicStart(at), ...writeMessagesState(shown)]
-  if (view === 'keys') return writeMoments(moments)
-  if (view === 'partitions' && part !== undefined) return storagePartToPath({ partition: part.partition })
-  if (view !== 'storage') return writeTopicStart(at)
-  if (part !== undefined) return storagePartToPath(part)
-  return writeTopicStart(seek === undefined ? undefined : { kind: 'record', ...seek })
+  switch (view) {
+    case 'messages':
+      return [...writeTopicStart(at), ...writeMessagesState(shown)]
+    case 'keys':
+      return writeMoments(moments)
+    case 'partitions':
+      return part === undefined ? writeTopicStart(at) : storagePartToPath({ partition: part.partition })
+    case 'storage':
+      return part === undefined ? writeTopicStart(seek && { kind: 'record', ...seek }) : storagePartToPath(part)
+    default:
+      return writeTopicStart(at)
+  }
 }
 
 const writeTopicStart = (at: TopicStart | undefined): string[] => {
@@ -162,12 +168,13 @@ function parseMessagesState(segments: readonly string[]): MessagesShown | undefi
   for (let index = 0; index + 1 < segments.length; index += 2)
     values.set(segments[index] as string, segments[index + 1] as string)
   const partitionsText = values.get('partitions') ?? ''
+  const isPartitionList = /^\d{1,7}(,\d{1,7})*$/.test(partitionsText)
   const shown = omitUndefined({
     start: values.get('start'),
     offset: values.get('offset'),
     timestampMs: parseNumber(values.get('from')),
     untilMs: parseNumber(values.get('until')),
-    partitions: /^\d{1,7}(,\d{1,7})*$/.test(partitionsText) ? partitionsText.split(',').map(Number) : undefined,
+    partitions: isPartitionList ? partitionsText.split(',').map(Number) : undefined,
     ...Object.fromEntries(messagesTextFields.map(name => [name, values.get(name)])),
   })
   return Object.keys(shown).length === 0 ? undefined : shown
@@ -217,6 +224,7 @@ function parseMoments(segments: readonly string[]): KeyMoments | undefined {
   return Object.keys(moments).length === 0 ? undefined : moments
 }
 
+/** For the kind `offset`, the text is either one offset for all partitions (`12`), or one for each partition (`0:12 3:40`). */
 function parseMoment(kind: string | undefined, text: string): Moment | undefined {
   const number = parseNumber(text)
   if (kind === 'time') return number === undefined ? undefined : { kind, timestampMs: number }

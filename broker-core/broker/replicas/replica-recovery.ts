@@ -1,4 +1,5 @@
 // The broker's side of recovering from lost records. At startup, each log lists the offset ranges that it has lost in `log.missing`.
+// A range is either a gap, which has records after it, or a missing end of the log.
 // Example: a follower has lost the segment with offsets 100 to 199, which leaves a gap in its log. It truncates to 100 and fetches
 // from the leader again. When it is back in the ISR, the repair is finished, and `log.records-recovered` is logged. If the replica
 // becomes leader instead, nobody can supply the records, and `log.records-lost` is logged.
@@ -28,6 +29,7 @@ interface Repair {
 
 /** How many partitions a warning names. */
 const listedPartitionsMax = 3
+const noEpoch = -1
 
 /**
  * Tracks each replica with missing records until they are recovered or known to be lost (DISK-42). It also reports log ends to
@@ -78,17 +80,22 @@ export class ReplicaRecovery {
   readonly #listLogEnds = (): LogEndReport[] =>
     [...this.#awaitingElection].filter(replica => !replica.isOffline).map(describeLogEnd)
 
+  /** A repair ends when the replica is the leader or in the ISR, because it will then get no more of its missing records back. */
   #advanceRepair(replica: Partition, state: PartitionImage): void {
-    const { nodeId, logger } = this.#options
+    const { nodeId } = this.#options
     const earlierEpoch = this.#damagedReplicas.get(replica)?.uncleanRecoveryEpoch
     const repair = { uncleanRecoveryEpoch: needsUncleanRecovery(state) ? state.leaderEpoch : earlierEpoch }
     this.#damagedReplicas.set(replica, repair)
     if (state.leader === noLeader) return
     if (state.leader === nodeId) return this.#finishRepair(replica, findLostAtLeader(replica))
     if (state.isr.includes(nodeId)) return this.#finishRepair(replica, findLostAtFollower(replica, repair))
-    // This follower is out of sync. Records that are missing at the end of its log come back through normal fetching. To fill a gap
-    // before that end, it must first truncate its log to the start of the gap.
-    if (!replica.log.missing.some(isGap)) return
+    // This follower is out of sync. A missing end comes back through normal fetching, but a gap does not.
+    if (replica.log.missing.some(isGap)) this.#refetchFromFirstGap(replica)
+  }
+
+  /** Truncates the log, so that fetching resumes at the gap. Any records that this removes are kept in a backup directory. */
+  #refetchFromFirstGap(replica: Partition): void {
+    const { logger } = this.#options
     const backupDirectory = replica.truncateToFirstGap()
     if (backupDirectory !== undefined)
       logger.write('warn', 'log.refetching', { topic: replica.topic, partition: replica.partition, directory: backupDirectory })
@@ -107,8 +114,9 @@ export class ReplicaRecovery {
 function describeLogEnd({ topicId, partition, leaderEpoch, log }: Partition): LogEndReport {
   const lastGap = log.missing.findLast(isGap)
   // A log with a gap reports only its committed part, so that an intact replica which has that part wins the election.
+  // That part ends at the high watermark, but is never taken to end before the last gap does.
   const endOffset = lastGap === undefined ? log.logEndOffset : Math.max(log.highWatermark, lastGap.to)
-  const lastEpoch = log.epochOfOffset(endOffset - 1) ?? -1
+  const lastEpoch = log.epochOfOffset(endOffset - 1) ?? noEpoch
   return {
     topicId,
     partition,

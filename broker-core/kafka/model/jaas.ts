@@ -58,13 +58,13 @@ export function serverModules(sections: JaasSections, listener: string): readonl
   return listenerModules.length > 0 ? listenerModules : (sections.get('KafkaServer') ?? [])
 }
 
-/** A login module as a value of `sasl.jaas.config`. */
+/** Formats a login module as a value of `sasl.jaas.config`. */
 export function loginModuleText({ module, options }: LoginModule): string {
   const pairs = Object.entries(options).map(([name, value]) => ` ${quoteIfNeeded(name)}=${jaasQuoted(value)}`)
   return `${quoteIfNeeded(module)} required${pairs.join('')};`
 }
 
-/** Any text as the value of an option, with its quotes. */
+/** Quotes and escapes a text, so that it can be the value of an option. */
 export const jaasQuoted = (text: string): string =>
   `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`
 
@@ -171,7 +171,7 @@ class Tokens {
     if (!this.skip(character)) throw this.expected(what)
   }
 
-  /** A word, or a text in quotes. */
+  /** Reads a word, or a text in quotes. */
   text(what: string, word: RegExp = this.#syntax.word): string {
     if (this.isAtEnd()) throw this.expected(what)
     const quoted = this.#take(this.#syntax.quoted)?.groups?.['content']
@@ -180,6 +180,7 @@ class Tokens {
     return text
   }
 
+  /** Reads the value of an option. */
   value(): string {
     const { bareValue, expand } = this.#syntax
     const rawValue = this.text('a value in double quotes', bareValue)
@@ -197,6 +198,7 @@ class Tokens {
     return new JaasError(`line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}: ${problem}`)
   }
 
+  /** Moves past the pattern if it matches at the current position. */
   #take(pattern: RegExp): RegExpExecArray | undefined {
     pattern.lastIndex = this.#at
     const match = pattern.exec(this.#source) ?? undefined
@@ -207,11 +209,19 @@ class Tokens {
 
 const escapes: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 
+/** A backslash, followed by either an octal number up to 377 or any one character. */
+const escapeSequence = /\\(?:(?<octal>[0-3]?[0-7]{1,2})|(?<character>[\s\S]))/g
+
 /** Resolves escapes in the same way as Java's StreamTokenizer. */
 const resolveEscapes = (text: string): string =>
-  text.replace(/\\(?:(?<octal>[0-3]?[0-7]{1,2})|(?<character>[\s\S]))/g, (_all, octal: string | undefined, character: string) =>
+  text.replace(escapeSequence, (_all, octal: string | undefined, character: string) =>
     octal === undefined ? (escapes[character] ?? character) : String.fromCharCode(Number.parseInt(octal, 8)),
   )
+
+/** `${{…}}`, which runs to the end of the value if it is not closed. */
+const doubleBraces = /\$\{\{[\s\S]*?(?:\}\}|$)/
+const propertyReference = /\$\{(?<name>[^}]*)\}/
+const doubleBracesOrReference = new RegExp(`${doubleBraces.source}|${propertyReference.source}`, 'g')
 
 /**
  * Replaces each `${name}` with its system property. `${{…}}` stays as it is, and `${/}` is a slash. Like Java, rejects a value that names
@@ -219,7 +229,7 @@ const resolveEscapes = (text: string): string =>
  */
 function expandProperties(value: string, systemProperties: ReadonlyMap<string, string>): string | undefined {
   let areAllSet = true
-  const result = value.replace(/\$\{\{[\s\S]*?(?:\}\}|$)|\$\{(?<name>[^}]*)\}/g, (match, name: string | undefined) => {
+  const result = value.replace(doubleBracesOrReference, (match, name: string | undefined) => {
     if (name === undefined) return match
     const replacement = name === '/' ? '/' : systemProperties.get(name)
     areAllSet &&= replacement !== undefined

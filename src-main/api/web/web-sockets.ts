@@ -49,6 +49,7 @@ export function createWebSockets(options: SocketOptions): WebSockets {
 function findRejectionStatus(request: IncomingMessage, options: SocketOptions, windowCount: number): string | undefined {
   const { host, origin } = request.headers
   const protocols = request.headers['sec-websocket-protocol']
+  // Checks the host, the origin and the secret token, so that only our own page can connect. Any other result names the failed check.
   const admission = admit({ host, origin, protocols, path: request.url }, options)
   if (admission !== 'admitted') return `403 Forbidden (${admission})`
   return windowCount >= windowsMax ? '503 Too Many Windows' : undefined
@@ -97,6 +98,7 @@ function webSocketPort(socket: WebSocket): Port<unknown, ToWindow> {
       socket.resume()
     },
     onClose: listener => void socket.once('close', listener),
+    // The API closes a port only after it has received a message that it does not know.
     close: () => socket.close(closeCodes.policyViolation, 'not understood'),
     bufferedBytes: () => socket.bufferedAmount,
   }

@@ -18,7 +18,7 @@ interface ExistingTopic {
   readonly configs: ReadonlyMap<string, string | null>
 }
 
-/** Why the faults may have less effect on this cluster than intended. Such a run can fail, but cannot pass. */
+/** Lists why the faults may have less effect on this cluster than intended. A run with such a doubt can still fail, but cannot pass. */
 export function listDoubts({ properties, topics }: Scenario, clusterState: ScenarioClusterState): string[] {
   const doubts: string[] = []
   const differingProperties = Object.entries(properties).filter(([name, value]) => clusterState.properties.get(name) !== value)
@@ -39,6 +39,7 @@ const formatSetting = ([name, value]: readonly [string, string]): string => `${n
 /** Lists the replicas and configs that the scenario declares for a topic, but that the existing topic doesn't have. */
 function listMissingSettings(existingTopic: ExistingTopic | undefined, { replicas, configs }: ScenarioTopic): string[] {
   if (existingTopic === undefined) return []
+  // `replicas` is either a replication factor, which is not checked, or the broker ids that every partition should have.
   const hasOtherReplicas = typeof replicas !== 'number' && existingTopic.replicas.some(ids => ids.join() !== replicas.join())
   const differingConfigs = Object.entries(configs).filter(
     ([name, value]) => existingTopic.configs.get(name) !== normalizeConfigValue(name, value),
@@ -69,7 +70,7 @@ export function describeSteps(
   const groups = listExpectedGroups({ expectations })
   const produceSteps = [...new Set(feeds.map(it => it.topic))].map(topic => {
     const topicFeeds = feeds.filter(it => it.topic === topic)
-    // A feed has either a rate, or a single poison record.
+    // A feed produces either records at a rate per second, or a single poison record, which is meant to break the consumer.
     const count = topicFeeds.reduce((sum, it) => sum + ('rate' in it ? Math.ceil((it.rate * it.forMs) / 1_000) : 1), 0)
     const poisonRemark = topicFeeds.some(it => 'poison' in it) ? ', with poison,' : ''
     const existingTopicRemark = clusterState.topics.has(topic) ? ', which already exists, so its consumers will get them' : ''

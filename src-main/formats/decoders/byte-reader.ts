@@ -26,7 +26,9 @@ export class ByteReader {
   }
 
   skip(count: number): void {
-    if (!(count >= 0) || count > this.bytes.length - this.at) throw new DecodeError('incomplete')
+    // This is false for a negative count, and for NaN.
+    const isAvailable = count >= 0 && count <= this.bytes.length - this.at
+    if (!isAvailable) throw new DecodeError('incomplete')
     this.at += count
   }
 
@@ -37,13 +39,13 @@ export class ByteReader {
     return from
   }
 
-  /** The next bytes, without copying them. */
+  /** Returns the next bytes, without copying them. */
   part(count: number): Uint8Array {
     const from = this.take(count)
     return this.bytes.subarray(from, this.at)
   }
 
-  /** Big-endian, unsigned. */
+  /** Reads an unsigned big-endian integer of `size` bytes. */
   uint(size: 1 | 2 | 4 | 8): number {
     const from = this.at
     this.skip(size)
@@ -70,7 +72,7 @@ export class ByteReader {
     return Number((number >> 1n) ^ -(number & 1n))
   }
 
-  /** Reads text as a JSON string. */
+  /** Reads `length` bytes of text, and returns it quoted and escaped as a JSON string. */
   quoted(length: number): string {
     const from = this.take(length)
     this.#quoter ??= new StringQuoter(toBuffer(this.bytes))

@@ -1,7 +1,8 @@
 // Reads the fields that a query needs (its paths) straight from the bytes of a JSON object, without parsing it.
 // Example: for the path `user.id`, walking {"user":{"id":7},"note":"…"} reports 7 to the scan and only skips over `note`.
-// The `walk…` and `skip…` functions return the position after the value, or `failed`. The caller then uses the full parser.
-// A `FieldScan` holds the input (`bytes`, up to `to`) and collects the values that are found. A `PathTree` merges all paths by prefix.
+// The `walk…` and `skip…` functions return the position after the value, or `failed`. After a failure, the full parser takes over.
+// A `FieldScan` holds the input (`bytes`, up to `to`, and a DataView of them) and collects the values that are found.
+// A `PathTree` merges all paths by prefix: `user.id` and `user.name` are two children of one node `user`.
 import {
   afterBlanks as skipWhitespace,
   afterMember as skipAnyValue,
@@ -31,8 +32,8 @@ interface Member {
 }
 
 /**
- * Follows paths through the bytes of a JSON object. It validates the rest too, so that truncated JSON has no members. Escaped and
- * duplicate names, deep nesting and wildcards at the root are left to the full parser.
+ * Returns a function that follows the paths through the bytes of a JSON object. It also validates the members that it skips. It returns
+ * false if the full parser is needed: for invalid or truncated JSON, escaped or duplicate names, deep nesting, or a wildcard at the root.
  */
 export function compileJsonWalk(paths: PathTree): FieldWalk {
   const members = compileMembers(paths)
@@ -41,8 +42,10 @@ export function compileJsonWalk(paths: PathTree): FieldWalk {
     if (members === undefined || bytes[from] !== openBrace) return false
     const end = walkObject(scan, members, from)
     if (end === to) return true
-    // `bytes` is the whole batch, so the walk may have run past the end of this value. Only white space may follow the object.
-    return end !== failed && end < to && skipWhitespace(bytes, end) >= to
+    // `bytes` is the whole batch, so the walk of a truncated object may have run on into the next record.
+    if (end === failed || end > to) return false
+    const isOnlyWhitespaceLeft = skipWhitespace(bytes, end) >= to
+    return isOnlyWhitespaceLeft
   }
 }
 
@@ -59,6 +62,7 @@ function compileMembers(path: PathTree): readonly Member[] | undefined {
   }))
 }
 
+/** Walks the object whose opening brace is at `from`. Each iteration of the loop reads one `"name": value`. */
 function walkObject(scan: FieldScan, members: readonly Member[], from: number): number {
   const { bytes, view, to } = scan
   let seenMemberBits = 0
@@ -93,12 +97,15 @@ function findWantedMember(members: readonly Member[], bytes: Uint8Array, nameFro
   return notWanted
 }
 
+/** Descends into the value of a wanted member if the paths continue there. Otherwise, reports the whole value to the scan. */
 function walkMember(scan: FieldScan, { path, members }: Member, from: number): number {
   const { bytes } = scan
   if (members !== undefined && bytes[from] === openBrace) return walkObject(scan, members, from)
-  const to = skipValue(scan, from)
-  if (to !== failed) scan.addValue(path, readShortestNumber(bytes, from, to) ?? scan.readJson(from, to))
-  return to
+  const end = skipValue(scan, from)
+  if (end === failed) return failed
+  // A number is reported as such if that preserves its spelling, as for `7` but not for `1.50`. Anything else is reported as JSON text.
+  scan.addValue(path, readShortestNumber(bytes, from, end) ?? scan.readJson(from, end))
+  return end
 }
 
 /** Tries the fast path for compact JSON, and then the general one. */

@@ -13,11 +13,14 @@ export const attemptsMax = 10
 const stableMs = 60_000
 const spaceCheckMs = 1_000
 const freeBytesMin = 1024 * 1024
-/** The first attempt waits for space only this long: the disk may be full of files that a starting broker deletes. */
+/**
+ * An attempt waits until the disk has free space. The first attempt goes ahead anyway after this long, because the disk may be full of
+ * files that a starting broker deletes.
+ */
 const firstSpaceWaitMs = 30_000
 
 interface BrokerOutage {
-  /** Undefined unless the cause is known to be transient. */
+  /** A known transient cause, or `fault` for an injected fault. Undefined for any other cause. */
   readonly cause: FailureCause | undefined
   /** How long the broker had been running. Undefined if it failed during an attempt to restart it. */
   readonly ranForMs: number | undefined
@@ -29,13 +32,15 @@ type RestartDecision =
   | { readonly restart: Exclude<RestartState, 'pending'> }
   | { readonly restart: 'pending'; readonly attempt: number; readonly delayMs: number; readonly spaceWaitMs: number }
 
-/** Restarts only after a transient cause. Otherwise a restart would hide a bug, or bring a broker with an unmounted disk back empty. */
+/**
+ * A running broker that fails is restarted only if the cause is transient. Otherwise a restart would hide a bug, or bring a broker with
+ * an unmounted disk back empty. A failed restart is retried for unknown causes too, because the other KRaft voters may still be down.
+ */
 function decideRestart({ cause, ranForMs, attempts }: BrokerOutage): RestartDecision {
   const isInjectedFault = cause === 'fault'
   if (isInjectedFault) return { restart: 'cancelled' }
   const isTransient = cause !== undefined
   const hasFailedWhileRunning = ranForMs !== undefined
-  // A failure during a restart is retried whatever its cause, because the other voters may simply still be down.
   if (hasFailedWhileRunning && !isTransient) return { restart: 'abandoned' }
   const wasStable = hasFailedWhileRunning && ranForMs >= stableMs
   const recentAttempts = wasStable ? 0 : attempts
@@ -133,12 +138,16 @@ export class BrokerRestarter {
     this.#runningSinceMs = undefined
     const wasRunning = ranForMs !== undefined
     const wasRestarting = this.#state === 'pending'
-    if (!wasRunning && !wasRestarting) return
+    const wasFirstStart = !wasRunning && !wasRestarting
+    if (wasFirstStart) return
+
     const decision = decideRestart({ cause, ranForMs, attempts: this.#attempts })
     this.#state = decision.restart
-    if (decision.restart === 'abandoned' && this.#attempts >= attemptsMax)
-      onEvent({ level: 'error', event: 'broker.restart-abandoned', fields: { attempts: this.#attempts } })
+    const hasUsedAllAttempts = decision.restart === 'abandoned' && this.#attempts >= attemptsMax
+    if (hasUsedAllAttempts) onEvent({ level: 'error', event: 'broker.restart-abandoned', fields: { attempts: this.#attempts } })
     if (decision.restart !== 'pending') return
+
+    // Only the original failure is announced, and not each failed attempt.
     if (wasRunning) onEvent({ level: 'warn', event: 'broker.restart-pending', fields: { cause } })
     this.#attempts = decision.attempt
     this.#startAfter(decision.delayMs, decision.spaceWaitMs)

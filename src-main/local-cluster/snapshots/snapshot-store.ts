@@ -12,9 +12,9 @@ import { describeCaseConflict, findCaseConflict } from '../../base/files/letter-
 import type { SnapshotView } from '../../contract/views/snapshots.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
 import type { DataDirectory } from '../data/data-directory.ts'
-import { brokersFitFirstFormat } from '../data/directory-format.ts'
+import { brokersFitFirstFormat as checkFeatureLevels } from '../data/directory-format.ts'
 import { chooseAddedPorts, type IsPortFree } from '../port-choice.ts'
-import { forwardMetadata } from './forward-metadata.ts'
+import { forwardMetadata as carryOverMetadata } from './forward-metadata.ts'
 import { type BrokerFile, brokerFilesIn, sumFileBytes, copyFiles, requireSpace, type Volume } from './linked-copy.ts'
 import { brokersFolderOf, validateSnapshotName, writeDescription, descriptionOf, newSnapshotId } from './saved-snapshots.ts'
 import { savedSnapshots, type SnapshotDescription, snapshotFormat, findSnapshot, snapshotsFolderOf } from './saved-snapshots.ts'
@@ -79,9 +79,7 @@ export class SnapshotStore {
     const folder = join(snapshotsFolderOf(this.#path), newSnapshotId())
     const unfinishedFolder = `${folder}.unfinished`
     try {
-      // Brokers write a little before they are blocked, so the disk must not be full. The size of the copy is checked later.
-      const requiredBytes = 0
-      requireSpace(this.#path, requiredBytes, this.#volume)
+      this.#requireDiskNotFull()
       const brokersFolder = brokersFolderOf(unfinishedFolder)
       await whileBrokersBlocked(stopFiles => this.#copyBrokerFiles(brokersFolder, stopFiles))
       await this.#writeDescriptionFiles(unfinishedFolder, brokerFilesIn(brokersFolder), { name, isAutomatic: false })
@@ -114,23 +112,24 @@ export class SnapshotStore {
   /** Prepares a restore while the brokers may still be running. Call `unstage` if it fails without having changed anything. */
   async stage(name: string, shape: ClusterShape): Promise<StagedRestore> {
     const snapshot = findSnapshot(this.#path, name)
-    // `brokers` counts the initial brokers, which are also the controllers. Those that came later are in `added`.
-    const { brokers: voterCount, ...cluster } = descriptionOf(snapshot).cluster
+    // A cluster's initial brokers are also its controllers, so their number is fixed. The brokers that came later are listed in `added`.
+    const { brokers: controllerCount, ...savedCluster } = descriptionOf(snapshot).cluster
     // The restore works in `paths.folder`. The snapshot's files go to `paths.incoming`, and the current ones later to `paths.replaced`.
     const paths = restorePaths(this.#path)
     await removePath(paths.folder, { recursive: true })
-    const files = this.#listRestorableFiles(snapshot.folder, name, voterCount)
+    const files = this.#listRestorableFiles(snapshot.folder, name, controllerCount)
     copyFiles(files, brokersFolderOf(snapshot.folder), paths.incoming, this.#volume)
     const restoredClusterFile = {
       ...this.#directory.file,
-      ...cluster,
-      added: await assignPortsToAddedBrokers(cluster.added, shape, this.#isPortFree),
+      ...savedCluster,
+      added: await assignPortsToAddedBrokers(savedCluster.added, shape, this.#isPortFree),
     }
-    const users = shape.security === undefined ? [] : [shape.security.administrator.name, shape.security.application.name]
+    const builtInUsers = shape.security === undefined ? [] : [shape.security.administrator.name, shape.security.application.name]
     const automaticName = this.#nextAutomaticName()
     return async onReplaced => {
-      // Leader epochs, producer ids and the passwords of these users must not be rolled back, so their current values are carried over.
-      await forwardMetadata(paths.incoming, this.#path, users)
+      // Leader epochs, producer ids and the passwords of the built-in users must not be rolled back to their values in the snapshot.
+      await carryOverMetadata(paths.incoming, this.#path, builtInUsers)
+      // The current files are described before the swap, which then turns them into the automatic snapshot.
       await this.#writeDescriptionFiles(paths.replaced, brokerFilesIn(this.#path), { name: automaticName, isAutomatic: true })
       await swapBrokers(this.#path, this.#directory.file, restoredClusterFile, onReplaced)
       // The swap has rewritten `cluster.json`, so update the cached content.
@@ -154,13 +153,19 @@ export class SnapshotStore {
     await discardPath(restorePaths(this.#path).folder, { recursive: true })
   }
 
-  #listRestorableFiles(folder: string, name: string, voterCount: number): BrokerFile[] {
+  /** Brokers write a little while they are being blocked, so some space must be free. `copyFiles` checks the space for the copy itself. */
+  #requireDiskNotFull(): void {
+    const bytesBeyondSafetyMargin = 0
+    requireSpace(this.#path, bytesBeyondSafetyMargin, this.#volume)
+  }
+
+  #listRestorableFiles(folder: string, name: string, controllerCount: number): BrokerFile[] {
     try {
-      if (voterCount !== this.#directory.file.brokers)
-        throw new Error(`it has ${voterCount} controllers, but this cluster has ${this.#directory.file.brokers}`)
+      if (controllerCount !== this.#directory.file.brokers)
+        throw new Error(`it has ${controllerCount} controllers, but this cluster has ${this.#directory.file.brokers}`)
       const files = verifySnapshotFiles(folder, this.#volume)
-      // Called only for its check: it throws if the snapshot has feature levels that need a newer release.
-      brokersFitFirstFormat(brokersFolderOf(folder))
+      // Throws if the snapshot needs a newer release.
+      checkFeatureLevels(brokersFolderOf(folder))
       return files
     } catch (error) {
       throw refused(`the snapshot “${name}” cannot be restored: ${messageOf(error)}. Nothing was changed`)
@@ -168,9 +173,9 @@ export class SnapshotStore {
   }
 
   #copyBrokerFiles(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
-    // A broker that has provided its shutdown files has also finalized its indexes.
-    const hasStopFiles = (broker: string) => (stopFiles.get(broker)?.size ?? 0) > 0
-    const files = brokerFilesIn(this.#path, hasStopFiles)
+    // The index files of an active segment are copied only if they are finalized. A broker does that when it provides its shutdown files.
+    const hasFinalizedIndexes = (broker: string) => (stopFiles.get(broker)?.size ?? 0) > 0
+    const files = brokerFilesIn(this.#path, hasFinalizedIndexes)
     const inMemory = new Map<string, string | Uint8Array>()
     for (const [broker, contents] of stopFiles) for (const [path, content] of contents) inMemory.set(`${broker}/${path}`, content)
     const onDisk = files.filter(({ path }) => !inMemory.has(path))
@@ -211,7 +216,7 @@ export class SnapshotStore {
     return `Before restore ${Math.max(0, ...numbers) + 1}`
   }
 
-  /** Renames the folder, and deletes it in the background or else at the next start. Only the rename can fail. */
+  /** Renames the folder, and then deletes it in the background. Only the rename can throw. The next start removes any leftovers. */
   async #discardSnapshot(folder: string): Promise<void> {
     if (!existsSync(folder)) return
     const removedPath = join(snapshotsFolderOf(this.#path), `${newSnapshotId()}.removed`)

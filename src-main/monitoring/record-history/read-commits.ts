@@ -1,6 +1,8 @@
 // Reads the committed offsets of one partition, so that a record's history can show which groups have consumed the record.
-// Kafka cannot list the groups that consume a topic, so every group has to be queried. A *survey* holds the list of groups and what these
-// queries have found. In a large cluster it is reused for a while. The *sampler* polls groups in the background, and saves some queries.
+// Kafka cannot list the groups that consume a topic, so every group has to be queried. Two things make that cheaper:
+// - A *survey* lists the cluster's groups, and remembers which of them turned out to consume the topic. A history is refreshed every few
+//   seconds. In a large cluster, a refresh reuses the survey, and queries only the known consumers and the unchecked groups.
+// - The *sampler* is the app's background polling of the cluster. It may already know which topics a group consumes.
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -45,7 +47,7 @@ const responseTimeoutMs = 2_000
 const offsetsDeadlineMs = 4_000
 const endOffsetTimeoutMs = 1_000
 
-/** Reads the committed offsets now, because the last sample may be older than the record. Appends warnings about gaps to `notes`. */
+/** Reads the committed offsets now, because the last sample may be older than the record. Warnings about missing groups go to `notes`. */
 export async function readCommits(
   originalSources: CommitSources,
   topicPartition: TopicPartition,
@@ -58,6 +60,7 @@ export async function readCommits(
   const reusedSurvey = sampler && findReusableSurvey(sampler, topicPartition, clock.monotonicMs())
   const survey = reusedSurvey ?? (await startSurvey(client, sampler, topicPartition, { signal, timeoutMs: responseTimeoutMs }))
   if (sampler !== undefined) {
+    // A reused survey lacks the groups that were created since it started.
     reusedSurvey?.updateGroups(sampler)
     survey.addSampledConsumers(sampler, topicPartition.topic)
   }
@@ -80,10 +83,11 @@ export async function readCommits(
   }
 }
 
+/** Whether the sampler has read the offsets of every group. Until its first poll, the time of its latest sample is 0. */
 function hasSampledAllGroups(sampler: ClusterSampler | undefined): boolean {
-  const sample = sampler?.now.value
-  const hasBeenPolled = sample !== undefined && sample.asOfMs > 0
-  return hasBeenPolled && (sample.progress?.unreadGroups ?? 0) === 0
+  const latestSample = sampler?.now.value
+  const hasPolled = latestSample !== undefined && latestSample.asOfMs > 0
+  return hasPolled && (latestSample.progress?.unreadGroups ?? 0) === 0
 }
 
 /** Queries the groups that consume the topic or may do so, and records the results in the survey. */
@@ -99,6 +103,7 @@ async function readOffsets(
   // topics, finding such groups takes a query for all partitions.
   const needsWholeTopic = survey.hasUncheckedGroups && partitions.length > 1 && !hasSampledAllGroups(sampler)
   const isAffordable = groups.length * partitions.length <= wholeTopicOffsetsMax
+  // `describeGaps` turns this flag into a warning.
   if (needsWholeTopic && !isAffordable) survey.mayLackOtherPartitions = true
   const results = await readOffsetsOfGroups(client, groups, {
     partitions: needsWholeTopic && isAffordable ? wholeTopic : [topicPartition],
@@ -119,11 +124,13 @@ async function readOffsets(
   return offsets
 }
 
+/** Returns a warning for each reason why the result may lack a group that consumes the topic. */
 function describeGaps(survey: GroupSurvey, sampler: ClusterSampler | undefined, topic: string): string[] {
-  const { silentBrokers, errors } = survey
+  const { silentBrokers: unresponsiveBrokerCount, errors } = survey
   const gaps: string[] = []
   const [firstError] = errors.values()
-  if (silentBrokers > 0) gaps.push(`Groups may be missing, because ${plural(silentBrokers, 'broker')} did not respond.`)
+  if (unresponsiveBrokerCount > 0)
+    gaps.push(`Groups may be missing, because ${plural(unresponsiveBrokerCount, 'broker')} did not respond.`)
   if (firstError !== undefined)
     gaps.push(toSentence(`The offsets of ${plural(errors.size, 'group')} could not be read: ${reasonOf(firstError)}`))
   if (survey.mayLackOtherPartitions && !hasSampledAllGroups(sampler))
@@ -144,6 +151,7 @@ function withResponseTimeout(client: KafkaClient): KafkaClient {
     if (direction === 'received') receivedBytes += count
   }
   const timeout = { timers: client.env.timers, timeoutMs: responseTimeoutMs, countBytes: () => receivedBytes }
+  // `withSend` returns a client that sends all its requests through this function.
   return withSend(client, (api, body, to, options) => {
     const response = client.send(api, body, to, { ...options, onBytes })
     return new Promise((resolve, reject) => {

@@ -31,6 +31,8 @@ const goldenRatio32 = 0x9e3779b1
  *
  * Each key has an id, which is its index in the arrays below: `offsets[id]` is the offset of its newest record. Methods take a key as
  * `length` bytes at index `at` of `bytes`, so that it need not be copied out of its batch.
+ *
+ * A long key is replaced with its shortened form before it reaches the private methods. Their `length` is still that of the full key.
  */
 export class KeyTable {
   readonly partitions: Int32Array
@@ -38,8 +40,9 @@ export class KeyTable {
   readonly timestampsMs: Float64Array
   /** The number of records with this key. */
   readonly versions: Uint32Array
+  /** Whether the newest record is a tombstone. */
   readonly isDeleted: Uint8Array
-  /** Whether the newest record matches the filter. */
+  /** Whether the newest record matches the user's search. */
   readonly isMatch: Uint8Array
   /** The full length of each key, or `nullKeyLength`. */
   readonly keyLengths: Int32Array
@@ -111,7 +114,10 @@ export class KeyTable {
     return this.#findChunk(id).subarray(at, at + (length > storedBytesMax ? prefixBytes : length))
   }
 
-  /** Copies the start of a key to `out`, in a form that lets a sort compare most keys quickly. A null key yields zeros. */
+  /**
+   * Copies the start of a key to `out`, in a form that lets a sort compare most keys quickly. A null key yields zeros.
+   * With `isText`, numbers within the key sort by their value, so that `a9` comes before `a10`.
+   */
   readSortablePrefix(id: number, out: Uint8Array, isText: boolean): void {
     const from = this.#findStartInChunk(id)
     const length = toStoredLength(this.keyLengths[id]!)
@@ -154,6 +160,7 @@ export class KeyTable {
     const capacity = this.#chunks.length * chunkBytes
     if (this.#chunks.length > 0 && this.#usedBytes + length < capacity) return true
     if (capacity + chunkBytes > this.#limits.keyBytesMax) return false
+    // The rest of the last chunk stays unused.
     this.#usedBytes = capacity
     this.#chunks.push(new Uint8Array(chunkBytes))
     return true

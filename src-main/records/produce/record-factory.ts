@@ -1,5 +1,6 @@
 // Creates records from a produce request. Its key, value and headers are templates whose placeholders, such as `{{uuid}}` or
 // `{{line}}`, are filled in for each record. A key or value can also be generated from its schema.
+// A `TemplateContext` has the values that vary from record to record, such as the current time.
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { type EncodedRecord, encodePart, type PartEncoders, type TypedPart, withEnvelopeHeaders } from './encode-record.ts'
@@ -18,19 +19,20 @@ export function createRecordFactory(
     Partial<Pick<ProduceManyRequest, 'generate' | 'seed'>>,
   encoders?: PartEncoders,
 ): (context: TemplateContext) => BytesToSend {
-  // A part is the key or the value. `typed` is the part as the user typed it: a text and its encoding.
-  const compilePart = (name: 'key' | 'value') => {
-    const typed = request[name]
+  const compileKeyOrValue = (name: 'key' | 'value') => {
+    // What the user has entered: a text and its encoding, such as Base64 or a registry schema.
+    const input = request[name]
     const isGeneratedFromSchema = request.generate?.includes(name) === true
-    if (!isGeneratedFromSchema) return compileTypedPart(typed, name, encoders)
-    const generate = startGenerating({ name, typed, seed: request.seed ?? null }, encoders)
-    return ({ nowMs }: TemplateContext) => encodePart(typed && { ...typed, text: generate(nowMs) }, name, encoders)
+    if (!isGeneratedFromSchema) return compileInput(input, name, encoders)
+    const generateJson = startGenerating({ name, typed: input, seed: request.seed ?? null }, encoders)
+    // The generated JSON takes the place of the user's text, and is encoded in the same way.
+    return ({ nowMs }: TemplateContext) => encodePart(input && { ...input, text: generateJson(nowMs) }, name, encoders)
   }
-  const createKey = compilePart('key')
-  const createValue = compilePart('value')
-  const headers = request.headers.map(({ name, value: typed }, index) => ({
+  const createKey = compileKeyOrValue('key')
+  const createValue = compileKeyOrValue('value')
+  const headers = request.headers.map(({ name, value }, index) => ({
     name,
-    value: compileTypedPart(typed, `headers.${index}.value`, encoders),
+    createValue: compileInput(value, `headers.${index}.value`, encoders),
   }))
   const partitionField = request.partition === null ? {} : { partition: request.partition }
   return context => ({
@@ -39,7 +41,7 @@ export function createRecordFactory(
     value: createValue(context),
     // Adds the headers in which some serializers name the schema of the key or value.
     headers: withEnvelopeHeaders(
-      headers.map(header => ({ key: header.name, value: header.value(context) })),
+      headers.map(header => ({ key: header.name, value: header.createValue(context) })),
       encoders,
     ),
     timestamp: context.nowMs,
@@ -47,12 +49,13 @@ export function createRecordFactory(
   })
 }
 
-function compileTypedPart(
-  typed: TypedPart | null,
+/** Returns a function that fills in the template and encodes the result. `fieldName` names the input in error messages. */
+function compileInput(
+  input: TypedPart | null,
   fieldName: string,
   encoders: PartEncoders | undefined,
 ): (context: TemplateContext) => Uint8Array | null {
-  if (typed === null) return () => null
-  const template: Template = compileTemplate(typed.text, fieldName)
-  return context => encodePart({ ...typed, text: template(context) }, fieldName, encoders)
+  if (input === null) return () => null
+  const template: Template = compileTemplate(input.text, fieldName)
+  return context => encodePart({ ...input, text: template(context) }, fieldName, encoders)
 }

@@ -1,6 +1,10 @@
 // Turns a fetched record batch into `LogRecord` objects. Records that cannot be read are not an error: a placeholder record stands for
 // them, so that the caller can report them and continue.
-import { type AnswerBatch, type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import {
+  type AnswerBatch as FetchedOrDamagedBatch,
+  type FetchedBatch,
+  isDamaged,
+} from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { DamagedBatch } from '../../../broker-core/client/reading/damaged-batch.ts'
 import { CompressionError, type Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchCompression, batchIsControl, batchIsLogAppendTime } from '../../../broker-core/kafka/records/batch-header.ts'
@@ -17,14 +21,15 @@ export const recordsAtOnceMax = 65_536
 export const isDataRecord = (record: LogRecord): boolean => record.control === null && record.damage === undefined
 
 export interface BatchReadOptions {
+  /** The codecs that decompress a batch. */
   readonly compression: Compression
   /** Earlier records are skipped: a broker sends whole batches, even when the requested offset is in the middle of one. */
   readonly from: number
   /** The number of records per yielded array. Default: `recordsAtOnceMax`. */
   readonly atOnce?: number
   /**
-   * A filter that saves creating objects for unwanted records. It is called once per batch, and returns a predicate. That is called
-   * for each record, while `cursor` points at the record's raw bytes.
+   * A filter that saves creating objects for unwanted records. It is called once per batch, and returns a predicate. The predicate is
+   * called for each record, while `cursor` points at the record's raw bytes.
    */
   readonly select?: (cursor: RecordCursor, batch: BatchInfo) => (offset: number, timestampMs: number) => boolean
 }
@@ -33,7 +38,7 @@ export interface BatchReadOptions {
  * Yields the records of a batch in chunks. If the batch is damaged or can't be decompressed, a single record with `damage` represents all
  * missing records.
  */
-export function* recordsOfBatch(batch: AnswerBatch, options: BatchReadOptions): Generator<LogRecord[]> {
+export function* recordsOfBatch(batch: FetchedOrDamagedBatch, options: BatchReadOptions): Generator<LogRecord[]> {
   if (isDamaged(batch)) {
     yield [createDamagePlaceholder(batch)]
     return
@@ -71,13 +76,16 @@ const createDamagePlaceholder = ({ firstOffset, lastOffset, damage, bytes }: Dam
   damage: { lastOffset, reason: damage },
 })
 
+/** The position of a fetched batch within its `bytes`. */
+const batchAt = 0
+
 const readBatchOrigin = ({ header, bytes }: FetchedBatch): BatchOrigin => ({
   baseOffset: header.baseOffset,
   leaderEpoch: header.leaderEpoch,
   producerId: header.producerId,
   producerEpoch: header.producerEpoch,
   baseSequence: header.baseSequence,
-  compression: batchCompression(bytes, 0) ?? 'unknown',
+  compression: batchCompression(bytes, batchAt) ?? 'unknown',
 })
 
 /** What all records of a batch have in common. */
@@ -94,8 +102,8 @@ function openBatch(
   { compression, select, atOnce = recordsAtOnceMax }: BatchReadOptions,
 ): (from: number) => LogRecord[] {
   const { header, bytes, outcome: transactionOutcome } = batch
-  const isControl = batchIsControl(bytes, 0)
-  const isAppendTime = batchIsLogAppendTime(bytes, 0)
+  const isControl = batchIsControl(bytes, batchAt)
+  const isAppendTime = batchIsLogAppendTime(bytes, batchAt)
   // Only the records of an aborted or open transaction are marked. Committed ones look like any others.
   const transaction =
     !isControl && (transactionOutcome === 'aborted' || transactionOutcome === 'open') ? transactionOutcome : null
@@ -105,7 +113,7 @@ function openBatch(
     isControl,
     origin: readBatchOrigin(batch),
   }
-  const cursor = openRecords(bytes, 0, compression)
+  const cursor = openRecords(bytes, batchAt, compression)
   const isSelected = select?.(cursor, batchInfo)
   return from => {
     const records: LogRecord[] = []
@@ -159,6 +167,7 @@ export function createDamageCount(): DamageCount {
   return {
     add(partition, record) {
       partitions.add(partition)
+      // A placeholder covers all offsets from its own up to `endOf(record)`, exclusive.
       const offsetCount = endOf(record) - record.offset
       const firstProblem = summary?.first ?? `partition ${partition}, ${formatOffsets(record)}: ${record.damage?.reason}`
       summary = { batches: (summary?.batches ?? 0) + 1, offsets: (summary?.offsets ?? 0) + offsetCount, first: firstProblem }

@@ -25,14 +25,20 @@ interface SpanInProgress {
   endAt: number
 }
 
-/** Cuts the batches that are not cached yet into spans of a limited size. */
+/** A batch can join a span if it directly follows the span's last batch, and the span stays within its size limit. */
+const canAppend = (span: SpanInProgress, batchAt: number, batchEndAt: number): boolean =>
+  span.endAt === batchAt && batchEndAt - span.startAt <= spanBytesMax
+
+/** Takes one large span with all fetched batches, and cuts those that are not cached yet into spans of a limited size. */
 export function splitUncached(
-  { from, bytes, outcomes }: CachedBatchSpan,
+  { from: fetchOffset, bytes, outcomes }: CachedBatchSpan,
   overlapsCache: (from: number, to: number) => boolean,
 ): NewSpan[] {
   const batchPositions = [...batchStarts(bytes)]
   const spans: SpanInProgress[] = []
-  let nextOffset = Math.min(from, batchBaseOffset(bytes, 0))
+  // The first batch may begin before the fetch offset, because batches are sent whole. After compaction, it may also begin later.
+  const firstBaseOffset = batchBaseOffset(bytes, 0)
+  let nextOffset = Math.min(fetchOffset, firstBaseOffset)
   for (const [index, batchAt] of batchPositions.entries()) {
     // A batch covers the offsets from the end of the previous one, including any that have no record.
     const batchFrom = nextOffset
@@ -40,8 +46,7 @@ export function splitUncached(
     if (overlapsCache(batchFrom, nextOffset)) continue
     const endAt = batchPositions[index + 1] ?? bytes.length
     let current = spans.at(-1)
-    // Start a new span after a batch that was skipped, or if the current span would become too large.
-    if (current?.endAt !== batchAt || endAt - current.startAt > spanBytesMax) {
+    if (current === undefined || !canAppend(current, batchAt, endAt)) {
       current = { from: batchFrom, to: nextOffset, startAt: batchAt, lastBatchAt: batchAt, endAt, outcomes: [] }
       spans.push(current)
     }

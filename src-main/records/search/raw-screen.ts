@@ -9,8 +9,8 @@ import type { RecordField } from '../../shared/fields/record-field.ts'
 import type { Needle } from './needle-search.ts'
 
 /**
- * A condition that every matching record meets, and that can be checked in the raw bytes of a batch. That is much faster than materializing
- * and decoding each record. It only rules records out: those that pass are still given to the filter.
+ * A condition that every matching record meets, and that can be checked in the raw bytes of a batch. That is much faster than decoding
+ * each record. It only rules records out: those that pass are then decoded and tested against the full query.
  */
 export type Screen =
   | ({ readonly kind: 'needle' } & Needle)
@@ -18,21 +18,24 @@ export type Screen =
   | { readonly kind: 'position'; readonly test: MayMatch }
   | { readonly kind: 'every' | 'any'; readonly screens: readonly Screen[] }
 
-/** Requires a JSON member with this name, at any depth, whose value passes the test or is an object or array. */
+/**
+ * Requires a JSON member with this name, at any depth, whose value passes the test. An object or array as its value always passes,
+ * because the screen does not look inside.
+ */
 export interface MemberScreen {
   readonly kind: 'member'
   readonly part: 'key' | 'value'
   /** The field's whole path, which is used instead of the name for an Avro or Protobuf record. */
   readonly steps: readonly PathStep[]
   readonly name: string
-  /** False if the path continues after the name. */
+  /** Whether the name is the last step of the path. For `items[0]`, the name is `items`, and this is false. */
   readonly endsPath: boolean
   readonly passes: (value: string | number) => boolean
   /** Whether `passes` needs a number as it is written, such as `1.50`, instead of its value. */
   readonly needsDigits: boolean
 }
 
-/** Reports whether the record at the cursor may match. */
+/** Returns false if a record at this position cannot match. */
 export type MayMatch = (partition: number, offset: number, timestampMs: number) => boolean
 
 const needleLength = (screen: Screen): number => (screen.kind === 'needle' ? screen.bytes.length : 0)
@@ -50,11 +53,15 @@ export function anyScreen(optionalScreens: readonly (Screen | undefined)[]): Scr
   return screens.length === 1 ? screens[0] : { kind: 'any', screens }
 }
 
-/**
- * Matches the member names that are certain to appear unchanged in the bytes: printable ASCII, except for `"`, `/` and `\`, which JSON
- * writers may escape. Numbers and `length` are excluded too, because they may refer to an array instead of a member.
- */
-const verbatimName = /^(?!\d+$|length$)[ !#-.0-[\]-~]+$/
+/** Whether a step of a path is a member name that is certain to appear unchanged in the bytes of the JSON. */
+function isVerbatimName(step: PathStep): boolean {
+  if (typeof step !== 'string') return false
+  const isPrintableAscii = /^[ -~]+$/.test(step)
+  const mayBeEscaped = /["/\\]/.test(step)
+  // `items.0` and `items.length` may refer to an array, which has no member names.
+  const mayReferToArray = /^\d+$/.test(step) || step === 'length'
+  return isPrintableAscii && !mayBeEscaped && !mayReferToArray
+}
 
 /** Returns a screen for the records in which some value of the field satisfies `passes`, or undefined if no screen is possible. */
 export function fieldScreen(
@@ -66,7 +73,7 @@ export function fieldScreen(
     case 'key':
     case 'value': {
       // Search for the last name in the path that is certain to appear in the bytes.
-      const nameIndex = field.steps.findLastIndex(step => typeof step === 'string' && verbatimName.test(step))
+      const nameIndex = field.steps.findLastIndex(isVerbatimName)
       const name = field.steps[nameIndex]
       if (typeof name !== 'string') return undefined
       return {
@@ -82,6 +89,7 @@ export function fieldScreen(
     case 'header':
       // U+FFFD stands for invalid UTF-8 in a decoded name, and is not in the bytes.
       if (typeof field.name !== 'string' || field.name === '' || field.name.includes('\uFFFD')) return undefined
+      // The screen requires only the header's name. A name is stored as plain text, so nothing needs decoding to find it.
       return { kind: 'needle', bytes: Buffer.from(field.name), caseSensitive: true, decodedParts: [], isInHeaders: true }
     case 'partition':
       return { kind: 'position', test: partition => passes(partition) }

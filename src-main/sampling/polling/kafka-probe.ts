@@ -1,6 +1,8 @@
-// The sampler polls a cluster's metadata, offsets and groups, and sends all its requests through this probe. To limit the app's traffic,
-// the bytes of each request are charged to a budget, under a purpose such as 'listing'. A circuit breaker keeps an unresponsive broker
-// from delaying the others. A large cluster (`budget.isLimited`) gets separate connections for what is on screen and for background work.
+// The sampler polls a cluster's metadata, offsets and groups, and sends all its requests through this probe. The probe wraps the Kafka
+// client in up to three layers:
+// - A budget limits the traffic in a large cluster. The bytes of each request are charged to a purpose, such as 'listing'.
+// - Separate connections keep large responses for background work from delaying the foreground, which is what the user has on screen.
+// - A circuit breaker makes requests to an unresponsive broker fail at once, so that they don't delay the rest of the poll.
 import { describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets, committedOffsetsAt, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
@@ -39,7 +41,10 @@ const batchRetryFactor = 3
 /** Used for a group whose coordinator is unknown. No broker has this id. */
 const noCoordinatorId = -1
 
-/** Uses only the Kafka protocol, so that it works with every cluster. The traffic is charged to the budget. */
+/**
+ * Uses only the Kafka protocol, so that it works with every cluster. `denials` remembers recent authorization failures, so that those
+ * requests are not repeated in every poll.
+ */
 export function createKafkaProbe(
   baseClient: () => KafkaClient,
   denials: DenialCache = createDenialCache(() => baseClient().env.clock.nowMs()),
@@ -47,52 +52,60 @@ export function createKafkaProbe(
 ): Probe {
   const isLargeCluster = () => budget?.isLimited === true
   const findIdleTimeoutMs = () => (isLargeCluster() ? idleTimeoutMs.largeCluster : idleTimeoutMs.smallCluster)
-  const breaker = createCircuitBreaker(findIdleTimeoutMs)
+  const foregroundBreaker = createCircuitBreaker(findIdleTimeoutMs)
   const backgroundBreaker = createCircuitBreaker(findIdleTimeoutMs)
-  const chargedTo = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
-  const toRetryOptions = (usualMs: number, signal: AbortSignal) => ({
-    signal,
-    timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
-  })
-  // All offset requests are first charged to one purpose. The caller later moves their estimated cost to the actual purpose.
-  const offsetsClient = () => chargedTo('backgroundOffsets')
+  const toRetryOptions = createRetryOptionsFactory(baseClient, foregroundBreaker)
+
+  const clientChargedTo = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
+  // The probe doesn't know why offsets are requested, so it charges them all to one purpose. The sampler later corrects the charges.
+  const offsetsClient = () => clientChargedTo('backgroundOffsets')
   const backgroundClient = () => withOwnConnections(offsetsClient(), 'background')
-  // On the shared connection, a large response to another part of the app would make a broker look unresponsive.
+  // The default connection is shared with the rest of the app. In a large cluster, a long response to another feature would hold up
+  // our requests there, and make the broker look unresponsive.
   const foregroundClient = () => (isLargeCluster() ? withOwnConnections(offsetsClient(), 'foreground') : offsetsClient())
   const listGroupsClient = () =>
     isLargeCluster()
-      ? backgroundBreaker.wrapClient(withOwnConnections(chargedTo('listing'), 'background'))
-      : breaker.wrapClient(chargedTo('listing'))
+      ? backgroundBreaker.wrapClient(withOwnConnections(clientChargedTo('listing'), 'background'))
+      : foregroundBreaker.wrapClient(clientChargedTo('listing'))
+
   let quorumLeaderId = unknownControllerId
   return {
-    ...createOffsetProbe(foregroundClient, breaker, findIdleTimeoutMs),
+    ...createOffsetProbe(foregroundClient, foregroundBreaker, findIdleTimeoutMs),
     inBackground: createOffsetProbe(backgroundClient, backgroundBreaker, findIdleTimeoutMs),
-    transferredBytes: () => baseClient().metadataBytes() + breaker.receivedBytes + backgroundBreaker.receivedBytes,
+    transferredBytes: () => baseClient().metadataBytes() + foregroundBreaker.receivedBytes + backgroundBreaker.receivedBytes,
     async metadata(signal, { isLimited, current } = { isLimited: false, current: [] }) {
       const client = baseClient()
-      // In a large cluster, all topics are listed only now and then. Only those named in `current` are always requested anew.
+      // With `isLimited`, most topics come from a cache that is refreshed only now and then, and `asOfMs` tells its age.
+      // The topics named in `current` are always requested anew.
       paceAllTopics(client, isLimited)
       const cluster = await fetchAllTopics(client, { signal, timeoutMs: retryMs.metadata, current })
       return isLimited ? { ...cluster, asOfMs: findTopicsAsOfMs(client) } : cluster
     },
-    // Fetches the timestamp of the record at a position. `guard` does not repeat a request that the cluster has recently denied.
+    // Fetches the timestamp of the record at a position.
     timeOfNext: (position, signal) =>
-      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(chargedTo('timestamps'), position, signal)),
+      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(clientChargedTo('timestamps'), position, signal)),
     async controllerId(signal) {
       try {
-        const quorum = await describeQuorum(breaker.wrapClient(baseClient()), toRetryOptions(retryMs.describe, signal))
+        const quorum = await describeQuorum(foregroundBreaker.wrapClient(baseClient()), toRetryOptions(retryMs.describe, signal))
         quorumLeaderId = quorum.leaderId
       } catch (error) {
         if (isUnsupported(error)) return undefined
-        // Only a denial makes the leader unknown. After other errors, the last one is kept, so that a later change is noticed.
+        // Only an authorization failure makes the leader unknown. Other errors keep the last leader, so that a change is noticed.
         if (isDenial(error)) quorumLeaderId = unknownControllerId
       }
       return quorumLeaderId
     },
-    describeGroup: (group, signal) => fetchDescription(chargedTo('members'), group, signal),
+    describeGroup: (group, signal) => fetchDescription(clientChargedTo('members'), group, signal),
     groups: async signal => await fetchGroupList(listGroupsClient(), toRetryOptions(retryMs.listGroups, signal)),
   }
 }
+
+/** Returns a function that creates a request's options. The breaker shortens the usual retry time if a broker has recently timed out. */
+const createRetryOptionsFactory =
+  (baseClient: () => KafkaClient, breaker: CircuitBreaker) => (usualMs: number, signal: AbortSignal) => ({
+    signal,
+    timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
+  })
 
 async function fetchGroupList(client: KafkaClient, options: RetryOptions): Promise<ListedGroups> {
   const { groups, silentBrokers } = await listGroups(client, options)
@@ -108,7 +121,7 @@ async function fetchGroupList(client: KafkaClient, options: RetryOptions): Promi
   }
 }
 
-/** Sends requests on separate connections, named for example "background groups" and "background offsets". */
+/** Sends each kind of request on a connection of its own, such as "background groups" or "background offsets". */
 const withOwnConnections = (client: KafkaClient, name: string): KafkaClient =>
   withSend(client, (api, body, to, options) =>
     client.send(api, body, to, { ...options, connectionName: `${name} ${connectionFor(api.name) ?? 'offsets'}` }),
@@ -116,10 +129,7 @@ const withOwnConnections = (client: KafkaClient, name: string): KafkaClient =>
 
 function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreaker, findIdleTimeoutMs: () => number): OffsetProbe {
   const client = () => breaker.wrapClient(baseClient())
-  const toRetryOptions = (usualMs: number, signal: AbortSignal) => ({
-    signal,
-    timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
-  })
+  const toRetryOptions = createRetryOptionsFactory(baseClient, breaker)
   return {
     ends: (partitions, signal) => fetchOffsetsAt('latest', client(), partitions, toRetryOptions(retryMs.listOffsets, signal)),
     starts: (partitions, signal) => fetchOffsetsAt('earliest', client(), partitions, toRetryOptions(retryMs.listOffsets, signal)),

@@ -1,5 +1,6 @@
 // Recognizes the start of a search condition, such as `status:`, `total > ` or `status IN (…)`, without consuming it. The parser needs
 // this lookahead because any text that does not form a condition counts as plain words.
+// The cursor holds the query text. `cursor.peek` matches a pattern at a given position, and does not move the cursor.
 import { tryParsePath } from '../fields/field-path.ts'
 import { type RecordField, resolveField } from '../fields/record-field.ts'
 import { readQuoted } from './operand-items.ts'
@@ -7,10 +8,19 @@ import type { Operator } from './parse-operand.ts'
 import { peekSqlCondition } from './parse-sql-condition.ts'
 import type { QueryCursor } from './query-cursor.ts'
 
+const pathCharacter = /[\p{L}\p{N}\p{M}_@$#*.-]/u
+/** A name in double or single quotes. A quote within the name is doubled. */
+const quotedName = /"(?:[^"]|"")*"|'(?:[^']|'')*'/
+/** `[]`, `[0]`, `[*]` or `["trace id"]`. */
+const bracketStep = new RegExp(String.raw`\[(?:\d*|\*|${quotedName.source})\]`)
 /** Such as `customer.city`, `items[0].sku` or `headers["trace id"]`. It does not start with a digit or a minus. */
-const fieldPath = /(?![\d-])(?:[\p{L}\p{N}\p{M}_@$#*.-]|\[(?:\d*|\*|"(?:[^"]|"")*"|'(?:[^']|'')*')\])+/uy
-/** Matches a comparison such as ` >=`, or a colon directly after the field. The colon of a URL (`://`) is not an operator. */
-const operatorAfterField = /\s*(?:!==?|<>|[<>]=?|={1,3})|:(?!\/\/)(?:[<>]=?)?/y
+const fieldPath = new RegExp(String.raw`(?![\d-])(?:${pathCharacter.source}|${bracketStep.source})+`, 'uy')
+
+/** One of `!=`, `!==`, `<>`, `<`, `<=`, `>`, `>=`, `=`, `==` and `===`. White space may precede it. */
+const comparison = /\s*(?:!==?|<>|[<>]=?|={1,3})/
+/** `:`, or one of Lucene's comparisons such as `:>=`. The colon of a URL (`://`) is not an operator. */
+const colonOperator = /:(?!\/\/)(?:[<>]=?)?/
+const operatorAfterField = new RegExp(`${comparison.source}|${colonOperator.source}`, 'y')
 
 /** Whether a condition with an unquoted field starts at this position. */
 export function startsCondition(cursor: QueryCursor, at: number): boolean {
@@ -43,7 +53,7 @@ export function peekSqlTerm(cursor: QueryCursor, from: number) {
   return condition && { ...peekedField, ...condition }
 }
 
-/** Finds a path, or a name in double quotes, which is always a field of the value. */
+/** Finds a path, or a name in double quotes. A quoted name, such as `"unit price"`, always means a field of the record's value. */
 function peekField(cursor: QueryCursor, from: number): { readonly field: RecordField; readonly fieldEnd: number } | undefined {
   const name = cursor.text[from] === '"' ? readQuoted(cursor, from) : undefined
   if (name !== undefined) return { field: resolveField(['value', name.text]), fieldEnd: name.end }

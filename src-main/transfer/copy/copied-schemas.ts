@@ -1,6 +1,8 @@
 // Carries schemas along with the records of a copy. The same schema has different ids in different registries, so a copy takes three steps:
 // find the schema ids in the records and fetch their schemas from the source's registry, register those in the target's registry, and
 // replace the ids in the records. A preview does the first step, and only checks that the second would succeed.
+// A *framing* is the prefix or header with which a serializer names the schema of a key or value. Other data can look like a prefix
+// by chance, so a schema is only a *candidate* until a record is known to use it.
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import { refused } from '../../base/failures.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
@@ -98,7 +100,8 @@ export class CopiedSchemas {
 
   /** Warnings about the records seen so far. */
   notes(): string[] {
-    if (!this.#idFinder.hasRejected) return []
+    const { hasRejected: hasDoubtfulIds } = this.#idFinder
+    if (!hasDoubtfulIds) return []
     const reason = this.#sourceRegistry === null ? 'the source has no schema registry' : 'no schema of the source fits them'
     return [`Some records seem to have a schema ID, but ${reason}. Their bytes are copied unchanged.`]
   }
@@ -123,7 +126,6 @@ export class CopiedSchemas {
     this.#currentLookups.clear()
     for (const part of recordParts)
       for (const record of records) {
-        // A framing is the prefix or header with which a serializer names the schema.
         const framing = findFraming(this.#context.request.topic, part, record)
         if (framing === undefined) continue
         const key = toLookupKey(part, framing)
@@ -144,9 +146,12 @@ export class CopiedSchemas {
   async #fetchFromSource(framing: Framing, part: RecordPart): Promise<SourceLookup> {
     const registry = this.#sourceRegistry
     const { request, signal } = this.#context
+    // Ids in the headers of Apicurio's serializers are not supported, so they are treated as unknown.
     if (registry === null || isApicurioHeader(framing)) return 'not-in-source'
-    // `framing.schema` identifies the schema as the record names it, and `ids` maps it to the registry's numeric id.
-    const { schemas, ids, problems } = await schemasById(registry, [framing.schema], signal)
+    // A record names its schema by an id or a GUID. The result has that schema, the schemas that it references, and its numeric id.
+    const { schema: idOrGuid } = framing
+    const { schemas, ids: numericIds, problems } = await schemasById(registry, [idOrGuid], signal)
+    // A missing schema is no error, because the bytes may only look like an id. Any other problem stops the copy.
     const problem = problems.find(it => !it.isMissing)?.problem
     if (problem !== undefined)
       throw refused(
@@ -154,9 +159,10 @@ export class CopiedSchemas {
         copyWithoutSchemasHint,
         'SCHEMAS_UNAVAILABLE',
       )
-    const schema = schemas.find(it => it.id === ids.get(framing.schema))
+    const schema = schemas.find(it => it.id === numericIds.get(idOrGuid))
     if (schema === undefined) return 'not-in-source'
     const subjects = schema.versions.map(it => it.subject)
+    // `built` is the parsed schema, with which the id finder tries to decode records. It is not tied to a subject.
     const fetchWithReferences = () => schemaReader(registry).built({ ...schema, subject: '' })
     return {
       id: schema.id,
@@ -189,7 +195,7 @@ export class CopiedSchemas {
   }
 }
 
-/** Schema ids in Apicurio's headers are never rewritten, so they must not share a cache entry with Confluent's ids. */
+/** An id in Apicurio's headers is always treated as unknown, so it must not share a cache entry with the same id in a prefix. */
 const toLookupKey = (part: RecordPart, framing: Framing): string =>
   `${part} ${isApicurioHeader(framing) ? 'apicurio' : framing.schema}`
 
@@ -227,10 +233,12 @@ export function targetSubject(
   sourceTopic: string,
   targetTopic: string,
 ): string {
+  // Removes the prefix of a registry context, such as `:.shop:`.
   const subjects = sourceSubjects.map(withoutContext)
   const subjectsWithRecordName = subjects.filter(subject => !/-(key|value)$/.test(subject))
   const [firstWithRecordName] = subjectsWithRecordName
-  if (subjects.includes(`${sourceTopic}-${part}`) || firstWithRecordName === undefined) return `${targetTopic}-${part}`
+  const usesTopicNameStrategy = subjects.includes(`${sourceTopic}-${part}`) || firstWithRecordName === undefined
+  if (usesTopicNameStrategy) return `${targetTopic}-${part}`
   const topicRecordSubject = subjectsWithRecordName.find(subject => subject.startsWith(`${sourceTopic}-`))
   if (topicRecordSubject !== undefined) return `${targetTopic}${topicRecordSubject.slice(sourceTopic.length)}`
   // A record name has no hyphen, so anything up to a hyphen is the name of some other topic.

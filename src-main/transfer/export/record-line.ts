@@ -3,6 +3,7 @@
 // - csv: `0,7,1970-01-01T00:00:00.000Z,A-1,"{""total"":5}",`
 // - raw: like jsonl, but with all bytes in Base64.
 // In jsonl and csv, bytes that cannot be restored from text are written in Base64 too, so that the file can be imported again.
+// A `Part` is a key, a value or a header value. The topic's `Decoding` turns its bytes into text, for example Avro into JSON.
 import { isUtf8 } from 'node:buffer'
 import { minifyJson, isJson } from '../../shared/json/json-scanner.ts'
 import { detectOddTime } from '../../shared/time/record-time.ts'
@@ -89,9 +90,15 @@ const needsDecoder = (part: Part, bytes: Uint8Array, decoding: Decoding, record:
 /** Compact JSON and plain words, the most common values, are copied without decoding them. */
 function writeJson(out: LineBuffer, part: 'key' | 'value', record: LogRecord, decoding: Decoding): void {
   const bytes = record[part]
-  if (bytes === null || needsDecoder(part, bytes, decoding, record)) return out.text(formatJson(part, bytes, decoding, record))
-  if (isCompactJson(bytes) && isUtf8(bytes) && !startsLikeBase64Object(bytes)) return out.bytes(bytes)
-  if (!isPlainText(bytes)) return out.text(formatJson(part, bytes, decoding, record))
+  const isText = bytes !== null && !needsDecoder(part, bytes, decoding, record)
+  if (isText && canCopyAsJson(bytes)) out.bytes(bytes)
+  else if (isText && isPlainText(bytes)) writeInQuotes(out, bytes)
+  else out.text(formatJson(part, bytes, decoding, record))
+}
+
+const canCopyAsJson = (bytes: Uint8Array): boolean => isCompactJson(bytes) && isUtf8(bytes) && !startsLikeBase64Object(bytes)
+
+function writeInQuotes(out: LineBuffer, bytes: Uint8Array): void {
   out.ascii('"')
   out.bytes(bytes)
   out.ascii('"')
@@ -112,6 +119,7 @@ function isPlainText(bytes: Uint8Array): boolean {
   return true
 }
 
+/** Returns JSON for any bytes: a JSON document as it is but minified, other text as a string, and the rest as `{"$base64": …}`. */
 function formatJson(part: Part, bytes: Uint8Array | null, decoding: Decoding, record: LogRecord): string {
   if (bytes === null) return 'null'
   const text = decodeText(part, bytes, decoding, record)
@@ -130,7 +138,8 @@ function decodeText(part: Part, bytes: Uint8Array, decoding: Decoding, record: L
   try {
     // Invalid UTF-8 would get replacement characters, and unreadable bytes would be shown in hex. An import could restore neither.
     const isInvalidText = !isUtf8(bytes) && !needsDecoder(part, bytes, decoding, record)
-    return isInvalidText || decoding.isUnreadable(part, bytes, record) ? undefined : decoding.compact(part, bytes, record)
+    if (isInvalidText || decoding.isUnreadable(part, bytes, record)) return undefined
+    return decoding.compact(part, bytes, record)
   } catch (error) {
     if (error instanceof DecodeError) return undefined
     throw error
@@ -157,7 +166,7 @@ function formatTime(timestampMs: number): string {
   return detectOddTime(timestampMs) === undefined ? new Date(timestampMs).toISOString() : String(timestampMs)
 }
 
-/** A name without separators, which does not start like JSON or with a space. */
+/** Matches a name that has no `=` or `;`, and does not start with `[`, `{` or white space. */
 const plainHeaderName = /^[^=;[{\s][^=;]*$/
 
 /** Formats headers as `name=value;name=value` if an import can parse that unambiguously, and otherwise as JSON. */

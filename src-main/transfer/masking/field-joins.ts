@@ -1,6 +1,7 @@
-// Decides which fields hold the same identifiers, so that their pseudonyms (masked values) must match. It uses the statistics
-// that a first pass over the records, the survey, has collected for each field (`node`).
-// Equal values prove such a join, unless they have low entropy: small numbers, times or single letters, which unrelated fields
+// Decides which fields hold the same identifiers, so that their pseudonyms (masked values) must match. Such fields are "joined".
+// A `FieldNode` is one field of one topic. Its `stats` come from a first pass over the records, the survey. They include `distinct`,
+// a sample of the hashes of the field's distinct values.
+// Equal values prove a join, unless they have low entropy: small numbers, times or single letters, which unrelated fields
 // have in common by chance. For example, `customerId` and a key that both contain "C-90417" are joined. `quantity` and `floor`,
 // which both contain 1 to 9, are not.
 import type { FieldNode } from './survey/field-node.ts'
@@ -44,8 +45,8 @@ function mayRepeatByChance(node: FieldNode, other: FieldNode): boolean {
 }
 
 /**
- * Sets `isMasked` on each field that repeats a masked one, because it would otherwise reveal that value. If a rule says to leave the field
- * unmasked, it gets a warning instead.
+ * Sets `isMasked` on each field that repeats a masked one, because it would otherwise reveal that value. If one of the user's masking
+ * rules says to leave the field unmasked, the field gets a warning instead.
  */
 export function maskRepetitions(pairs: readonly FieldPair[]): void {
   // Equal fields are only paired with the first of them: for a, b and c, the pairs are (a, b) and (a, c). If b is masked, it takes
@@ -59,8 +60,9 @@ export function maskRepetitions(pairs: readonly FieldPair[]): void {
 
 function maskRepetition(repeating: FieldNode, original: FieldNode): void {
   if (repeating.isMasked || !original.isMasked) return
-  if (repeating.rule === undefined) repeating.isMasked = true
-  else repeating.stats.warning = `it repeats ${original.path}`
+  const isKeptByRule = repeating.rule !== undefined
+  if (isKeptByRule) repeating.stats.warning = `it repeats ${original.path}`
+  else repeating.isMasked = true
 }
 
 interface ComparedField {
@@ -77,7 +79,7 @@ function describeField(node: FieldNode): ComparedField {
   return { node, isId: isIdField(node), isKey: isInKey(node), name: normalizeName(lastStep) }
 }
 
-/** Comparing takes quadratic time, so fields beyond this many are joined only by rules. */
+/** Comparing takes quadratic time, so only this many fields are compared. The user's rules can still join the others. */
 const comparedFieldsMax = 2_000
 
 /** Compares the values of all fields, across records and topics. Pairs whose overlap may be a coincidence are returned separately. */
@@ -97,7 +99,7 @@ export function findJoinedFields(nodes: readonly FieldNode[]): { joined: FieldPa
 
 /** Unrelated fields often have these names. */
 const genericName = /^(?:id|number|no|code|value|\*)$/
-/** How many values of two fields are compared. */
+/** How many values of two fields are compared, depending on whether one of the fields is an id. */
 const comparedValuesMax = { withId: 20_000, withoutId: 256 }
 
 /** Two fields that are not ids are joined if they have at least this share of their values in common. */
@@ -108,15 +110,14 @@ const reportedOverlapMin = { share: 0.9, count: 5 }
 function findRelation(left: ComparedField, right: ComparedField): 'joined' | 'possibly joined' | 'unrelated' {
   const isEitherId = left.isId || right.isId
   const mayOverlapByChance = hasMostlyLowEntropy(left.node.stats) && hasMostlyLowEntropy(right.node.stats)
-  if (mayOverlapByChance && !isEitherId && !haveSameName(left, right)) return 'unrelated'
+  const areRelatedByRoleOrName = isEitherId || haveSameName(left, right)
+  if (mayOverlapByChance && !areRelatedByRoleOrName) return 'unrelated'
 
-  const overlap = measureOverlap(
-    left.node.stats,
-    right.node.stats,
-    isEitherId ? comparedValuesMax.withId : comparedValuesMax.withoutId,
-  )
+  const comparedCountMax = isEitherId ? comparedValuesMax.withId : comparedValuesMax.withoutId
+  const overlap = measureOverlap(left.node.stats, right.node.stats, comparedCountMax)
   if (overlap.count === 0) return 'unrelated'
 
+  // For an id with high-entropy values, a single common value is enough.
   const isOverlapEnough = isEitherId || overlap.share >= joinedShareMin
   const isJoined = mayOverlapByChance ? hasFurtherEvidence(left, right, overlap) : isOverlapEnough
   if (isJoined) return 'joined'
@@ -128,6 +129,7 @@ const haveSameName = (left: ComparedField, right: ComparedField): boolean =>
 
 /** Whether one field is in the record key of a topic, and the other is in another topic. */
 function mayBeForeignKey(left: ComparedField, right: ComparedField): boolean {
+  // Each topic has its own tree of fields.
   const areInDifferentTopics = left.node.tree !== right.node.tree
   return areInDifferentTopics && (left.isKey || right.isKey)
 }
@@ -148,11 +150,11 @@ function isWorthReporting(left: ComparedField, right: ComparedField, { share, co
 interface Overlap {
   /** The number of compared values that both fields have. */
   readonly count: number
-  /** The part of the smaller sample that is also in the larger one. */
+  /** `count` as a fraction of the compared values, from 0 to 1. */
   readonly share: number
 }
 
-/** `distinct` is a sample of the hashes of a field's distinct values. */
+/** Takes the values of the field with fewer distinct values, and looks each one up in the other field. */
 function measureOverlap(left: SurveyedFieldStats, right: SurveyedFieldStats, comparedCountMax: number): Overlap {
   const smaller = left.distinct.count <= right.distinct.count ? left : right
   const larger = smaller === left ? right : left
@@ -180,6 +182,8 @@ const logLikelihoodRatioMin = 14
  */
 function isBeyondChance(left: SurveyedFieldStats, right: SurveyedFieldStats, { count, share }: Overlap): boolean {
   const density = Math.max(measureDensity(left), measureDensity(right))
+  // Each common value is `share / density` times as likely if the fields are related as if they are not.
   const logLikelihoodRatio = count * Math.log(share / density)
-  return share > 2 * density && logLikelihoodRatio > logLikelihoodRatioMin
+  const isTwiceExpectedShare = share > 2 * density
+  return isTwiceExpectedShare && logLikelihoodRatio > logLikelihoodRatioMin
 }

@@ -1,6 +1,7 @@
-// Prepares masking. A survey first reads a topic's records to learn its fields and their statistics, and the masker is then
-// created from the surveys of all topics. Before anything is written, rules that would not do what they say are rejected. For
-// example, a rule for `value.emial` matches no field, so the email addresses would stay unmasked.
+// Prepares masking, which replaces private values in records with pseudonyms. First, a survey reads a topic's records to learn its
+// fields and their statistics. The masker is then created from the surveys of all topics.
+// Before anything is written, the user's rules are checked, and rejected if they would not do what they say. For example, a rule for
+// `value.emial` matches no field, so the email addresses would stay unmasked.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
@@ -60,7 +61,7 @@ export interface MaskRequest {
   readonly earlier?: MaskingState | undefined
 }
 
-/** Surveys the topics and creates their masker. It accepts rules that match nothing. */
+/** Surveys the topics and creates their masker. Unlike `openMasker`, this does not reject rules that match no field. */
 export async function createMasker(
   source: MaskSource,
   request: MaskRequest,
@@ -77,7 +78,7 @@ export async function createMasker(
 
 /**
  * Rules may name topics that are not being masked now. This checks that those topics exist. It also surveys the ones whose keys may be
- * masked, because pseudonyms are chosen so that masked keys stay in their partitions.
+ * masked. The reason is that pseudonyms are chosen so that a masked key hashes to its original partition, in those topics too.
  */
 async function surveyOtherTopics(
   source: MaskSource,
@@ -87,7 +88,8 @@ async function surveyOtherTopics(
 ): Promise<TopicSurvey[]> {
   const surveys: TopicSurvey[] = []
   for (const [name, rules] of groupedBy([...masking.rules, ...(masking.keep ?? [])], rule => rule.topic)) {
-    if (name === null || maskedTopics.includes(name)) continue
+    const isForAllTopics = name === null
+    if (isForAllTopics || maskedTopics.includes(name)) continue
     // In a rules file of version 1, any rule may affect the keys, because a key without a rule is masked if it repeats a masked field.
     const mayMaskKeys = masking.version === 1 || rules.some(rule => isMaskRule(rule) && rule.field.startsWith('key'))
     try {
@@ -117,6 +119,7 @@ export async function openMasker(
   const registry = watchRegistry(originalSource.schemas)
   const source = { ...originalSource, schemas: registry.schemas }
   const masker = await createMasker(source, request, topics, scan)
+  // Each entry is a reason why records could not be decoded, with the number of those records.
   const decodeFailures = masker.surveys.flatMap(survey => survey.unread.all())
   checkSchemasWereFetched(registry.problem(), decodeFailures)
   checkProposalMasksSomething(masking, masker.surveys)
@@ -136,13 +139,14 @@ function checkSchemasWereFetched(registryProblem: string | undefined, decodeFail
     })
 }
 
+/** Two options need no rules: `anonymize` masks every field, and `proposed` masks the fields that look private. */
 function checkAnyRuleApplies({ anonymize, proposed, rules }: Masking, topics: readonly string[]): void {
   const masksWithoutRules = anonymize === true || proposed === true
   const hasRule = rules.some(rule => topics.some(topic => appliesTo(rule, topic)))
   if (!masksWithoutRules && !hasRule) throw badInput(`no masking rule applies to ${topics.join(', ')}`)
 }
 
-/** With `proposed`, the fields that look private are masked without any rule. Rejects that if there are none. */
+/** Throws if the user relies on `proposed` alone, and no field looks private. */
 function checkProposalMasksSomething({ proposed, rules }: Masking, surveys: readonly TopicSurvey[]): void {
   if (proposed !== true || rules.length > 0) return
   const hasRecords = surveys.some(survey => survey.records > 0)
@@ -169,10 +173,11 @@ async function findMisspelledRules(
 
 function createTypoFailure(
   rules: readonly (MaskRule | KeepRule)[],
-  decodeFailures: { reason: string; records: number } | undefined,
+  decodeFailure: { reason: string; records: number } | undefined,
 ): Error {
+  // The field may exist in records that could not be decoded, so the message mentions them.
   const unreadNote =
-    decodeFailures === undefined ? '' : `; ${decodeFailures.records} could not be read, because ${decodeFailures.reason}`
+    decodeFailure === undefined ? '' : `; ${decodeFailure.records} could not be read, because ${decodeFailure.reason}`
   return badInput(
     `no record has the field ${rules.map(formatRuleName).join(', ')}${unreadNote}`,
     'Check its spelling: brokerbench mask TOPIC lists the fields. If only rare records have it, make the rule optional.',
@@ -180,18 +185,19 @@ function createTypoFailure(
 }
 
 /**
- * Wraps the schema lookups, and remembers if one failed because the registry could not be queried. Masking must then stop.
- * Records may only be dropped if the registry does respond, and lacks their schema.
+ * Wraps the schema lookups, and remembers if one failed because the registry could not be queried. Masking leaves out or replaces
+ * records that it cannot decode. That is acceptable if the registry lacks their schema, but in an outage, masking must stop instead.
  */
 function watchRegistry(sources: SchemaSources): { readonly schemas: SchemaSources; problem(): string | undefined } {
-  const { schemas } = sources
+  const { schemas: registrySchemas } = sources
   let problem: string | undefined
-  const get: NonNullable<typeof schemas>['get'] = key => {
-    const lookupResult = schemas?.get(key)
+  const get: NonNullable<typeof registrySchemas>['get'] = key => {
+    const lookupResult = registrySchemas?.get(key)
     const hasFailed = typeof lookupResult === 'object' && 'problem' in lookupResult
     // `isRegistered` means that the registry did return the schema, which then turned out to be unusable.
     if (hasFailed && !lookupResult.isRegistered) problem = lookupResult.problem
     return lookupResult
   }
-  return { schemas: { ...sources, schemas: schemas && { ...schemas, get } }, problem: () => problem }
+  const watchedSources = { ...sources, schemas: registrySchemas && { ...registrySchemas, get } }
+  return { schemas: watchedSources, problem: () => problem }
 }

@@ -12,7 +12,7 @@ import { setPaletteOpen, useOverlays } from '../overlays.ts'
 import { type Action, linkAction } from './palette-actions.ts'
 import { itemsPerSectionMax, type PaletteSection, usePaletteSections, useRecentActions } from './palette-sections.ts'
 import { linkedPage } from '../pages/page-links.ts'
-import { ConfirmSend } from './saved-record-actions.tsx'
+import { ConfirmSend as SendSavedRecordDialog } from './saved-record-actions.tsx'
 import { texts } from '../texts.ts'
 import { bestFirst } from './word-match.ts'
 import styles from './palette.module.css'
@@ -39,6 +39,7 @@ export function Palette() {
     // The user may be about to open a topic, so start the worker that reads its records.
     prepareWorker()
   }
+  // The focus returns to where it was, or moves to the page that was opened. An action may name the `region` of the page to focus.
   const onClosed = () => {
     if (navigatedAction.current === null) returnFocus(previouslyFocused.current)
     else focusMainControl(navigatedAction.current.region)
@@ -56,7 +57,7 @@ export function Palette() {
           <PaletteList onRun={run} />
         </Radix.Content>
       </Radix.Portal>
-      <ConfirmSend />
+      <SendSavedRecordDialog />
     </Radix.Root>
   )
 }
@@ -64,6 +65,7 @@ export function Palette() {
 /** The value by which `cmdk` identifies an item. */
 const toItemValue = (heading: string, { label, hint }: Action): string => `${heading} ${label} ${hint}`.trim()
 
+/** Returns the value of the topmost item. A section is a pair of a heading and its actions. */
 function findFirstValue(sections: readonly PaletteSection[]): string {
   for (const [heading, [first]] of sections) if (first !== undefined) return toItemValue(heading, first)
   return ''
@@ -72,10 +74,11 @@ function findFirstValue(sections: readonly PaletteSection[]): string {
 /** Keeps the best match selected until the user selects another, even if a better match loads after the last keystroke. */
 function useSelection(bestValue: string) {
   const [userValue, setUserValue] = useState<string>()
-  return {
-    value: userValue ?? bestValue,
-    onValueChange: (value: string) => setUserValue(value === bestValue || value === '' ? undefined : value),
+  const onValueChange = (value: string) => {
+    const isOtherItem = value !== '' && value !== bestValue
+    setUserValue(isOtherItem ? value : undefined)
   }
+  return { value: userValue ?? bestValue, onValueChange }
 }
 
 function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {

@@ -13,7 +13,7 @@ import { useTopicMarks } from '../../common/topics/topic-marks.ts'
 import { routeId } from '../../navigation/route.ts'
 import type { RouteOf } from '../../navigation/pages.ts'
 import { closeTab } from '../../navigation/tabs.ts'
-import { RecentStrip } from '../../timeline/recent-strip.tsx'
+import { RecentStrip as RecentEvents } from '../../timeline/recent-strip.tsx'
 import { Button } from '../../widgets/controls/button.tsx'
 import { Page } from '../../widgets/layout/layout.tsx'
 import { Banner } from '../../widgets/display/states.tsx'
@@ -38,6 +38,8 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
   const { connection, topic, view } = route
   const detail = useCall('topics.detail', { connection, topic }, { refreshMs: 5_000 })
   const timesRecreated = useTimesRecreated(connection, topic, detail.data)
+  // `route.seek` is a record that the Storage view looks up on disk. The view starts afresh for each such record.
+  const storageViewKey = JSON.stringify(route.seek ?? null)
   return (
     <Page label={topic}>
       <TopicHeader route={route} detail={detail.data} isGone={detail.failure?.code === 'NOT_FOUND'} />
@@ -53,17 +55,11 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
       <KeepMounted key={`letters ${timesRecreated}`} isShown={view === 'dead-letters'}>
         <TopicDeadLetters connection={connection} topic={topic} />
       </KeepMounted>
-      {(view === 'partitions' || view === 'config') && <RecentStrip connection={connection} filter={{ topic }} />}
+      {(view === 'partitions' || view === 'config') && <RecentEvents connection={connection} filter={{ topic }} />}
       {view === 'partitions' && <PartitionsView connection={connection} topic={topic} partition={route.part?.partition} />}
       {view === 'consumers' && <ConsumersView connection={connection} topic={topic} />}
       {view === 'storage' && (
-        <StorageView
-          key={JSON.stringify(route.seek ?? null)}
-          connection={connection}
-          topic={topic}
-          seek={route.seek}
-          part={route.part}
-        />
+        <StorageView key={storageViewKey} connection={connection} topic={topic} seek={route.seek} part={route.part} />
       )}
       {view === 'config' && <ConfigView connection={connection} topic={topic} />}
     </Page>
@@ -149,10 +145,9 @@ function useTimesRecreated(connection: string, topic: string, detail: TopicDetai
 function wasRecreated(before: TopicDetail, now: TopicDetail): boolean {
   if (before.topicId !== null && now.topicId !== null) return before.topicId !== now.topicId
   const previousEndOffsets = new Map(before.partitions.map(({ partition, endOffset }) => [partition, endOffset ?? 0]))
-  return (
-    now.partitionCount < before.partitionCount ||
-    now.partitions.some(({ partition, endOffset }) => endOffset !== null && endOffset < (previousEndOffsets.get(partition) ?? 0))
-  )
+  const hasLowerEndOffset = ({ partition, endOffset }: TopicDetail['partitions'][number]) =>
+    endOffset !== null && endOffset < (previousEndOffsets.get(partition) ?? 0)
+  return now.partitionCount < before.partitionCount || now.partitions.some(hasLowerEndOffset)
 }
 
 /** The export and import dialogs for a whole topic, opened from the command palette. Partial exports are in the Messages view's menu. */

@@ -18,15 +18,23 @@ import { useLast, useDebounced } from '../../widgets/use-debounced.ts'
 import { FileFields, Line, LocalNames, Tags } from './form-fields.tsx'
 import { MaskingSection } from './masking-section.tsx'
 import { sliceCommand } from './slice-command.ts'
-import { localNames, buildSliceRequest, type SliceForm, type SliceSpan, spanFields, parseSpan } from './slice-form.ts'
-import { startSlice, useBusyReason, targetSide, useLocalConnection } from './slice-run.ts'
+import {
+  localNames as chooseLocalNames,
+  buildSliceRequest,
+  type SliceForm,
+  type SliceSpan,
+  spanFields,
+  parseSpan,
+} from './slice-form.ts'
+import { startSlice, useBusyReason, targetSide as describeTarget, useLocalConnection } from './slice-run.ts'
 import { texts } from './texts.ts'
 import { QueryBox } from '../../common/query-box/query-box.tsx'
 
 /**
  * The dialog for taking a slice, which copies part of a cluster into the local cluster or into a bundle file. The user chooses the
  * topics, the span of records (for example by time or by key), the groups, the target and the masking. Meanwhile, a preview
- * estimates the size.
+ * estimates the size. Masking replaces private values with pseudonyms.
+ * While the input is incomplete or invalid, the span and the request are `{ problem }` objects, with a message for the user.
  */
 
 const sliceTexts = texts.slice
@@ -50,11 +58,13 @@ export function SliceDialog({ pageConnection, initialForm, onClose }: SliceDialo
   const { span, debouncedSpan, preview, lastPreview, timeOptions } = usePreview(form)
   // A topic whose name is already taken in the local cluster needs another name.
   const takenNames = lastPreview?.takenNames.filter(topic => form.topics.includes(topic)) ?? []
-  const localTopicNames = localNames(takenNames, form.names, source.name)
+  const localTopicNames = chooseLocalNames(takenNames, form.names, source.name)
   const request = buildSliceRequest(form, span, localTopicNames, timeOptions)
+  // The user cannot submit while another slice is running, the form has a problem, or the preview has not loaded.
+  const busyReason = useBusyReason()
+  const formProblem = 'problem' in request ? request.problem : undefined
   const previewProblem = preview.data === undefined ? texts.problems.unplanned : undefined
-  const problem = 'problem' in request ? request.problem : previewProblem
-  const disabledReason = useBusyReason() ?? problem
+  const disabledReason = busyReason ?? formProblem ?? previewProblem
   const target = { bundlePath: form.target === 'bundle' ? form.file.path : null, localNames: localTopicNames }
   const submit = () => {
     if ('problem' in request) return
@@ -90,7 +100,7 @@ export function SliceDialog({ pageConnection, initialForm, onClose }: SliceDialo
         onChange={change}
         span={debouncedSpan}
         source={source}
-        targetOf={topic => targetSide(target, localConnection, topic)}
+        targetOf={topic => describeTarget(target, localConnection, topic)}
       />
       <PreviewNotes preview={preview.data} />
       {sourceConnection !== undefined && !('problem' in request) && (
@@ -108,7 +118,7 @@ const describeSource = (connection: ConnectionView | undefined) => ({
   colour: connection && connectionColour(connection),
 })
 
-/** Previews the slice. `lastPreview` is the latest preview, which is retained while a new one is loading. */
+/** Parses the span and loads a preview for it. `lastPreview` is the latest preview, which is retained while a new one is loading. */
 function usePreview(form: SliceForm) {
   const timeZone = useTimeZone()
   // A time such as `-15m` keeps its meaning while the dialog is open.
@@ -116,6 +126,7 @@ function usePreview(form: SliceForm) {
   const timeOptions = { timeZone, nowMs }
   const span = parseSpan(form, timeOptions)
   const hasTopics = form.topics.length > 0
+  // With a null input, no preview is requested.
   const input = hasTopics && !('problem' in span) ? { connection: form.connection, topics: [...form.topics], span } : null
   const debouncedInput = useDebounced(input, debounceMs)
   const preview = useCall('slices.preview', debouncedInput)
@@ -157,6 +168,9 @@ function Source({ form, onChange, onAddConnection }: FormSectionProps & { readon
     () => topicList?.topics.filter(it => !it.internal).map(({ name }) => ({ value: name, label: name })) ?? [],
     [topicList],
   )
+  // The chosen topics and groups, and the masking choices for those topics, belong to the previous connection.
+  const changeConnection = (connection: string) =>
+    onChange({ connection, topics: [], groups: [], keptFields: new Map(), confirmedNames: new Map() })
   const topicsFailure = topicList?.failure
   const noTopicsText = topicList === undefined ? sliceTexts.loadingTopics : sliceTexts.noTopics
   const rateOptions = [
@@ -170,9 +184,7 @@ function Source({ form, onChange, onAddConnection }: FormSectionProps & { readon
           label={sliceTexts.sourceLabel}
           value={form.connection}
           options={connections.map(({ id, name }) => ({ value: id, label: name }))}
-          onChange={connection =>
-            onChange({ connection, topics: [], groups: [], keptFields: new Map(), confirmedNames: new Map() })
-          }
+          onChange={changeConnection}
         />
         <Button onClick={onAddConnection}>{sliceTexts.addConnection}</Button>
         <span className="muted">{sliceTexts.rate}</span>
@@ -192,6 +204,7 @@ function Source({ form, onChange, onAddConnection }: FormSectionProps & { readon
   )
 }
 
+/** Lets the user choose the kind of span, and shows the text fields that this kind needs, such as a start and an end time. */
 const SpanLine = ({ form, onChange }: FormSectionProps) => (
   <Line name={sliceTexts.span}>
     <Segmented
@@ -238,6 +251,7 @@ const Groups = ({ form, onChange, preview }: FormSectionProps & { readonly previ
   </Line>
 )
 
+/** Lets the user choose between the local cluster and a bundle file. `names` are the new names for topics that already exist locally. */
 function Target({
   form,
   onChange,

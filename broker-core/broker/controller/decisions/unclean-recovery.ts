@@ -45,6 +45,7 @@ function electByLogEnds(state: ControllerState, reports: readonly LogEndReport[]
   })
 }
 
+/** Returns the record that makes `leader` the partition's leader, or no record if nothing changes. */
 function elect(
   state: ControllerState,
   topic: TopicImage,
@@ -52,7 +53,9 @@ function elect(
   leader: number | undefined,
 ): MetadataRecord[] {
   if (leader === undefined || !partition.replicas.includes(leader)) return []
-  const record = changeRecordFor(partition, changeContext(state, topic, { election: 'online' }), { recoveredLeader: leader })
+  // `online` is the normal kind of election. Unlike an `unclean` one, it never falls back to an arbitrary live replica.
+  const context = changeContext(state, topic, { election: 'online' })
+  const record = changeRecordFor(partition, context, { recoveredLeader: leader })
   return record === undefined ? [] : [record]
 }
 
@@ -74,7 +77,7 @@ function chooseLeader(state: ControllerState, topic: TopicImage, partition: Part
   return findMostComplete([lastLeader, ...candidates])
 }
 
-/** `sessions` remembers each broker's latest reports. */
+/** The brokers' heartbeat sessions remember the latest report of each replica. */
 const listCandidates = ({ sessions }: ControllerState, { topicId }: TopicImage, partition: PartitionImage): Candidate[] =>
   partition.replicas.flatMap(brokerId => {
     const report = sessions.logEnd(brokerId, topicId, partition.partition)
@@ -92,13 +95,16 @@ const canStopWaitingForFollowers = ({ sessions, defaults }: ControllerState, las
 const findMostComplete = (candidates: readonly Candidate[]): number =>
   candidates.reduce((best, other) => (isMoreComplete(other, best) ? other : best)).brokerId
 
-/** Normally the later epoch wins, then the higher offset, and then the log without a known loss. */
+/**
+ * Normally the later epoch wins, then the higher `endOffset`, and then the log that has lost no records.
+ * `endOffset` is usually the real end of the log, `logEndOffset`. But a log that lacks records before its end, as after losing a
+ * segment, reports only the end of its committed part. That lets an intact replica win against it.
+ */
 function isMoreComplete(report: LogEndReport, other: LogEndReport): boolean {
-  // A report has two ends: `logEndOffset` is the real one. `endOffset` is the same, except that a log with a gap reports only its
-  // committed part. As an exception, if both logs have lost records, the higher real end wins, so that no offset is used twice.
-  if (report.hasLostRecords && other.hasLostRecords && report.logEndOffset !== other.logEndOffset)
-    return report.logEndOffset > other.logEndOffset
-  // A log whose records have all expired has no epoch, but its end offset still counts.
+  // If neither log is intact, the higher real end wins. A shorter log would assign offsets again that have already been used.
+  const areBothDamaged = report.hasLostRecords && other.hasLostRecords
+  if (areBothDamaged && report.logEndOffset !== other.logEndOffset) return report.logEndOffset > other.logEndOffset
+  // A log whose records have all expired has no epoch (-1), but its end offset still counts.
   const haveEpochs = report.lastEpoch >= 0 && other.lastEpoch >= 0
   if (haveEpochs && report.lastEpoch !== other.lastEpoch) return report.lastEpoch > other.lastEpoch
   if (report.endOffset !== other.endOffset) return report.endOffset > other.endOffset

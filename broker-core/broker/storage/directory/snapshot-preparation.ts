@@ -6,7 +6,7 @@ import type { Log } from '../log.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { encodeEpochs } from './checkpoints.ts'
 import { cleanShutdownName } from './directory-opening.ts'
-import type { StopFiles } from './log-directory-port.ts'
+import type { StopFiles as ShutdownFiles } from './log-directory-port.ts'
 import { formatCleanShutdown } from './meta-properties.ts'
 
 /**
@@ -17,15 +17,16 @@ import { formatCleanShutdown } from './meta-properties.ts'
 export function prepareLogsForSnapshot(
   logs: readonly Log[],
   { files, env }: LogContext,
-  { checkpoints, brokerEpoch }: { readonly checkpoints: StopFiles; readonly brokerEpoch: number },
-): StopFiles {
+  { checkpoints, brokerEpoch }: { readonly checkpoints: ShutdownFiles; readonly brokerEpoch: number },
+): ShutdownFiles {
   const shutdownFiles = new Map(checkpoints)
   for (const log of logs) {
     const lastSegment = log.segments.active
-    // `isActive` is only true once the segment has been appended to. Its index files are then preallocated, and `seal` trims them to
-    // their used size. Opening them first fails early if another program has locked one.
-    if (lastSegment.isActive) {
+    const hasPreallocatedIndexes = lastSegment.isActive
+    if (hasPreallocatedIndexes) {
+      // Opening the files first fails early if another program has locked one.
       lastSegment.open()
+      // Trims the index files to their used size.
       lastSegment.seal()
     }
     if (log.logEndOffset === 0) continue

@@ -1,6 +1,9 @@
 // Judges whether a scenario's cluster and application recover from its faults in time: a group's lag falls below a limit (`under`), and
 // partitions acknowledge records again. For example, `{ group: billing, under: 100, within: 20s }` passes if the lag of billing is below
-// 100 from 20 s after the last fault until the end. In the history of requests, topics and groups are hashes of their names.
+// 100 from 20 s after the last fault until the end of the scenario.
+// A judge reads the `Evidence` of the run: the faults, samples of each group's lag, and a `history` of the clients' requests. That
+// history stores the hashes of topic and group names, not the names themselves.
+// A verdict is passed, failed (here always `timedOut`), inconclusive, or `waiting`, which means that it is judged again later.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash, producerIdOf } from '../../../../broker-core/traffic/journal/journal.ts'
@@ -29,10 +32,9 @@ const measureTimeoutMs = 10_000
 /** The lag has to stay below its limit until the end. One low sample is not enough: a group that has just become stuck has no lag yet. */
 export function judgeGroupRecovery(expectation: ExpectationOf<'group'>, evidence: Evidence): ScenarioVerdict {
   const { group, under: lagLimit } = expectation
-  const { endMs, nowMs } = evidence
+  const { endMs: scenarioEndMs, nowMs } = evidence
   const faultsEndMs = lastFaultEndMs(evidence)
   const deadlineMs = findRecoveryDeadline(expectation, evidence)
-  // A `waiting` verdict is provisional: the expectation is judged again later.
   const waitUntilDeadline = (sentence: string) => (nowMs < deadlineMs ? waiting(sentence) : inconclusive(sentence))
 
   const commits = filterByGroup(evidence.history.commits, group)
@@ -44,15 +46,16 @@ export function judgeGroupRecovery(expectation: ExpectationOf<'group'>, evidence
   if (lastHighSample !== undefined && lastHighSample.atMs >= deadlineMs) return failForLag(group, lastHighSample, evidence)
 
   const firstRecoveredSample = lagSamples.find(it => it.atMs >= faultsEndMs && it.atMs > (lastHighSample?.atMs ?? 0))
-  if (firstRecoveredSample === undefined || lastSample.atMs < endMs) {
-    const mayGetAnotherSample = nowMs < Math.max(deadlineMs, endMs) + measureTimeoutMs
+  const wasMeasuredAtEnd = lastSample.atMs >= scenarioEndMs
+  if (firstRecoveredSample === undefined || !wasMeasuredAtEnd) {
+    const mayGetAnotherSample = nowMs < Math.max(deadlineMs, scenarioEndMs) + measureTimeoutMs
     if (mayGetAnotherSample) return waiting(`${group} has a lag of ${plural(lastSample.lag, 'record')}.`)
     return inconclusive(`The lag of ${group} could not be measured at the end.`)
   }
 
   // A low lag proves nothing unless the group is still making progress.
-  if (!commits.some(it => it.atMs >= faultsEndMs))
-    return waitUntilDeadline(`${group} has committed no offset since the last fault.`)
+  const hasCommittedSinceFaults = commits.some(it => it.atMs >= faultsEndMs)
+  if (!hasCommittedSinceFaults) return waitUntilDeadline(`${group} has committed no offset since the last fault.`)
   return judgeRecoveryTime(expectation, { lagSamples, lastHighSample, firstRecoveredSample, faultsEndMs, deadlineMs })
 }
 
@@ -86,15 +89,16 @@ function findCommitInterval(commits: readonly ClientEvent[]): number {
 const transactionTimeoutMs = 70_000
 
 /**
- * Returns how long the group was blocked by a transaction that it had left open during the faults, until the same producer committed
- * offsets again. This is not held against the application: Spring, for example, creates its producer only once it has received records.
- * If the open transaction withholds those records, the application can only wait for the transaction to time out.
+ * Returns how long the group may have been blocked by a transaction that it had left open during the faults. That is the time from the
+ * end of the faults until the same producer committed offsets again.
+ * Even a correct application can have this delay. A new producer would abort the old transaction, but Spring, for example, creates its
+ * producer only once it has received records. If the open transaction withholds those records, it has to time out first.
  */
 function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs: number): number {
   const transactionalRequests = commitRequests.filter(isTransactional)
-  // A request has no `end` if no later request was seen to end its transaction.
+  const wasLeftOpen = (request: ClientEvent) => request.end === undefined
   const openProducerIds = transactionalRequests
-    .filter(it => it.end === undefined && it.atMs < faultsEndMs)
+    .filter(it => wasLeftOpen(it) && it.atMs < faultsEndMs)
     .map(it => producerIdOf(it.producer))
   const firstResumedRequest = transactionalRequests.find(
     it => it.atMs >= faultsEndMs && openProducerIds.includes(producerIdOf(it.producer)),
@@ -156,6 +160,7 @@ export function judgeWritable(
   if (unfinishedPauses.length > 0)
     return {
       ...inconclusive(`${unfinishedPauses[0]?.name} acknowledged no record after the last fault.`),
+      // Marks the verdict as provisional, because these partitions may still acknowledge a record.
       pendingCount: unfinishedPauses.length,
     }
   return passed(`The longest pause was ${durationText(longestPause.durationMs)}, in ${longestPause.name}.`)
@@ -163,12 +168,12 @@ export function judgeWritable(
 
 /**
  * Finds the longest time without an acknowledgement. It searches from the first fault until the first acknowledgement after the last
- * fault, or else until the last attempt.
+ * fault, or else until the last attempt. `isOver` says whether there was such an acknowledgement.
  */
 function findLongestPause(attempts: readonly ClientEvent[], evidence: Evidence): { durationMs: number; isOver: boolean } {
   const faultsEndMs = lastFaultEndMs(evidence)
   let lastAcknowledgedMs = firstFaultMs(evidence)
-  // `answeredMs` is 0 for a request without a response.
+  // An attempt counts at the time of its response. Without a response, `answeredMs` is 0, and the time of the request is used.
   const outcomes = attempts
     .map(it => ({ isAcknowledged: hasSucceeded(it), atMs: it.answeredMs || it.atMs }))
     .filter(it => it.atMs >= lastAcknowledgedMs)

@@ -9,7 +9,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { decodeText } from '../../../shared/text/decode-text.ts'
 import type { ResetRow } from '../../../contract/views/resets.ts'
 import { type ResetPartition, fetchResetPartitions, planResetRow } from '../../../admin/groups/reset-plan.ts'
-import { row, widthOf } from '../../shell/columns.ts'
+import { row as formatRow, widthOf } from '../../shell/columns.ts'
 import { type CommandContext, withAllTopics } from '../../shell/command.ts'
 import { selectGroups, type GroupsContext } from './consumer-groups.ts'
 import { CommandFailure, UsageFailure, expectDone, expectVisible, permissionNotes } from '../../shell/failure.ts'
@@ -45,11 +45,14 @@ export async function deleteOffsetsAndPrint(
     }
     if (failedOutcomes.length === 0) await io.write(`Request succeeded for deleting offsets from group ${group}.\n`)
     else io.printError('Error: Encountered some partition-level error, see the follow-up details.')
-    const notes = failedOutcomes.flatMap(({ error, topic }) => permissionNotes(error, { api: 'OffsetDelete', group, topic }))
-    for (const note of new Set(notes)) io.printError(note)
+    const missingPermissions = failedOutcomes.flatMap(({ error, topic }) =>
+      permissionNotes(error, { api: 'OffsetDelete', group, topic }),
+    )
+    for (const note of new Set(missingPermissions)) io.printError(note)
     const widths = [widthOf(outcomes.map(it => it.topic)), partitionColumnWidth, statusColumnWidth]
+    const head = ['TOPIC', 'PARTITION', 'STATUS']
     const rows = outcomes.map(it => [it.topic, it.partition, it.error === 'NONE' ? 'Successful' : `Error: ${it.message}`])
-    await io.write(`\n${[['TOPIC', 'PARTITION', 'STATUS'], ...rows].map(cells => row(cells, widths)).join('')}`)
+    await io.write(`\n${[head, ...rows].map(cells => formatRow(cells, widths)).join('')}`)
   }
 }
 
@@ -82,6 +85,7 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   await resetGroups(client, { groups: await selectGroups(client, context), partitionsOf }, target, context)
 }
 
+/** The broker reports -1 for a partition without a committed offset. */
 export const partitionsWithOffsets = async (client: KafkaClient, group: string): Promise<readonly TopicPartition[]> =>
   (await committedOffsets(client, group)).filter(it => it.offset >= 0)
 
@@ -92,20 +96,20 @@ export async function resetGroups(
   target: ResetTarget,
   { given, io }: ResetContext,
 ): Promise<readonly string[]> {
-  const plans = new Map<string, readonly NewOffset[]>()
+  const offsetsByGroup = new Map<string, readonly NewOffset[]>()
   for (const group of scope.groups) {
     const state = await fetchGroupState(client, group)
     // Active members would overwrite the new offsets with their own commits.
     const isInactive = state === 'Empty' || state === 'Dead'
-    if (isInactive) plans.set(group, await planGroupReset(client, group, scope, target, io))
+    if (isInactive) offsetsByGroup.set(group, await planGroupReset(client, group, scope, target, io))
     else
       io.printError(
         `Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`,
       )
   }
-  const newOffsets = [...plans.values()].flat()
+  const newOffsets = [...offsetsByGroup.values()].flat()
   if (given.execute) {
-    for (const [group, offsets] of plans) await commitOffsets(client, group, offsets)
+    for (const [group, offsets] of offsetsByGroup) await commitOffsets(client, group, offsets)
   } else if (!given['dry-run']) {
     io.printError('Nothing was changed: --execute commits these offsets, --dry-run only shows them without this line.')
   }
@@ -113,6 +117,7 @@ export async function resetGroups(
   return [...new Set(newOffsets.map(it => it.group))]
 }
 
+/** A group that does not exist counts as `Dead`. */
 export async function fetchGroupState(client: KafkaClient, group: string): Promise<string> {
   try {
     return (await describeGroup(client, group)).state
@@ -162,7 +167,7 @@ export async function planOffsets(client: KafkaClient, reset: Reset): Promise<re
   return partitions.map(it => ({ group, topic: it.topic, partition: it.partition, offset: computeNewOffset(target, it) }))
 }
 
-/** Clamps the offsets from a file to the range of their partitions. */
+/** Clamps the offsets from a file between the start and end of their partitions. That needs neither committed offsets nor a time. */
 export async function clampOffsets(client: KafkaClient, rows: readonly NewOffset[]): Promise<readonly NewOffset[]> {
   const partitions = await fetchResetPartitions(client, { topicPartitions: rows, committed: [], timestampMs: undefined })
   return rows.map((requestedRow, index) => ({
@@ -171,15 +176,16 @@ export async function clampOffsets(client: KafkaClient, rows: readonly NewOffset
   }))
 }
 
-/** `planResetRow` computes the offset, as it does for the UI. The special cases here are those of Kafka's tools. */
+/** Computes the offset in the same way as the UI, apart from two special cases of Kafka's tools: `--shift-by` and `--to-current`. */
 export function computeNewOffset(target: ComputedTarget, partitionState: ResetPartition): number {
   const { topic, partition, committed, endOffset } = partitionState
   if (target.kind === 'shift' && committed === null)
     throw new CommandFailure(`Cannot shift offset for partition ${topic}-${partition} since there is no current committed offset`)
   // `--to-current` keeps the committed offset, or uses the end of the log if there is none.
   const resolvedTarget = target.kind === 'current' ? ({ kind: 'offset', offset: committed ?? endOffset } as const) : target
-  const plannedRow = planResetRow(partitionState, resolvedTarget)
-  return (plannedRow as ResetRow).to
+  // These targets apply to every partition, so there is always a result.
+  const { to: newOffset } = planResetRow(partitionState, resolvedTarget) as ResetRow
+  return newOffset
 }
 
 /** Parses `orders` or `orders:0,1`. */
@@ -223,6 +229,6 @@ function formatOffsetsTable(newOffsets: readonly NewOffset[], namesWidth?: numbe
     namesWidth ?? widthOf(newOffsets.map(it => it.topic)),
     partitionColumnWidth,
   ]
-  const head = row(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
-  return `\n${head}${newOffsets.map(it => row([it.group, it.topic, it.partition, it.offset], widths)).join('')}`
+  const head = formatRow(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
+  return `\n${head}${newOffsets.map(it => formatRow([it.group, it.topic, it.partition, it.offset], widths)).join('')}`
 }

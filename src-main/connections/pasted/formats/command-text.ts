@@ -29,16 +29,17 @@ const shellExport = new RegExp(String.raw`^\s*export\s+\w+=(?:${shellOnlyValues.
 const propertyLine = /^\s*[\w.]+\s*(?:=|:(?!\\))/
 
 /**
- * True if the lines are shell commands: one of them has an option that passes a setting, or an `export` with shell syntax. A text
- * that begins with a property, apart from any variables, is a properties file instead.
+ * Tells shell commands from a properties or `.env` file. Lines that only set a variable could belong to any of these, and are skipped.
+ * If the first remaining line is a property, the text is a properties file. Otherwise, it counts as commands if it has an option that
+ * passes a setting, or an `export` that only a shell accepts.
  */
 export function isCommand(lines: readonly string[]): boolean {
   const isOnlyVariable = (line: string): boolean => variableLine.test(line) && !programAfterVariable.test(line)
-  const commandLines = lines.filter(line => !isOnlyVariable(line))
-  const firstLine = commandLines[0] ?? ''
+  const remainingLines = lines.filter(line => !isOnlyVariable(line))
+  const firstLine = remainingLines[0] ?? ''
   const startsWithProperty = propertyLine.test(firstLine) && !variableLine.test(firstLine)
   if (startsWithProperty) return false
-  return commandLines.some(line => knownOption.test(line)) || lines.some(line => shellExport.test(line))
+  return remainingLines.some(line => knownOption.test(line)) || lines.some(line => shellExport.test(line))
 }
 
 /** Options of Kafka's tools, kcat and rpk that define how to connect to a cluster. */
@@ -72,7 +73,10 @@ export function readCommands(text: string): SettingsText {
 
 const hasAddress = (settings: readonly Setting[]): boolean => settings.some(({ name }) => name === 'bootstrap.servers')
 
-/** Returns the settings of one command, including the login options that are only reported as unsupported. */
+/**
+ * Returns the settings of one command. Login options such as `--user` are included, but marked as unsupported. All values are marked as
+ * verbatim, which means that `$name` in them is plain text: `splitScript` has already rewritten real references as `${name}`.
+ */
 function findSettings(words: readonly Word[]): Setting[] {
   const runsContainer = words.some(({ text }) => containerProgram.test(text))
   const variableCount = countLeadingVariables(words)
@@ -138,7 +142,7 @@ function readContainerVariable(argument: string, runsContainer: boolean): Settin
   return variable && { ...variable, isContainer: true }
 }
 
-/** Each program gives an option such as `--user` its own meaning, so it is reported instead of applied. */
+/** Finds a credential in an unknown option, such as `--user`. Its meaning depends on the program, so the user is only told about it. */
 function findUnsupportedLogin(word: string, option: Option, runsContainer: boolean): Setting | undefined {
   // Docker's `--user` is the user of the operating system.
   if (runsContainer && option.name === '--user') return undefined

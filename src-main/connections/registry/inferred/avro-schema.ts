@@ -1,4 +1,5 @@
 // Derives an Avro schema from the shape of sample values: the counts of the types that occur at each position.
+// Example: {"id":1,"note":"a"} and {"id":2} give a record with the fields `id: long` and `note: ["null", "string"]`.
 import { isMap, mergeFieldShapes, type InferredShape } from './shape.ts'
 
 /** The names that Avro allows. */
@@ -9,7 +10,10 @@ type Avro = string | Readonly<Record<string, unknown>> | readonly Avro[]
 /** Creates an Avro schema that all values match. Numbers are always `long` or `double`, because later values may be larger. */
 export const toAvroSchema = (shape: InferredShape, name: string): Avro => toAvroType(shape, name, new Set())
 
-/** Returns a union if the values had several types. Null comes first, so that it can be the default. */
+/**
+ * Returns a union if the values had several types. Null comes first, so that it can be the default.
+ * If the values are objects, `name` becomes the name of their record type.
+ */
 function toAvroType(shape: InferredShape, name: string, usedNames: Set<string>): Avro {
   const types: Avro[] = []
   if (shape.nullCount > 0) types.push('null')

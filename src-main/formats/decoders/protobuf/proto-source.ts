@@ -50,10 +50,10 @@ export const scalars: ReadonlyMap<string, WireType> = new Map<ScalarType, WireTy
 ])
 export const scalarWireType = (type: ScalarType): WireType => scalars.get(type) as WireType
 
-/** Options with a single value, by name. Features are named `features.field_presence`, however they are written. */
+/** Options with a single value, by name. A feature always has a dotted name, such as `features.field_presence`. */
 type ProtoOptions = ReadonlyMap<string, string>
 
-/** A file or a message, in which names are looked up before the enclosing scope. */
+/** A file or a message. A type name is looked up in its own scope first, and then in the `outer` one. */
 export interface ProtoScope {
   readonly fullName: string
   readonly outer: ProtoScope | undefined
@@ -88,15 +88,19 @@ export interface ProtoMessage extends ProtoScope, MessagePosition {
   readonly messages: readonly ProtoMessage[]
 }
 
-/** The position of a message among its siblings. All numbers are equal, unless the parent has `map<…>` fields or groups. */
+/**
+ * The position of a message among its siblings. All four numbers are equal, unless the parent has `map<…>` fields or groups.
+ * A group is proto2's way to declare a field and its message type at once.
+ */
 interface MessagePosition {
   /** Counts the messages that the text declares, as Java clients do. */
   readonly index: number
   /** Counts as Google's compiler does, which also generates a message for every `map<…>` field. */
   readonly compiledIndex: number
   /**
-   * The range of indexes that producers may write for this message. Registries reorder maps and groups, so their original positions are
-   * unknown: each group may have come after this message, and each map's entry message before it.
+   * The range of indexes that producers may write for this message. A registry reorders the declarations, so the producer's file may have
+   * had its maps and groups elsewhere. Each group that came after this message there lowers the index by one. Each map that came
+   * before it raises the index by one.
    */
   readonly indexMin: number
   readonly indexMax: number
@@ -118,12 +122,13 @@ export const parseProto = (text: string): ProtoFile => toProtoFile(parseDocument
 
 /** Gives every part its full name and its scope, and turns groups into messages. */
 export function toProtoFile(document: ProtoDocument): ProtoFile {
+  // For example `['syntax', 'proto3']` or `['edition', '2023']`.
   const [keyword, version] = document.syntax ?? []
   const scope = { fullName: document.package ?? '', outer: undefined, options: flattenOptions(document.options) }
   const classicSyntax = version === 'proto3' ? 'proto3' : 'proto2'
   const collected: CollectedDefinitions = { enums: [], extensions: [] }
   collectEnumsAndExtensions(scope, document, collected)
-  const messages = listPositions(document, []).map(it => toProtoMessage(it, scope, collected))
+  const messages = listPositions(document).map(it => toProtoMessage(it, scope, collected))
   return {
     ...scope,
     syntax: keyword === 'edition' ? 'editions' : classicSyntax,
@@ -155,10 +160,14 @@ interface PositionedMessage {
   readonly position: MessagePosition
 }
 
-/** Lists the messages and groups of one file or message in the order of the text. `ownFields` includes the fields of oneofs. */
-function listPositions(definitions: Definitions, ownFields: readonly DocumentField[]): readonly PositionedMessage[] {
+/**
+ * Lists the messages and groups of one file or message, in the order of the text. For a message, `ownFields` are its fields, including
+ * those in oneofs. A file has none.
+ */
+function listPositions(definitions: Definitions, ownFields: readonly DocumentField[] = []): readonly PositionedMessage[] {
   const fields = [...ownFields, ...definitions.extends.flatMap(extend => extend.fields)]
   const mapFields = fields.filter(field => field.keyType !== undefined)
+  // Only a group has a body, which is its message type.
   const groups = fields.flatMap(field => field.body ?? [])
   // Google's compiler generates one message for each of these.
   const compiledOrder = inFileOrder([...definitions.messages, ...groups, ...mapFields])

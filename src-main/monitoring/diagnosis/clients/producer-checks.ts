@@ -1,6 +1,8 @@
 // Checks for producer settings that lose or duplicate records: weak acks, no idempotence, and timestamps that expire at once.
-// Each check goes through what each client has produced to each topic, as the brokers observed it, and returns drafts of findings.
-// A row is what one client has produced to one topic. An application is a set of clients, such as the producers of one process.
+// The input is a table of what the brokers have observed. A row is what one client has produced to one topic. Most checks group the rows
+// by application, which is a set of clients, such as the producers of one process.
+// A check returns drafts of findings. A draft has a headline (`sentence`), evidence and a fix (`cure`). It is reported as a problem
+// only if it has `harm`, which proves that damage was done. Otherwise it is a risk, and `harmless` says when the user can ignore it.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
@@ -25,7 +27,7 @@ const getRecordCounter = (row: ProducedTopic) => row.counts.records
 const listTopics = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
 const hasDuplicates = (row: ProducedTopic): boolean => row.counts.duplicates.total > 0
 
-/** Recommends only what the latest batches of these producers lack. */
+/** Recommends idempotence and acks=all, leaving out whichever of the two the producers' latest batches already had. */
 function recommendIdempotence(rows: readonly ProducedTopic[]): Pick<ClientDraft, 'cure' | 'settings'> {
   const nonIdempotentRows = rows.filter(it => !it.isIdempotent)
   if (nonIdempotentRows.length === 0)
@@ -117,9 +119,9 @@ function canEnableIdempotence(client: ObservedClient): boolean {
   return library !== 'kafka-go' && !isFaust && !isConnectInternal
 }
 
-/** A producer is long-lived if it sent requests in this many distinct seconds. */
 const longLivedSecondsMin = 3
 
+/** A long-lived producer has sent requests in several distinct seconds, and does not open a new connection for each request. */
 function isLongLived({ counts: { requests, connections } }: ProducerActivity): boolean {
   const reusesConnections = requests.total >= 2 * connections.total
   return requests.seconds >= longLivedSecondsMin && reusesConnections
@@ -129,18 +131,21 @@ function isLongLived({ counts: { requests, connections } }: ProducerActivity): b
 export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
   activity.produced.flatMap(row => {
     const { oldestBatch: batch, topic } = row
-    const { retentionMs, startOffset } = topics.get(topic) ?? {}
+    const { retentionMs, startOffset: findLogStartOffset } = topics.get(topic) ?? {}
     if (batch === null || retentionMs === undefined) return []
     const { atMs: arrivedMs, ageMs: ageOnArrivalMs } = batch
     if (ageOnArrivalMs <= retentionMs) return []
     const isOffsetKnown = batch.offset >= 0
-    const isDeleted = isOffsetKnown && batch.offset < (startOffset?.(batch.partition) ?? 0)
+    const isDeleted = isOffsetKnown && batch.offset < (findLogStartOffset?.(batch.partition) ?? 0)
+    // Records count as lost only if they were deleted before a full retention period had passed since their arrival.
     const wasDeletedEarly = isDeleted && activity.asOfMs - arrivedMs < retentionMs
+    const lostBatches = wasDeletedEarly ? [batch] : []
     const timestampMs = arrivedMs - ageOnArrivalMs
     return clientDraft([clientOf(row)], {
       id: 'timestamps-expired',
+      // Merges the drafts of all clients of this topic into one finding.
       sharedCause: topic,
-      harm: Harm.fromState('records-lost', wasDeletedEarly ? [batch] : []),
+      harm: Harm.fromState('records-lost', lostBatches),
       harmless: 'This is harmless for old data that may expire at once.',
       sentence: `The timestamps from ${clientName(clientOf(row))} are past the retention of ${topic}.`,
       evidence: joinSentences(

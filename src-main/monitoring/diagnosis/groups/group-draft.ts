@@ -1,15 +1,20 @@
-// Helpers that the checks of groups use to word their drafts. A draft is a finding that has not been ranked and merged yet.
+// Helpers for the checks that diagnose consumer groups. A check reports what it finds as a draft, such as "billing is stuck on 5
+// partitions". The drafts of all checks are later ranked and merged into the findings that the user sees.
 import { formatCount, pluralRate } from '../../../shared/text/numbers.ts'
 import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { formatLag, knownRecords, type Lag, toPartitionLag, toTotalLag } from '../../../contract/lag.ts'
-import type { Basis, Draft, DraftContent } from '../finding.ts'
+import type { Basis as Severity, Draft, DraftContent } from '../finding.ts'
 import { distinct, joinSentences } from '../wording.ts'
 import type { GroupContext, MemberContext } from './group-context.ts'
 import { type PartitionState, sumWaitingRecords } from './partition-state.ts'
 
-/** The records that are waiting in these partitions, without transaction markers. */
+/** `waitingRecords` is a partition's lag, or 0 if only transaction markers are left. It is also 0 if the lag is unknown. */
+const isWaitingCountKnown = (partition: PartitionState): boolean =>
+  partition.waitingRecords > 0 || toPartitionLag(partition).kind !== 'unknown'
+
+/** Adds up the waiting records. The sum is only a lower bound if their number is unknown for some partition. */
 function toWaitingLag(partitions: readonly PartitionState[]): Lag {
-  const isExact = partitions.length > 0 && partitions.every(it => it.waitingRecords > 0 || toPartitionLag(it).kind !== 'unknown')
+  const isExact = partitions.length > 0 && partitions.every(isWaitingCountKnown)
   return toTotalLag(sumWaitingRecords(partitions), isExact)
 }
 
@@ -19,14 +24,14 @@ export function formatWaiting(partitions: readonly PartitionState[], state = 'wa
   return `${formatLag(waiting, 'sentence')} ${knownRecords(waiting) === 1 ? 'is' : 'are'} ${state}`
 }
 
-/** Like `flat`, which is several times slower. */
+/** Does the same as `lists.flat()`, but is several times faster. */
 export function concatenate<Item>(lists: readonly (readonly Item[])[]): Item[] {
   const items: Item[] = []
   for (const list of lists) for (const item of list) items.push(item)
   return items
 }
 
-/** Uses the lag of the summary rather than `waitingRecords`, so that sentences agree with the figure that the page shows below them. */
+/** For example `1,204 records`. This is the total lag that the group's page shows, which may differ from the sum of `waitingRecords`. */
 export const describeLag = ({ detail }: GroupContext): string => formatLag(detail.summary.lag, 'sentence')
 
 export const formatRecordRate = (rate: number): string => pluralRate(rate, 'record')
@@ -40,9 +45,10 @@ export const formatPosition = ({ topic, partition, offset }: PartitionPosition):
   `${topic}-${partition} @ ${formatCount(offset)}`
 
 export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
-  Basis & {
+  Severity & {
+    /** The affected members. */
     readonly members?: readonly MemberContext[]
-    /** The records that are worth inspecting. */
+    /** The records that are worth inspecting, such as the one that a member is stuck at. */
     readonly records?: readonly PartitionPosition[]
   }
 
@@ -56,13 +62,13 @@ const listedMax = 100
 export function groupDraft({ name: group, partitions }: GroupContext, draft: GroupDraft): Draft {
   const { members = [], records = [] } = draft
   const topics = draft.topics ?? listAffectedTopics(records, members, partitions)
-  const describeLimit = ({ length }: readonly unknown[], noun: string) =>
+  const noteIfShortened = ({ length }: readonly unknown[], noun: string) =>
     length > listedMax && `Only ${listedMax} of the ${formatCount(length)} ${noun} are listed.`
-  // Drafts are kept between rounds, so they must not keep the members, which hold the state of all their partitions.
+  // A draft outlives the diagnosis that created it. It omits the members, which would keep the state of their partitions in memory.
   const { members: _members, records: _records, ...content } = draft
   return {
     ...content,
-    evidence: joinSentences(draft.evidence, describeLimit(records, 'partitions'), describeLimit(topics, 'topics')),
+    evidence: joinSentences(draft.evidence, noteIfShortened(records, 'partitions'), noteIfShortened(topics, 'topics')),
     topics: topics.slice(0, listedMax),
     about: records.length === 0 ? { kind: 'group', group } : { kind: 'group', group, records: records.slice(0, listedMax) },
     clients: distinct(members.map(it => it.member.clientId)),

@@ -1,6 +1,8 @@
 // Names the trend of a group's lag, from the samples of its total lag: caught-up, keeping-up, growing, shrinking, steady or unknown.
 // Example: a lag of 400 records that are at most 3 s old is `keeping-up`, because they are only awaiting the next commit. If they
 // are a minute old and each commit leaves more lag than the previous one, it is `growing`.
+// `totals` are those samples, oldest first. `points` are the totals whose lag is exact, each with its change since the previous point.
+// A lag has a size in records, and an age (`lagMs`), which is that of the oldest unconsumed record.
 import { secondsToCatchUp, type LagTrend } from '../../../contract/lag.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { GroupSummary, ListedGroup } from '../../../contract/views/groups.ts'
@@ -20,7 +22,7 @@ export interface TrendVerdict {
   readonly trendPerSecond: number | null
 }
 
-/** What a diagnosis knows besides the totals. */
+/** What the diagnosis of the group's members and commits can add to the totals. */
 interface TrendClues {
   /** The group's commits are on schedule, and each one covers the records that were waiting. */
   readonly isKeepingUp?: boolean
@@ -40,23 +42,21 @@ export const isAwaitingCommit = ({ lagMs }: Pick<GroupSummary, 'lagMs'>): boolea
 
 export const isClearlyFaster = (rate: number, other: number): boolean => rate > other * sameRateFactor
 
-/** `totals` are the samples of the group's total lag, oldest first. */
 export function judgeTrend(group: CurrentLag, totals: readonly LagTotal[], clues: TrendClues = {}): TrendVerdict {
   // A lag that is only a lower bound has no trend, because the missing partitions may have the opposite one.
   if (group.lag.kind !== 'exact') return unknownTrend
   if (group.lag.records === 0) return { trend: 'caught-up', trendPerSecond: 0 }
-  // The points are the samples with an exact lag, each with its change since the previous one.
   const points = toLagPoints(totals)
   if (clues.isKeepingUp === true || isAwaitingCommit(group)) return judgeNormalLag(points)
 
   const hasSamples = totals.length > 0
-  const isTooEarlyToTell = clues.hasStopped !== true && hasSamples && mayCommitSoon(points)
+  const isTooEarlyToTell = clues.hasStopped !== true && hasSamples && mayAllLieBetweenCommits(points)
   if (isTooEarlyToTell) return unknownTrend
 
   // Rates are imprecise, so they are used only if there are no samples, or if the group is consuming nothing at all.
   const consumesNothing = clues.hasStopped === true && clues.consumeRate === 0
   const canUseRates = !hasSamples || consumesNothing
-  const growthPerSecond = measureLagChange(points) ?? (canUseRates ? compareRates(clues) : null)
+  const growthPerSecond = measureLagChange(points) ?? (canUseRates ? estimateGrowthFromRates(clues) : null)
   return growthPerSecond === null ? unknownTrend : { trend: nameTrend(growthPerSecond), trendPerSecond: growthPerSecond }
 }
 
@@ -72,38 +72,42 @@ function nameTrend(perSecond: number): LagTrend {
   return perSecond < 0 ? 'shrinking' : 'steady'
 }
 
-/** Whether the samples may all lie between two commits, where even a healthy lag rises. */
-function mayCommitSoon(points: readonly LagPoint[]): boolean {
+/** Even a healthy lag rises between two commits, so samples from within one commit interval show no trend. */
+function mayAllLieBetweenCommits(points: readonly LagPoint[]): boolean {
   const hasCommit = points.some(it => it.lagDelta < 0 || (it.total.committedPerSecond ?? 0) > 0)
   return !hasCommit && computeSpanMs(points) < assumedCommitIntervalMs
 }
 
 /**
- * A last resort, because the consume rate of a group that is committing depends on where in the commit interval each sample fell.
- * Equal rates never prove a steady lag, which may be growing slowly.
+ * Estimates the growth of the lag as the produce rate minus the consume rate. This is imprecise, because the measured consume rate
+ * depends on where in the commit interval each sample fell. Similar rates give null, since the lag may still be growing slowly.
  */
-function compareRates({ consumeRate = null, produceRate = null }: TrendClues): LagChange {
+function estimateGrowthFromRates({ consumeRate = null, produceRate = null }: TrendClues): LagChange {
   if (consumeRate === null || produceRate === null) return null
   const areDifferent = isClearlyFaster(consumeRate, produceRate) || isClearlyFaster(produceRate, consumeRate)
   return areDifferent ? produceRate - consumeRate : null
 }
 
 /**
- * Whether a group whose trend is unknown may be catching up. Its consume rate varies with the timing of the samples, so a higher
- * one counts only if the samples of the lag allow such a decline.
+ * Whether a group whose trend is unknown may be catching up. A consume rate above the produce rate is not enough, because it varies
+ * with the timing of the samples. The samples of the lag must also be consistent with a falling lag.
  */
 export function mayBeCatchingUp(totals: readonly LagTotal[], consumeRate: number, produceRate: number): boolean {
   if (isWorkingOffBurst(totals, consumeRate, produceRate)) return true
   if (!isClearlyFaster(consumeRate, produceRate)) return false
-  // The lag changes by the produce rate minus the consume rate, so its lowest possible change gives the highest consume rate.
-  const highestPossibleConsumeRate = produceRate - findLowestPossibleChange(toLagPoints(totals))
+  // If the samples allow the lag to be falling by up to 20 records/s while 100 are produced, the group consumes at most 120.
+  const fastestPossibleDecline = -findLowestPossibleChange(toLagPoints(totals))
+  const highestPossibleConsumeRate = produceRate + fastestPossibleDecline
   return isClearlyFaster(highestPossibleConsumeRate, produceRate)
 }
 
-/** The usual produce rate is the median of this many samples. A burst raises the rate of at most two, so it doesn't move that. */
+/** The usual produce rate is the median of this many samples. A burst affects at most two of them, so it doesn't raise the median. */
 const medianSamples = 5
 
-/** Whether the produce rate only exceeds the consume rate because it still includes a burst. */
+/**
+ * Whether the produce rate exceeds the consume rate only because its average still includes a past burst. That is assumed if the group
+ * is consuming more than twice as fast as records usually arrive.
+ */
 export function isWorkingOffBurst(totals: readonly LagTotal[], consumeRate: number, produceRate: number): boolean {
   const rates = totals.slice(-medianSamples).flatMap(it => it.appendedPerSecond ?? [])
   const usualProduceRate = rates.sort((one, other) => one - other)[Math.floor(medianSamples / 2)]
@@ -111,6 +115,7 @@ export function isWorkingOffBurst(totals: readonly LagTotal[], consumeRate: numb
   return isClearlyFaster(produceRate, consumeRate) && consumeRate > 2 * usualProduceRate
 }
 
+/** A tracker keeps the samples of one group's lag. */
 type TotalsSource = Pick<GroupLagTracker, 'jumps' | 'latest' | 'listTotals'>
 
 /** Returns the totals since the group's offsets were last reset, because a reset would pass for a commit or a burst. */
@@ -118,6 +123,7 @@ export function listTrendTotals(tracker: TotalsSource | undefined): readonly Lag
   const totals = tracker?.listTotals() ?? []
   // A jump is a change of the offsets that was not consumption. It counts as a reset unless it was caused by deleting records.
   const lastReset = tracker?.jumps.findLast(it => it.cause !== 'deletion')
+  // This is the time of the first sample after the reset.
   const resetMs = lastReset?.toMs
   if (resetMs === undefined) return totals
   const lastIndexBeforeReset = totals.findLastIndex(it => it.atMs < resetMs)

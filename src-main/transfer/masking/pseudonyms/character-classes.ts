@@ -1,6 +1,6 @@
-// Masking replaces sensitive text with a pseudonym. This file makes the pseudonym as hard to process as the original.
-// A consumer may fail on an emoji, an accent or a quote, so a pseudonym has characters of the same classes as its original. The
-// classes are emoji and the four ranges in `letterClasses`. Symbols are kept as they are.
+// Masking replaces sensitive text with a pseudonym. If a consumer fails on an emoji, an accent or a quote in the original, it should
+// fail on the pseudonym too. So each non-ASCII character is replaced with one of the same class. There are five classes: emoji, and the
+// four ranges in `letterClasses`. Symbols, such as punctuation, have no class and are kept as they are.
 // Example: the id `Zoë` first gets an ASCII pseudonym such as `Kwb`. `restoreClasses` turns that into `Kwà`, because `b` is the
 // second letter of the alphabet and `à` is the second letter of the class of `ë`.
 import { letterA } from '../ascii.ts'
@@ -46,16 +46,21 @@ export function restoreClasses(original: string, pseudonym: string): string {
     const isUppercase = /\p{Lu}/u.test(character)
     return isUppercase ? replacement.toUpperCase() : replacement
   }
-  return original.replace(/./gsu, restoreCharacter) + pseudonym.slice(original.length)
+  // The pseudonym of a short id may be longer than its original, so that different ids stay distinct.
+  const extraLetters = pseudonym.slice(original.length)
+  return original.replace(/./gsu, restoreCharacter) + extraLetters
 }
+
+const oftenEscapedOrNotPrintableAscii = /["%&';<>\\|]|[^ -~]/gu
 
 /**
  * Returns one character for each class of non-ASCII characters in a text, and each symbol that often needs escaping:
  * `Zoë O'Brién` gives `'é`. The result is sorted, so that it reveals neither positions nor counts.
  */
 export function sampleUnusualCharacters(text: string): string {
-  const unusualCharacters = text.match(/["%&';<>\\|]|[^ -~]/gu)
+  const unusualCharacters = text.match(oftenEscapedOrNotPrintableAscii)
   if (unusualCharacters === null) return ''
-  const samples = new Set(unusualCharacters.map(character => pickFromClass(character, 0)))
+  const toFirstOfClass = (character: string) => pickFromClass(character, 0)
+  const samples = new Set(unusualCharacters.map(toFirstOfClass))
   return [...samples].sort().join('')
 }

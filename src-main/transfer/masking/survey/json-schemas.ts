@@ -1,4 +1,5 @@
-// Converts a JSON Schema to the `JsonType` that guides the masking of a JSON value.
+// Masking replaces the values in a record with pseudonyms. This file converts a JSON Schema to a `JsonType`, which tells masking
+// which fields, items and enum symbols to expect at each position of a JSON value.
 // A JSON Schema may also limit a value, and its pseudonym must then stay valid. A `Constraint` checks a pseudonym, and can
 // generate another one: for `{"minimum": 18, "maximum": 65}`, it rejects 87 and generates a number from 18 to 65.
 import { validate, type Schema } from '@cfworker/json-schema'
@@ -37,9 +38,12 @@ export function getJsonSchemaType(schema: ResolvedJsonSchema): JsonType {
 
 const limitKeywords = 'minimum maximum exclusiveMinimum exclusiveMaximum multipleOf pattern format minLength maxLength'.split(' ')
 
-/** Creates the type of one position in a value. There are several `nodes` if its parents have alternatives, as with `anyOf`. */
+/**
+ * Creates the type of one position in a value. `nodes` are the parts of the schema that describe this position. There can be several,
+ * for example if two branches of an `anyOf` both declare the same field.
+ */
 function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): JsonType {
-  const subschemas = flatten(schema, nodes)
+  const subschemas = listSubschemas(schema, nodes)
   const declaredNames = new Set(subschemas.flatMap(subschema => Object.keys(subschema.properties ?? {})))
   const tupleLength = Math.max(0, ...subschemas.map(subschema => listTupleSchemas(subschema).length))
   const symbols = subschemas.flatMap(subschema => subschema.enum ?? []).filter(symbol => symbol !== null)
@@ -59,7 +63,7 @@ function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]
       cachedMapValue ??= { type: createInnerType(findMapValueSchema) }
       return cachedMapValue.type
     },
-    // All items after a tuple have the same type.
+    // A tuple gives each of an array's first items its own schema. All later items have the same type, and share one cache entry.
     item: index => getItemType(Math.min(index, tupleLength)),
     symbols: symbols.length === 0 ? undefined : symbols.map(symbol => JSON.stringify(symbol)),
     findConstraint: (text, scalarType) => (hasLimits ? createConstraint(schema, nodes, text, scalarType) : undefined),
@@ -86,27 +90,29 @@ const findItemSchema = (subschema: Schema, index: number): JsonSchemaNode | unde
 const findMapValueSchema = ({ additionalProperties, patternProperties = {} }: Schema): JsonSchemaNode | undefined =>
   typeof additionalProperties === 'object' ? additionalProperties : Object.values(patternProperties)[0]
 
-/** A pseudonym must satisfy each subschema that its original satisfies. */
+/** A pseudonym must satisfy each of the nodes that its original satisfies. */
 function createConstraint(
   schema: ResolvedJsonSchema,
   nodes: readonly JsonSchemaNode[],
   original: string,
   scalarType: ScalarType,
 ): Constraint {
+  const { draft, parts: schemasByUri } = schema
   const isValid = (node: JsonSchemaNode, text: string) =>
-    validate(scalarType === 'string' ? text : Number(text), node, schema.draft, schema.parts).valid
+    validate(scalarType === 'string' ? text : Number(text), node, draft, schemasByUri).valid
   const satisfiedNodes = nodes.filter(node => isValid(node, original))
   return {
     accepts: candidate => satisfiedNodes.every(node => isValid(node, candidate)),
-    generate: random => generateValue(flatten(schema, satisfiedNodes), original, scalarType, random),
+    generate: random => generateValue(listSubschemas(schema, satisfiedNodes), original, scalarType, random),
   }
 }
 
 /** Returns the nodes, and all subschemas that they reach through `$ref`, `allOf`, `anyOf` and `oneOf`. */
-function flatten({ parts: schemasByUri }: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): Schema[] {
+function listSubschemas({ parts: schemasByUri }: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): Schema[] {
   const reachedNodes = new Set(nodes)
   // The loop also visits the nodes that it adds.
   for (const node of reachedNodes) {
+    // The schemas `true` and `false` refer to nothing.
     if (typeof node !== 'object') continue
     // The validator library stores the resolved URI of a `$ref` in `__absolute_ref__`.
     const referenced = node.$ref === undefined ? [] : (schemasByUri[node.__absolute_ref__ ?? node.$ref] ?? [])
@@ -148,6 +154,7 @@ function createIntegerSource(random: Buffer): DrawInteger {
   }
 }
 
+/** Generates a text that matches the schema's pattern. Without a pattern, it has as many letters as the original has characters. */
 function generateText({ pattern }: Schema, length: number, drawInteger: DrawInteger): string {
   const generator = new RandExp(pattern ?? `[a-z]{${Math.min(length, generatedCharsMax)}}`)
   generator.max = Math.max(1, Math.min(length, repetitionsMax))
@@ -167,6 +174,7 @@ function generateNumber(schema: Schema, drawInteger: DrawInteger): string {
   const maximum = [schema.maximum, schema.exclusiveMaximum].find(isNumber)
   const high = maximum ?? (minimum ?? 0) + openRangeSize
   const low = minimum ?? high - openRangeSize
+  // A missing minimum counts as 0 here, so that `{"maximum": 1}` gets decimals too.
   const isWideRange = high - (minimum ?? 0) > decimalRangeMax
   const usesIntegers = isWideRange || [schema.type].flat().includes('integer')
   const step = schema.multipleOf ?? (usesIntegers ? 1 : decimalStep)

@@ -21,13 +21,14 @@ interface GroupLegendProps {
   /** The lag over time, for each group that the legend lists. */
   readonly lines: readonly LagLine[]
   readonly range: TimeRange
+  /** The current state of the groups, including those without a line. */
   readonly groups: readonly ListedGroup[]
   /** The groups that still have a line, but no longer exist. */
   readonly deleted: ReadonlySet<string>
   /** The color of each group whose line is shown. A hidden group has no entry. */
   readonly colours: ReadonlyMap<string, string>
   readonly onToggle: (group: string) => void
-  /** The total lag of all groups over time. Undefined for time lags, which cannot be added up, and for a single group. */
+  /** The total lag of all groups over time. Undefined for a single group, and if lag is shown as an age, which has no sum. */
   readonly total: ChartSeries | undefined
   /** The current total lag, which includes the groups that have no line. */
   readonly totalNow: Lag
@@ -40,9 +41,13 @@ export function GroupLegend(props: GroupLegendProps) {
   const { connection, lines, range, deleted: deletedGroups, colours, total } = props
   const orderedGroups = useLegendOrder(lines, range)
   const compareDeletedLast = (a: LagLine, b: LagLine) => Number(deletedGroups.has(a.group)) - Number(deletedGroups.has(b.group))
+  const sortedLines = lines.toSorted(
+    (a, b) => compareDeletedLast(a, b) || orderedGroups.indexOf(a.group) - orderedGroups.indexOf(b.group),
+  )
   const groupsWithLine = new Set(lines.map(it => it.group))
   const shortIds = shortenGroupIds([...groupsWithLine], idCharsMax)
   const summaries = new Map(props.groups.filter(it => groupsWithLine.has(it.group)).map(it => [it.group, it]))
+  // The chart may have lines for only some of the groups. A link at the end of the legend counts the others.
   const countWithoutLine = props.groups.filter(summary => mayHaveLag(summary) && !groupsWithLine.has(summary.group)).length
   return (
     <div className={styles.ticks} role="group" aria-label={pageTexts.groups}>
@@ -63,31 +68,29 @@ export function GroupLegend(props: GroupLegendProps) {
           {total.name}
         </LegendEntry>
       )}
-      {lines
-        .toSorted((a, b) => compareDeletedLast(a, b) || orderedGroups.indexOf(a.group) - orderedGroups.indexOf(b.group))
-        .map(({ group, records: lagPoints }) => {
-          const name = group === '' ? texts.groups.emptyId : group
-          const label = <GroupId name={name} short={shortIds.get(name) ?? name} />
-          const summary = summaries.get(group)
-          return (
-            <LegendEntry
-              key={group}
-              name={name}
-              note={deletedGroups.has(group) ? pageTexts.deleted : formatTopics(summary?.topics ?? [])}
-              lag={
-                <GroupTone connection={connection} group={group}>
-                  {summary === undefined ? unknownText : formatLag(summary.lag)}
-                </GroupTone>
-              }
-              points={lagPoints}
-              range={range}
-              colour={colours.get(group)}
-              onToggle={() => props.onToggle(group)}
-            >
-              {deletedGroups.has(group) ? label : <PageLink route={{ kind: 'group', connection, group }}>{label}</PageLink>}
-            </LegendEntry>
-          )
-        })}
+      {sortedLines.map(({ group, records: lagPoints }) => {
+        const name = group === '' ? texts.groups.emptyId : group
+        const label = <GroupId name={name} short={shortIds.get(name) ?? name} />
+        const summary = summaries.get(group)
+        return (
+          <LegendEntry
+            key={group}
+            name={name}
+            note={deletedGroups.has(group) ? pageTexts.deleted : formatTopics(summary?.topics ?? [])}
+            lag={
+              <GroupTone connection={connection} group={group}>
+                {summary === undefined ? unknownText : formatLag(summary.lag)}
+              </GroupTone>
+            }
+            points={lagPoints}
+            range={range}
+            colour={colours.get(group)}
+            onToggle={() => props.onToggle(group)}
+          >
+            {deletedGroups.has(group) ? label : <PageLink route={{ kind: 'group', connection, group }}>{label}</PageLink>}
+          </LegendEntry>
+        )
+      })}
       {countWithoutLine > 0 && (
         <p>
           <PageLink route={{ kind: 'groups', connection }}>{pageTexts.unlisted(countWithoutLine)}</PageLink>
