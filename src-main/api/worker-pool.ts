@@ -31,9 +31,9 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
     notices.add('warning', 'Schema folder', `${file} ${problem}`.trim()),
   )
   void schemaFolder.use(settings.preferences().schemaFolder)
-  const processStore = workerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
+  const workerProcesses = workerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
   const workerOptions = {
-    workers: processStore,
+    workers: workerProcesses,
     // Remembers the values whose decoding has crashed a worker, so that they are not decoded again.
     crashingValues: createCrashingValues(tmpdir()),
     sourceOf: createSourceLookup(workbench, schemaFolder),
@@ -44,10 +44,11 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
     untilReplaced: workbench.clusters.untilReplaced,
   }
   const sharedWorker = createSharedWorker(workerOptions)
+  // Keeps the batches that a scan has fetched, for the next scan of the same topic.
   const scanCache = new ScanCache()
   workbench.clusters.onClosed(connection => scanCache.clear(connection))
   workbench.onClose(() => {
-    for (const service of [sharedWorker, processStore, schemaFolder]) service.close()
+    for (const service of [sharedWorker, workerProcesses, schemaFolder]) service.close()
   })
   return {
     schemaFolder,
@@ -55,7 +56,7 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
     sharedWorker,
     dedicatedWorkers: createDedicatedWorkers(workerOptions),
     scanCache,
-    /** Returns the options for a worker that scans a topic for this caller. */
+    /** Returns the options for a scan. `leaseCache` gives it access to the batches that are cached for the calling window and topic. */
     scanOptions: ({ connection, topic }: ParsedOf<'records.cacheScans'>, { signal, caller }: CallContext) => ({
       signal,
       leaseCache: () => scanCache.lease({ callerId: caller.id, connection, topic }),
@@ -73,7 +74,10 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
   }
 })
 
-/** Runs a stream that counts against a limit of concurrent jobs, from its first item to its last. */
+/**
+ * Runs a stream that counts against a limit of concurrent jobs, from its first item to its last. By default, the crash of its worker is
+ * reported as an error in the user's search filter.
+ */
 export async function* streamWithinLimit<Item>(
   acquireSlot: () => () => void,
   openStream: () => AsyncIterable<Item>,
@@ -98,8 +102,8 @@ function resolveUserPath(path: string, folder: string): string {
 
 /** Returns a function that describes a connection so that a worker process can read its records by itself. */
 function createSourceLookup(workbench: Workbench, schemaFolder: SchemaFolder): (connection: string) => RecordSource {
-  const { clusters, connections, settings, open: openTarget, host } = workbench
-  const editionOf = createEditionLookup(clusters, host)
+  const { clusters, connections, settings, open: openTarget, host: localCluster } = workbench
+  const editionOf = createEditionLookup(clusters, localCluster)
   // AWS Glue is another kind of schema registry.
   const findGlueAddress = (connection: string) => {
     const { glue } = connections.get(connection)
@@ -110,7 +114,7 @@ function createSourceLookup(workbench: Workbench, schemaFolder: SchemaFolder): (
     connection === openedConnection && openTarget?.kind === 'directory' ? openTarget.path : null
   return connection => ({
     name: connections.get(connection).name,
-    // Workers replace their clients when this counter changes, and reload the schema folder when `schemasEdition` does.
+    // Workers replace their clients when this counter changes.
     edition: editionOf(connection),
     bootstrap: connections.get(connection).bootstrap.join(','),
     pin: pinSnapshot(workbench.pins.of(connection)),
@@ -123,6 +127,7 @@ function createSourceLookup(workbench: Workbench, schemaFolder: SchemaFolder): (
     glue: findGlueAddress(connection),
     schemaFolder: settings.preferences().schemaFolder,
     maskingSecretFile: maskingSecretFile(workbench.dataDirectory),
+    // Workers reload the schema folder when this changes.
     schemasEdition: schemaFolder.view.value.asOfMs,
     decoders: workbench.decoders.list.value,
     // The folder that records which dead-letter records were replayed.
@@ -138,11 +143,11 @@ export function findRegistryAddress(workbench: Workbench, id: string): HttpAddre
 }
 
 /** Workers get this address, and add a write guard of their own. */
-function findUnguardedRegistryAddress({ connections, tunnels, host }: Workbench, id: string): HttpAddress | null {
+function findUnguardedRegistryAddress({ connections, tunnels, host: localCluster }: Workbench, id: string): HttpAddress | null {
   const { registry, security } = connections.get(id)
   const address = registryAddress(registry, security, connections.secrets(id), tunnels.of(id))
-  // A secured local cluster has a user for the app itself. Its registry ignores credentials that it doesn't need, so they are always sent.
-  const appUser = id === localConnection ? host?.shape.security?.own : undefined
+  // A secured local cluster has a user for the app itself. The credentials are sent even if the registry needs none: it ignores them then.
+  const appUser = id === localConnection ? localCluster?.shape.security?.own : undefined
   return address === null || appUser === undefined ? address : { ...address, username: appUser.name, password: appUser.password }
 }
 
@@ -152,7 +157,7 @@ export const getRegistries = oncePer((workbench: Workbench) => cachedRegistries(
  * Returns a function that gives the edition of a connection: a counter that goes up when its settings, its cluster or its credentials
  * change, so that workers replace their clients.
  */
-function createEditionLookup(clusters: Clusters, host: Workbench['host']): (connection: string) => number {
+function createEditionLookup(clusters: Clusters, localCluster: Workbench['host']): (connection: string) => number {
   const editions = new Map<string, number>()
   const editionOf = (connection: string) => editions.get(connection) ?? 0
   const incrementEdition = (connection: string) => void editions.set(connection, editionOf(connection) + 1)
@@ -160,7 +165,7 @@ function createEditionLookup(clusters: Clusters, host: Workbench['host']): (conn
   // The app's credentials for the local cluster change when its plaintext listener starts or stops requiring authentication.
   let wasAuthenticationRequired = false
   return connection => {
-    const isAuthenticationRequired = host?.shape.security?.isPlainClosed === true
+    const isAuthenticationRequired = localCluster?.shape.security?.isPlainClosed === true
     if (isAuthenticationRequired !== wasAuthenticationRequired) incrementEdition(localConnection)
     wasAuthenticationRequired = isAuthenticationRequired
     return editionOf(connection)

@@ -7,8 +7,9 @@ import { groupByTopic } from './group-by-topic.ts'
 
 interface ReplicaOnDisk extends TopicPartition {
   readonly sizeBytes: number
-  /** The number of offsets behind the high watermark, or behind the current replica if this one is being moved here. */
+  /** The number of offsets behind the high watermark. For a future replica, the number behind the current replica. */
   readonly offsetLag: number
+  /** True while the replica is being moved here from another log directory of the same broker. */
   readonly isFuture: boolean
 }
 

@@ -1,5 +1,6 @@
-// Finds the groups that consume given topics. In a small cluster, the sampler reads all groups in each background poll, so its last poll
-// has the result. In a large cluster, it reads only some groups per poll, so committed offsets are also requested from the brokers.
+// Finds the groups that consume given topics. The "sampler" polls the groups' offsets in the background, and keeps a sample of each.
+// In a small cluster, it reads all groups in every poll, so its samples have the result. In a large cluster, it reads only some groups
+// per poll, so committed offsets are also requested from the brokers.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -13,7 +14,7 @@ import { describeMissingGroups, isGroupRead } from './topic-consumers.ts'
 
 /** An OffsetFetch response has an entry for each requested partition of each group. This many are about 1 MB. */
 const responseEntriesMax = 50_000
-/** For more partitions than this, it is cheaper to request all offsets of a group. */
+/** A request either names partitions, or gets all offsets of its groups. For more partitions than this, the second is cheaper. */
 const namedPartitionsMax = 20
 const requestTimeoutMs = 10_000
 /** A younger sample counts as up to date, because most consumers commit no more often than this. */
@@ -37,6 +38,7 @@ export async function checkConsumers(
   if (isLargeCluster) return await requestConsumers(monitor, topics, signal)
   return {
     topics: topics.map(topic => ({ topic, groups: sampler.groupsOf(topic).map(it => it.group) })),
+    // Adds `incomplete` if the first poll has still not finished.
     ...describeMissingGroups(sampler),
   }
 }
@@ -56,9 +58,9 @@ async function requestConsumers(
   )
   const canRequestAllGroups = groups.length * partitions.length <= responseEntriesMax
   const groupsToRequest = canRequestAllGroups ? groups : groups.filter(it => !isGroupRead(sampler, it.groupId))
-  const shouldListPartitions = canRequestAllGroups || partitions.length <= namedPartitionsMax
+  const shouldNamePartitions = canRequestAllGroups || partitions.length <= namedPartitionsMax
   const offsetsByGroup = await readOffsetsOfGroups(client, groupsToRequest, {
-    ...(shouldListPartitions && { partitions }),
+    ...(shouldNamePartitions && { partitions }),
     signal: abortAfter(timers, deadlineMs, signal),
     timeoutMs: requestTimeoutMs,
   })

@@ -19,7 +19,8 @@ export const quoteYaml = (text: string): string => `'${text.replaceAll("'", "''"
 
 /** Finds the tags, anchors, aliases and comments that were probably meant as text. YAML drops them without an error. */
 export function findMisreadings(document: Document, source: string): Misreading[] {
-  const leaves = [...listLeaves(document.contents, [])]
+  const rootPath: Path = []
+  const leaves = [...listLeaves(document.contents, rootPath)]
   const aliasNames = new Set(leaves.flatMap(({ node }) => (isAlias(node) ? [node.source] : [])))
   return leaves.flatMap(({ node, path }) => {
     const cause = isAlias(node)
@@ -49,9 +50,10 @@ function checkTag(node: Scalar, source: string): Cause | undefined {
   const typedText = readTypedText(node, source)
   // The library may have expanded the tag, so the message quotes it from the source.
   const tag = /!\S*/.exec(typedText)?.[0] ?? node.tag
-  // Before quotes or a block, a tag such as `!json` may be a deliberate label.
-  const isLabel = node.type !== 'PLAIN' && plainName.test(tag.slice(1))
-  return { message: `YAML reads ${tag} as a tag, and drops it. ${suggestQuoting(typedText)}`, isCertain: !isLabel }
+  // In `!json "{}"`, the tag is outside of the quotes, so the author probably did not mean it as text.
+  const isQuotedOrBlock = node.type !== 'PLAIN'
+  const mayBeDeliberate = isQuotedOrBlock && plainName.test(tag.slice(1))
+  return { message: `YAML reads ${tag} as a tag, and drops it. ${suggestQuoting(typedText)}`, isCertain: !mayBeDeliberate }
 }
 
 function checkAnchor(node: Scalar, source: string, aliasNames: ReadonlySet<string>): Cause | undefined {
@@ -79,7 +81,7 @@ function checkComment(node: Scalar, source: string): Cause | undefined {
 
 const suggestQuoting = (typedText: string): string => `If it is part of the text, write ${quoteYaml(typedText)}.`
 
-/** Splitting at this position keeps the spaces after each word. */
+/** Matches the empty position before a word, so that splitting `a  b` there keeps the spaces: `['a  ', 'b']`. */
 const wordStart = /(?<=\s)(?=\S)/
 
 /** Returns the first line of a scalar as it was typed, with the tag and the anchor before it. */

@@ -39,6 +39,7 @@ export interface ScenarioDependencies {
   findings(): Promise<readonly Finding[]>
 }
 
+/** The name of an offered scenario, or the YAML text of the user's own. */
 type ScenarioRequest = { readonly name: string } | { readonly text: string }
 
 const publishEveryMs = 500
@@ -106,7 +107,8 @@ function parseScenario(text: string): Scenario {
 
 /** Returns why the scenario cannot start on this cluster now. */
 function findClusterObstacle(host: ClusterHost, { brokers, faults }: Scenario): string | undefined {
-  if (faults.some(it => it.application !== undefined))
+  const hasFaultsOnApplication = faults.some(it => it.application !== undefined)
+  if (hasFaultsOnApplication)
     return 'This scenario has to start your application itself. Run it in a terminal with "brokerbench scenario".'
   const localBrokers = host.view.value.brokers
   const stoppedBroker = localBrokers.find(it => it.state !== 'running')
@@ -139,6 +141,7 @@ async function planRun(request: ScenarioRequest, { host, client, shop: getShop }
     faults: planFaults(scenario).map(it => it.sentence),
     expectations: scenario.expectations.map(describeExpectation),
   }
+  // Steps and doubts depend on the cluster's topics and configs, which are not read for a scenario that cannot run.
   if (obstacle !== null) return { name, scenario, brokers: host, plan: { ...outline, obstacle, steps: [], doubts: [] } }
   const clusterState = {
     properties: nodeProperties(host.shape, firstBrokerId),

@@ -1,6 +1,7 @@
 // Runs one failure scenario. It creates the topics, and then plays the timeline, which produces the input and injects the faults.
 // Meanwhile, the brokers record the clients' requests in a journal in shared memory. Finally, each expectation is judged by that journal
 // and by the records in the logs, which together are the *evidence*. Its *verdict* is passed, failed, inconclusive or still waiting.
+// A *feed* is a stream of input records that the scenario produces. A *link* names the field of an output that identifies its input.
 import { setTimeout as pause } from 'node:timers/promises'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
@@ -53,9 +54,9 @@ export interface RunOptions {
   readonly doubt?: string | undefined
   /** Called when the topics exist. The timeline begins when it resolves. */
   readonly prepared?: (tools: RunTools, client: KafkaClient) => Promise<void>
-  /** Replaces the output topics as the result of the run. */
+  /** Reads the result of an application that stores it outside Kafka. Without this, its output topics are its result. */
   readonly readResult?: ((signal: AbortSignal) => Promise<Omit<ObservedResult, 'changedMs'>>) | undefined
-  /** Called after `prepared`, for records that replace the generated ones. */
+  /** Loads the user's own input records, which replace the generated ones. Called after `prepared`. */
   readonly loadSource?: (() => Promise<InputSource>) | undefined
   /** Receives a log line for each event. */
   readonly say?: (line: string) => void
@@ -117,7 +118,8 @@ export class ScenarioRun {
     const { name, scenario } = this.#options
     const clock = this.#timeline?.clock
     const elapsedMs = this.#tookMs ?? clock?.elapsedMs ?? 0
-    // The timeline stops while it waits, for example for a fault's trigger. Faults that have not begun are shifted by that time.
+    // The timeline's position stands still while it waits, for example for the request that triggers a fault. So it lags behind the
+    // elapsed time, and the faults that have not begun will come later by that difference.
     const timelineDelayMs = clock === undefined || this.#phase !== 'running' ? 0 : elapsedMs - clock.positionMs
     const faults = (this.#timeline?.faults ?? planFaults(scenario)).map(fault =>
       fault.state === 'planned'
@@ -168,7 +170,7 @@ export class ScenarioRun {
     await brokers.faults.keepJournal(this.#journalMemory)
     await prepared?.(tools, client)
     const source = await loadSource?.()
-    // Lets a fault stop the application at a given request, by making the brokers hold back its writes.
+    // Lets the brokers freeze the application's requests at an exact moment, so that a fault can kill it just before a commit, for example.
     const requestHold = new RequestHold(this.#journalMemory)
     const journal = this.#journal
     const timeline = new ScenarioTimeline({
@@ -221,12 +223,12 @@ export class ScenarioRun {
     const { scenario, readResult } = this.#options
     const expectation = scenario.expectations.find(it => it.kind === 'baseline' || it.kind === 'result')
     if (expectation === undefined) return undefined
-    // Unless the expectation lists its topics, the outputs are all topics to which the scenario does not produce input (a *feed*).
-    const outputs = logs.filter(
-      ({ topic }) => expectation.topics?.includes(topic) ?? !scenario.feeds.some(it => it.topic === topic),
-    )
+    const isInputTopic = (topic: string) => scenario.feeds.some(it => it.topic === topic)
+    // Unless the expectation lists its topics, every topic that is not an input is an output.
+    const outputs = logs.filter(({ topic }) => expectation.topics?.includes(topic) ?? !isInputTopic(topic))
     const linkedField = scenario.link && formatPath(scenario.link.output)
     const currentResult = (await readResult?.(this.#abort.signal)) ?? { parts: collectOutputs(outputs, linkedField) }
+    // Adds the time at which the result last differed from the previous one.
     return trackChanges(this.evidence?.result, currentResult, Date.now())
   }
 
@@ -251,11 +253,12 @@ export class ScenarioRun {
     for (;;) {
       const evidence = await this.#collectEvidence(timelineEvidence, readJournal, readAllLogs)
       this.evidence = evidence
-      // The logs are read again for the inputs, so that they include the input of every output in the evidence.
-      const comparesInputWithOutput = expectations.some(it => 'from' in it)
-      const logs = comparesInputWithOutput ? await readAllLogs() : evidence.logs
-      const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
+      // The topics are not read at the same instant, so the evidence may have an output whose input came too late to be read.
+      // The inputs are therefore taken from a second read.
+      const inputLogs = expectations.some(comparesInputWithOutput) ? await readAllLogs() : evidence.logs
+      const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs: inputLogs, poison: timeline.poison }))
       progress.update(verdicts, evidence, timeline.isRestarting)
+      // A verdict that more records could still change keeps waiting, until there has been no progress for `timeoutMs`.
       const wait = { waitedMs: evidence.nowMs - evidence.endMs, idleMs: evidence.nowMs - progress.lastProgressMs, timeoutMs }
       this.#verdicts = verdicts.map(it => applyDoubt(applyTimeout(it, wait), doubt))
       if (this.#verdicts.every(it => it.state !== 'waiting')) return
@@ -275,6 +278,7 @@ export class ScenarioRun {
       isApplicationGone: this.#options.application?.isRunning === false,
       lags: this.#measures?.lags ?? new Map(),
       history: readJournal(),
+      // The journal's entries have only hashes of names, such as those of topics and groups.
       names: this.#journal.names(),
       logs: await readAllLogs(),
     }
@@ -284,12 +288,14 @@ export class ScenarioRun {
   async #end(): Promise<void> {
     this.#tookMs = this.#timeline?.clock.elapsedMs ?? 0
     this.#abort.abort()
-    await Promise.all([this.#tools.close(), this.#options.brokers.faults.keepJournal(undefined)])
+    const noJournal = undefined
+    await Promise.all([this.#tools.close(), this.#options.brokers.faults.keepJournal(noJournal)])
+    const hasFinished = this.failure === undefined
     this.#verdicts = this.#options.scenario.expectations.map((_, index) => {
       const verdict = this.#verdicts?.[index]
-      // A failure remains valid even if the run did not finish.
-      if (verdict !== undefined && hasFailed(verdict)) return verdict
-      return verdict === undefined || this.failure !== undefined ? inconclusive('The run did not finish.') : verdict
+      // A failed expectation remains valid even if the run did not finish.
+      const isValid = verdict !== undefined && (hasFailed(verdict) || hasFinished)
+      return isValid ? verdict : inconclusive('The run did not finish.')
     })
     this.#phase = 'ended'
   }
@@ -316,6 +322,9 @@ class ProgressTracker {
   }
 }
 
+/** True for an expectation about the records that flow `from` an input topic `to` an output topic. */
+const comparesInputWithOutput = (expectation: Expectation) => 'from' in expectation
+
 /** A pass (`met`) proves nothing if the faults may have had too little effect. */
 const applyDoubt = (verdict: ScenarioVerdict, doubt: string | undefined): ScenarioVerdict =>
   verdict.state === 'met' && doubt !== undefined ? { ...verdict, ...inconclusive(doubt) } : verdict
@@ -323,9 +332,10 @@ const applyDoubt = (verdict: ScenarioVerdict, doubt: string | undefined): Scenar
 /** Whether the verdicts need the decoded fields of this topic's records, to compare content or to pair outputs with inputs. */
 function needsDecoding(topic: string, options: RunOptions): boolean {
   const { inputSize, link, expectations } = options.scenario
-  // A run with a fixed input compares the content of all its outputs.
+  // A run with a fixed number of input records is compared with other runs, by the content of all its outputs.
   if (inputSize !== undefined) return true
-  if (link === undefined && canMatchByKey(options)) return false
+  const arePairedByKey = link === undefined && canMatchByKey(options)
+  if (arePairedByKey) return false
   return expectations.some(it => 'from' in it && (it.from === topic || it.to === topic))
 }
 
@@ -333,9 +343,9 @@ function needsDecoding(topic: string, options: RunOptions): boolean {
 function canMatchByKey({ scenario: { format, feeds }, loadSource }: RunOptions): boolean {
   // The user's own records may have any keys.
   if (loadSource !== undefined) return false
-  // In format 1 of the scenario file, the records of a key are only counted, so keys may repeat.
+  // Version 1 of the file format compares only how many records each key has. That works even if keys repeat.
   if (format === 1) return true
-  // A feed gives each record its own key, unless it limits the number of `keys`.
+  // A feed gives each record its own key, unless it limits the number of `keys`. A `poison` feed, of malformed input, doesn't matter.
   return feeds.length > 0 && feeds.every(it => 'poison' in it || it.keys === undefined)
 }
 

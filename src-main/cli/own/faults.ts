@@ -65,13 +65,13 @@ export const faults = command({
     'clear',
   ],
   async run(context) {
-    const { given, io } = context
-    const givenFaultOptions = listGivenFaultOptions(given)
+    const { given: givenOptions, rest: positionalArguments, io } = context
+    const givenFaultOptions = listGivenFaultOptions(givenOptions)
     const [firstFaultOption] = Object.keys(givenFaultOptions)
-    const { action, id } = parseAction(context.rest, firstFaultOption)
+    const { action, id } = parseAction(positionalArguments, firstFaultOption)
     const cluster = await runningCluster(context, { purpose: 'faults' })
     const print = (jsonValue: unknown, textLines: readonly string[]) =>
-      io.write((given.json ? [JSON.stringify(jsonValue)] : textLines).map(line => `${withoutControls(line)}\n`).join(''))
+      io.write((givenOptions.json ? [JSON.stringify(jsonValue)] : textLines).map(line => `${withoutControls(line)}\n`).join(''))
     const connection = 'local'
     switch (action) {
       case 'add': {
@@ -88,7 +88,7 @@ export const faults = command({
       case 'clear':
         return void (await cluster.call('faults.clear', { connection }))
       case 'url':
-        // The URL is read from a file, so this call checks that the cluster is still running.
+        // The URL comes from a file, which may be left over from a cluster that has stopped. In that case, this call fails.
         await cluster.call('faults.list', { connection })
         return await print(cluster.faultsUrl, [cluster.faultsUrl])
     }
@@ -101,7 +101,7 @@ function listGivenFaultOptions(given: Readonly<Record<string, unknown>>): Record
   return Object.fromEntries(entries.map(([name, value]) => [name, parseValue(name, value)]))
 }
 
-/** Only `remove` has an `id`. */
+/** Parses arguments such as `list` or `remove 3`, and rejects fault options unless the action is `add`. Only `remove` uses the `id`. */
 function parseAction([action = '', ...words]: readonly string[], firstFaultOption: string | undefined) {
   if (!Object.hasOwn(actions, action)) throw new UsageFailure(`choose one of ${Object.keys(actions).join(', ')}`)
   if (action !== 'add' && firstFaultOption !== undefined) throw new UsageFailure(`--${firstFaultOption} is only valid with add`)

@@ -80,7 +80,9 @@ interface ZlibResult {
 }
 
 function readZlib(unpack: typeof gunzipSync, bytes: Uint8Array, bytesMax: number): ReturnType<ReadStream> {
-  const { buffer, engine } = unpack(bytes, { maxOutputLength: Math.max(1, bytesMax), info: true }) as unknown as ZlibResult
+  // zlib rejects a limit of 0.
+  const maxOutputLength = Math.max(1, bytesMax)
+  const { buffer, engine } = unpack(bytes, { maxOutputLength, info: true }) as unknown as ZlibResult
   return { content: buffer, end: engine.bytesWritten }
 }
 
@@ -104,7 +106,10 @@ const readZstd: ReadStream = (bytes, bytesMax) => {
 
 const xerialLengthBytes = 4
 
-/** The Snappy codec reads all concatenated streams, but doesn't report where it stopped. Raw Snappy always uses all the bytes. */
+/**
+ * Unlike the other codecs, Snappy's reads all concatenated streams at once, but it doesn't report where it stopped. Raw Snappy always
+ * uses all the bytes, while Xerial's format (snappy-java) may leave some.
+ */
 const readSnappy: ReadStream = (bytes, bytesMax) => {
   const content = nodeCompression.decompress('snappy', bytes, bytesMax)
   const unreadBytes = isXerial(bytes) ? countXerialTrailingBytes(bytes) : 0
@@ -112,7 +117,7 @@ const readSnappy: ReadStream = (bytes, bytesMax) => {
 }
 
 /**
- * Xerial's format (snappy-java) consists of 16-byte headers and length-prefixed blocks. The codec ignores up to three bytes at the end,
+ * Xerial's format consists of 16-byte headers and length-prefixed blocks. The codec ignores up to three bytes at the end,
  * which are too few for a length. Their number is what remains after subtracting all blocks and whole headers.
  */
 function countXerialTrailingBytes(bytes: Uint8Array): number {

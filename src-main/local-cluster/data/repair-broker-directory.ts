@@ -54,8 +54,8 @@ const env: ReadingEnv = { disk: nodeDisk, crc32c, compression: nodeCompression }
 type BrokerWithLog = BrokerFiles & { readonly logEnd: OffsetAndEpoch }
 
 /**
- * Prepares the directory of a broker that is about to start, so that it cannot outvote or replace what the other brokers have. Returns a
- * warning if something was missing. Throws FailureError if no broker has the cluster's metadata any more.
+ * Prepares the directory of a broker that is about to start, so that starting it cannot destroy data that the other brokers have. Returns
+ * a warning if something was missing. Throws FailureError if no broker has the cluster's metadata any more.
  */
 export function repairBrokerDirectory(cluster: Cluster, brokerId: number): string | undefined {
   const brokers = membersOf(cluster).map(member => inspectDirectory(cluster, member.brokerId))
@@ -65,6 +65,16 @@ export function repairBrokerDirectory(cluster: Cluster, brokerId: number): strin
   // With a static list of voters, the logs are empty until the cluster's first start.
   const isNewCluster = newestBroker?.logEnd.endOffset === 0 && !hasDynamicVoters(cluster)
   if (startingBroker === undefined || newestBroker === undefined || isNewCluster) return undefined
+  return repairFromNewestLog(cluster, brokers, startingBroker, newestBroker)
+}
+
+/** Handles three cases: the directory is not formatted, it has no complete metadata log, or that log lags behind. Returns any warning. */
+function repairFromNewestLog(
+  cluster: Cluster,
+  brokers: readonly BrokerFiles[],
+  startingBroker: BrokerFiles,
+  newestBroker: BrokerWithLog,
+): string | undefined {
   const isFormatted = startingBroker.names.includes('meta.properties')
   // A broker that is not a voter may simply start with an empty directory.
   if (!isFormatted) return isVoter(cluster, brokerId) ? recreateVoter(cluster, startingBroker, newestBroker) : undefined
@@ -94,7 +104,7 @@ function repairLaggingBroker(
     copyMetadataLog(cluster, newestBroker, laggingBroker)
     return `${laggingBroker.path} is older than the broker’s last run, as if it had been restored from a backup`
   }
-  if (canOutvote(cluster, brokers, newestBroker)) copyMetadataLog(cluster, newestBroker, laggingBroker)
+  if (areOutdatedVotersInMajority(cluster, brokers, newestBroker)) copyMetadataLog(cluster, newestBroker, laggingBroker)
   return undefined
 }
 
@@ -155,9 +165,10 @@ function createMetadataLostError({ dataDirectory }: Cluster): FailureError {
  */
 function recreateVoter(cluster: Cluster, startingBroker: BrokerFiles, newestBroker: BrokerWithLog): string | undefined {
   const { image, voters } = readStoredMetadata(newestBroker.path, env)
-  const hasRun = image.brokers.has(startingBroker.brokerId)
+  const hasRegistered = image.brokers.has(startingBroker.brokerId)
   const directoryId = voters?.get(startingBroker.brokerId)?.directoryId
-  if (!hasRun && directoryId === undefined) return undefined
+  const isNewToCluster = !hasRegistered && directoryId === undefined
+  if (isNewToCluster) return undefined
   nodeDisk.makeDirectory(startingBroker.path, { isPrivate: true })
   const lostReplicas = listReplicas(image, startingBroker.brokerId).filter(
     ({ topic, partition }) => !startingBroker.names.includes(partitionDirectoryName(topic, partition)),
@@ -180,13 +191,13 @@ function recreateVoter(cluster: Cluster, startingBroker: BrokerFiles, newestBrok
 function isFromEarlierRun({ logEnd, cleanShutdownEpoch }: BrokerWithLog, lastBrokerEpoch: number): boolean {
   // The epoch is the offset of the broker's registration record, which the broker must have stored before it was unfenced.
   const lacksLastRegistration = logEnd.endOffset <= lastBrokerEpoch
-  // A clean-shutdown marker of that run proves that the directory is current, and that only its log was cut short.
+  // If the directory has the clean-shutdown marker of that run, it is not an old copy. Its metadata log has only lost its end.
   const hasMarkerOfLastRun = cleanShutdownEpoch !== undefined && cleanShutdownEpoch >= lastBrokerEpoch
   return lacksLastRegistration && !hasMarkerOfLastRun
 }
 
 /** Whether the voters that lack the newest records could elect one of themselves. */
-function canOutvote(cluster: Cluster, brokers: readonly BrokerFiles[], newestBroker: BrokerWithLog): boolean {
+function areOutdatedVotersInMajority(cluster: Cluster, brokers: readonly BrokerFiles[], newestBroker: BrokerWithLog): boolean {
   const voters = brokers.filter(({ brokerId }) => isVoter(cluster, brokerId))
   const outdatedVoters = voters.filter(({ logEnd }) => logEnd === undefined || !isAtLeast(logEnd, newestBroker.logEnd))
   return outdatedVoters.length * 2 > voters.length
@@ -200,6 +211,7 @@ const listReplicas = (image: MetadataImage, brokerId: number): TopicPartition[] 
 /** Writes the replicas to the broker's missing-records file. The broker then treats them as having lost records. */
 function markAsIncomplete({ path }: BrokerFiles, partitions: readonly TopicPartition[]): void {
   if (partitions.length === 0) return
+  // The range `unknownEnd` says that the whole log is missing, and that its former length is unknown.
   const text = encodeLosses(partitions.map(partition => ({ ...partition, ranges: [unknownEnd] })))
   replaceWhole(path, missingRecordsName, [new TextEncoder().encode(text)], nodeDisk)
 }
@@ -215,14 +227,17 @@ function copyMetadataLog({ dataDirectory }: Cluster, from: BrokerFiles, to: Brok
   removePathSync(stagingPath, { recursive: true })
   for (const name of from.disk.list(source).filter(isLogOrSnapshot)) {
     const bytes = readWhole(`${source}/${name}`, from.disk)
-    replaceWhole(stagingPath, name, [bytes.subarray(0, wholeBatchesBytes(bytes))], nodeDisk)
+    // A running broker may be in the middle of writing the last batch.
+    const completeBatches = bytes.subarray(0, wholeBatchesBytes(bytes))
+    replaceWhole(stagingPath, name, [completeBatches], nodeDisk)
   }
   const oldNames = nodeDisk.exists(target) ? nodeDisk.list(target) : []
   if (oldNames.includes('quorum-state'))
     replaceWhole(stagingPath, 'quorum-state', [readWhole(`${target}/quorum-state`, nodeDisk)], nodeDisk)
   // An incomplete log may have records that the copy lacks, so it is renamed to a `-stray` directory instead of being deleted.
   const keepsOldLog = to.logEnd === undefined && oldNames.some(name => name.endsWith('.log'))
-  const strayName = suffixedDirectoryName('__cluster_metadata', 0, randomBytes(16).toString('hex'), '-stray')
+  const metadataPartition = 0
+  const strayName = suffixedDirectoryName('__cluster_metadata', metadataPartition, randomBytes(16).toString('hex'), '-stray')
   if (keepsOldLog) renamePathSync(target, `${to.path}/${strayName}`)
   else removePathSync(target, { recursive: true })
   renamePathSync(stagingPath, target)

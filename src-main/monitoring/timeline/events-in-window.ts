@@ -68,23 +68,24 @@ export function createEventPredicate(filter: EventFilter): (event: TimelineEvent
 }
 
 /**
- * Builds a predicate for the events that might match the filter although they don't name its topic or group. An event that combines
- * many others lists only its first topics, and has a group only if all of them share one.
+ * Builds a predicate for the events that might match the filter although they don't name its topic or group. The timeline combines a
+ * burst of similar events into one, which loses names: it lists only the first `eventTopicsMax` topics, and combined rebalances of
+ * different groups have no group.
  */
 function createPossibleMatchPredicate(filter: EventFilter): (event: TimelineEvent) => boolean {
   if (filter.topic === null && filter.group === null) return () => false
   const matchesOtherCriteria = createEventPredicate({ ...filter, topic: null, group: null })
-  const mayHaveTopic = ({ topics }: TimelineEvent) => filter.topic === null || topics.length >= eventTopicsMax
-  const mayHaveGroup = ({ kind, group }: TimelineEvent) => filter.group === null || (kind === 'rebalance' && group === null)
+  const mayHaveTopic = (event: TimelineEvent) => filter.topic === null || mayOmitTopics(event)
+  const mayHaveGroup = (event: TimelineEvent) => filter.group === null || isRebalanceOfSeveralGroups(event)
   return event => mayHaveTopic(event) && mayHaveGroup(event) && matchesOtherCriteria(event)
 }
 
+const mayOmitTopics = ({ topics }: TimelineEvent): boolean => topics.length >= eventTopicsMax
+const isRebalanceOfSeveralGroups = ({ kind, group }: TimelineEvent): boolean => kind === 'rebalance' && group === null
+
 type WindowField = 'events' | 'total' | 'counts' | 'uncertain'
 
-/** Sorting is costly, so the collected events are trimmed only when there are this many more than twice the maximum. */
-const trimSlack = 1_000
-
-/** The end of an event on the time axis. */
+/** The end of an event on the time axis. An event that is still going on (`isOpen`) has none. */
 const findEndMs = (event: TimelineEvent): number =>
   event.isOpen ? Number.POSITIVE_INFINITY : Math.max(event.atMs, event.untilMs ?? event.atMs)
 
@@ -102,6 +103,8 @@ export function windowCollector(request: EventWindowRequest): {
   // The events that may match although they don't name the filter's topic or group.
   let uncertain = 0
   let newestEvents: TimelineEvent[] = []
+  // Trimming the list to `max` requires a costly sort, so the list may first grow well beyond that.
+  const trimThreshold = max * 2 + 1_000
   const keepNewest = () => {
     newestEvents.sort((a, b) => a.atMs - b.atMs || a.id - b.id)
     newestEvents = max === 0 ? [] : newestEvents.slice(-max)
@@ -122,7 +125,7 @@ export function windowCollector(request: EventWindowRequest): {
       }
       total += 1
       newestEvents.push(event)
-      if (newestEvents.length > max * 2 + trimSlack) keepNewest()
+      if (newestEvents.length > trimThreshold) keepNewest()
       if (event.atMs >= fromMs) countInChart(event)
     },
     result() {

@@ -1,7 +1,8 @@
 // Builds the encoder for a key or value whose schema is in a registry. An "envelope" is what a serializer adds to name the schema: its
 // framing (such as Confluent's prefix or Apicurio's headers), the schema id and, for Protobuf, the message type.
-// The new envelope is modelled on the one in the request, or else on that of a recent record.
-// Example: the user chooses version 3 of `orders-value`, and recent records have a GUID in a header → so has the new one, for version 3.
+// The new envelope is modelled on a "template": the envelope in the request, or else that of one of the topic's recent records.
+// Example: the user chooses version 3 of `orders-value`, and recent records name their schema by a GUID in a header. The new record
+// then gets such a header too, with the GUID of version 3.
 import { badInput } from '../../base/failures.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { findGlobalId } from '../../connections/registry/apicurio.ts'
@@ -68,9 +69,10 @@ function keepsTemplateSchema({ subject, version }: TypedPart, template: Envelope
   return isSameSubject && isSameVersion
 }
 
-/** An envelope in the request names an exact schema by its id. AWS Glue schemas can be looked up only by id. */
+/** Whether to read the schema by the template's id, instead of by subject and version. */
 function isLookedUpById(request: TypedPart, template: Envelope): boolean {
   if (template.id === undefined || !keepsTemplateSchema(request, template)) return false
+  // An envelope in the request asks for exactly that schema. AWS Glue schemas cannot be looked up in any other way.
   return request.envelope !== undefined || template.framing === 'glue'
 }
 
@@ -94,6 +96,7 @@ function chooseTemplate({ subject, version, message }: TypedPart, recentEnvelope
   const withSameVersion = withSameSubject.filter(it => version === undefined || it.version === version)
   const closestEnvelope =
     withSameVersion.find(it => it.message?.name === message?.name) ?? withSameVersion[0] ?? withSameSubject[0]
+  // Avro's single-object encoding has only a fingerprint of the schema, and a `bare` record does not name its schema at all.
   const hasRegistryFraming = ({ framing }: Envelope) => framing !== 'single-object' && framing !== 'bare'
   return closestEnvelope ?? recentEnvelopes.find(hasRegistryFraming) ?? { framing: 'confluent' }
 }
@@ -147,16 +150,21 @@ async function findEnvelopeId(
 ): Promise<EnvelopeId> {
   if (templateId?.kind === 'guid' && schema.guid !== undefined) return { kind: 'guid', value: schema.guid }
   if (templateId?.kind === 'version') return { kind: 'version', value: String(schema.registeredAs?.version) }
+  // Apicurio has two kinds of id. Its content id is the plain schema id, while the global id has to be looked up.
   if (templateId?.kind === 'content-id') return { ...templateId, value: String(schema.id) }
-  if (templateId?.kind !== 'global-id') return { kind: 'id', value: String(schema.id) }
-  const version = schema.registeredAs ?? { subject, version: 0 }
-  return { ...templateId, value: String(await findGlobalId(registryClient(registry), version, schema.id)) }
+  if (templateId?.kind === 'global-id') {
+    // Without a known version, any version of the subject that has this schema will do.
+    const unknownVersion = 0
+    const preferredVersion = schema.registeredAs ?? { subject, version: unknownVersion }
+    return { ...templateId, value: String(await findGlobalId(registryClient(registry), preferredVersion, schema.id)) }
+  }
+  return { kind: 'id', value: String(schema.id) }
 }
 
 /** Returns the Protobuf message type to write. If the request has neither a message nor an envelope, it is the schema's first message. */
 function chooseMessage({ message, envelope }: TypedPart, schema: RegisteredSchema): Envelope['message'] {
-  if (message !== undefined || envelope !== undefined || schema.type !== 'PROTOBUF') return message
-  return { name: registeredMessage(schema).type.fullName }
+  const needsDefault = message === undefined && envelope === undefined && schema.type === 'PROTOBUF'
+  return needsDefault ? { name: registeredMessage(schema).type.fullName } : message
 }
 
 /** Sets the envelope's Protobuf message type, and updates Apicurio's header that names the message's Java class. */
@@ -166,13 +174,15 @@ function withMessage(
   chosenMessage: Envelope['message'],
   part: 'key' | 'value',
 ): Envelope {
+  // A template without a subject is assumed to be for the same one.
   const isSameSubject = (template.subject ?? envelope.subject) === envelope.subject
   const templateMessage = isSameSubject ? template.message : undefined
-  // If both name the same message, the template's is used, because it also has the message indexes.
-  const message = chosenMessage === undefined || chosenMessage.name === templateMessage?.name ? templateMessage : chosenMessage
+  // The template's message is preferred if it fits, because it has the message indexes, which Confluent's format writes instead of a name.
+  const keepsTemplateMessage = chosenMessage === undefined || chosenMessage.name === templateMessage?.name
+  const message = keepsTemplateMessage ? templateMessage : chosenMessage
   const headers = envelope.headers?.flatMap(header => {
     if (header.name !== envelopeHeaders[part].javaClass) return [header]
-    // The Java class of another subject's records is unknown.
+    // The class for another subject is unknown, so the header is dropped.
     if (!isSameSubject) return []
     if (templateMessage === undefined || message === undefined) return [header]
     return [{ ...header, text: renameJavaClass(header.text, templateMessage.name, message.name) }]

@@ -1,4 +1,6 @@
-// Builds the hint for a search query that looks like SQL, jq or JavaScript. An "excerpt" is a piece of the query that looks that way.
+// Builds the hint for a search query that seems to be written in another language, such as SQL, jq or JavaScript.
+// An "excerpt" is a piece of the query that looks foreign. It is of one of three kinds: `code`, such as `lower(status)`; an `operator`
+// in lowercase, such as `and`; or a `pair`, which is a whole query of two words that lacks the colon between field and value.
 // Example: `status PAID` → "“status” was searched as a word, not as a field. Did you mean status:PAID?"
 import { normalizeField } from '../../shared/query/query-text.ts'
 import type { QueryHint } from '../../contract/views/search.ts'
@@ -15,33 +17,44 @@ const generalAdvice = 'Write conditions such as status:PAID total>100, or JavaSc
  */
 export function findSyntaxHint(query: WatchedQuery, fields: ReadonlyMap<string, string>): QueryHint | undefined {
   const { text } = query
-  const suspects = listExcerptsNotFoundAsText(query).filter(syntax => fitsRecords(syntax, query, fields))
-  const syntax = suspects.find(it => it.kind === 'code') ?? suspects[0]
+  const likelyMistakes = listExcerptsNotFoundAsText(query).filter(syntax => isLikelyMistake(syntax, query, fields))
+  const syntax = likelyMistakes.find(it => it.kind === 'code') ?? likelyMistakes[0]
   if (syntax === undefined) return undefined
   const summary = describeSyntax(syntax)
-  // A `pair` is two words such as `status PAID`, which only lack the colon.
   const corrected = syntax.kind === 'pair' ? text.replace(' ', ':') : translateQuery(text)
   const fix = corrected === undefined ? null : { label: corrected, query: text, corrected }
   const advice = fix === null ? generalAdvice : `Did you mean ${fix.label}?`
   return { kind: 'syntax', subject: syntax.excerpt, summary, message: `${summary} ${advice}`, fix }
 }
 
-/** An excerpt that occurs in a record was meant as text. */
-function listExcerptsNotFoundAsText({ excerpts, terms, root }: WatchedQuery): ForeignSyntax[] {
-  const matchedWords = flattenQuery(root).flatMap(({ term }, index) =>
-    term.kind === 'word' && terms[index]?.hasMatched === true ? [term.word] : [],
-  )
-  return excerpts
+/** Leaves out the excerpts that occur in a record, because the user then did mean them as text. */
+function listExcerptsNotFoundAsText(query: WatchedQuery): ForeignSyntax[] {
+  const matchedWords = listMatchedWords(query)
+  // During the scan, each excerpt was also searched for as plain text in some of the records. `textSearch` has the result.
+  return query.excerpts
     .filter(({ syntax, textSearch }) => !textSearch.hasMatched && !matchedWords.includes(syntax.excerpt))
     .map(({ syntax }) => syntax)
 }
 
-/** An excerpt that seems to name a field is only suspicious if the records have that field. */
-function fitsRecords({ kind, field }: ForeignSyntax, { terms }: WatchedQuery, fields: ReadonlyMap<string, string>): boolean {
-  if (field !== undefined && !fields.has(normalizeField(field))) return false
-  // A pair is only suspicious if every record contains its first word. Otherwise that word narrows the search, and may be meant as a word.
-  const isFirstWordInAllRecords = terms[0]?.hasMismatched === false
-  return kind !== 'pair' || isFirstWordInAllRecords
+/** Lists the query's plain words that were found in a record. The terms and their results are both in order from left to right. */
+function listMatchedWords({ root, terms: termResults }: WatchedQuery): string[] {
+  return flattenQuery(root).flatMap(({ term }, index) =>
+    term.kind === 'word' && termResults[index]?.hasMatched === true ? [term.word] : [],
+  )
+}
+
+function isLikelyMistake(
+  { kind, field }: ForeignSyntax,
+  { terms: termResults }: WatchedQuery,
+  fields: ReadonlyMap<string, string>,
+): boolean {
+  // `name contains Ada` is only a condition in another language if the records have a field `name`.
+  const namesUnknownField = field !== undefined && !fields.has(normalizeField(field))
+  if (namesUnknownField) return false
+  if (kind !== 'pair') return true
+  // Searching for the word `status` is pointless if every record contains it, so in `status PAID` the user must have meant the field.
+  const isFirstWordInAllRecords = termResults[0]?.hasMismatched === false
+  return isFirstWordInAllRecords
 }
 
 function describeSyntax({ kind, excerpt }: ForeignSyntax): string {

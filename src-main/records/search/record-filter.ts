@@ -57,6 +57,7 @@ interface Watches {
 /** Throws BAD_INPUT for an invalid filter. */
 export function compileFilter(filter: Filter, fields: RecordFields, watches: Watches): RecordFilter {
   const { decoding } = fields
+  // A `path` filter, which compares one JSON field with an operand, uses its time zone only if that operand is a time.
   if (filter.kind !== 'path') checkTimeZone(filter)
   switch (filter.kind) {
     case 'query':
@@ -151,12 +152,14 @@ function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
     case 'regex':
       return watchedQuery.track(regexFilter(node.pattern, { in: 'any', caseSensitive: context.caseSensitive }, fields))
     case 'poison':
-      // `is:poison` also works as a condition on a field named `is`. Records need not have that field, so it is not watched.
+      // The user may also mean `is:poison` as an ordinary condition on a field named `is`, so the filter accepts both meanings.
+      // That field is not added to `fieldWatch`, because a hint that no record has it would be misleading.
       return watchedQuery.track(poisonFilter(context.decoding, compileCondition(node.condition, context).filter))
     case 'condition': {
-      // A condition such as `status:paid` also matches records that contain that very text. `literalFilter` tests only for the text.
-      const { filter, literalFilter } = compileCondition(node, context)
-      fieldWatch.add(node.field, literalFilter)
+      // `urn:order:7` looks like a condition on the field `urn`, but may be meant as text. `filter` accepts both meanings.
+      const { filter, literalFilter: plainTextFilter } = compileCondition(node, context)
+      // If no record has either the field or the text, the watch reports the field as missing.
+      fieldWatch.add(node.field, plainTextFilter)
       // An ambiguity is an operand with two readings, such as `1,500` as a list or as one number.
       if (node.ambiguity !== undefined) fieldWatch.addAmbiguity(node.field, node.ambiguity)
       return watchedQuery.track(filter, createConditionReader(node.field, fields))
@@ -164,7 +167,7 @@ function compileNode(node: QueryNode, context: QueryContext): RecordFilter {
   }
 }
 
-/** Unlike a condition of a query, this fails on a record that is not JSON. */
+/** Applies `test` to the values that a record has in a field. It is "strict" because it throws for a record that is not JSON. */
 function strictFieldFilter(
   field: RecordField,
   fields: RecordFields,
@@ -182,21 +185,24 @@ function strictFieldFilter(
   }
 }
 
-/** Matches a key that equals the text as bytes, in another encoding (such as an integer), or as it is displayed. */
+/** For the text `42`, matches a key that is this text, that is another encoding of it (the integer 42), or that is displayed as `42`. */
 function keyFilter(text: string, decoding: Decoding): RecordFilter {
   const bytes = Buffer.from(text)
   const caseSensitive = true
   const keyMatcher = compileKeyMatcher([text], decoding, caseSensitive)
-  // A binary key is displayed as decoded text. A key of Kafka Streams has further forms, such as its inner key.
-  const isDisplayed = (key: Uint8Array, record: LogRecord) =>
-    decoding.isBinary('key', key, record) &&
-    (formatPart(record, 'key', decoding) === text || decoding.listKeyForms(key, record)?.includes(text) === true)
+  const isDisplayedAsText = (key: Uint8Array, record: LogRecord) => {
+    if (!decoding.isBinary('key', key, record)) return false
+    if (formatPart(record, 'key', decoding) === text) return true
+    // A key of Kafka Streams can be written in several forms, for example a windowed key without its window.
+    return decoding.listKeyForms(key, record)?.includes(text) === true
+  }
   return {
     // The screen looks for the text, and is widened to pass its other encodings too.
     screen: keyMatcher.widen(textScreen(text, { in: 'key', caseSensitive })),
     parts: ['key'],
     matches: (_partition, record) =>
-      record.key !== null && (bytes.equals(record.key) || keyMatcher.matches(record.key) || isDisplayed(record.key, record)),
+      record.key !== null &&
+      (bytes.equals(record.key) || keyMatcher.matches(record.key) || isDisplayedAsText(record.key, record)),
   }
 }
 

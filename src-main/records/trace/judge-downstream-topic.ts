@@ -51,7 +51,7 @@ export interface UnfinishedWork {
 
 const neighboursPerSide = 8
 const abortedShownMax = 2
-/** A lagging consumer produces the output of much older records, so this many earlier offsets are searched for the same link. */
+/** An output may stem from a much older record if its consumer lags. So this many offsets before the origin are checked for the link. */
 const earlierOffsetsMax = 100_000
 
 export const toRecordPosition = ({ topic, row }: Pick<UpstreamRecord, 'topic' | 'row'>): PartitionPosition => ({
@@ -81,24 +81,29 @@ export const mayBeWaitingIn = (topic: string): UnfinishedWork => ({
 })
 
 /**
- * Searches a repartition topic. Kafka Streams changes the keys there and purges what it has consumed, so an absent record is never
- * missing. It may still be waiting there under another key, unless the application has committed the whole searched range.
+ * Checks whether the record is still waiting in a repartition topic of Kafka Streams. Not finding it there does not mean that it is
+ * missing: it may have another key there, or may have been consumed and purged. In that case, the application is only known to have
+ * finished the record if it has committed the whole searched range.
  */
 export async function searchRepartition(context: DownstreamContext, followed: UpstreamRecord, consumer: string, topic: string) {
   const { match, incompleteReason, ranges } = await searchTopic(context, followed, topic)
-  const row = match?.rows.at(-1)
-  if (match?.outcome === 'unknown') return { match, unfinishedWork: mayBeWaitingIn(topic) }
-  if (row !== undefined)
-    return { match, unfinishedWork: checkCommit(context, consumer, toRecordPosition({ topic, row }), ` in ${topic}`) }
-  const isConsumed = ({ partition, fromOffset, toOffset }: OffsetRange) =>
-    toOffset <= fromOffset || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
+  const mayBeAnotherRecord = match?.outcome === 'unknown'
+  if (mayBeAnotherRecord) return { match, unfinishedWork: mayBeWaitingIn(topic) }
+  // Any rows before the last one are from aborted transactions.
+  const foundRow = match?.rows.at(-1)
+  if (foundRow !== undefined)
+    return { match, unfinishedWork: checkCommit(context, consumer, toRecordPosition({ topic, row: foundRow }), ` in ${topic}`) }
+  const isConsumed = ({ partition, fromOffset, toOffset }: OffsetRange) => {
+    const isEmpty = toOffset <= fromOffset
+    return isEmpty || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
+  }
   const isDrained = incompleteReason === undefined && ranges.every(isConsumed)
   return { match, unfinishedWork: isDrained ? undefined : mayBeWaitingIn(topic) }
 }
 
 export const toUnknown = (text: string, rows: readonly RecordRow[] = []): Judgement => ({ outcome: 'unknown', text, rows })
 
-/** As in Kafka's records. A search from this time covers the whole topic. */
+/** Kafka's timestamp for a record that has none. A search from this time covers the whole topic. */
 const noTimestamp = -1
 
 interface TopicSearch extends SearchResult {
@@ -141,7 +146,7 @@ async function judgeOutput(
   outputRow: RecordRow,
 ): Promise<Judgement> {
   const { topic, sinceMs, abortedRows } = result
-  // Kafka Streams gives its output the timestamp of the input.
+  // Equal timestamps say nothing about the delay, because Kafka Streams gives its output the timestamp of the input.
   const hasDelay = sinceMs >= 0 && outputRow.timestampMs !== sinceMs
   const delay = hasDelay ? `, ${formatDuration(outputRow.timestampMs - sinceMs)} later` : ''
   const text = `${topic} has the same ${nameLink(context.link)}${delay}`
@@ -153,7 +158,10 @@ async function judgeOutput(
   return { outcome: 'found', text: `${text}.`, rows }
 }
 
-/** Judges a topic in which the record was not found. The outcome is `missing` only if every harmless explanation has been ruled out. */
+/**
+ * Judges a topic in which the record was not found. The outcome is `missing` only if every harmless explanation has been ruled out.
+ * `unfinishedWork` is undefined if the consumer is known to have finished the record.
+ */
 export async function judgeAbsence(
   context: DownstreamContext,
   followed: UpstreamRecord,
@@ -161,27 +169,28 @@ export async function judgeAbsence(
   result: TopicSearch,
   unfinishedWork: UnfinishedWork | undefined,
 ): Promise<Judgement> {
-  const { topic, sinceMs, abortedRows: rows } = result
+  const { topic, sinceMs, abortedRows } = result
   const linkName = nameLink(context.link)
   if (unfinishedWork?.isCertain)
-    return { outcome: 'pending', text: `${unfinishedWork.reason}, so it may still reach ${topic}.`, rows }
-  const toUncertainAbsence = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, rows)
+    return { outcome: 'pending', text: `${unfinishedWork.reason}, so it may still reach ${topic}.`, rows: abortedRows }
+  const toUncertainAbsence = (reason: string) => toUnknown(`Not found in ${topic}, but ${reason}.`, abortedRows)
   if (unfinishedWork !== undefined) return toUncertainAbsence(unfinishedWork.reason)
   if (result.incompleteReason !== undefined) return toUncertainAbsence(result.incompleteReason)
+  // The search starts a little before `sinceMs`. A match from that time may be the output, if the producers' clocks differ.
   const olderRow = result.rows.findLast(row => row.timestampMs < sinceMs)
   if (olderRow !== undefined)
     return toUncertainAbsence(
       `an older record there has the same ${linkName}, ${formatDuration(sinceMs - olderRow.timestampMs)} earlier`,
     )
   if (await context.mayHaveRemoved(topic, result.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
-  const hasAbortedMatch = rows.length > 0
-  if (hasAbortedMatch) return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows }
+  if (abortedRows.length > 0)
+    return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows: abortedRows }
   if (!(await hasNeighboursInTopic(context, toRecordPosition(followed), topic)))
     return toUncertainAbsence(`neither are its neighbours, so ${topic} may not keep the ${linkName}`)
-  return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows }
+  return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows: abortedRows }
 }
 
-/** Returns why the output may stem from another record than the followed one, if it may. */
+/** Looks for another record in the origin's topic with the same link value. If there is one, returns a sentence about that doubt. */
 async function findOtherSource(context: DownstreamContext, sinceMs: number, output: RecordRow): Promise<string | undefined> {
   const { topic } = context.origin
   const { partition, offset } = context.origin.row
@@ -203,7 +212,10 @@ async function findOtherSource(context: DownstreamContext, sinceMs: number, outp
   return undefined
 }
 
-/** Whether the records around the source appear in the topic. If not, its consumer may change the key, or drop the field. */
+/**
+ * Whether any of the records next to `source` has an output in the topic. If none has, the application probably changes the key or drops
+ * the field for all records, so not finding this one proves nothing.
+ */
 async function hasNeighboursInTopic(context: DownstreamContext, source: PartitionPosition, topic: string): Promise<boolean> {
   const { link } = context
   const neighbours = await readAround(context, source, { neighbours: neighboursPerSide })

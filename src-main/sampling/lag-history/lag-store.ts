@@ -1,6 +1,7 @@
 // The entry point of the stored lag history: it records the samples of each poll, and runs the queries for charts.
-// A line is the lag of one group over time, prepared for a chart. A stall is a long period in which a partition had lag but no
-// commit. The live history is the most recent period, which each group's `GroupLagTracker` keeps in memory.
+// A "line" is the lag of one group over time, prepared for a chart. A "stall" is a long period in which a partition had lag but no commit.
+// The history is stored in "segments", which are files that each cover one period. The most recent period, the "live history", is also
+// kept in memory, by the `GroupLagTracker` of each group.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Lag } from '../../contract/lag.ts'
 import { lagLinesMax, liveHistoryMs } from '../../contract/limits.ts'
@@ -14,7 +15,7 @@ import { createLagRecorder } from './lag-recorder.ts'
 import { buildLine, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { createTopGroups } from './top-groups.ts'
 
-/** The lag history of one connection. The total lag of every group is stored, but the lags of a large group's partitions less often. */
+/** The lag history of one connection. Stored samples have a group's total lag. For a large group, only some have each partition's lag. */
 export interface LagStore {
   /** Called after each poll, with the groups that it has sampled and those that no longer exist. */
   add(atMs: number, groups: ReadonlyMap<string, GroupLagTracker>, total: Lag, removed: readonly string[]): void
@@ -28,7 +29,7 @@ export interface LagStore {
   liveLines(max: number, findTracker: (group: string) => Pick<GroupLagTracker, 'listTotals'> | undefined): readonly GroupLagLine[]
   /** The stalls that overlap the range, in the order of their end. If `group` is null, the finished stalls of all groups. */
   stalls(group: string | null, range: LagTimeRange): Promise<Stall[]>
-  /** The partitions in which a group currently has lag and is not advancing, by `toPartitionKey`. */
+  /** The partitions in which a group currently has lag and is not advancing. The map's keys come from `toPartitionKey`. */
   currentWaits(group: string): ReadonlyMap<string, Stall>
   /** Resolves when the background work that is due has finished. */
   settled(): Promise<void>
@@ -36,13 +37,14 @@ export interface LagStore {
 }
 
 export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly nowMs: () => number }): LagStore {
-  // The history is stored in segment files, each for one period. The recorder decides which samples are worth storing.
   const folder = new HistoryFolder(options)
+  // The recorder decides which samples are worth storing, and returns undefined for the others.
   const recorder = createLagRecorder()
   const stallTracker = createStallTracker()
+  // A long query calls `pause` now and then, to let other tasks run.
   const query = <T>(run: (history: LagSegments) => Promise<T>) => folder.read(segments => run({ segments, pause: options.pause }))
   const startMs = nowMs()
-  // The history also notes each restart, before which no samples were taken for a while.
+  // The history notes each start of the app, because no samples were taken in the time before it.
   folder.write(startMs, segment => segment.addRestart(startMs))
   return {
     add(atMs, groups, total, removed) {
@@ -64,16 +66,19 @@ export function openLagStore({ nowMs, ...options }: HistoryOptions & { readonly 
     lines: period => query(history => readLines(history, period, lagLinesMax)),
     liveLines(max, findTracker) {
       const toMs = nowMs()
-      // Selects the groups with the highest peak lag. A peak's `key` is the name of its group.
+      // Selects the groups with the highest peak lag, leaving out those that no longer exist.
       const topGroups = createTopGroups(lagLinesMax)
-      const doesGroupExist = (group: string) => findTracker(group) !== undefined
-      for (const groupPeak of recorder.listRecentPeaks(toMs))
-        if (topGroups.accepts(groupPeak) && doesGroupExist(groupPeak.key)) topGroups.offer(groupPeak)
+      for (const groupPeak of recorder.listRecentPeaks(toMs)) {
+        const { key: group } = groupPeak
+        const isHighEnough = topGroups.accepts(groupPeak)
+        if (isHighEnough && findTracker(group) !== undefined) topGroups.offer(groupPeak)
+      }
       const period = { fromMs: toMs - liveHistoryMs, toMs, max }
       const lines = topGroups.list().map(group => {
         const totals = findTracker(group)?.listTotals() ?? []
         return buildLine(group, sortByTime(totals), period)
       })
+      // Sets `hasMoreGroups` on the last line if there were more groups than lines.
       return topGroups.flagOmittedGroups(lines)
     },
     stalls(group, range) {

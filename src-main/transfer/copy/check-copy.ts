@@ -16,7 +16,7 @@ import { type Coverage, fullCoverage, listGaps, toSentence } from '../../contrac
 import { type CopyWriteCheck, openCopyWriteCheck } from './copy-write-check.ts'
 import { checkedRecordsMax, summarizeWarnings } from '../../records/produce/write-check/write-check.ts'
 
-/** Unless it reads everything, the dry run stops after this many records or after `checkTimeoutMs`. */
+/** Unless the caller sets `readsAll`, the dry run stops after this many records or after `checkTimeoutMs`. */
 const readRecordsMax = 50_000
 const checkTimeoutMs = 3_000
 
@@ -85,7 +85,7 @@ async function findRangesToCopy(context: CopyContext): Promise<CopyRanges & { re
   const { continueFrom } = context.request
   // A resumed copy reads what is left of its ranges.
   if (continueFrom !== undefined) return { ...continueFrom, coverage: fullCoverage }
-  // A masked copy has already resolved its ranges, because it reads them in advance to learn which fields the records have.
+  // `context.ranges` is set for a copy that masks private data, which has already read the records once to learn their fields.
   return context.ranges ?? (await resolveCopyRanges(context))
 }
 
@@ -122,21 +122,23 @@ async function checkRecords(
     const isFirstRejection = checked.rejectionError !== undefined && counts.rejected === 0
     if (isFirstRejection) problems.add(checked.rejectionError)
     counts.add(checked, { isLastRound: remainingRanges.length === 0 })
-    const keptRecords = checked.kept.map(it => it.record)
-    if (!problems.hasSchemaProblem) await writeCheck.assertRulesApplied(keptRecords).catch(problems.addSchemaProblem)
-    if (!problems.hasSchemaProblem) await schemas.collect(keptRecords).catch(problems.addSchemaProblem)
+    const recordsToCopy = checked.kept.map(it => it.record)
+    // The target's schema may have rules, such as field encryption, which copied records must not bypass.
+    if (!problems.hasSchemaProblem) await writeCheck.assertRulesApplied(recordsToCopy).catch(problems.addSchemaProblem)
+    if (!problems.hasSchemaProblem) await schemas.collect(recordsToCopy).catch(problems.addSchemaProblem)
     const shouldContinue = readsAll || (counts.records < readRecordsMax && performance.now() < untilMs)
     return shouldContinue
   })
   return { codec: codec ?? 'none', filterNotes }
 }
 
-/** Compares the format of the first records with that of the records in the target, unless the copy is being resumed. */
+/** Warns if the first records have another format than those in the target. A new target and a resumed copy are not checked. */
 async function compareFormats({ request }: CopyContext, { target, schemas, writeCheck, counts, problems }: DryRun) {
-  const isCompared = target.exists && request.continueFrom === undefined
-  const firstRecords = isCompared ? counts.firstRecords.map(it => it.record) : []
-  const getsNewSchemaIds = schemas.describe().length > 0
-  const warnings = await writeCheck.findWarnings(firstRecords, getsNewSchemaIds).catch(problems.addSchemaProblem)
+  const isResumed = request.continueFrom !== undefined
+  const recordsToCompare = target.exists && !isResumed ? counts.firstRecords.map(it => it.record) : []
+  // Schemas that are copied along get their ids from the target's registry.
+  const copiesSchemas = schemas.describe().length > 0
+  const warnings = await writeCheck.findWarnings(recordsToCompare, copiesSchemas).catch(problems.addSchemaProblem)
   return summarizeWarnings(warnings ?? [])
 }
 
@@ -211,6 +213,7 @@ function warnOfOlderMasking({ continueFrom }: CopyContext['request']): string[] 
 
 type CheckResults = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
 
+/** Warns if a key's copied records may end up in another partition than the user, or a producer to the target, expects. */
 function warnOfPartitions(
   { request }: CopyContext,
   { target, keepsPartitions, schemas }: CheckResults,
@@ -218,8 +221,11 @@ function warnOfPartitions(
 ): string[] {
   const partitionCounts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourcePartitionCount}`
   const consequence = 'so producers may send a key to a different partition than its copied records.'
-  if (!keepsPartitions) return request.keepPartition ? [`${partitionCounts}, so the key decides where each record goes.`] : []
-  if (target.partitionCount === 1) return []
+  const targetHasTooFewPartitions = request.keepPartition && !keepsPartitions
+  if (targetHasTooFewPartitions) return [`${partitionCounts}, so the key decides where each record goes.`]
+  // A record keeps its partition number, but a producer chooses one from the key's bytes and the target's number of partitions.
+  const mayDifferFromProducers = keepsPartitions && target.partitionCount !== 1
+  if (!mayDifferFromProducers) return []
   if (target.partitionCount !== sourcePartitionCount) return [`${partitionCounts}, ${consequence}`]
   return schemas.changesKeys() ? [`Keys may get another schema id, ${consequence}`] : []
 }

@@ -27,8 +27,9 @@ export async function findEarlierReplays(
   const replayTimesById = new Map<string, number>()
   try {
     const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMarginMs) } as const
-    // `olderOffsets` counts the offsets that the limit has cut off. `unreadable` says what could not be read, or is null.
-    const { ranges, read, olderOffsets, unreadable } = await selectCommitted(target, { start, newest: searchedRecordsMax })
+    // Finds the offset ranges of the newest records since `start`, in read_committed mode. `read` then fetches them.
+    const selection = await selectCommitted(target, { start, newest: searchedRecordsMax })
+    const { ranges, read, olderOffsets: offsetCountBeyondLimit, unreadable: unreadableReason } = selection
     const onChunk = createChunkHandler(target.client, (_partition, records) => {
       for (const { headers, timestampMs } of records) {
         const replayHeader = parseReplayHeader(headers)
@@ -36,7 +37,8 @@ export async function findEarlierReplays(
       }
     })
     await read(ranges.map(readRange), onChunk)
-    const reason = olderOffsets > 0 ? `was only searched in its newest ${formatCount(searchedRecordsMax)} records` : unreadable
+    const reason =
+      offsetCountBeyondLimit > 0 ? `was only searched in its newest ${formatCount(searchedRecordsMax)} records` : unreadableReason
     return { replayTimesById, incompleteReason: reason === null ? undefined : `${target.topic} ${reason}` }
   } catch (error) {
     if (!(error instanceof KafkaClientError) || target.signal.aborted) throw error

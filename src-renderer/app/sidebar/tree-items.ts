@@ -87,6 +87,7 @@ export interface TreeInput {
 export function findItemKey(route: Route): string | undefined {
   if ('topic' in route) return `topic ${route.topic}`
   if (route.kind === 'group') return `group ${route.group}`
+  // `trace` is the search in all topics.
   if (route.kind === 'topics' || route.kind === 'trace') return 'topics'
   if (route.kind === 'groups') return 'groups'
   // The key of a fixed link is its title.
@@ -121,6 +122,7 @@ const entryItems = ({ connection, connectionKind }: TreeInput): TreeItem[] =>
     route: plainRoute(firstPage, connection),
   }))
 
+/** Lists the favourites, the other topics up to the limit, the count of the remaining ones, and then Kafka's internal topics. */
 function topicItems(input: TreeInput): TreeItem[] {
   const { connection, topics = [], favourites, showInternal, currentKey } = input
   const userTopics = topics.filter(topic => !topic.internal)
@@ -150,7 +152,7 @@ const topicItem = ({ name, cleanupPolicy }: TopicOutline, { connection, favourit
   route: { kind: 'topic', connection, topic: name, view: 'messages' },
 })
 
-/** A Streams application and its internal topics. */
+/** A Streams application and its changelog and repartition topics. */
 interface Application {
   readonly id: string
   readonly topics: readonly TopicOutline[]
@@ -179,7 +181,10 @@ function foldApplications(topics: readonly TopicOutline[], groups: readonly Grou
 
 const applicationIdsByGroupList = new WeakMap<readonly GroupName[], ReadonlySet<string>>()
 
-/** The groups that may be Streams applications, which use neither share groups nor the consumer protocol of KIP-848. */
+/**
+ * Returns the possible ids of Streams applications. An application's id is also its group id, and the prefix of its topics. Share groups
+ * and groups of type `consumer` (KIP-848) are left out, because Kafka Streams uses neither.
+ */
 function findApplicationIds(groups: readonly GroupName[]): ReadonlySet<string> {
   const cached = applicationIdsByGroupList.get(groups)
   if (cached !== undefined) return cached
@@ -192,7 +197,8 @@ function applicationItems({ id, topics }: Application, input: TreeInput): TreeIt
   const key = `application ${id}`
   const isOpen = input.expandedApplications.has(key)
   const currentTopic = parseItemName('topic', input.currentKey)
-  const listedTopics = topics.filter(({ name }, index) => (isOpen && index < namesMax) || name === currentTopic)
+  const listedMax = isOpen ? namesMax : 0
+  const listedTopics = topics.filter(({ name }, index) => index < listedMax || name === currentTopic)
   const unlistedCount = topics.length - listedTopics.length
   const moreItems = isOpen ? createMoreItems(unlistedCount, { kind: 'topics', connection: input.connection }, key) : []
   const children = [...listedTopics.map(topic => topicItem(topic, input)), ...moreItems]
@@ -217,7 +223,7 @@ function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeIte
   return [...items, ...createMoreItems(groups.length - listedGroups.length, { kind: 'groups', connection })]
 }
 
-/** The badge of a group that has a finding: its lag, or `!` if it has no known lag. */
+/** The badge of a group for which a problem was detected: its lag, or `!` if it has no known lag. */
 export const formatBadge = (lag: Lag): string => ((knownRecords(lag) ?? 0) > 0 ? formatLag(lag, 'short') : '!')
 
 const internalSwitch = (count: number, isShown: boolean): TreeItem => ({

@@ -1,5 +1,5 @@
-// The Messages view of a topic's page: the list of records, with the inspector beside it. The list's state, such as its query, is
-// kept in the URL, so that a link shows the same records.
+// The Messages view of a topic's page: the list of records, and beside it the inspector, which shows the selected record.
+// The list's state, such as its query, is kept in the URL (the route's `shown`), so that a link shows the same records.
 import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { Inspector } from '../../features/inspector/inspector.tsx'
 import { RowStepper, type StepRow } from '../../features/messages/grid/list-frame.ts'
@@ -24,10 +24,11 @@ export function TopicMessages({ route, isRecreated }: TopicMessagesProps) {
     const tabState = findTabState({ connection, topic, at: startPosition, isRecreated })
     return tabState?.isInspecting === true ? tabState.selected : null
   })
-  // The list stores a function here, with which the inspector moves to the previous or next record.
+  // The list gets this ref from the `RowStepper` context. It stores a function in it,
+  // with which the inspector moves to the previous or next record.
   const stepper = useRef<StepRow>(null)
-  const renderSidePane = ({ highlight, panel, onStats }: SidePane) => {
-    if (inspectedRecord === null) return panel
+  const renderSidePane = ({ highlight, panel: statisticsPanel, onStats }: SidePane) => {
+    if (inspectedRecord === null) return statisticsPanel
     return (
       <Inspector
         connection={connection}

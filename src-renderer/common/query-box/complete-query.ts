@@ -2,6 +2,7 @@
 // - `cus|` suggests a field: `customer.city:`.
 // - `customer.city:L|` suggests a value: `Lyon`.
 // - `js: value.to|` suggests a path in a script: `value.total`.
+// The parser splits a query into tokens: `city:Lyon paid` is a `field`, an `operator`, a `value` and a `word`.
 // The poison term, `is:poison`, finds records that break the topic's format. It is suggested although it is not a field.
 import { type ParsedQuery, parseQuery } from '../../../src-main/shared/query/parse-query.ts'
 import { poisonTerm } from '../../../src-main/shared/query/query-node.ts'
@@ -22,6 +23,8 @@ export interface Suggestion {
 const suggestionsMax = 50
 /** A path is searched for in this many characters at the end of a script. */
 const scriptPathCharsMax = 200
+/** Matches a path at the end of a script, such as `value.lines[0].s`. */
+const pathAtEnd = /[\w$.[\]]*$/
 /** The value part of `is:poison`. */
 const poisonValue = poisonTerm.slice('is:'.length)
 
@@ -68,7 +71,7 @@ function isTypingValue({ before, caret }: Completion, lastToken: Token, error: P
 function completeScript(completion: Completion, script: Token): Suggestion[] {
   const { before, caret, knownFields, listsAll } = completion
   const scriptEnd = before.slice(script.from).slice(-scriptPathCharsMax)
-  const typedPath = /[\w$.[\]]*$/.exec(scriptEnd)?.[0] ?? ''
+  const typedPath = pathAtEnd.exec(scriptEnd)?.[0] ?? ''
   if (typedPath === '' && !listsAll) return []
   return findScriptNames(typedPath, knownFields).map(name => replaceTyped(completion, caret - typedPath.length, name))
 }
@@ -76,6 +79,7 @@ function completeScript(completion: Completion, script: Token): Suggestion[] {
 /** Returns where the value at the caret begins. In a list such as `partition:0,3`, that is after the last comma. */
 function findValueStart(before: string, lastToken: Token): number {
   if (lastToken.kind === 'operator') return lastToken.to
+  // A comma after a quote may be part of the quoted text, so it doesn't count.
   const earlierValues = /^[^"']*,/.exec(before.slice(lastToken.from))?.[0] ?? ''
   return lastToken.from + earlierValues.length
 }
@@ -85,6 +89,7 @@ function completeValue(completion: Completion, fieldToken: Token | undefined, fr
   const field = knownFields.get(normalizeField(before.slice(fieldToken?.from, fieldToken?.to)))
   const typedText = before.slice(from)
   const operands = findValues(field, typedText.replace(/^"/, '')).map(formatOperand)
+  // For `is:p|`, `poison` is suggested as if it were a value of the field `is`.
   const mayBePoisonTerm = fieldToken !== undefined && poisonTerm.startsWith(before.slice(fieldToken.from).toLowerCase())
   if (mayBePoisonTerm) operands.push(poisonValue)
   return [...new Set(operands)]
@@ -104,7 +109,7 @@ function completeField(completion: Completion, from: number): Suggestion[] {
   return mayBePoisonTerm ? [...fields, replaceTyped(completion, from, poisonTerm, { suffix: ' ' })] : fields
 }
 
-/** Builds the suggestion that replaces the text between `from` and the caret. A space is appended only at the end of the query. */
+/** Builds the suggestion that replaces the text between `from` and the caret. A suffix ' ' is added only at the query's end. */
 function replaceTyped({ before, after }: Completion, from: number, label: string, { suffix = '' } = {}): Suggestion {
   const omitsSuffix = suffix === ' ' && after !== ''
   const head = before.slice(0, from) + label + (omitsSuffix ? '' : suffix)
@@ -113,6 +118,7 @@ function replaceTyped({ before, after }: Completion, from: number, label: string
 
 /** Lists the fields that match the typed text. Fields with values, such as `customer.city`, come before objects such as `customer`. */
 function findFields(typedText: string, knownFields: KnownFields): string[] {
+  // A query may say `headers.id` or `header.id`, but the known fields have only the second form.
   const searchText = typedText.toLowerCase().replace(/^headers\./, 'header.')
   const matchingFields = [...knownFields].filter(([name, { field }]) => matchesField(searchText, name.toLowerCase(), field))
   const hasValues = ({ counts }: KnownField) => counts.size > 0
@@ -124,8 +130,10 @@ function findFields(typedText: string, knownFields: KnownFields): string[] {
 
 /** Matches the start of any step of a path, so that `city` finds `customer.city`. The prefix `value.` is optional. */
 function matchesField(searchText: string, name: string, field: RecordField): boolean {
+  // Puts a dot before every step, including quoted ones such as `["first name"]`.
   const dottedPath = `.${name.replaceAll('["', '.')}`
   if (dottedPath.includes(`.${searchText}`) || name.startsWith(searchText)) return true
+  // The names of the fields in a record's value are stored without `value.`.
   return field.root === 'value' && searchText.startsWith('value.') && `value.${name}`.startsWith(searchText)
 }
 
@@ -146,6 +154,7 @@ function findScriptNames(typedText: string, knownFields: KnownFields): string[] 
 /** Returns the JavaScript that reads a field, such as `value.lines[0].sku` for `lines[*].sku`. Undefined if scripts cannot read it. */
 function formatScriptName(field: RecordField): string | undefined {
   if (field.root === 'header') return formatPath(['headers', field.name])
-  if ('steps' in field) return formatPath([field.root, ...field.steps.map(step => (step === everyElement ? 0 : step))])
+  const isInKeyOrValue = 'steps' in field
+  if (isInKeyOrValue) return formatPath([field.root, ...field.steps.map(step => (step === everyElement ? 0 : step))])
   return ['partition', 'offset', 'timestamp'].find(name => name === field.root)
 }

@@ -35,7 +35,10 @@ import { DataTable } from '../../widgets/table/data-table.tsx'
 import { StableHeight } from '../../widgets/layout/stable-height.tsx'
 
 const refreshMs = 2_000
-/** A response with this many uses has about 300 kB. A larger map is searched in the main process, and refreshed less often. */
+/**
+ * A response has at most this many uses, which are about 300 kB. A map with more is "large": this page then gets only a part of it, so
+ * the main process has to do the searching, and the map is refreshed less often.
+ */
 const usesMax = 1_000
 const largeRefreshMs = 15_000
 const searchCharsMax = 1_000
@@ -91,8 +94,9 @@ function Applications({ connection, map, filter }: MapProps & Pick<UsageTablePro
   // Findings are the problems that Brokerbench has detected in the clients. They appear as badges on the applications.
   const findings = useAllFindings(connection) ?? noFindings
   const findingsByApp = useMemo(() => groupFindingsByApplication(map.applications, findings), [map, findings])
-  // Adds to each use its application, as `by`.
+  // `namedUses` adds the field `by` to each use: the application that produces or consumes.
   const uses = useMemo(() => namedUses(map), [map])
+  // In a crowded map, names with a common prefix are collapsed into one node.
   const collapsedMap = useMemo(
     () => buildCollapsedMap({ ...map, uses: uses.filter(use => matchesSearch(use, search)) }),
     [map, uses, search],
@@ -100,7 +104,7 @@ function Applications({ connection, map, filter }: MapProps & Pick<UsageTablePro
   const hasUses = uses.length > 0 || isPartial(map)
   const canShowMap = widthPx >= mapMinPx && hasUses
   const showsMap = canShowMap && view === 'map'
-  // The map collapses similar names into one node. The node "Others" has no common prefix to search for.
+  // Lists the members of a collapsed node by searching for their prefix. The node "Others" has no prefix, so the search stays as it is.
   const showNodeInTable = (prefix: string) => {
     setSearch(prefix === '' ? search : prefix)
     setView('table')
@@ -172,7 +176,7 @@ function Summary({
 
 const countUsedTopics = ({ whole, uses }: ApplicationMap): number => whole?.usedTopics ?? new Set(uses.map(use => use.topic)).size
 
-/** For example "3 applications use 5 topics." Where Brokerbench does not watch the requests, it knows only consumer groups. */
+/** For example "3 applications use 5 topics." In a remote cluster, requests are not watched, so only groups are known. */
 function describeCounts(map: ApplicationMap): string {
   const knowsOnlyGroups = map.watchedSinceMs === null
   const topicCount = countUsedTopics(map)
@@ -182,23 +186,23 @@ function describeCounts(map: ApplicationMap): string {
 }
 
 function listNotes(map: ApplicationMap, timeZone: string, mayLackPermissions: boolean): string[] {
-  // `unreadGroups` counts the groups of a large cluster that have not been polled yet. `lacksGroups` means that reading some has failed.
-  const { unreadGroups, watchedSinceMs, topicCount } = map
+  const { unreadGroups: unpolledGroupCount, lacksGroups: hasFailedToReadGroups, hasForgotten: hasEvictedClients } = map
+  const { watchedSinceMs, topicCount } = map
   const usedTopicCount = countUsedTopics(map)
   const omittedUses = map.whole?.omittedUses ?? 0
   const notes: string[] = []
-  if (unreadGroups !== undefined) notes.push(texts.unread(unreadGroups))
+  if (unpolledGroupCount !== undefined) notes.push(texts.unread(unpolledGroupCount))
   if (omittedUses > 0) notes.push(texts.omitted(map.uses.length, omittedUses))
   if (watchedSinceMs === null) notes.push(texts.producersUnknown)
   else {
     notes.push(texts.since(watchedSince(watchedSinceMs, map.asOfMs, timeZone)))
     if (usedTopicCount === 0) notes.push(texts.noneDetail)
   }
-  // A topic that looks unused may belong to a group that has not been read yet.
-  const hasUnusedTopics = usedTopicCount > 0 && topicCount > usedTopicCount && unreadGroups === undefined
+  // A topic that looks unused may belong to a group that has not been polled yet.
+  const hasUnusedTopics = usedTopicCount > 0 && topicCount > usedTopicCount && unpolledGroupCount === undefined
   if (hasUnusedTopics) notes.push(texts.unused(topicCount - usedTopicCount))
-  if (map.hasForgotten) notes.push(texts.tooManyClients)
-  if (map.lacksGroups) notes.push(texts.lacksGroups)
+  if (hasEvictedClients) notes.push(texts.tooManyClients)
+  if (hasFailedToReadGroups) notes.push(texts.lacksGroups)
   else if (mayLackPermissions) notes.push(texts.limited)
   return notes
 }

@@ -49,7 +49,14 @@ export interface ReplaySelection {
   readonly recordIds: readonly string[]
   /** How many of them are replays that have failed again. */
   readonly failedAgain?: number
+  /** Set if the user wants to edit the only selected record first. */
   readonly edit?: DeadLetterToEdit
+}
+
+/** A dead-letter record is a report about another record, the "original", whose processing failed. It usually has a copy of it. */
+interface DeadLetterToEdit {
+  readonly letter: DeadLetterRow
+  readonly detail: DeadLetterDetail
 }
 
 interface ReplayDialogProps {
@@ -65,18 +72,18 @@ export function ReplayDialog({ connection, topic, selection, Editor, onClose }: 
   const { recordIds, edit, failedAgain = 0 } = selection
   // Null replays each record to its original topic.
   const [targetTopic, setTargetTopic] = useState<string | null>(null)
-  // Records that were replayed before are skipped, unless their state is listed here.
+  // Records whose earlier replay was acknowledged (`sent`) or got no response (`perhaps`) are skipped, unless that state is listed here.
   const [statesToResend, setStatesToResend] = useState<readonly ReplayState[]>([])
   const [rate, setRate] = useState(unlimitedRate)
   const [editedRecord, setEditedRecord] = useState<EditedRecord | null>(null)
-  const [encode, setEncode] = useState(false)
+  const [usesTargetFormat, setUsesTargetFormat] = useState(false)
   const replayOptions = {
     connection,
     topic,
     letters: recordIds,
     to: targetTopic,
     again: statesToResend,
-    ...(encode && { encode }),
+    ...(usesTargetFormat && { encode: usesTargetFormat }),
   }
   const plan = useReplayPlan(replayOptions, editedRecord)
   const { draft, failure: draftFailure } = useReplayDraft(connection, topic, edit)
@@ -127,17 +134,18 @@ export function ReplayDialog({ connection, topic, selection, Editor, onClose }: 
         {plan.data !== undefined && <PlanText plan={plan.data} />}
         {plan.data === undefined && plan.failure === undefined && <p className="muted">{dialogTexts.checking}</p>}
       </div>
-      <EncodeChoice encodeAs={plan.data?.encodeAs} checked={encode} onChange={setEncode} />
+      <EncodeChoice encodeAs={plan.data?.encodeAs} checked={usesTargetFormat} onChange={setUsesTargetFormat} />
       <ResendOptions leftOut={plan.data?.leftOut ?? {}} statesToResend={statesToResend} onChange={setStatesToResend} />
     </Dialog>
   )
 }
 
-/** Requests the plan. It also checks an edited record, so no plan is requested while the user is typing. */
+/** Requests the plan, which includes a check of the edited record. While the user is typing, no plan is requested. */
 function useReplayPlan(options: InputOf<'deadLetters.plan'>, editedRecord: EditedRecord | null) {
-  const debouncedRecord = useDebounced(editedRecord, planDebounceMs)
-  const isTyping = editedRecord !== null && debouncedRecord === null
-  const input = debouncedRecord === null ? options : { ...options, edited: debouncedRecord }
+  // This is null until the record has stopped changing.
+  const settledRecord = useDebounced(editedRecord, planDebounceMs)
+  const isTyping = editedRecord !== null && settledRecord === null
+  const input = settledRecord === null ? options : { ...options, edited: settledRecord }
   return useCall('deadLetters.plan', isTyping ? null : input)
 }
 
@@ -203,7 +211,7 @@ interface ResendOptionsProps {
 
 /** Offers to include records that would be skipped because they were, or may have been, replayed before. */
 function ResendOptions({ leftOut, statesToResend, onChange }: ResendOptionsProps) {
-  // An earlier replay is `sent` if it was acknowledged, `perhaps` if it was not, and `elsewhere` if another computer made it.
+  // `leftOut` counts the skipped records by reason. `elsewhere` means that another computer has replayed them, which counts as `sent`.
   const hasSkipped = {
     perhaps: 'perhaps' in leftOut,
     sent: 'sent' in leftOut || 'elsewhere' in leftOut,
@@ -219,14 +227,10 @@ function ResendOptions({ leftOut, statesToResend, onChange }: ResendOptionsProps
   ))
 }
 
-interface DeadLetterToEdit {
-  readonly letter: DeadLetterRow
-  readonly detail: DeadLetterDetail
-}
-
 /**
- * Chooses between the dead-letter record and the original record that failed. The original is edited if it is the one to be replayed.
- * It is also preferred if both have the same key and value, because decoders and schemas are configured for the original's topic.
+ * Returns the record to load into the editor. That is the dead-letter record, with two exceptions in which it is the original:
+ * - The replay sends the original itself, which it does for the dead-letter records of a share group.
+ * - Both have the same key and value. The original is then easier to decode, because decoders and schemas are set up for its topic.
  */
 function findRecordToEdit(connection: string, topic: string, { letter, detail }: DeadLetterToEdit): RecordId {
   const replaysOriginal = detail.sends === 'original'
@@ -249,7 +253,7 @@ function useReplayDraft(connection: string, topic: string, edit: DeadLetterToEdi
     const load = async () => {
       const { letter, detail } = edit
       const draft = await fetchDraft(findRecordToEdit(connection, topic, edit))
-      // If the original was loaded only for its decoders, the headers still come from the dead-letter record, which may have more.
+      // In the second case of `findRecordToEdit`, the draft is the original, but the replay sends the dead-letter record's headers.
       const needsDeadLetterHeaders = detail.sends === 'letter' && detail.original === 'same'
       const deadLetter = { connection, topic, partition: letter.partition, offset: letter.offset }
       const { headers } = needsDeadLetterHeaders ? await fetchDraft(deadLetter) : draft

@@ -1,3 +1,4 @@
+// The two toolbars of the inspector, which is the pane that shows the value, key and headers of the selected record.
 import { Binary, ChevronDown, ChevronUp, Ellipsis, Maximize2, Minimize2, Search, WrapText, X } from 'lucide-react'
 import type { DecodedPart, RecordDetail } from '../../../src-main/contract/views/records.ts'
 import { type DecoderChoices, decoderTitle } from '../../common/decoders/decoder-choice.ts'
@@ -89,11 +90,14 @@ const views = [
   { value: 'tree', label: barTexts.tree },
 ] as const
 
-/** Invalid JSON is decoded as text, but labelled as invalid JSON, so that users don't take it for plain text. */
-function describeDetection({ decoder, reason, poison }: DecodedPart) {
-  // `poison` says how a part breaks its topic's format. It has a `charIndex` if that is a JSON syntax error.
-  if (poison?.charIndex === undefined) return { title: decoderTitle(decoder), reason }
-  return { title: barTexts.invalidJson, reason: poison.basis }
+/** Names the format that was detected for a key or value, and says why it was chosen. */
+function describeDetection({ decoder, reason, poison: formatViolation }: DecodedPart) {
+  // Only a JSON syntax error has the position of a character.
+  const isInvalidJson = formatViolation?.charIndex !== undefined
+  if (!isInvalidJson) return { title: decoderTitle(decoder), reason }
+  // Invalid JSON in a JSON topic is decoded as text. It gets its own label, so that users don't take it for plain text.
+  const { basis: whyJsonIsExpected } = formatViolation
+  return { title: barTexts.invalidJson, reason: whyJsonIsExpected }
 }
 
 /** Returns the key or value of the current tab. There is none on the Headers tab, or for a record in a damaged batch. */

@@ -1,5 +1,6 @@
 // The page that searches all topics. Its query box takes either a query, whose matches are listed in time order, or a position
-// such as `orders-3 @ 512`, which opens the history of that record. The route can carry either of them too, as `search` or `record`.
+// such as `orders-3 @ 512`, which opens the history of that record. A history says what happened to a record, such as who produced it.
+// A link to this page can carry a query or a position too, in the route's `search` or `record`.
 import { useMemo, useState } from 'react'
 import { useTopicSummaries } from '../../bridge/use-topics.ts'
 import { positionName } from '../../common/topics/partition-name.ts'
@@ -54,8 +55,10 @@ export function SearchAllTopicsPage(route: SearchRoute) {
   const topics = useTopicSummaries(connection) ?? []
   // `request` is the submitted search, and `draft` is the text in the query box. `submit(change)` searches with the draft and the change.
   const { request, draft, setDraft, submit } = useRequest(route)
+  const submitDraft = () => submit({})
   const input = useMemo(() => toSearchInput(connection, request, timeZone), [connection, request, timeZone])
-  const run = useSearchRun(record === undefined ? input : null)
+  const showsHistory = record !== undefined
+  const run = useSearchRun(showsHistory ? null : input)
   const isPosition = parsePosition(draft.text) !== undefined
   const offeredRanges = request.aroundMs === null ? timeRanges : (['around', ...timeRanges] as const)
   return (
@@ -67,7 +70,7 @@ export function SearchAllTopicsPage(route: SearchRoute) {
           placeholder={texts.placeholder}
           value={draft}
           onChange={setDraft}
-          onSubmit={() => submit({})}
+          onSubmit={submitDraft}
           rows={run.results.found.map(({ row }) => row)}
         />
         {!isPosition && (
@@ -96,7 +99,7 @@ export function SearchAllTopicsPage(route: SearchRoute) {
         {run.phase === 'reading' ? (
           <Button onClick={run.stop}>{texts.stop}</Button>
         ) : (
-          <Button tone="primary" disabled={draftToFilter(draft) === null} onClick={() => submit({})}>
+          <Button tone="primary" disabled={draftToFilter(draft) === null} onClick={submitDraft}>
             {texts.search}
           </Button>
         )}
@@ -124,7 +127,10 @@ function toRequest({ search }: SearchRoute): AllTopicsSearch {
   return { query, range: aroundMs === null ? 'hour' : 'around', aroundMs, nowMs: Date.now() }
 }
 
-/** Holds the submitted search and the query box's text. Both follow the route, but a typed search is kept while a record is open. */
+/**
+ * Holds the submitted search and the query box's text. A route with a `search` replaces both. A route with a `record` puts its position
+ * into the box, but keeps the submitted search, so that the user can go back to it.
+ */
 function useRequest(route: SearchRoute) {
   const [request, setRequest] = useState(() => toRequest(route))
   const [draft, setDraft] = useState(emptyDraft)
@@ -164,12 +170,13 @@ function SearchOutcome(props: SearchOutcomeProps) {
   const { results, phase, failure } = run
   if (phase === 'idle') return <EmptyState title={texts.introTitle}>{texts.intro}</EmptyState>
   if (failure !== undefined) return <FailureState failure={failure} />
+  const searchAgain = () => onChange({})
   return (
     <>
       {phase === 'done' && (
         <QueryHints explanation={results.explanation} query={request.query} onFix={query => onChange({ query })} />
       )}
-      <CoverageNotice connection={connection} coverage={{ gaps: listShownGaps(results) }} onRetry={() => onChange({})} />
+      <CoverageNotice connection={connection} coverage={{ gaps: listShownGaps(results) }} onRetry={searchAgain} />
       <p className={styles.progress} role="status">
         {progressText(run)}
       </p>
@@ -193,22 +200,23 @@ function listShownGaps({ gaps, isFull: hasReachedMatchLimit, found }: SearchResu
 }
 
 /**
- * Loads the history of the newest record that matches a search in one topic. Unlike the search, the history also finds records
- * before the time range, and records that a broker rejected.
+ * Looks for a match that a search in one topic cannot find, because it is older than the time range or because a broker rejected it.
+ * The call `records.explain` finds those too, and returns the history of the newest record with a given key or filter.
  */
 function useNewestMatchHistory(connection: string, { query, range, topic, nowMs }: AllTopicsSearch, hasMatches: boolean) {
   const filter = draftToFilter(query, { timeZone: useTimeZone(), nowMs })
-  const chooseRecord = () => {
+  const chooseLookup = () => {
     // A key is looked up even if it has matches, because a newer record with that key may have been rejected.
     const key = findQueryKey(query.text)
     if (key !== undefined) return { kind: 'key', key } as const
+    // Any other query is looked up only if the search has found nothing.
     return hasMatches || filter === null ? undefined : ({ kind: 'filter', filter } as const)
   }
-  const record = chooseRecord()
+  const lookup = chooseLookup()
   // The call may scan the whole topic. On a remote cluster, that load is only acceptable if the user has searched all records anyway.
   const mayScanWholeTopic = connection === 'local' || range === 'all'
-  const canLoad = topic !== undefined && record !== undefined && mayScanWholeTopic
-  return useCall('records.explain', canLoad ? { connection, topic, record } : null).data
+  const canLoad = topic !== undefined && lookup !== undefined && mayScanWholeTopic
+  return useCall('records.explain', canLoad ? { connection, topic, record: lookup } : null).data
 }
 
 /** Explains what the search could not find: records before its time range, and those that a broker rejected. */

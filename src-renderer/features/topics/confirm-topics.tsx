@@ -38,8 +38,11 @@ const actionNameMax = 40
 /** Confirms an action that deletes topics' records. If it fails for some topics, the dialog then shows the result for each. */
 export function ConfirmTopicsDialog({ connection, rows, onClose, onDone, words: actionWords, run, warning }: ConfirmTopicsProps) {
   const [outcomes, setOutcomes] = useState<readonly NamedOutcome[] | null>(null)
-  // Keeps the dialog open to show which topics failed.
   const hasFailures = useRef(false)
+  // `ConfirmDialog` calls this as soon as the action has finished. After a failure, the dialog must stay open to show the outcomes.
+  const closeUnlessFailed = () => {
+    if (!hasFailures.current) onClose()
+  }
   const names = rows.map(row => row.topic.name)
   // The topic's name, or a count such as `3 topics`.
   const topicsText = names.length === 1 ? (names[0] ?? '') : plural(names.length, 'topic')
@@ -61,7 +64,7 @@ export function ConfirmTopicsDialog({ connection, rows, onClose, onDone, words: 
     <ConfirmDialog
       title={names.length === 1 ? actionWords.title : actionWords.titleMany}
       isOpen
-      onClose={() => !hasFailures.current && onClose()}
+      onClose={closeUnlessFailed}
       action={topicsText.length > actionNameMax ? actionWords.actionShort : actionWords.action(topicsText)}
       typeToConfirm={names.length === 1 ? topicsText : actionWords.typed(topicsText)}
       run={runAll}
@@ -92,7 +95,8 @@ function DataLoss({ connection, rows }: { readonly connection: string; readonly 
   const describeConsumers = (groups: readonly string[] | undefined): string => {
     if (groups === undefined) return failure === undefined ? lossWords.checking : lossWords.consumersUnknown
     if (groups.length > 0) return lossWords.consumedBy(formatList(groups, namedGroupsMax))
-    return data?.incomplete === undefined ? noGroupsText : lossWords.noneFound
+    const wereAllGroupsChecked = data?.incomplete === undefined
+    return wereAllGroupsChecked ? noGroupsText : lossWords.noneFound
   }
   const nowMs = useNow(ageRefreshMs)
   // In a large cluster, a record count may date from an earlier poll.

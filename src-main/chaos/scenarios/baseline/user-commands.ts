@@ -1,5 +1,6 @@
 // Runs the user's shell commands for an application that stores its result outside Kafka, for example in a database. Before each run of a
 // scenario, --reset clears what the application has stored. --result prints it, one line for each row.
+// The application is first run without faults. Those runs give the "baseline", with which the runs with faults are compared.
 import { spawn } from 'node:child_process'
 import {
   collectOutput,
@@ -19,14 +20,14 @@ export interface CommandOptions {
   readonly variables: Readonly<Record<string, string>>
   /** The time limit for the application's start, which also applies to each command. */
   readonly startTimeoutMs: number
-  /** The result of running the application without faults. Absent during those runs themselves. */
+  /** Absent during the runs without faults, which establish it. */
   readonly baseline?: ScenarioBaseline
   write(line: string): void
 }
 
-/** The commands of `--reset` and `--result` in one run. Their error output may have secrets, so it goes to stderr but into no report. */
+/** Runs `--reset` and `--result` for one run. Their error output may contain secrets, so it is printed, but left out of the report. */
 export class UserCommands {
-  /** What the result command printed before there was any input, and when it last succeeded. */
+  /** The output of the result command: `before` the application had any input, and `after` its latest successful `readResult`. */
   readonly lines: { before: readonly string[]; after: readonly string[] } = { before: [], after: [] }
   readonly #options: CommandOptions
   #lastError: string | undefined
@@ -38,7 +39,7 @@ export class UserCommands {
   /** Runs the --reset command, which removes what the application has stored. */
   async reset(signal: AbortSignal): Promise<void> {
     const outcome = await this.#run('reset', signal)
-    if (outcome instanceof ChildProcessFailure) throw new Error(this.#report(outcome))
+    if (outcome instanceof ChildProcessFailure) throw new Error(this.#printAndSummarize(outcome))
   }
 
   /** Throws if the reset has left rows behind. The result command may fail, since the application may not have created its tables yet. */
@@ -47,9 +48,9 @@ export class UserCommands {
     if (outcome instanceof ChildProcessFailure) return
     this.lines.before = outcome
     const { baseline } = this.#options
-    // The runs without faults establish how many lines an empty result has, so they have nothing to compare with yet.
+    // An empty result may still have lines, such as a table header. Only the baseline tells how many.
     if (baseline === undefined) return
-    // One line is always allowed. It may be a header that those runs did not see, because the command failed in them.
+    // The baseline has 0 lines if the command failed at this point of its runs, so one line is always allowed for a header.
     const allowedLineCount = Math.max(1, baseline.linesBefore)
     if (outcome.length > allowedLineCount)
       throw new Error(
@@ -61,8 +62,9 @@ export class UserCommands {
   async readResult(signal: AbortSignal): Promise<Omit<ObservedResult, 'changedMs'>> {
     const outcome = await this.#run('result', signal)
     if (outcome instanceof ChildProcessFailure) {
+      const summary = this.#printAndSummarize(outcome)
       // The summary starts with "the --result command".
-      const sentence = `${this.#report(outcome).replace('the', 'The')}.`
+      const sentence = `${summary.replace('the', 'The')}.`
       return { parts: new Map(), failure: sentence }
     }
     this.lines.after = outcome
@@ -70,14 +72,17 @@ export class UserCommands {
     return { parts: new Map([[commandPart, outcome.map(parseLine)]]) }
   }
 
-  /** Prints the error output unless it repeats the previous one, and returns the summary for the report. */
-  #report({ message, summary }: ChildProcessFailure): string {
+  /** Prints the error output unless it repeats the previous one. Returns a summary without that output, which is safe for the report. */
+  #printAndSummarize({ message, summary }: ChildProcessFailure): string {
     if (message !== this.#lastError) this.#options.write(message)
     this.#lastError = message
     return summary
   }
 
-  /** Returns the lines, or the failure of a command that exited. Throws if it hangs or prints too much, which another try won't fix. */
+  /**
+   * Returns the lines that the command has printed. If it exits with an error, that failure is returned, because a later try may succeed.
+   * If it had to be killed because it hung or printed too much, this throws.
+   */
   async #run(name: 'reset' | 'result', signal: AbortSignal): Promise<string[] | ChildProcessFailure> {
     const { commands, variables, startTimeoutMs } = this.#options
     const command = commands[name]
@@ -94,7 +99,7 @@ export class UserCommands {
       return splitLines((await collectOutput(child, `the --${name} command`, startTimeoutMs)).stdout)
     } catch (error) {
       if (!(error instanceof ChildProcessFailure)) throw error
-      if (error.wasKilled) throw new Error(this.#report(error), { cause: error })
+      if (error.wasKilled) throw new Error(this.#printAndSummarize(error), { cause: error })
       return error
     } finally {
       signal.removeEventListener('abort', kill)

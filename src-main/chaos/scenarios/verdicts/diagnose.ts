@@ -2,6 +2,7 @@
 // that the brokers saw for that record: its deliveries, the attempts to produce its output, and the commit of its offset. Each request has
 // an `order`, its position among the requests to all brokers. If the requests fit several bugs, all of them are listed.
 // `evidence` is everything recorded in the run. Its `disruptions` are the injected faults and poison records (malformed inputs).
+// Each of the `likelyBugs` is an explanation with a fix. `diagnoseStall` explains why an application has stopped making progress.
 import { unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ApplicationFault } from '../scenario.ts'
 import { diagnoseStall, tracePoison } from './diagnose-stall.ts'
@@ -17,11 +18,15 @@ import {
 } from './run-evidence.ts'
 import type { Disruption, Evidence } from './verdict.ts'
 
-/** `early` means that the input was committed before it had an output, and `aborted` that an aborted input got an output. */
+/**
+ * What went wrong with an input record. Its output may be `missing`, `duplicated` or `reordered`. `early` means that its offset was
+ * committed before it had an output. `aborted` means that it is from an aborted transaction, and got an output anyway.
+ */
 export type InputProblem = 'missing' | 'duplicated' | 'reordered' | 'early' | 'aborted'
 
 /** What the brokers saw of one input record. */
 export interface Trace {
+  /** The input `record`, the partition `log` that it is in, and the `outputs` that the application has produced for it. */
   readonly input: LinkedInput
   /** The request that produced the input record itself. */
   readonly produced: ClientEvent | undefined
@@ -56,11 +61,13 @@ function diagnoseDuplicate(trace: Trace, evidence: Evidence): LikelyBug {
   if (equalInputs.length > 1) return likelyBugs.noDeduplication
   const [firstAttempt] = attempts
   const lastAttempt = attempts.at(-1)
+  // Without any known attempt, nothing points to a more specific bug.
   if (firstAttempt === undefined || lastAttempt === undefined) return likelyBugs.redelivery
 
   const wasRedeliveredBetweenAttempts = deliveries.some(it => it.order > firstAttempt.order && it.order < lastAttempt.order)
   const isProducerRetry = !hasSucceeded(firstAttempt) && !isTransactional(firstAttempt) && !wasRedeliveredBetweenAttempts
-  if (isProducerRetry || deliveries.length < 2) return likelyBugs.noIdempotence
+  const wasDeliveredAtMostOnce = deliveries.length < 2
+  if (isProducerRetry || wasDeliveredAtMostOnce) return likelyBugs.noIdempotence
 
   const precedingFault = findLastApplicationFault(lastAttempt.atMs, evidence)
   return isTransactional(firstAttempt)
@@ -76,7 +83,7 @@ const findLastApplicationFault = (beforeMs: number, { disruptions }: Evidence): 
 
 function diagnoseTransactionalRedelivery({ commit }: Trace, precedingFault: ApplicationFault | undefined): LikelyBug {
   if (commit === undefined || !isTransactional(commit)) return likelyBugs.offsetsOutsideTransaction
-  // A frozen instance wakes up after another one has taken over its partitions.
+  // A frozen instance becomes a zombie: it wakes up after another one has taken over its partitions, and carries on.
   if (precedingFault === 'freeze') return likelyBugs.unfencedZombie
   return listCandidates(likelyBugs.unfencedZombie, likelyBugs.redelivery)
 }
@@ -112,15 +119,25 @@ function diagnoseSentOutput(attempt: ClientEvent, commit: ClientEvent, evidence:
   const storedRecord = findStoredRecord(attempt, evidence.logs)
   const isStoredAsSent = storedRecord?.state === 'visible' && storedRecord.checksum === attempt.checksum
   if (isStoredAsSent) return likelyBugs.changedOutput
-  if (isTransactional(attempt)) {
-    if (!isTransactional(commit)) return likelyBugs.offsetsOutsideTransaction
-    // A transactional commit has the order of the request that ended its transaction.
-    const isInSameTransaction = attempt.end?.order === commit.order
-    return isInSameTransaction ? diagnoseStall(evidence) : likelyBugs.noRewind
-  }
+  return isTransactional(attempt)
+    ? diagnoseLostTransactionalOutput(attempt, commit, evidence)
+    : diagnoseLostPlainOutput(attempt, commit)
+}
+
+function diagnoseLostTransactionalOutput(attempt: ClientEvent, commit: ClientEvent, evidence: Evidence): LikelyBug {
+  if (!isTransactional(commit)) return likelyBugs.offsetsOutsideTransaction
+  // `end` is the request that ended the output's transaction. An offset commit in that same transaction has the order of that request.
+  const isInSameTransaction = attempt.end?.order === commit.order
+  // If a later transaction has committed the offset, the consumer has carried on after an abort without seeking back.
+  return isInSameTransaction ? diagnoseStall(evidence) : likelyBugs.noRewind
+}
+
+function diagnoseLostPlainOutput(attempt: ClientEvent, commit: ClientEvent): LikelyBug {
   if (attempt.acks === 0) return likelyBugs.weakAcks
+  // An output that was acknowledged can only have been lost in a change of leader.
   const hasAcksAll = attempt.acks < 0
   if (hasSucceeded(attempt)) return hasAcksAll ? likelyBugs.uncleanElection : likelyBugs.weakAcks
+  // The attempt has failed. The application either did not wait for its response, or saw the error and committed anyway.
   const wasCommittedWithoutResponse = commit.order < attempt.order || attempt.code === unanswered
   return wasCommittedWithoutResponse ? likelyBugs.noFlush : likelyBugs.ignoredError
 }
@@ -135,6 +152,7 @@ function diagnoseUnsentOutput(
   const partitionCommits = evidence.history.commits.filter(it => it.topic === commit.topic && it.partition === commit.partition)
   const delivery = findDeliveryToCommitter(trace, commit, evidence)
   if (delivery === undefined) {
+    // The consumer has committed past a record that it never fetched.
     const isFirstCommit = commit === partitionCommits[0]
     return isFirstCommit ? likelyBugs.startsAtLatest : likelyBugs.seeksPast
   }
@@ -142,18 +160,19 @@ function diagnoseUnsentOutput(
 
   const nextFault = evidence.disruptions.find(it => isApplicationFault(it) && it.untilMs >= commit.atMs)
   if (nextFault === undefined) return listCandidates(likelyBugs.skipped, likelyBugs.ignoredError)
-  // An early commit is the likely cause only if it was the last commit before the fault, and every input up to it is missing.
-  // Otherwise the application may just as well have skipped the record.
+  // An application that commits before it processes loses all of its unfinished records when a fault interrupts it. So this must be
+  // its last commit before the fault, and every input up to it must be missing. Otherwise it may just as well have skipped the record.
   const hasCommittedAgainBeforeFault = partitionCommits.some(it => it.order > commit.order && it.atMs < nextFault.fromMs)
-  if (hasCommittedAgainBeforeFault || !isAllMissingUpToCommit(trace.input, commit, missingInputs))
-    return listCandidates(likelyBugs.skipped, likelyBugs.earlyCommit)
-  return diagnoseInterruptedWork(commit, nextFault, evidence)
+  const looksInterrupted = !hasCommittedAgainBeforeFault && isAllMissingUpToCommit(trace.input, commit, missingInputs)
+  if (looksInterrupted) return diagnoseInterruptedWork(commit, nextFault, evidence)
+  return listCandidates(likelyBugs.skipped, likelyBugs.earlyCommit)
 }
 
 /** Finds the fetch that gave the record to the member which then committed it. */
 function findDeliveryToCommitter({ deliveries }: Trace, commit: ClientEvent, { history }: Evidence): ClientEvent | undefined {
-  const member = findAssignment(commit, history)?.member
-  const firstAssignmentOrder = history.assignments.find(it => it.member === member)?.order ?? 0
+  const committer = findAssignment(commit, history)?.member
+  // A fetch does not name its member, so any fetch between the committer's first assignment and its commit counts.
+  const firstAssignmentOrder = history.assignments.find(it => it.member === committer)?.order ?? 0
   return deliveries.find(it => it.order > firstAssignmentOrder && it.order < commit.order)
 }
 
@@ -176,12 +195,14 @@ function isAllMissingUpToCommit(
 
 /** The application committed records that it had not finished, and a fault then kept it from finishing them. */
 function diagnoseInterruptedWork(commit: ClientEvent, fault: Disruption, { history }: Evidence): LikelyBug {
-  if (commit.atMs >= fault.fromMs) {
+  const hasCommittedDuringFault = commit.atMs >= fault.fromMs
+  if (hasCommittedDuringFault) {
     const faultKind = fault.planned?.application
     if (faultKind === 'stop') return likelyBugs.commitOnShutdown
     // These two add an instance, which causes a rebalance.
     if (faultKind === 'replace' || faultKind === 'start') return likelyBugs.commitOnRevoke
   }
+  // An application that produces to Kafka may also have had the output in its producer's buffer.
   const hasProducer = history.produced.some(isFromApplication)
   return hasProducer ? listCandidates(likelyBugs.earlyCommit, likelyBugs.noFlush) : likelyBugs.earlyCommit
 }

@@ -38,7 +38,9 @@ export function buildPartitionState(
   const firstDelivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
   const nextOffset = partition.committed ?? firstDelivery?.offset ?? 0
   const lag = firstDelivery ? Math.max(0, (partition.endOffset ?? 0) - nextOffset) : clampLag(partition)
-  const lagContent = lag > 0 && firstDelivery ? 'records' : classifyLag(partition, nextOffset, lag, input)
+  // A lag can consist of transaction markers alone, but not if it starts with a record that the member has received.
+  const startsWithDeliveredRecord = lag > 0 && Boolean(firstDelivery)
+  const lagContent = startsWithDeliveredRecord ? 'records' : classifyLag(partition, nextOffset, lag, input)
 
   const waitingSinceMs = progress?.waitingSinceMs ?? firstDelivery?.atMs ?? asOfMs
   const stalledSinceMs = Math.max(waitingSinceMs, findConsumableSinceMs(partition, input, activity))
@@ -63,7 +65,10 @@ export function buildPartitionState(
   }
 }
 
-/** Records that were already waiting at the first sample may have waited for longer, which the client activity can tell. */
+/**
+ * Returns what the samples of the group's offsets show for the partition. If records were already waiting at the very first sample, the
+ * samples cannot tell since when. The time before is then filled in from the requests that the local brokers saw (`clientActivity`).
+ */
 function findProgress(
   partition: GroupPartition,
   { detail, clientActivity }: GroupInput,
@@ -71,8 +76,9 @@ function findProgress(
 ): PartitionState['progress'] {
   const sampled = groupProgress.of(partition)
   if (sampled === undefined || !clientActivity) return sampled
-  // `wasBlocked` means that the group could not consume for a while, as without a leader. The time before that must not count.
-  const wasWaitingAtFirstSample = sampled.waitingSinceMs === groupProgress.startedMs && !sampled.wasBlocked
+  // If something has kept the group from consuming, such as a missing leader, the time before that must not count.
+  if (sampled.wasBlocked) return sampled
+  const wasWaitingAtFirstSample = sampled.waitingSinceMs === groupProgress.startedMs
   return wasWaitingAtFirstSample ? withEarlierProgress(sampled, partition, detail, clientActivity) : sampled
 }
 
@@ -98,9 +104,12 @@ const isKnownToReadUncommitted = (partition: GroupPartition, activity: MemberAct
 
 /** A member can consume only once it has been assigned the partition, has restored its Streams state, and the computer is awake. */
 function findConsumableSinceMs(partition: GroupPartition, input: GroupInput, activity: MemberActivity | undefined): number {
-  const observedAssignment = activity && indexAssigned(activity.member)(partition)[0]
-  const assignedMs = observedAssignment?.sinceMs ?? input.rebalances?.at(-1)?.atMs ?? 0
-  return Math.max(assignedMs, activity?.restoredMs(partition) ?? 0, input.clientActivity?.resumedMs ?? 0)
+  const findAssignments = activity && indexAssigned(activity.member)
+  const lastRebalanceMs = input.rebalances?.at(-1)?.atMs ?? 0
+  const assignedMs = findAssignments?.(partition)[0]?.sinceMs ?? lastRebalanceMs
+  const stateRestoredMs = activity?.restoredMs(partition) ?? 0
+  const wokeUpMs = input.clientActivity?.resumedMs ?? 0
+  return Math.max(assignedMs, stateRestoredMs, wokeUpMs)
 }
 
 /** Finds the open transaction that the group is waiting for. A group that has got past the last stable offset is not waiting. */

@@ -1,6 +1,9 @@
 // Tracks how a group's committed offsets move from sample to sample, to tell how long records wait and how often it commits.
-// Example: samples at 0 s, 1 s and 5 s show offset 10 without lag, offset 10 with lag, and offset 30. So records waited 4 s for
-// that commit. Waiting times start again after a gap in sampling, an offset reset or a change of state, and during a rebalance.
+// A "wait" lasts from the first sample that shows lag at an offset until the next commit. Example: samples at 0 s, 1 s and 5 s show
+// offset 10 without lag, offset 10 with lag, and offset 30. That is a wait of 4 s.
+// A commit leaves a "backlog" if it does not cover the records that were already there when its wait began.
+// A "gap" is a time in which the group was not observed. Waits start again after a gap, an offset reset or a change of the group's
+// state, and during a rebalance.
 import { comparePartitions, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { closeSamplesMs } from '../../../sampling/offset-history.ts'
 import { noWaits, type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
@@ -15,9 +18,15 @@ export interface OffsetSample {
   readonly partitions: readonly SampledPartition[]
   /** Whether the offsets were reset since the previous sample. */
   readonly isReset?: boolean
-  /** True if the sampler has been serving other groups since the previous sample, so that a long interval is no gap. */
+  /**
+   * In a large cluster, groups are sampled in turn. True if this one has been waiting for its turn since the previous sample. A long
+   * interval is then expected, and is no gap.
+   */
   readonly wasQueued?: boolean
-  /** The topic and number of each of `partitions`, given only if those are sorted. Sharing this list saves a copy for each sample. */
+  /**
+   * An optimization for callers whose `partitions` are already sorted: the same list without the offsets. It is stored as it is,
+   * which saves sorting and copying the list for each sample.
+   */
   readonly partitionIds?: readonly TopicPartition[]
 }
 
@@ -51,12 +60,14 @@ interface SampleSummary {
 
 /** A longer interval between two samples is a gap, unless sampling is always that slow. */
 const gapMinMs = 10_000
-/** A wait is the time that records spent waiting for one commit. Each partition keeps this many of its latest waits. */
+/** Each partition keeps this many of its latest waits. */
 const waitsMax = 8
 /** A commit may miss this many records without leaving a backlog, because they can still be on their way to the consumer. */
 export const fewRecords = 10
 /** Consume and produce rates are averaged over this time. */
 const ratesOverMs = 30_000
+/** A group that commits rarely gets its rates from this many totals, however old they are. */
+const totalsMin = 3
 const noRows = new ProgressRows([])
 
 export const isRebalancing = (state: string): boolean => /Rebalance|Assigning|Reconciling/.test(state)
@@ -68,7 +79,7 @@ export const isNotReady = (state: string): boolean => state === 'NotReady'
 export class GroupProgress {
   /** The progress of each partition, one row each. */
   #rows = noRows
-  /** The totals at each commit of the last 30 s, or at the last three commits. */
+  /** The totals at the recent commits, oldest first, from which the rates are computed. */
   #totals: Totals[] = []
   #lastSample: Omit<OffsetSample, 'partitions'> | undefined
   /** The interval between the last two samples. */
@@ -98,7 +109,7 @@ export class GroupProgress {
     const { atMs } = sample
     this.startedMs ??= atMs
     const step: Step = { atMs, previousMs: this.#lastSample?.atMs ?? atMs, wasQueued: sample.wasQueued === true }
-    const isInterrupted = this.#beginSample(sample)
+    const { isInterrupted } = this.#updateGroupState(sample)
     const isSorted = partitionIds !== undefined
     const sortedPartitions = isSorted ? partitions : partitions.toSorted(comparePartitions)
     const previousRows = this.#rows
@@ -128,7 +139,7 @@ export class GroupProgress {
       isComparable &&= areBothEndsKnown
 
       const progress = isContinuous ? previous : restartProgress(partition, previous)
-      advance(progress, partition, step)
+      applySampleInPlace(progress, partition, step)
       this.#rows.write(row, progress)
       totals.committed += progress.offset
       totals.end += progress.end
@@ -155,11 +166,8 @@ export class GroupProgress {
     return { consumed: (last.committed - first.committed) / seconds, produced: Math.max(0, last.end - first.end) / seconds }
   }
 
-  /**
-   * Makes this the last sample. Returns true if the waits must start again: after a gap, a reset or a change of state, or in a
-   * rebalance.
-   */
-  #beginSample(sample: Omit<OffsetSample, 'partitions'>): boolean {
+  /** Updates the fields that describe the group as a whole. `isInterrupted` means that the waits of all partitions must start again. */
+  #updateGroupState(sample: Omit<OffsetSample, 'partitions'>): { readonly isInterrupted: boolean } {
     const previousSample = this.#lastSample
     const stepMs = sample.atMs - (previousSample?.atMs ?? Number.NEGATIVE_INFINITY)
     const isGap = this.#isGapBefore(sample, stepMs)
@@ -171,7 +179,7 @@ export class GroupProgress {
       this.inStateSinceMs = sample.atMs
       this.commits = 0
     }
-    return startsNewState || isRebalancing(sample.state)
+    return { isInterrupted: startsNewState || isRebalancing(sample.state) }
   }
 
   /** Whether something may have gone unobserved since the last sample. That is also true of the first sample. */
@@ -190,11 +198,11 @@ export class GroupProgress {
     const isIdle = !hasCommitted && hasNoLag && measureAgeMs(this.#totals.at(-1)) > gapMinMs
     if (!isComparable || isIdle) this.#totals = [totals]
     else if (hasCommitted) this.#totals.push(totals)
-    while (this.#totals.length > 3 && measureAgeMs(this.#totals[0]) > ratesOverMs) this.#totals.shift()
+    while (this.#totals.length > totalsMin && measureAgeMs(this.#totals[0]) > ratesOverMs) this.#totals.shift()
   }
 }
 
-/** For a new partition, and after an interruption or a reset to an earlier offset. Only the recorded waits remain valid. */
+/** Starts the progress of a partition that is new, was interrupted or was reset to an earlier offset. Only its past waits are kept. */
 const restartProgress = ({ offset }: SampledPartition, previous: PartitionProgress | undefined): PartitionProgress => ({
   offset,
   end: offset,
@@ -210,8 +218,8 @@ const restartProgress = ({ offset }: SampledPartition, previous: PartitionProgre
   lastBacklogCommitMs: null,
 })
 
-/** Updates `progress` in place with the partition's offsets in a new sample. */
-function advance(progress: PartitionProgress, { offset, lag }: SampledPartition, step: Step): void {
+/** Updates `progress` with the partition's offsets in a new sample. */
+function applySampleInPlace(progress: PartitionProgress, { offset, lag }: SampledPartition, step: Step): void {
   const { atMs } = step
   // While the lag is unknown, the end offset is assumed not to have moved.
   const end = lag === null ? Math.max(offset, progress.end) : offset + lag
@@ -221,15 +229,16 @@ function advance(progress: PartitionProgress, { offset, lag }: SampledPartition,
     progress.endAtWaitStart = end
     progress.isEndKnown = lag !== null
   }
-  if (offset > progress.offset) noteCommit(progress, offset, step)
-  // A lag of one may have been only a transaction marker, so the wait starts again when more arrives.
-  const mayHaveBeenMarker = !progress.isRecordConfirmed && progress.end === offset + 1
-  const hasEndGrown = end > progress.end
+  if (offset > progress.offset) applyCommitInPlace(progress, offset, step)
+  const previousEnd = progress.end
+  const hasEndGrown = end > previousEnd
   if (hasEndGrown) progress.producedMs = atMs
   progress.offset = offset
   progress.end = end
 
   const isCaughtUp = end === offset
+  // A lag of one may have been only a transaction marker, which some clients never commit. So the wait starts again when more arrives.
+  const mayHaveBeenMarker = !progress.isRecordConfirmed && previousEnd === offset + 1
   const startsWaiting = progress.waitingSinceMs === null || (mayHaveBeenMarker && hasEndGrown)
   if (isCaughtUp) {
     progress.waitingSinceMs = null
@@ -240,12 +249,11 @@ function advance(progress: PartitionProgress, { offset, lag }: SampledPartition,
   }
 }
 
-/** Updates `progress` in place for a commit: records the wait that it ends, and whether it has left a backlog. */
-function noteCommit(progress: PartitionProgress, offset: number, step: Step): void {
+/** Records in `progress` the wait that a commit ends, and whether the commit has left a backlog. */
+function applyCommitInPlace(progress: PartitionProgress, offset: number, step: Step): void {
   const { atMs } = step
   const wait = measureWait(progress, step)
   if (wait !== undefined) progress.waits = progress.waits.slice(-(waitsMax - 1)).concat(wait)
-  // A group that keeps up commits all the records that were there when the wait began.
   const leavesBacklog = progress.waitingSinceMs !== null && offset + fewRecords < progress.endAtWaitStart
   progress.backlogSinceMs = leavesBacklog ? (progress.backlogSinceMs ?? atMs) : null
   if (leavesBacklog) progress.lastBacklogCommitMs = atMs

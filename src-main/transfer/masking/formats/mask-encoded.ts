@@ -30,6 +30,9 @@ const isMllpFrame = (bytes: Buffer): boolean =>
 /** Matches the start of a JSON object (`{"`) or a list of them (`[{"`), of XML (`<?x`, `<order`), or of an HL7 message (`MSH|`). */
 const jsonXmlOrHl7Start = /^\s*(?:\[?\s*\{\s*"|<[?\w]{2}|MSH\|)/
 
+/** Matches any character except whitespace, printable ASCII and the accented letters of Latin-1. */
+const neitherAsciiNorLetter = /[^\t\r\n -~À-ÿ]/
+
 const inspectedStartChars = 100
 /** Shorter binary data often looks like text by chance. */
 const latin1CharsMin = 12
@@ -38,9 +41,10 @@ const latin1CharsMin = 12
 function looksLikeLatin1(text: string): boolean {
   // Any bytes can be read as Latin-1 and written back unchanged, so these formats can be masked even if the real encoding is another.
   if (jsonXmlOrHl7Start.test(text.slice(0, inspectedStartChars))) return true
-  // In other text, each byte beyond ASCII must be a letter. Masking replaces only letters and digits, so other bytes would stay readable.
-  const hasOnlyAsciiAndLetters = !/[^\t\r\n -~À-ÿ]/.test(text)
-  return hasOnlyAsciiAndLetters && text.length >= latin1CharsMin && /[a-z]{3}/i.test(text)
+  // Masking replaces only letters and digits. If binary data were mistaken for text, its other bytes would stay unmasked.
+  const hasOnlyAsciiAndLetters = !neitherAsciiNorLetter.test(text)
+  const hasWord = /[a-z]{3}/i.test(text)
+  return hasOnlyAsciiAndLetters && hasWord && text.length >= latin1CharsMin
 }
 
 /** The content of encoded data, and how to encode it again. */
@@ -96,7 +100,7 @@ function decodeBinaryJson(bytes: Buffer, format: keyof typeof binaryJsonFormats)
   const reject = (): never => {
     throw new Unmaskable(`is ${label} with types that JSON lacks`)
   }
-  // JSON shows bytes and times as text, and they must not silently change their type.
+  // JSON has no type for bytes or times, so they would come back as strings. Data that would change in this way is rejected.
   const survivesRoundTrip = tryConvert(() => isDeepStrictEqual(read(bytes), read(write(json))))
   if (survivesRoundTrip !== true) reject()
   return { content: Buffer.from(json), encode: content => tryConvert(() => write(content.toString())) ?? reject() }
@@ -108,6 +112,7 @@ const detectListOfMaps = (bytes: Buffer): 'cbor' | 'msgpack' | undefined =>
 
 function gunzip(bytes: Buffer): Uint8Array {
   const unpacked = tryConvert(() => runChain(bytes, ['gunzip']))
+  // Gzip inside of gzip is rejected too, because it could be nested without limit.
   if (unpacked === undefined || isGzip(unpacked)) throw new Unmaskable('is gzip that cannot be unpacked')
   return unpacked
 }

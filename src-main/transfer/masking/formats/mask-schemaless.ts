@@ -1,8 +1,12 @@
 // Masks keys, values and headers that have no schema, which means replacing private values with pseudonyms.
 // Their format is recognized from their bytes: JSON, other text (XML, HL7, CSV or plain), text in another encoding, or a binary
 // integer or UUID. Anything else throws Unmaskable.
-// `node` is the position in the topic's tree of fields, such as `key` or `value`, and knows what is to be masked there.
-// `node.visitValue` returns the pseudonym for a value, or undefined to keep it.
+// `node` is the position in the topic's tree of fields, such as `key` or `value`. `node.visitValue` returns the pseudonym for a value
+// there, or undefined to keep it. The node also says what the user's rules demand. For the node `value`:
+// - `isMasked`: the value is masked as a whole, for example by the rule `value`.
+// - `hasMaskRuleInside`: a rule such as `value.email` masks one of its fields.
+// - `masksOnlyInnerFields`: a rule masks one of its fields, but not the whole value. Masking then fails if the fields cannot be read.
+// - `mayNeedMasking`: any of the above applies, or private fields are to be recognized by their names.
 import { dashedUuid } from '../../../base/hex.ts'
 import { hasGlueHeader } from '../../../contract/decoders.ts'
 import { uuidDecoder } from '../../../formats/decoders/binary.ts'
@@ -24,6 +28,8 @@ const int16Bytes = 2
 const int32Bytes = 4
 const int64Bytes = 8
 const uuidBytes = 16
+/** The JSON starts at the first byte, because no schema id precedes it. */
+const jsonStart = 0
 /** The nesting depth of a whole key, value or header. */
 const rootDepth = 0
 /** Confluent's serializers start with a zero byte and a four-byte schema id. */
@@ -39,7 +45,7 @@ const hasScalarSize = ({ length }: Buffer): boolean => length === int32Bytes || 
 export function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   if (beginsLikeJson(bytes)) {
     // For invalid JSON, `maskJson` throws, while `tryMaskJson` returns undefined, so that the other formats are tried.
-    const json = node.masksOnlyInnerFields ? maskJson(bytes, 0, node) : tryMaskJson(bytes, 0, node)
+    const json = node.masksOnlyInnerFields ? maskJson(bytes, jsonStart, node) : tryMaskJson(bytes, jsonStart, node)
     if (json !== undefined) return json
   }
   // A short cut for keys and headers. A record's value may be CSV or HL7, which has to be masked field by field.
@@ -64,9 +70,13 @@ function maskNonText(bytes: Buffer, node: FieldNode): Uint8Array {
 
 /** Whether the bytes are an integer or a UUID. A record's value of 16 bytes may also be a short document, so it must look like a UUID. */
 function isScalar(bytes: Buffer, node: FieldNode): boolean {
-  const isWholeValue = true
-  if (bytes.length === uuidBytes && isRecordValue(node)) return uuidDecoder.recognise(bytes, isWholeValue) !== undefined
+  if (bytes.length === uuidBytes && isRecordValue(node)) return looksLikeUuid(bytes)
   return hasScalarSize(bytes)
+}
+
+function looksLikeUuid(bytes: Buffer): boolean {
+  const isWholeValue = true
+  return uuidDecoder.recognise(bytes, isWholeValue) !== undefined
 }
 
 /** A word, a number, an id, a time or an email address, which has no fields that masking could have missed. */
@@ -74,11 +84,14 @@ const singleTermPattern = /^[\p{L}\p{M}\d_.@:+-]*$/u
 
 function maskUtf8Text(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
   // A rule that gives the value a kind of pseudonym, such as 'email', declares it to be a single value without fields.
-  const hasDeclaredKind = Boolean(node.rule?.kind)
-  if (isRecordValue(node) && node.mayNeedMasking && !hasDeclaredKind) {
-    const maskedByField = maskTextByField(text, node)
-    if (maskedByField !== undefined) return maskedByField === text ? bytes : Buffer.from(maskedByField)
-  }
+  const isDeclaredSingleValue = Boolean(node.rule?.kind)
+  const mayHaveFieldsToMask = isRecordValue(node) && node.mayNeedMasking && !isDeclaredSingleValue
+  const maskedByField = mayHaveFieldsToMask ? maskTextByField(text, node) : undefined
+  if (maskedByField === undefined) return maskTextAsWhole(bytes, text, node)
+  return maskedByField === text ? bytes : Buffer.from(maskedByField)
+}
+
+function maskTextAsWhole(bytes: Buffer, text: string, node: FieldNode): Uint8Array {
   if (node.masksOnlyInnerFields) throw new Unmaskable('is text without fields')
   // If private fields are recognized by their names, broken JSON or XML cannot be masked, because its names cannot be read.
   const dependsOnNames = node.mayNeedMasking && !node.isMasked
@@ -86,7 +99,8 @@ function maskUtf8Text(bytes: Buffer, text: string, node: FieldNode): Uint8Array 
   const masked = maskText(text, node, rootDepth)
   if (masked === undefined) return bytes
   // The report warns that the value was masked as one text, although it may have a structure.
-  if (node.isMasked && isRecordValue(node) && !singleTermPattern.test(text)) node.tree.visitor.notePlainText?.()
+  const mayHaveStructure = node.isMasked && isRecordValue(node) && !singleTermPattern.test(text)
+  if (mayHaveStructure) node.tree.visitor.notePlainText?.()
   return Buffer.from(masked)
 }
 
@@ -101,6 +115,7 @@ function maskTextByField(text: string, node: FieldNode): string | undefined {
     if (xml === undefined) throw new Unmaskable('is XML that is malformed, or has a DOCTYPE or a processing instruction')
     return xml
   }
+  // HL7 and delimited text are split into fields only if the whole value is masked.
   if (!node.isMasked) return undefined
   return maskHl7(text, node) ?? maskDelimited(text, node)
 }
@@ -148,7 +163,10 @@ export function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
   return long.subarray(int64Bytes - bytes.length)
 }
 
-/** Avro with a schema id can have the size of a UUID. It starts with two zero bytes if the id is small, which a UUID hardly ever does. */
+/**
+ * A short Avro value can have 16 bytes, like a UUID. It starts with two zero bytes: the magic byte, and the high byte of its schema id.
+ * A UUID hardly ever does.
+ */
 const looksLikeShortAvro = (bytes: Buffer): boolean =>
   bytes.length === uuidBytes && bytes[0] === confluentMagicByte && bytes[1] === 0
 

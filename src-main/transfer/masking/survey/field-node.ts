@@ -1,9 +1,11 @@
 // The tree of a topic's fields. Masking walks the records twice: the survey builds the tree, and the second pass masks the values.
 // For `{"items": [7], "visits": {"ada": 3}}`, the node `value` has the members `value.items` and `value.visits`. One node stands for
 // all elements of the array (`value.items[]`), one for all values of the map (`value.visits.*`), and one for all its keys.
-// Plain JSON, which has no schema, doesn't say whether a property name is a field name or a map key, which is masked as data.
+// A field name (`visits`) is kept, but a map key (`ada`) is data, and is masked. Plain JSON, which has no schema, doesn't tell them apart.
 // A name is "reviewed" if a schema declares it, a masking rule mentions it or the user has confirmed it. For any other name,
-// `decideNames` guesses after the survey which of the two it is.
+// `decideNames` guesses after the survey whether it is a field name or a map key.
+// A rule is the user's instruction to mask, or to keep, the field at a path such as `value.user.email`.
+// The classes mostly hold state: the two passes and `decideNames`, which are in other files, set their public fields.
 import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
 import type { Domain, LeafType } from '../pseudonyms/domain.ts'
@@ -28,8 +30,8 @@ export interface FieldVisitor {
   /** Returns the replacement, or undefined to keep the value. May throw Unmaskable. */
   visitValue(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
   /**
-   * Returns true to replace the value by `first`, the first of its possible values. With so few values, the original of any other
-   * pseudonym could be guessed.
+   * Returns true to replace the value by `first`, the first of its possible values. All values get the same replacement, because with
+   * so few of them, distinct pseudonyms would be easy to trace back.
    */
   visitEnumOrBoolean(node: FieldNode, text: string, first: string): boolean
   /**
@@ -55,21 +57,22 @@ const nodesMax = 100_000
 const membersMax = 5_000
 const unreviewedMembersMax = 2_000
 const nameCharsMax = 200
-/** The fields of schemas are added only up to this many nodes, because reused types multiply. */
+/** The fields that schemas declare are added only up to this many nodes, because a type gets new nodes everywhere it is used. */
 export const declaredNodesMax = 10_000
-/** The sizes of a node's `mapKeyCounts` and `replacedNames` are limited to these. */
+/** How many different map keys a node counts. */
 const countedMapKeysMax = 200
+/** How many examples of masked names a node keeps. */
 const replacedNamesMax = 100
 
 /** The number of records that have a name, at any position. */
 export class NameCount {
   records = 0
-  #lastRecord = -1
+  #lastRecordNumber = -1
 
-  /** Counts the record with this number, unless it was counted last. */
-  countRecord(record: number): void {
-    if (record !== this.#lastRecord) this.records += 1
-    this.#lastRecord = record
+  /** A record counts once, even if it has the name several times. */
+  countRecord(recordNumber: number): void {
+    if (recordNumber !== this.#lastRecordNumber) this.records += 1
+    this.#lastRecordNumber = recordNumber
   }
 }
 
@@ -80,7 +83,7 @@ export class FieldTree {
   readonly root: FieldNode
   /** The visitor of the current walk, which `visit` sets. */
   visitor!: FieldVisitor
-  /** In masked objects of plain JSON, only these names stay. Undefined if nobody has reviewed the names. */
+  /** The names that the user has confirmed as field names. If set, other names in masked objects of plain JSON are replaced. */
   readonly confirmedNames: ReadonlySet<string> | undefined
   /** While true, names in JSON are only counted. `decideNames` then decides which of them are map keys. */
   isSurveying = true
@@ -90,7 +93,7 @@ export class FieldTree {
   unreviewedNamesInRecord: Set<string> | undefined
   /** Names that would reveal a masked value of their own record, such as `ada` in `{"user": "ada", "visits": {"ada": 3}}`. */
   readonly namesEqualToMaskedValues = new Set<string>()
-  /** The names that are replaced although many records have them, as with the fields of one of several event types. */
+  /** The names that are replaced although many records have them. They may be real fields, which only one type of event has. */
   readonly recurringNames = new Set<string>()
   /** The number of records that were surveyed, including the current one. */
   surveyedRecords = 0
@@ -234,7 +237,7 @@ export class FieldNode {
       existingMember.isReviewed = true
       return existingMember
     }
-    return this.#hasRoom(name, membersMax) ? this.#addMember(name, { isReviewed: true }) : this.#getMapValueNode()
+    return this.#mayAddMember(name, membersMax) ? this.#addMember(name, { isReviewed: true }) : this.#getMapValueNode()
   }
 
   /**
@@ -245,38 +248,41 @@ export class FieldNode {
     const existingMember = this.members.get(name)
     if (existingMember !== undefined) return existingMember
     const isReviewed = this.#isNameReviewed(name)
-    if (this.isNamedByRule(name)) return this.#addMember(name, { isReviewed })
-    if (isReviewed && this.#hasRoom(name, membersMax)) return this.#addMember(name, { isReviewed: true })
+    const isKnownField = this.isNamedByRule(name) || (isReviewed && this.#mayAddMember(name, membersMax))
+    if (isKnownField) return this.#addMember(name, { isReviewed })
     // After the survey, all field names are known, so any other name is a map key.
     if (!this.tree.isSurveying) return undefined
-    if (!isClearlyData(name) && this.#hasRoom(name, unreviewedMembersMax)) return this.#addMember(name, { isReviewed: false })
+    const mayBeField = !isClearlyData(name) && this.#mayAddMember(name, unreviewedMembersMax)
+    if (mayBeField) return this.#addMember(name, { isReviewed: false })
     this.#surveyMapKey(name)
     return undefined
   }
 
+  /** Adds a name that gets no member to the statistics of this node's map keys. */
   #surveyMapKey(name: string): void {
     this.hasUntrackedNames ||= this.members.size >= unreviewedMembersMax
     if (name.length <= nameCharsMax) this.countMapKey(name, 1)
-    if (this.mapKeyCounts.has(name)) this.tree.findNameCount(name)?.countRecord(this.tree.surveyedRecords)
+    const isCounted = this.mapKeyCounts.has(name)
+    if (isCounted) this.tree.findNameCount(name)?.countRecord(this.tree.surveyedRecords)
     this.noteReplaced(name, 'data')
   }
 
-  /** Counts an occurrence of this member. `firstByte` is that of its value in JSON. */
+  /** Counts an occurrence of this member. `firstByte` is the first byte of its JSON value, which shows the value's type. */
   countOccurrence(firstByte: number): void {
     this.stats.addMember(firstByte)
     this.nameCount?.countRecord(this.tree.surveyedRecords)
   }
 
   /**
-   * When an object turns out to be a map, the fields of its entries are merged: `visits.ada.count` becomes `visits.*.count`. In that
-   * example, this node is `visits.*`, `source` is `visits.ada.count`, and the result is `visits.*.count`.
+   * When an object such as `visits` turns out to be a map, the nodes of its entries are merged into `visits.*`. This returns the node
+   * to merge `source` into. Example: called on `visits.*` with the source `visits.ada.count`, it returns `visits.*.count`.
    */
   findMergeTarget(name: string, source: FieldNode): FieldNode {
     const isNew = !this.members.has(name)
-    if (isNew && this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#getMapValueNode()
+    const exceedsMemberLimit = isNew && this.members.size >= membersMax && !this.isNamedByRule(name)
+    if (exceedsMemberLimit) return this.#getMapValueNode()
     const member = this.members.get(name) ?? this.#addMember(name, { isReviewed: source.isReviewed })
-    // The merged field is only in the sample if all of its sources are.
-    member.isOnlyInSample = source.isOnlyInSample && (isNew || member.isOnlyInSample)
+    member.isOnlyInSample = isNew ? source.isOnlyInSample : source.isOnlyInSample && member.isOnlyInSample
     return member
   }
 
@@ -300,8 +306,9 @@ export class FieldNode {
   /** Returns the node for the keys of this map. */
   mapKey(): FieldNode {
     if (this.unnamedChildren.mapKey === undefined) {
-      // A key has no fields inside, so no rules are pending for it.
-      this.unnamedChildren.mapKey = new FieldNode(this.tree, this.path, [], this.rule)
+      // A map key has no inner fields for a rule to match.
+      const noPendingRules: PendingRule[] = []
+      this.unnamedChildren.mapKey = new FieldNode(this.tree, this.path, noPendingRules, this.rule)
       this.unnamedChildren.mapKey.isMapKey = true
     }
     return this.unnamedChildren.mapKey
@@ -364,16 +371,19 @@ export class FieldNode {
   }
 
   /**
-   * Whether the user has confirmed the name, or written all of it in a rule. The rule `value.user` also matches the flattened
-   * name `user.email`, but doesn't make that name reviewed.
+   * Whether the user has confirmed the name, or has written the whole name in a rule. A name can contain dots: in `{"user.email": …}`,
+   * the rule `value.user` masks the field, but spells out only a part of its name, so the name is not reviewed.
    */
   #isNameReviewed(name: string): boolean {
-    if (this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()) return true
+    // In a declared map, every name is a key, even if the same name is a confirmed field elsewhere.
+    const isConfirmed = this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()
+    if (isConfirmed) return true
     return this.#pendingRules.some(({ remainingPath }) => `${remainingPath}.`.startsWith(`${normalizeName(name)}.`))
   }
 
-  #hasRoom(name: string, limit: number): boolean {
-    const isWithinLimits = this.members.size < limit && this.tree.nodeCount < nodesMax && name.length <= nameCharsMax
+  /** A name that a rule mentions gets a member even beyond the limits. */
+  #mayAddMember(name: string, memberLimit: number): boolean {
+    const isWithinLimits = this.members.size < memberLimit && this.tree.nodeCount < nodesMax && name.length <= nameCharsMax
     return isWithinLimits || this.isNamedByRule(name)
   }
 
@@ -399,7 +409,7 @@ export class FieldNode {
     const matchedRules = advancedRules.filter(({ remainingPath }) => remainingPath === '').map(({ rule }) => rule)
     const stillPending = advancedRules.filter(({ remainingPath }) => remainingPath !== '')
     for (const rule of matchedRules) rule.onMatch()
-    // A field that is both masked and kept is masked.
+    // If one rule masks the field and another keeps it, masking wins.
     const ownRule = matchedRules.findLast(rule => !rule.isKept) ?? matchedRules.at(-1)
     return new FieldNode(this.tree, path, [...stillPending, ...inheritedRules], ownRule ?? this.rule)
   }

@@ -20,6 +20,7 @@ export interface Pager extends LoaderState {
   /** Changes when the rows are read again from the start. */
   readonly id: string
   readonly more: SessionLoader['more']
+  /** Updates the number of records in the topic without loading any. */
   readonly countNew: SessionLoader['countNew']
   /** Repeats what failed. */
   readonly retry: () => void
@@ -43,7 +44,8 @@ export function useSession(
   const replacements = useReplacementCount(context?.connection ?? '')
   // The key identifies a session. The effect parses its inputs back from the key, so it runs only when their values change.
   const key = context === null ? '' : JSON.stringify([context, options, restartCount, replacements])
-  const [cached, setCached] = useState<{ readonly key: string; readonly state: LoaderState }>({
+  // The state is stored with its session's key, so that the rows of the previous session are never shown for a new one.
+  const [latest, setLatest] = useState<{ readonly key: string; readonly state: LoaderState }>({
     key: '',
     state: initialLoaderState,
   })
@@ -52,25 +54,26 @@ export function useSession(
     if (key === '' || !hasConnected) return undefined
     const [sessionContext, sessionOptions] = JSON.parse(key) as [ReadContext, SessionOptions]
     const onChange = (state: LoaderState) => {
+      // Once a session has opened, the position has been used, and later sessions must not start there.
       if (state.session !== null) pendingResumeAt.current = null
-      setCached({ key, state })
+      setLatest({ key, state })
     }
-    const opened = sessionLoader({
+    const newLoader = sessionLoader({
       bridge,
       context: sessionContext,
       ...sessionOptions,
       resumeAt: pendingResumeAt.current,
       onChange,
     })
-    setLoader(opened)
-    void opened.open()
-    return () => opened.close()
+    setLoader(newLoader)
+    void newLoader.open()
+    return () => newLoader.close()
   }, [key, hasConnected])
   // After a reconnect, repeats a load that failed because the main process was unreachable.
   useEffect(() => {
     if (loader?.state().failure?.code === 'DISCONNECTED') void loader.retry()
   }, [loader, connectCount])
-  const state = cached.key === key ? cached.state : initialLoaderState
+  const state = latest.key === key ? latest.state : initialLoaderState
   return useMemo(
     () => ({
       ...state,
@@ -93,17 +96,25 @@ interface Following {
   readonly comeBack: () => void
 }
 
+/** The user has left the end of a list, or has come back to it. */
+interface UserMove {
+  /** The id of the list's `Pager`. It changes when the rows are read again, and the move then no longer applies. */
+  readonly id: string
+  /** The number of records in the topic when the user left. Null if the user has come back. */
+  readonly count: number | null
+}
+
 /** A list that starts at the newest record stays there until the user scrolls away. New records are then only counted. */
-export function useFollowing({ id, session, recordsAtMost: recordCount }: Pager, isNewest: boolean): Following {
-  // `count` is the number of records at the moment when the user left the end of the list with this `id`. It is null while following.
-  const [departure, setDeparture] = useState<{ readonly id: string; readonly count: number | null }>({ id: '', count: null })
-  // A session that resumes in the middle of the topic reads forward, and counts as having left the end from its start.
-  const initialCount = session?.firstDirection === 'forward' ? session.recordsAtMost : null
-  const countWhenLeft = departure.id === id ? departure.count : initialCount
+export function useFollowing({ id, session, recordsAtMost: recordCount }: Pager, canFollow: boolean): Following {
+  const [lastMove, setLastMove] = useState<UserMove>({ id: '', count: null })
+  // The newest records are read backward. A session that reads forward has resumed in the middle of the topic, away from its end.
+  const startedAwayFromEnd = session?.firstDirection === 'forward'
+  const initialCount = startedAwayFromEnd ? session.recordsAtMost : null
+  const countWhenLeft = lastMove.id === id ? lastMove.count : initialCount
   return {
-    isFollowing: isNewest && countWhenLeft === null,
-    newCount: isNewest && countWhenLeft !== null ? Math.max(0, recordCount - countWhenLeft) : 0,
-    leave: () => countWhenLeft === null && setDeparture({ id, count: recordCount }),
-    comeBack: () => setDeparture({ id, count: null }),
+    isFollowing: canFollow && countWhenLeft === null,
+    newCount: canFollow && countWhenLeft !== null ? Math.max(0, recordCount - countWhenLeft) : 0,
+    leave: () => countWhenLeft === null && setLastMove({ id, count: recordCount }),
+    comeBack: () => setLastMove({ id, count: null }),
   }
 }

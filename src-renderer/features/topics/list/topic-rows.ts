@@ -34,12 +34,13 @@ export function buildTopicRows(topics: readonly TopicSummary[], lags: KnownLags 
     })
 }
 
-/** A topic without a lag has no groups, but that is certain only once all groups have been checked. */
+/** Returns null if the count is unknown. A topic without an entry in `lags` has no groups, but only if all groups have been polled. */
 function countGroups(lag: TopicLag | undefined, lags: KnownLags | undefined): number | null {
   if (lag !== undefined) return lag.groupCount
   return lags?.isComplete === true ? 0 : null
 }
 
+/** The totals are compared as they are displayed. */
 const isSameLag = (a: GroupLagOnTopic, b: GroupLagOnTopic | undefined): boolean =>
   a.group === b?.group && formatLag(a.total) === formatLag(b.total) && a.lagMs === b.lagMs && a.asOfMs === b.asOfMs
 

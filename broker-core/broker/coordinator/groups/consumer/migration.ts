@@ -23,7 +23,9 @@ export function decideAnyJoin(state: GroupsState, command: JoinCommand, nowMs: n
   const group = state.groups.get(command.groupId)
   if (group === undefined || group.type === 'classic') return decideJoin(group, command, nowMs, context.settings)
   if (group.type === 'consumer' && !isEmptyGroup(group)) return decideMixedJoin(group, command, nowMs, context)
-  const decision = decideJoin(undefined, command, nowMs, context.settings)
+  // The group is empty and of another type. It is treated as if it did not exist, so that the join creates a classic group in its place.
+  const noGroup = undefined
+  const decision = decideJoin(noGroup, command, nowMs, context.settings)
   // A rejected join writes no records, so the empty group stays. Otherwise its tombstones are written before the new group's records.
   return decision.facts.length === 0 ? decision : { ...decision, facts: [...groupTombstones(group), ...decision.facts] }
 }
@@ -38,17 +40,20 @@ export function groupForConsumer(
   const { groupId } = command
   const group = consumerGroupIn(state, groupId) ?? classicGroupIn(state, groupId)
   if (group === undefined || group.type === 'consumer') return { group, createDraft: () => new ConsumerDraft(group, groupId) }
-  if (command.memberEpoch === joinEpoch && isEmptyGroup(group)) {
-    return { group: undefined, createDraft: () => replaceEmptyGroup(group) }
-  }
-  const upgradedDraft =
-    command.memberEpoch === joinEpoch && mayUpgrade(group, context) ? upgrade(group, nowMs, context) : undefined
+  // From here on, the group is classic. Only a member that is joining can convert it.
+  const isJoining = command.memberEpoch === joinEpoch
+  if (isJoining && isEmptyGroup(group)) return { group: undefined, createDraft: () => replaceEmptyGroup(group) }
+  const upgradedDraft = isJoining && mayUpgrade(group, context) ? upgrade(group, nowMs, context) : undefined
   if (upgradedDraft !== undefined) return { group: upgradedDraft.group, createDraft: () => upgradedDraft }
-  return { group: undefined, createDraft: () => new ConsumerDraft(undefined, groupId), isUpgradeRejected: true }
+  return { group: undefined, createDraft: () => draftNewGroup(groupId), isUpgradeRejected: true }
 }
 
+/** Starts a draft that has no existing consumer group to copy. */
+const draftNewGroup = (groupId: string): ConsumerDraft => new ConsumerDraft(undefined, groupId)
+
+/** Drafts a new consumer group, whose first records are the tombstones that delete the classic one. */
 function replaceEmptyGroup(group: ClassicGroup): ConsumerDraft {
-  const draft = new ConsumerDraft(undefined, group.groupId)
+  const draft = draftNewGroup(group.groupId)
   draft.include({ facts: groupTombstones(group), replies: [], timers: [] })
   return draft
 }
@@ -71,7 +76,7 @@ function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): Con
     members.push(convertedMember)
   }
   const { groupId, generationId } = group
-  const draft = new ConsumerDraft(undefined, groupId)
+  const draft = draftNewGroup(groupId)
   draft.include(endClassicGroup(group, nowMs))
   for (const { member, subscription } of members) {
     draft.putMember(member.memberId, {
@@ -86,6 +91,8 @@ function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): Con
       classic: { sessionTimeoutMs: member.sessionTimeoutMs, protocols: member.protocols },
     })
   }
+  // The members are followed by the group's epoch, the target assignment, and each member's current assignment.
+  // The hash of the subscribed topics' metadata has not been computed yet.
   draft.emit({ kind: 'consumer-epoch', groupId, epoch: generationId, metadataHash: 0n })
   for (const { member, partitions } of members) {
     const target: TargetAssignment = new Map(partitions.map(({ topicId, partitions: ids }) => [topicId, new Set(ids)]))
@@ -97,14 +104,14 @@ function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): Con
     const assigned: Owned = new Map(
       partitions.map(({ topicId, partitions: ids }) => [topicId, new Map(ids.map(id => [id, generationId]))]),
     )
-    const progress = {
+    const currentAssignment = {
       epoch: generationId,
       previousEpoch: generationId,
       state: 'stable',
       assigned,
       pendingRevocation: new Map(),
     } as const
-    draft.putProgress(member.memberId, progress)
+    draft.putProgress(member.memberId, currentAssignment)
     draft.sessionTimer(member.memberId, member.sessionTimeoutMs)
   }
   return draft
@@ -132,10 +139,11 @@ function endClassicGroup(group: ClassicGroup, nowMs: number): Pick<GroupDecision
     if (joinTicket !== undefined) draft.reply(joinTicket, joinRefusal('REBALANCE_IN_PROGRESS', memberId))
     if (syncTicket !== undefined) draft.reply(syncTicket, syncRefusal('REBALANCE_IN_PROGRESS'))
   }
+  // Pending members have received a member id, but have not joined with it yet.
   for (const memberId of group.pendingMembers) draft.cancelSession(memberId)
   draft.cancel('join')
   draft.cancel('sync')
-  const isStoredInLog = true
-  draft.remove(isStoredInLog)
+  const writesTombstone = true
+  draft.remove(writesTombstone)
   return draft.decision()
 }
