@@ -1,5 +1,7 @@
 // Describes a consumer group with thousands of partitions from the background sampler's last sample, because requesting all its
 // offsets at each refresh of the page would be too expensive. Only the partitions with the highest lag are listed.
+// The sampler polls the cluster, and knows three things about a group: its entry in ListGroups, its members (the *description*), and its
+// lag. The lag is kept by the group's *tracker*, whose `now` is the latest sample. `sampler.now.value` is the latest sample of the cluster.
 import { oncePer } from '../base/once.ts'
 import { createTimeSlicer } from '../base/scheduling/time-slicer.ts'
 import { wholePartitionsMax } from '../contract/limits.ts'
@@ -28,10 +30,13 @@ function isAwaitingFirstSample({ sampler }: Pick<ConnectionMonitor, 'sampler'>, 
   const isLargeCluster = sampler.budget.isLimited
   if (!isLargeCluster) return false
   const hasLastPollSucceeded = sampler.now.value.failure === null
-  return hasLastPollSucceeded && sampler.group(group)?.now.asOfMs === null
+  if (!hasLastPollSucceeded) return false
+  // The time is null if the sampler knows the group, but has not sampled it.
+  const sampledAtMs = sampler.group(group)?.now.asOfMs
+  return sampledAtMs === null
 }
 
-/** Counts the partitions with a committed offset, and those without one. */
+/** Whether the group has too many partitions to list them all. Those without a committed offset count too. */
 const isLarge = ({ lags, uncommitted }: GroupLag): boolean => lags.partitions.length + uncommitted.length > wholePartitionsMax
 
 /**
@@ -40,11 +45,11 @@ const isLarge = ({ lags, uncommitted }: GroupLag): boolean => lags.partitions.le
  */
 export async function describeLargeGroup(monitor: ConnectionMonitor, group: string): Promise<GroupDetail | undefined> {
   const { sampler } = monitor
-  // The sampler knows three things about a group: its entry in ListGroups, its lag (`tracker.now`), and its members (`description`).
   const listedGroup = sampler.listed(group)
   const tracker = sampler.group(group)
   if (listedGroup === undefined || tracker === undefined) return undefined
-  if (!isLarge(tracker.now) && !isAwaitingFirstSample(monitor, group)) return undefined
+  const mayBeLarge = isLarge(tracker.now) || isAwaitingFirstSample(monitor, group)
+  if (!mayBeLarge) return undefined
   const description = listedGroup.state === 'Empty' ? undefined : sampler.description(group)
   const pendingDetail = getOrBuildDetail(monitor, listedGroup, tracker, description)
   const memberCount = listedGroup.state === 'Empty' ? 0 : (description?.members.length ?? null)
@@ -54,6 +59,7 @@ export async function describeLargeGroup(monitor: ConnectionMonitor, group: stri
   const problem = sampler.now.value.failure?.message ?? listedGroup.error ?? staleReason
   return {
     ...detail,
+    // Like the detail, the summary names only the topics of the listed partitions.
     summary: { ...summary, topics: detail.summary.topics },
     // The sampled detail has 0 where a log start offset was never requested. Report null there instead.
     partitions: detail.partitions.map(it => ({ ...it, startOffset: sampler.topic(it.topic)?.start(it.partition) ?? null })),
@@ -73,7 +79,7 @@ interface CachedDetail {
  */
 const getCache = oncePer((_tracker: GroupLagTracker): { last?: CachedDetail } => ({}))
 
-/** Rebuilds the detail only if the sampler has new offsets or new members, in which case it has replaced the objects compared here. */
+/** Rebuilds the detail only if there are new offsets or members. The sampler then has new objects, so comparing identities is enough. */
 function getOrBuildDetail(
   monitor: ConnectionMonitor,
   group: ListedSampledGroup,
@@ -84,7 +90,7 @@ function getOrBuildDetail(
   if (cache.last?.lag === tracker.now && cache.last.description === description) return cache.last.detail
   const pauseIfDue = createTimeSlicer(monitor.client.env)
   const fullDetail = buildSampledDetail(monitor, group, tracker, description?.members ?? [])
-  // Both steps are slow for a large group, so the event loop may run between them.
+  // Building and abridging are both slow for a large group, so the event loop gets a chance to run between them.
   cache.last = { lag: tracker.now, description, detail: pauseIfDue().then(() => abridgeDetail(fullDetail)) }
   return cache.last.detail
 }

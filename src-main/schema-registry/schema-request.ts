@@ -25,12 +25,15 @@ export interface ParsedSchema {
   readonly content: SchemaContent
 }
 
-/** Parses a schema, and rejects it if it is invalid. `isNew` applies the stricter rules for a schema that is not registered yet. */
+/**
+ * Parses a schema, and rejects it if it is invalid. `isNew` applies the stricter rules for a schema that is not registered yet. For
+ * example, a new schema must not reference a deleted one.
+ */
 export function parseSchemaRequest(
   state: RegistryView,
   subject: string,
   given: SchemaContent,
-  { isNormalized = false, isNew = false }: ReadingOptions = {},
+  { isNormalized: isNormalizationRequested = false, isNew = false }: ReadingOptions = {},
 ): ParsedSchema {
   checkSize(given.schema)
   if (given.schema.trim() === '') throw new RegistryError(registryCodes.invalidSchema, 'Empty schema')
@@ -39,11 +42,11 @@ export function parseSchemaRequest(
   const { type, metadata, ruleSet } = given
   // A reference may ask for the latest version of its subject, which is resolved to a number here.
   const references = withVersions(state, given.references, context)
-  const referenced = referencedTexts(state, references, context, isNew)
+  const referencedSchemas = referencedTexts(state, references, context, isNew)
   // An imported schema is never normalized.
-  const shouldNormalize = isNormalized && modeFor(state, subject) !== 'IMPORT'
+  const shouldNormalize = isNormalizationRequested && modeFor(state, subject) !== 'IMPORT'
   try {
-    const schema = readSchema(type, given.schema, referenced, { isNormalized: shouldNormalize, isNew })
+    const schema = readSchema(type, given.schema, referencedSchemas, { isNormalized: shouldNormalize, isNew })
     const optionalFields = { ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
     return {
       schema,
@@ -113,7 +116,8 @@ export class ParsedVersions {
     const referenced =
       content.references.length === 0 ? [] : referencedTexts(state, content.references, contextOfSubject(subject))
     const cachedEntry = this.#cached.get(content)
-    const isUpToDate = cachedEntry?.referenced.every((it, index) => it.schema === referenced[index]?.schema) === true
+    const hasSameText = (cached: ReferencedSchema, index: number) => cached.schema === referenced[index]?.schema
+    const isUpToDate = cachedEntry?.referenced.every(hasSameText) === true
     if (isUpToDate) return cachedEntry
     const entry = { schema: parseSchemaRequest(state, subject, content).schema, referenced, hashes: {} }
     if (this.#characters > cachedCharactersMax) this.#clear()

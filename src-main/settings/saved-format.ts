@@ -58,15 +58,19 @@ export function parseSaved(text: string): SavedEntries {
   }
 }
 
+/** A path says where a value is in the file, such as `['records', 0, 'name']`. That of the whole file is empty. */
+const rootPath: readonly [] = []
+
+/**
+ * Validates the file and reads its lists. A `YamlFields` reads the fields of one mapping. It throws a FieldError with the path of an
+ * invalid field, as does its method `refuse`. This function turns the path into a line number.
+ */
 export function readLists({ document, problem, findLine }: ParsedFile): Lists {
   if (problem !== undefined) throw badInput(`line ${problem.line}: ${problem.message}`)
   try {
-    // `YamlFields` reads and validates a mapping. `refuse` throws an error for a field, `whole` reads an integer in a range, and `only`
-    // rejects all other keys. The second argument is the mapping's path in the file, from which an error gets its line number.
-    const file = new YamlFields(document.toJS({ reviver: convertScalar }), [], 'The file')
-    if (!file.has('format')) file.refuse('format', `A file of saved records and views begins with "format: 1".`)
-    const format = file.whole('format', oldestFormat, formatNumberMax)
-    if (format > newestFormat) file.refuse('format', `This file has format ${format}, which needs a newer Brokerbench.`)
+    const file = new YamlFields(document.toJS({ reviver: convertScalar }), rootPath, 'The file')
+    const format = readFormatNumber(file)
+    // Any other key is an error.
     file.only(['format', 'records', 'searches', 'views'])
     if (file.has('views') && format < formatWithViews)
       file.refuse('views', `A file with "views" needs "format: ${formatWithViews}".`)
@@ -76,8 +80,17 @@ export function readLists({ document, problem, findLine }: ParsedFile): Lists {
     const searchNames = searches.map(({ name }) => name)
     return { records, searches, views: readList(file, 'views', 'A view', readView, searchNames) }
   } catch (error) {
-    throw badInput(`line ${findLine(error instanceof FieldError ? error.path : [])}: ${messageOf(error)}`)
+    const errorPath = error instanceof FieldError ? error.path : rootPath
+    throw badInput(`line ${findLine(errorPath)}: ${messageOf(error)}`)
   }
+}
+
+/** Throws if the format number is missing, is not a whole number, or is too new. */
+function readFormatNumber(file: YamlFields): number {
+  if (!file.has('format')) file.refuse('format', `A file of saved records and views begins with "format: 1".`)
+  const format = file.whole('format', oldestFormat, formatNumberMax)
+  if (format > newestFormat) file.refuse('format', `This file has format ${format}, which needs a newer Brokerbench.`)
+  return format
 }
 
 function listWarnings(parsed: ParsedFile, lists: Lists): SavedWarning[] {
@@ -94,6 +107,7 @@ function listWarnings(parsed: ParsedFile, lists: Lists): SavedWarning[] {
   })
 }
 
+/** Returns the YAML parser's warnings about one entry of a list, and any warning about the quotes of the entry's query. */
 function findEntryWarnings({ document, warnings, findLine }: ParsedFile, list: keyof Lists, index: number) {
   const yamlWarnings = warnings.filter(({ path: [listName, entryIndex] }) => listName === list && entryIndex === index)
   const queryPath = [list, index, 'query']

@@ -1,6 +1,6 @@
 // Stores the open tabs of each window in `tabs.json`, apart from the other settings, because tabs change with nearly every click.
-// An instance of the app shows the local cluster, another cluster or a log directory. Tabs from one would be blank in the others, so they
-// are stored under an instance key that identifies what the instance shows.
+// An instance of the app shows the local cluster, another cluster or a log directory. The tabs of one instance would be blank in another.
+// They are therefore stored under an *instance key*, which identifies the cluster or directory that the instance shows.
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
@@ -11,7 +11,7 @@ const instancesMax = 50
 
 const tabsFile = z.object({
   version: z.literal(1),
-  /** The serialized tabs, by instance key and then by the key of the window's tabs (see `isTabsKey`). */
+  /** One entry for each instance key. An entry maps each window's key, such as `tabs:2`, to that window's serialized tabs. */
   programs: z.record(z.string().max(5_000), z.record(z.string().max(200), z.string().max(65_536))),
 })
 

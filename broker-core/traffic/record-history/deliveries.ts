@@ -1,6 +1,8 @@
 // Records which offsets were sent to which consumer connection, so that the app can show who has fetched a record. Consecutive offsets
 // that one connection received from one partition are stored as a single `Run`. Example: responses with offsets 0 to 99 and 100 to 199
 // form one run. If the consumer then seeks to 50, or the leader epoch changes, a new run starts.
+// A run's `source` is a `Delivery`, which has the details of the run and points to the `PartitionFetcher` that received it.
+// A run names its topic by a *topic key*, which is the same whether a request gives the topic's name or its id.
 
 import { errorCode } from '../../kafka/model/kafka-errors.ts'
 import type { Records, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -34,9 +36,9 @@ export interface PartitionFetcher {
   readonly firstOffset: number
   readonly firstMs: number
   lastMs: number
-  /** The offset of its latest request, which a fetch session repeats implicitly; -1 if that was not observed. */
+  /** The last fetch offset that it has sent, or -1 if none was observed. In a fetch session, an unchanged offset is not sent again. */
   fetchOffset: number
-  /** The highest log start offset in its responses, and when that first appeared. */
+  /** The highest log start offset in its responses, and the time of the first response that had it. */
   startOffset: number
   startOffsetMs: number
   /** The error of the partition in its latest response; 0 if there was none. */
@@ -52,7 +54,10 @@ export interface Delivery {
   readonly leaderEpoch: number
   /** True if the client may have skipped these records, or never received them. */
   readonly isDoubtful: boolean
-  /** The sequence number of the connection's Fetch that got the latest records. Any later Fetch proves that they have arrived. */
+  /**
+   * The number of the connection's Fetch that got the run's latest records: 3 for its third Fetch. If the connection's `count` is higher,
+   * the client has fetched again, which proves that those records have arrived.
+   */
   request: number
   /** The first offset in the response to that Fetch. */
   responseOffset: number
@@ -95,12 +100,13 @@ export class DeliveryTracker {
 
   /** Removes the records of a connection's last Fetch response, because they never reached the client. `topic` limits this to one topic. */
   retract(connection: ConnectionFetches, topic: string | undefined): void {
-    // Runs identify their topic by a key, because a request may give either its name or its id.
     const topicKey = topic === undefined ? undefined : findTopicKeyByName(this.#topics, topic)
     for (const run of this.runs.all) {
       const { fetcher, request, responseOffset } = run.source
       const isFromLastResponse = fetcher.connection === connection && request === connection.count
-      if (isFromLastResponse && (topic === undefined || run.topicKey === topicKey)) run.endOffset = responseOffset
+      const isInTopic = topic === undefined || run.topicKey === topicKey
+      // The run now ends where that response began.
+      if (isFromLastResponse && isInTopic) run.endOffset = responseOffset
     }
   }
 
@@ -112,11 +118,12 @@ export class DeliveryTracker {
       if (topicKey === undefined) continue
       for (const { partition, fetchOffset } of partitions) {
         const run = this.#findOrStartRun(topicKey, partition, exchange, fetchOffset)
-        const { outOfRange } = run.source.fetcher
+        const { fetcher } = run.source
+        const { outOfRange } = fetcher
         // The first request after OFFSET_OUT_OF_RANGE shows the offset that the consumer has reset to.
         if (outOfRange?.to === unknownOffset) outOfRange.to = fetchOffset
-        run.source.fetcher.fetchOffset = fetchOffset
-        run.source.fetcher.lastMs = startedMs
+        fetcher.fetchOffset = fetchOffset
+        fetcher.lastMs = startedMs
         run.lastMs = startedMs
       }
     }
@@ -180,10 +187,12 @@ export class DeliveryTracker {
     const run = continuesRun ? newestRun : this.#startRun(newestRun, fetcher, { firstOffset, leaderEpoch, isDoubtful }, nowMs)
     updateDelivery(run.source, range)
     fetcher.lastMs = nowMs
+    // `extendRun` takes the period in which the offsets were sent. Here that is a single moment.
     extendRun(run, endOffset, nowMs, nowMs)
     return run
   }
 
+  /** `fetchOffset` is only used if the fetcher is new. A response does not contain it, so its handlers pass `unknownOffset`. */
   #findOrStartRun(topicKey: string, partition: number, exchange: FetchExchange, fetchOffset: number): Run<Delivery> {
     return (
       this.#findNewestRun(topicKey, partition, exchange) ?? this.#startFetcher({ topicKey, partition }, exchange, fetchOffset)
@@ -242,7 +251,10 @@ export class DeliveryTracker {
   }
 }
 
-/** Every acquired offset has a record. The batches are not inspected, so they must be assumed to be transactional. */
+/**
+ * Converts the offsets that a member of a share group has acquired. The range is *dense*: each of its offsets has a record. The batches
+ * are not inspected, so it is unknown whether they belong to a transaction, and the cautious assumption is that they do.
+ */
 const toAcquiredRange = (firstOffset: number, lastOffset: number): DeliveredRange => ({
   firstOffset,
   endOffset: lastOffset + 1,
@@ -251,6 +263,7 @@ const toAcquiredRange = (firstOffset: number, lastOffset: number): DeliveredRang
   isTransactional: true,
 })
 
+/** Updates a run's details for a range of offsets that is being appended to the run. */
 function updateDelivery(delivery: Delivery, range: DeliveredRange): void {
   const currentRequest = delivery.fetcher.connection.count
   const isFirstRangeOfResponse = delivery.request !== currentRequest

@@ -10,7 +10,8 @@ const partitionsPerCheck = 2_000
 /**
  * Chooses the topics to check for hanging transactions, which can be in any topic. Reading all last stable offsets of a large cluster on
  * every refresh would be too expensive, so the checks rotate: with 10,000 partitions, five checks of about 2,000 cover the cluster.
- * Topics with an open transaction, and those that a transaction held back in the previous check, are always included.
+ * Two kinds of topics are always included: those with an open transaction, and those that were *held back* in the previous check, which
+ * means that their last stable offset was below the high watermark.
  */
 export class TopicRotation {
   /** The topics that have been checked since the rotation last started over. */

@@ -19,7 +19,10 @@ import { fetchConnectors } from './connect-handlers.ts'
 
 const watchIntervalMs = 1_000
 
-/** The findings that the reset of a test cluster causes in a group that keeps running. */
+/**
+ * Resetting the local cluster, for example between two tests, deletes its records. A group that keeps running through the reset then gets
+ * these findings, although nothing is wrong with it.
+ */
 const findingIdsCausedByReset = new Set(['deleted-unread', 'offset-past-end'])
 
 /** `emptiedGroups` are the groups that kept running while a reset of the local cluster deleted their records. */
@@ -32,14 +35,18 @@ export function isCausedByReset(
   return isAboutEmptiedGroup && findingIdsCausedByReset.has(id)
 }
 
-/** Returns a function that looks up a connection's diagnosis. That also starts its *monitor*, which polls the cluster, if necessary. */
+/**
+ * `getDiagnoses(workbench)(connection)` returns the connection's `ConnectionFindings`, the object that computes its diagnoses. Their data
+ * comes from the connection's *monitor*, which polls the cluster, and which this call starts if necessary.
+ */
 export const getDiagnoses = oncePer((workbench: Workbench) => {
   const { connections, monitors, nowMs } = workbench
   const proxies = getProxies(workbench)
-  // A reset gives the connection a new monitor, and with it a new diagnosis.
+  // The cache is keyed by monitor. After a reset, a connection has a new monitor, so its earlier findings are forgotten.
   const findingsByMonitor = new WeakMap<ConnectionMonitor, ConnectionFindings>()
   return (connection: string): ConnectionFindings => {
     const monitor = monitors.of(connection)
+    const findProxyTraffic = () => proxies.of(connection)?.traffic
     const findings =
       findingsByMonitor.get(monitor) ??
       new ConnectionFindings(
@@ -51,7 +58,7 @@ export const getDiagnoses = oncePer((workbench: Workbench) => {
           records: createRecordSources(workbench, connection, monitor),
           nowMs,
         },
-        () => proxies.of(connection)?.traffic,
+        findProxyTraffic,
       )
     findingsByMonitor.set(monitor, findings)
     return findings
@@ -77,6 +84,7 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
   const omitCausedByReset = (connection: string, findings: readonly Finding[]) =>
     findings.filter(finding => !isCausedByReset(finding, connection, workbench.state.emptiedGroups))
   return {
+    // `all` covers all client activity since the last reset, and `recent` only the recent activity.
     'findings.all': async ({ connection }) => omitCausedByReset(connection, await getFindings(connection).all()),
     'findings.recent': async ({ connection }) => omitCausedByReset(connection, (await getFindings(connection).now()).findings),
     'findings.coverage': ({ connection }) => getFindings(connection).coverage(),
@@ -84,11 +92,13 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
       const diagnosis = await getFindings(connection).ofGroup(group)
       // With `isAbridged`, the diagnosis of a very large group only covers the partitions with the highest lag.
       const largeGroup = isAbridged === true ? await describeLargeGroup(workbench.monitors.of(connection), group) : undefined
-      return diagnosis === null || largeGroup === undefined ? diagnosis : abridgeDiagnosis(diagnosis, largeGroup.partitions)
+      if (diagnosis === null || largeGroup === undefined) return diagnosis
+      return abridgeDiagnosis(diagnosis, largeGroup.partitions)
     },
     'findings.topic': ({ connection, topic }) => getFindings(connection).ofTopic(topic),
     async *'findings.watch'({ connection, groupFindingsMax }, { signal }) {
-      // A caller that sets a limit receives only the findings that have changed, and nothing while the diagnosis stays the same.
+      // Without `groupFindingsMax`, the caller receives the whole diagnosis every second. With it, the caller receives only the findings
+      // that have changed, and nothing while the diagnosis stays the same.
       const findChanges = groupFindingsMax === undefined ? undefined : createDiagnosisUpdates(groupFindingsMax)
       while (!signal.aborted) {
         const diagnosis = await getFindings(connection).now()

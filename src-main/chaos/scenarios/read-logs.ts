@@ -13,7 +13,7 @@ import type { LoggedRecord, Offsets, TopicLog } from './verdicts/run-evidence.ts
 import { recordsMax } from './scenario.ts'
 import { lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
-import { readRange } from '../../records/search/record-selection.ts'
+import { readRange as toReadRange } from '../../records/search/record-selection.ts'
 
 interface ListedPartition extends TopicPartition {
   readonly leaderId: number
@@ -46,7 +46,8 @@ export async function readEndOffsets(
 /** Throws if the leader of a partition does not respond. */
 export async function readAllEndOffsets(client: KafkaClient): Promise<Offsets> {
   const partitions = await listUserPartitions(client)
-  const endOffsets = await readEndOffsets(client, partitions, 30_000)
+  const timeoutMs = 30_000
+  const endOffsets = await readEndOffsets(client, partitions, timeoutMs)
   const unreachablePartition = partitions.map(it => partitionName(it.topic, it.partition)).find(name => !endOffsets.has(name))
   if (unreachablePartition !== undefined) throw new Error(`${unreachablePartition} has no leader that responds`)
   return endOffsets
@@ -55,6 +56,7 @@ export async function readAllEndOffsets(client: KafkaClient): Promise<Offsets> {
 /**
  * Reads all partitions from `startOffsets` to their current end. Throws if a partition is unreadable or damaged, or if there is more than a
  * run may produce. Records that retention or compaction has deleted are no error here: later checks notice their missing offsets.
+ * Most records are only represented by checksums. If `findFieldReader` returns a reader for a topic, its records also get their fields.
  */
 export async function readLogs(
   source: LogSource,
@@ -63,28 +65,28 @@ export async function readLogs(
 ): Promise<TopicLog[]> {
   const { client, signal } = source
   const logs: TopicLog[] = []
-  // Allows for the input of a run, and as much output.
+  // A run may have `recordsMax` input records, and as many output records.
   let recordsLeft = 2 * recordsMax
   for (const [topic, partitions] of groupedBy(await listUserPartitions(client), it => it.topic)) {
     const topicView = { topic, isolation: 'read-uncommitted' } as const
     const partitionNumbers = partitions.map(it => it.partition)
     const endOffsets = await lookUpTopicOffsets(source, topicView, partitionNumbers, 'latest')
+    // The `records` of these logs start empty, and `onChunk` below fills them.
     const topicLogs = partitions.map(({ partition, replicas }, index) => {
       const from = startOffsets.get(partitionName(topic, partition)) ?? 0
       return { topic, partition, replicas, from, end: endOffsets[index] ?? 0, records: [] as LoggedRecord[] }
     })
     await new TopicReader(client, topicView).readRanges({
-      ranges: topicLogs.map(({ partition, from, end }) => readRange({ partition, fromOffset: from, toOffset: end })),
+      ranges: topicLogs.map(({ partition, from, end }) => toReadRange({ partition, fromOffset: from, toOffset: end })),
       signal,
       async onChunk({ partition, from, to, batches }) {
-        // The records are appended to the partition's entry in `topicLogs`.
-        const records = topicLogs.find(log => log.partition === partition)?.records ?? []
+        const recordsOfPartition = topicLogs.find(log => log.partition === partition)?.records ?? []
         for (const batch of batches) {
           if (isDamaged(batch)) throw new Error(`${partitionName(topic, partition)} is damaged at ${batch.firstOffset}`)
-          const recordsInRange = (await readBatch(batch, client, findFieldReader(topic))).filter(
-            it => it.offset >= from && it.offset < to,
-          )
-          for (const record of recordsInRange) records.push(record)
+          const batchRecords = await readBatch(batch, client, findFieldReader(topic))
+          // A batch is fetched whole, so it may begin before the chunk's range, or end after it.
+          const recordsInRange = batchRecords.filter(it => it.offset >= from && it.offset < to)
+          for (const record of recordsInRange) recordsOfPartition.push(record)
           recordsLeft -= recordsInRange.length
           if (recordsLeft < 0) throw new Error('the logs have more records than a scenario can compare')
         }
@@ -101,10 +103,12 @@ export async function readLogs(
 const statesByOutcome = { none: 'visible', committed: 'visible', aborted: 'aborted', open: 'open', unknown: 'open' } as const
 
 async function readBatch({ bytes, header, outcome }: FetchedBatch, { env }: KafkaClient, readFields?: ScenarioFieldReader) {
-  const state = batchIsControl(bytes, 0) ? 'marker' : statesByOutcome[outcome]
+  // `bytes` holds only this batch.
+  const batchPosition = 0
+  const state = batchIsControl(bytes, batchPosition) ? 'marker' : statesByOutcome[outcome]
   const fieldsByRecord = state === 'marker' ? undefined : await readFields?.([...recordsOf(bytes, env.compression)])
   const records: LoggedRecord[] = []
-  for (const cursor = openRecords(bytes, 0, env.compression); cursor.next(); ) {
+  for (const cursor = openRecords(bytes, batchPosition, env.compression); cursor.next(); ) {
     const indexInBatch = records.length
     const key = cursor.key()
     const offset = header.baseOffset + cursor.offsetDelta

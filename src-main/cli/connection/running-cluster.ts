@@ -1,6 +1,6 @@
-// Lets a CLI command call the app or `brokerbench serve` while it is running in another process. That process writes `running.json` into its
-// data directory, with the port of its *control socket*, a `token` that authenticates requests, and a `proof` that authenticates responses.
-// For example, `-b localhost:9092` is resolved to the directory whose `running.json` lists the broker port 9092.
+// Lets a CLI command call the app or `brokerbench serve` while it is running in another process. That process writes `running.json` into
+// its data directory, with the port of its *control socket*, a `token` that authenticates requests, and a `proof` that authenticates
+// responses. For example, `-b localhost:9092` is resolved to the directory whose `running.json` lists the broker port 9092.
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -52,10 +52,14 @@ interface LookupOptions {
   readonly client?: KafkaClient
   /** What the command needs the cluster for, which error messages mention. Default: findings. */
   readonly purpose?: Purpose
+  /** Tells the server who is calling: the CLI, which is the default, or the MCP server. */
   readonly transport?: ControlRequest['transport']
 }
 
-/** The parts of the error messages for a cluster on another machine, and for one that Brokerbench did not start. */
+/**
+ * Parts of two error messages. For a cluster on another machine: "<possible> only where the cluster runs". For one that Brokerbench did
+ * not start: "… is not a cluster that you started …, so <impossible>".
+ */
 const purposeTexts = {
   findings: { possible: 'findings can be read', impossible: 'its clients cannot be seen' },
   faults: { possible: 'faults can be added', impossible: 'it cannot have faults' },
@@ -90,15 +94,16 @@ export async function requireLocalCluster(io: CommandIo): Promise<Pick<RunningFi
 /** Connects to the cluster with this data directory. `advice` is added to the error if none is running there. */
 export function clusterRunningIn(folder: string, advice: string, transport: ControlRequest['transport'] = 'cli'): RunningCluster {
   const file = readRunningFile(folder, advice)
-  // Calls and streams use the same protocol. The result is typed by `RunningCluster`.
+  const endpoint = { folder, file, advice }
+  // This implements both `call` and `run`. The result is cast to `never`, so that it fits the result type of any operation.
   async function run(name: string, input: unknown, options: RequestOptions = {}): Promise<never> {
     const request = { name, input, transport }
-    if (file.protocolVersion !== undefined) return (await send({ folder, file, advice }, { request }, options)) as never
+    if (file.protocolVersion !== undefined) return (await send(endpoint, { request }, options)) as never
     // A server without a protocol version speaks version 1, which takes a `question` instead of a `request`.
     const question = toLegacyQuestion(request)
     if (question === undefined)
       throw new CommandFailure(`the cluster in ${folder} is running an older version of Brokerbench: restart it`)
-    return fromLegacyAnswer(request, await send({ folder, file, advice }, { question }, options)) as never
+    return fromLegacyAnswer(request, await send(endpoint, { question }, options)) as never
   }
   return { call: run, run, faultsUrl: file.faultsUrl ?? '' }
 }
@@ -173,15 +178,17 @@ function listUsualFolders(io: CommandIo): string[] {
   return [defaultFolder(io), ...temporaryClusterNames.map(name => join(tmpdir(), name)).filter(isOwnedByUser)]
 }
 
+/** Asks the bootstrap brokers for their log directory, and returns its parent, which is the cluster's data directory. */
 async function fetchBrokerFolder(client: KafkaClient): Promise<string | undefined> {
   const ports = client.settings.bootstrap.map(it => it.port)
   const bootstrapBrokers = [...client.cluster().brokers.values()].filter(it => ports.includes(it.port))
+  // With an empty list of topics, a response has only the directories, without their partitions.
   const responses = bootstrapBrokers.map(({ nodeId }) => describeLogDirectories(client, { brokerIds: [nodeId], topics: [] }))
   const [firstLogDirectory] = await Promise.any(responses).catch(() => [])
   return firstLogDirectory && dirname(firstLogDirectory.path)
 }
 
-/** A cluster that was killed leaves its file behind, and another one may have its ports by now. */
+/** A `running.json` does not prove that its cluster is running: a killed one leaves the file behind, and another may have its ports. */
 async function isResponding(folder: string): Promise<boolean> {
   try {
     return (await ping(folder, readRunningFile(folder))) === true
@@ -192,7 +199,7 @@ async function isResponding(folder: string): Promise<boolean> {
 
 /** Resolves with true if the server responds. Every protocol version understands this message. */
 const ping = (folder: string, file: RunningFile): Promise<unknown> =>
-  send({ folder, file, advice: usualAdvice }, { question: { name: 'ping' } }, {})
+  send({ folder, file, advice: usualAdvice }, { question: { name: 'ping' } })
 
 interface Endpoint {
   readonly folder: string
@@ -201,12 +208,13 @@ interface Endpoint {
 }
 
 /** Sends one line of JSON, passes the items of a stream to `onItem`, and returns the final result. */
-async function send({ folder, file, advice }: Endpoint, message: object, options: RequestOptions): Promise<unknown> {
+async function send({ folder, file, advice }: Endpoint, message: object, options: RequestOptions = {}): Promise<unknown> {
   const { timeoutMs = 30_000, signal = AbortSignal.timeout(timeoutMs), onItem } = options
-  const directory = readDirectoryIdentity(folder)
-  if (directory === undefined || isCopiedDirectory(folder, file)) throw notRunning(folder, advice)
+  // The server compares this with its own data directory, and rejects requests that come from a copy of that directory.
+  const directoryIdentity = readDirectoryIdentity(folder)
+  if (directoryIdentity === undefined || isCopiedDirectory(folder, file)) throw notRunning(folder, advice)
   const socket = connect({ host: loopback, port: file.port, signal })
-  socket.write(`${JSON.stringify({ token: file.token, directory, ...message })}\n`)
+  socket.write(`${JSON.stringify({ token: file.token, directory: directoryIdentity, ...message })}\n`)
   for await (const line of readLines(socket)) {
     const response = undefinedOnError(() => JSON.parse(line) as ControlResponse | null)
     // Without the proof, some other program is listening on this port.
@@ -218,14 +226,18 @@ async function send({ folder, file, advice }: Endpoint, message: object, options
     if (!('item' in response)) return response.answer
     onItem?.(response.item as never)
   }
-  if (options.signal?.aborted === true) throw new CommandFailure('stopped: the cluster is undoing the unfinished work')
-  if (signal.aborted) throw new CommandFailure(`the cluster in ${folder} did not respond within ${timeoutMs / 1_000} s`)
+  // No result has arrived.
+  const wasCancelled = options.signal?.aborted === true
+  if (wasCancelled) throw new CommandFailure('stopped: the cluster is undoing the unfinished work')
+  const hasTimedOut = signal.aborted
+  if (hasTimedOut) throw new CommandFailure(`the cluster in ${folder} did not respond within ${timeoutMs / 1_000} s`)
   throw notRunning(folder, advice)
 }
 
 /**
  * A copy of a data directory has the `running.json` of the original, so its commands would reach the original's server. Newer servers
- * reject those. For older ones, the lock shows it: a running server holds the lock of its own directory, but nobody holds that of a copy.
+ * detect that themselves, so this returns false for them. With an older server, it tries to lock the directory. A running server holds the
+ * lock of its own directory, so if locking succeeds, this must be a copy.
  */
 function isCopiedDirectory(folder: string, { protocolVersion = 1 }: RunningFile): boolean {
   if (protocolVersion >= directoryCheckVersion) return false

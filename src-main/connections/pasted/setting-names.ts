@@ -30,15 +30,16 @@ const clientHandlers: Readonly<Record<string, SettingHandler>> = {
   password: createSetter(({ secrets }, value) => (secrets.password = value)),
 }
 
-/** Converts the spellings of Spring and of environment variables. */
+/** Converts the spellings of Spring and of environment variables to Kafka's, such as `trust.store` to `truststore`. */
 const normalizeName = (name: string): string =>
   name
     .replace('trust.store', 'truststore')
     .replace('key.store', 'keystore')
     .replace('bootstrapservers', 'bootstrap.servers')
     .replace('schemaregistry', 'schema.registry')
+    // For example, `sasl.config.username` becomes `sasl.username`.
     .replace(/\b(?<topic>sasl|ssl|tls)\.config\./, '$<topic>.')
-    // Redpanda Connect has a list of logins, and tries the first one first.
+    // In Redpanda Connect, `sasl` is a list of logins. The first one is used.
     .replace(/\bsasl\.0\./, 'sasl.')
 
 /** Splits a name into its normalized words. */
@@ -79,9 +80,10 @@ const otherBrokers = /^(?:mqtt|amqp|rabbit(?:mq)?|activemq|artemis|jms|celery|re
 /** Returns undefined for an unknown setting. Settings of a schema registry are never used for the brokers. */
 export const lookUpSetting = (setting: Setting): KnownSetting | undefined => lookUpOnce(setting).found
 
-/** The result is wrapped, because the cache holds only objects. */
+/** Caches the result for each setting. `oncePer` cannot cache undefined, so the result is wrapped in an object. */
 const lookUpOnce = oncePer((setting: Setting) => ({ found: findKnownEnding(setting) }))
 
+/** Tries each ending of the name, from the longest to the shortest, and returns the first that has a handler. */
 function findKnownEnding(setting: Setting): KnownSetting | undefined {
   // Markup or an equals sign shows that the text was misread, and that the name includes a value.
   if (setting.isUnsupported || setting.name.length > nameCharactersMax || /[<>=]/.test(setting.name)) return undefined
@@ -92,7 +94,7 @@ function findKnownEnding(setting: Setting): KnownSetting | undefined {
     if (handler === undefined) continue
     const wordBefore = words[start - 1] ?? ''
     if (handler.kind === 'address' && !isKafkaAddress(knownName, wordBefore, setting.value)) return undefined
-    // In `kafka.user`, the word `kafka` is both part of the known name and a prefix.
+    // Some known names, such as `kafka.user`, start with `kafka`. That word shows whom the setting is for, so it joins the prefix too.
     const prefixLength = words[start] === 'kafka' ? start + 1 : start
     return { setting, knownName, prefix: words.slice(0, prefixLength), ...handler }
   }

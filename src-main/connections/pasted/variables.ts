@@ -7,15 +7,19 @@ import { isInProfile, type Setting } from './connection-draft.ts'
 import { isPlaceholder } from './sasl-settings.ts'
 import { lookUpSetting, splitName } from './setting-names.ts'
 
-/** `${name}`, with a default as in Spring (`:`) or a shell (`:-`, `:=`), or with a shell's error message (`:?`). */
-const bracedReference = /\$\{(?<braced>[\w.-]+)(?::(?<operator>[-=?]?)(?<fallback>(?:[^{}]|\{[^{}]*\})*))?\}/
+/** Any text that may contain pairs of braces, but no nested ones, such as `localhost:${PORT}`. */
+const textWithBraces = String.raw`(?:[^{}]|\{[^{}]*\})*`
+/** A default as in Spring (`:text`) or a shell (`:-text`, `:=text`), or a shell's error message (`:?text`). */
+const fallbackSuffix = `:(?<operator>[-=?]?)(?<fallback>${textWithBraces})`
+/** `${name}`, or with a suffix, `${name:text}` */
+const bracedReference = new RegExp(String.raw`\$\{(?<braced>[\w.-]+)(?:${fallbackSuffix})?\}`)
 /** `$(NAME)` */
 const kubernetesReference = /\$\((?<parenthesized>\w+)\)/
 /** `$NAME` */
 const bareReference = /\$(?<bare>[A-Z_][A-Z0-9_]*)\b/
 const anyReference = new RegExp([bracedReference, kubernetesReference, bareReference].map(it => it.source).join('|'), 'g')
 
-/** Limits the work for references that are circular, or that expand exponentially. */
+// These limit the work for references that are circular, or that expand exponentially.
 const substitutionsMax = 50
 const definitionsMax = 50
 const valueCharactersMax = 200_000
@@ -52,7 +56,10 @@ class ReferenceResolver {
     this.#definitions = definitions
   }
 
-  /** Replaces the references in `text`. To detect cycles, `chain` lists the settings being expanded. The last one contains `text`. */
+  /**
+   * Replaces the references in `text`. `chain` lists the settings that are being expanded, to detect cycles. With `a=${b}` and `b=${c}`,
+   * the text `${c}` has the chain `[a, b]`.
+   */
   expand(text: string, chain: readonly Setting[]): string {
     let expanded = ''
     let offset = 0
@@ -72,8 +79,9 @@ class ReferenceResolver {
     this.#substitutions += 1
     if (this.#substitutions > substitutionsMax) return undefined
     // In Java properties or between single quotes, `$NAME` without braces is plain text.
-    if (bare !== undefined && chain.at(-1)?.isVerbatim === true) return undefined
-    // `${a:b}` may be a variable with a default, or a config provider with a path. The shell's `:-`, `:=` and `:?` are unambiguous.
+    const containingSetting = chain.at(-1)
+    if (bare !== undefined && containingSetting?.isVerbatim === true) return undefined
+    // `${a:b}` may be a variable with a default, or a provider of secrets with a path. The shell's `:-`, `:=` and `:?` are unambiguous.
     const hasPlainColon = operator === ''
     if (hasPlainColon && isSecretProvider(name, fallback ?? '', this.#setting)) return undefined
     // In `${NAME:?text}`, the text is an error message.
@@ -104,12 +112,14 @@ const removeBackticks = (text: string): string => text.replace(/^`(?<content>.*)
 const commonProvider = /^(?:file|dir|directory|env|vault|sm|secrets?)$/
 
 /**
- * Distinguishes a provider of secrets, as in `${vault:path}`, from a variable with a default, as in `${brokers:a:9092}`. A
- * provider can have any name, so any plain word counts as one, unless the setting is Spring's or a `host:port` follows the colon.
+ * Distinguishes a provider of secrets, as in `${vault:path}`, from a variable with a default, as in `${brokers:a:9092}`. A provider can
+ * have any name. So a plain word, unlike `KAFKA_USER` or `kafka.user`, counts as a provider unless something suggests a default.
  */
 function isSecretProvider(name: string, afterColon: string, setting: Setting): boolean {
   if (commonProvider.test(name)) return true
-  const looksLikeDefault = /^spring[._]/i.test(setting.name) || /^[\w.-]+:\d+(?:,|$)/.test(afterColon)
+  const isSpringSetting = /^spring[._]/i.test(setting.name)
+  const isFollowedByHostAndPort = /^[\w.-]+:\d+(?:,|$)/.test(afterColon)
+  const looksLikeDefault = isSpringSetting || isFollowedByHostAndPort
   const isPlainWord = /[a-z]/.test(name) && !/[._]/.test(name)
   return isPlainWord && !looksLikeDefault
 }
@@ -123,26 +133,36 @@ function selectVisible(definitions: readonly Setting[], { section }: Setting): r
   return inSameSection.length > 0 ? inSameSection : definitions.filter(it => !it.isContainer && !isInProfile(it))
 }
 
-/** Creates a pattern that must match a whole value, or the whole value of a JAAS option, such as `$PASS` in `password="$PASS";`. */
-const matchWholeValue = (pattern: string): RegExp =>
-  new RegExp(String.raw`(?:^\s*|=\s*["']?)(?:${pattern})(?:\s*$|["';]|\s+\w+=)`)
+/** The start of the text, or the `=` and the opening quote of a JAAS option. */
+const valueStart = String.raw`(?:^\s*|=\s*["']?)`
+/** The end of the text, a closing quote, a semicolon, or the next JAAS option. */
+const valueEnd = String.raw`(?:\s*$|["';]|\s+\w+=)`
 
-const templatePatterns = [
-  // Anywhere in the value: `${a}`, `$(a)`, `{{a}}`, `{% a %}`, `#{a}` and `<% a %>`, from shells, Spring, Kubernetes, Helm, Jinja and Ruby.
-  /\$\{.*\}|\$\(.+\)|\{\{.*\}\}|\{%.*%\}|#\{.+\}|<%.*%>/,
-  // As the whole value: variables (`$A`, `$env:A`, `%A%`, `%env(A)%`), tokens of build tools (`@a@`, `__A__`), format strings (`%s`,
-  // `%(a)s`), and encrypted values (`ENC(…)`, `{cipher}…`).
-  matchWholeValue(
-    String.raw`\$[A-Z_][A-Z0-9_]*|\$env:\w+|%\w+%|@[\w.-]+@|__\w+__|%s|%\(\w+\)s|%env\(.*\)%|ENC[([].*[)\]]|\{cipher\}.*`,
-  ),
+/** Creates a pattern that must match a whole value, or the whole value of a JAAS option, such as `$PASS` in `password="$PASS";`. */
+const matchWholeValue = (pattern: string): RegExp => new RegExp(`${valueStart}(?:${pattern})${valueEnd}`)
+
+/** `${a}`, `$(a)`, `{{a}}`, `{% a %}`, `#{a}` and `<% a %>`, from shells, Spring, Kubernetes, Helm, Jinja and Ruby. */
+const templateAnywhere = /\$\{.*\}|\$\(.+\)|\{\{.*\}\}|\{%.*%\}|#\{.+\}|<%.*%>/
+
+/** These could also be part of a real password, so they count only as the whole value. */
+const wholeValueTemplates = [
+  // Variables: `$A`, `$env:A` and `%A%`.
+  String.raw`\$[A-Z_][A-Z0-9_]*|\$env:\w+|%\w+%`,
+  // Tokens of build tools: `@a@` and `__A__`.
+  String.raw`@[\w.-]+@|__\w+__`,
+  // Format strings: `%s`, `%(a)s` and `%env(A)%`.
+  String.raw`%s|%\(\w+\)s|%env\(.*\)%`,
+  // Encrypted values: `ENC(…)`, `ENC[…]` and `{cipher}…`.
+  String.raw`ENC[([].*[)\]]|\{cipher\}.*`,
 ]
+const templatePatterns = [templateAnywhere, matchWholeValue(wholeValueTemplates.join('|'))]
 /** `$name` as a whole value, and `$SOME_NAME` anywhere. `$ConnectionString` is excluded: it is Event Hubs' literal user name. */
 const shellVariablePatterns = [matchWholeValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`), /\$[A-Z][A-Z0-9]*_[A-Z0-9_]+/]
 
 /** A call or an index with a string, as in `getenv("A")` and `config['a']`, or the word `env`, as in `process.env.A`. */
 const runtimeLookup = /[([]\s*['"]|\benv\b/
 
-/** Returns a problem if the value is not the real one yet. The message never quotes it: it may be a password after all. */
+/** Returns a message if the value is code, a placeholder or a reference. It never quotes the value, which may be a real password. */
 export function findUnresolved(setting: Setting, followsJavaRules: boolean): string | undefined {
   const { name, value, isExpression } = setting
   // A constant such as `SecurityProtocol.SaslSsl` is usable, because its name is its value. `getenv("PROTOCOL")` is not.

@@ -143,7 +143,10 @@ const importRecords = importedFile.extend({
   continueFrom: importPosition.optional(),
 })
 
-/** `call` has one response and `stream` has many. `writes` says whether a call changes the cluster; writing a local file does not count. */
+/**
+ * Each entry has the form `call<Response>()(inputSchema, options)`. A `call` has one response, and a `stream` has many. `writes` says
+ * whether it changes the cluster; writing a local file does not count.
+ */
 export const transferCalls = {
   /** Writes a file on this machine. */
   'transfer.export': stream<ExportProgress>()(exportRecords, { writes: false }),

@@ -7,9 +7,13 @@ const samplesMax = 1_000_000
 export class DelaySample {
   /** An entry is measured if it is a multiple of this. */
   readonly #interval: number
-  /** Holds the timestamp in the source topic, until `noteTargetTime` replaces it with the delay. NaN if a record has no timestamp. */
+  /**
+   * One number for each measured entry. At first it is the record's timestamp in the source topic, and `noteTargetTime` then replaces it
+   * with the delay. It is NaN if the record has no timestamp, which Kafka reports as -1.
+   */
   readonly #timesMs: Float64Array
 
+  /** All entries must be below `entryCapacity`. `expectedEntries` is an estimate of their number, which determines the interval. */
   constructor(entryCapacity: number, expectedEntries: number) {
     this.#interval = Math.ceil(Math.max(1, expectedEntries) / samplesMax)
     this.#timesMs = new Float64Array(Math.ceil(entryCapacity / this.#interval))

@@ -1,5 +1,6 @@
-// Decides which offsets are scanned for a topic's key list. Each partition is read from its log start up to the point in time `at`.
-// If the request also has an earlier point in time, `since`, that is converted to an offset in each partition too.
+// The key list shows the latest record of each key in a topic, as of the point in time `at`. This file decides which offsets are scanned
+// for it: each partition is read from its log start up to `at`. To see which keys have changed, a request can also name an earlier point
+// in time, `since`. That is converted to an offset in each partition too.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { TopicReader } from '../reading/topic-reader.ts'
@@ -19,6 +20,7 @@ export interface KeyRanges {
   readonly ranges: readonly ReadRange[]
   /** For each partition, the first offset after the earlier point in time, if one is given. */
   readonly sinceOffsets: ReadonlyMap<number, number> | undefined
+  /** The number of offsets in all ranges. */
   readonly offsetsTotal: number
   /** The sum of the log start offsets, which is the number of offsets that have been deleted. */
   readonly offsetsDeleted: number
@@ -31,8 +33,13 @@ export interface KeyRanges {
 /** Resolves the requested points in time to offset ranges. */
 export async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetLookup, 'logs'>): Promise<KeyRanges> {
   const { request, signal } = source
-  const start = await reader.resolveStart({ partitions: request.partitions, start: { kind: 'oldest' }, signal })
-  const logs = start.partitions.filter(({ partition }) => !start.unreadable.has(partition))
+  const { partitions: allLogs, unreadable: unreadablePartitions } = await reader.resolveStart({
+    partitions: request.partitions,
+    start: { kind: 'oldest' },
+    signal,
+  })
+  // Each of these has the start offset and the end offset of one partition.
+  const logs = allLogs.filter(({ partition }) => !unreadablePartitions.has(partition))
   const lookup = { ...source, logs }
   // These lists, and those derived from them, have one offset for each entry of `logs`.
   const [requestedEnds, requestedSince] = await Promise.all([
@@ -54,7 +61,7 @@ export async function resolveKeyRanges(reader: TopicReader, source: Omit<OffsetL
     offsetsTotal: ranges.reduce((sum, { from, to }) => sum + to - from, 0),
     offsetsDeleted: logs.reduce((sum, { startOffset }) => sum + startOffset, 0),
     known: reader.known,
-    unreadable: unreadableNote(start.unreadable),
+    unreadable: unreadableNote(unreadablePartitions),
   }
 }
 
@@ -71,11 +78,11 @@ const clampToLogs = (offsets: readonly (number | undefined)[], logs: readonly Se
   logs.map(({ startOffset, endOffset }, index) => Math.min(endOffset, Math.max(startOffset, offsets[index] ?? endOffset)))
 
 /**
- * Returns the first offset after a point in time, for each partition in `lookup.logs`. An entry is undefined or infinite if nothing was
- * produced to that partition later.
+ * Returns the first offset after a point in time, for each partition in `lookup.logs`. The point is the present, one offset for all
+ * partitions, an offset for each partition, or a timestamp. An entry that is undefined or infinite stands for the end of the log.
  */
 async function firstOffsetsAfter(moment: Moment, lookup: OffsetLookup): Promise<readonly (number | undefined)[]> {
-  const { logs } = lookup
+  const { logs, request } = lookup
   switch (moment.kind) {
     case 'now':
       return logs.map(() => undefined)
@@ -85,12 +92,9 @@ async function firstOffsetsAfter(moment: Moment, lookup: OffsetLookup): Promise<
       const offsets = new Map(moment.offsets.map(({ partition, offset }) => [partition, offset + 1]))
       return logs.map(({ partition }) => offsets.get(partition))
     }
-    case 'time':
-      return await findOffsetsAtTime(
-        lookup,
-        lookup.request,
-        logs.map(it => it.partition),
-        moment.timestampMs,
-      )
+    case 'time': {
+      const partitions = logs.map(it => it.partition)
+      return await findOffsetsAtTime(lookup, request, partitions, moment.timestampMs)
+    }
   }
 }

@@ -1,5 +1,6 @@
-// The journal protects the current hour of the lag history against a crash. Queries read that hour (a segment) from memory.
-// After each poll, whatever was added to it is appended to the journal file as one frame, a block with a length and a checksum.
+// The journal protects the current hour of the lag history against a crash. That hour is a *segment* in memory, which consists of
+// *series*, such as the lag samples of one group. After each poll of the cluster, everything that was added to these series is appended to
+// the journal file as one *frame*, a block with a length and a checksum.
 import { closeSync, constants, mkdirSync, openSync, writeSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -40,8 +41,9 @@ export function createJournal(path: string): LagJournal {
       closeSync(file)
     }
   }
+  const onAppend = (kind: SeriesKind, series: Series) => additions.push({ kind, series })
   return {
-    segment: new MemorySegment((kind, series) => additions.push({ kind, series })),
+    segment: new MemorySegment(onAppend),
     flush() {
       if (additions.length === 0) return false
       unwrittenFrames.push(encodeAdditions(additions.splice(0)))
@@ -74,14 +76,14 @@ function* decodeAdditions(payload: Uint8Array): Generator<Addition, void> {
 }
 
 /** Reads the journal of an earlier run. It stops at the first torn or damaged frame, because later entries may depend on that one. */
-export async function replayJournal(path: string, pause: YieldPoint): Promise<MemorySegment> {
+export async function replayJournal(path: string, yieldToEventLoop: YieldPoint): Promise<MemorySegment> {
   const bytes = await readFile(path)
   const segment = new MemorySegment()
   let position = 0
   for (let payload = decodeFrame(bytes); payload !== undefined; payload = decodeFrame(bytes, position)) {
     for (const { kind, series } of decodeAdditions(payload)) segment.append(kind, series)
     position += frameHeaderBytes + payload.length
-    await pause()
+    await yieldToEventLoop()
   }
   return segment
 }

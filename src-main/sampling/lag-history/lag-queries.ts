@@ -1,7 +1,9 @@
 // The queries of the stored lag history. Each one reads only the segments and series that it needs.
-// A segment is the history of an hour or a day. It has series of several kinds, each under a key: for example, the series of
-// the kind 'group' with the key "billing" has that group's lag samples. `segment.find` reads series by key, and `segment.scan`
-// reads all series of a kind, highest `peak` first. A line is the lag of one group, prepared for a chart.
+// - A *segment* is the history of an hour or a day. It consists of series.
+// - A *series* has a kind and a key. For example, the series of the kind 'group' with the key "billing" has that group's lag samples.
+//   Its *peak* is the highest lag in it. `segment.find` reads series by key, and `segment.scan` reads all of a kind, highest peak first.
+// - A *line* is the lag of one group, prepared for a chart. It has a *gap* wherever sampling was interrupted.
+// - A *stall* is a period in which a partition had lag, but the group's committed offset did not advance.
 // The queries await `history.pause()` often, so that they do not block the process.
 import { knownRecords } from '../../contract/lag.ts'
 import { hourMs } from '../../shared/time/time-units.ts'
@@ -47,7 +49,8 @@ export async function readTotals(history: LagSegments, group: string | null, per
     await history.pause()
   }
   const samples = markGaps(sortByTime(samplesBySegment.flat()))
-  return downsample(samples, period.max).map(sample => ({
+  const { max: requestedSamplesMax } = period
+  return downsample(samples, requestedSamplesMax).map(sample => ({
     atMs: sample.atMs,
     lag: sample.lag,
     totalLag: knownRecords(sample.lag),
@@ -74,6 +77,7 @@ export async function readGroupHistory(history: LagSegments, group: string, rang
   const allSamples = markGaps(sortByTime(samplesBySegment.flat()))
   await history.pause()
   const samples = downsample(allSamples, samplesMax)
+  // There is one row for each sample, with one lag for each of the `partitions`.
   const { partitions, omittedPartitions, rows } = await tabulatePartitions(samples, history.pause)
   const unknownLags = partitions.map(() => null)
   const isDownsampled = hasDownsampledDays || samples.length < allSamples.length
@@ -122,8 +126,9 @@ export async function readLines(history: LagSegments, period: LagPeriod, groupsM
 /** Finds the groups with the highest lag in the period. Each segment is read only until its remaining series are too low to qualify. */
 async function rankGroups({ segments, pause }: LagSegments, period: LagPeriod, groupsMax: number): Promise<TopGroups> {
   const topGroups = createTopGroups(groupsMax)
-  // In a segment that lies completely within the period, the stored peaks are exact, so its first few series decide the ranking.
-  // Those segments are read first. Most series of the other segments are then too low to qualify, and are not decoded.
+  // A stored peak covers its whole segment. If the segment reaches beyond the period, the peak within the period may be lower, and only
+  // decoding the series shows it. So the segments that lie inside the period are read first. They raise the lag that a group needs to
+  // qualify, so that most series of the other segments can be skipped.
   const isInsidePeriod = ({ startMs, endMs }: ListedSegment) => startMs >= period.fromMs && endMs <= period.toMs
   const candidates = segments.filter(it => it.endMs > period.fromMs)
   const orderedSegments = [...candidates.filter(isInsidePeriod), ...candidates.filter(it => !isInsidePeriod(it))]
@@ -139,11 +144,12 @@ async function rankGroups({ segments, pause }: LagSegments, period: LagPeriod, g
 }
 
 /**
- * Returns the highest lag in the period. A rarely polled group may have no sample within the period, so a later sample also
- * counts if the line that leads to it starts before the period ends.
+ * Returns the highest lag in the period. A rarely polled group may have no sample within the period, but the chart still shows the line
+ * that leads to its next sample. So a sample after the period counts too, if the previous sample was taken before the period's end.
  */
 function findPeak(samples: readonly StoredSample[], { fromMs, toMs }: LagTimeRange): number | undefined {
-  const hasLineFromBeforeEnd = ({ previousMs }: StoredSample) => previousMs !== undefined && previousMs < toMs
+  const hasLineFromBeforeEnd = ({ previousMs: previousSampleMs }: StoredSample) =>
+    previousSampleMs !== undefined && previousSampleMs < toMs
   const visibleSamples = samples.filter(it => it.atMs >= fromMs && (it.atMs <= toMs || hasLineFromBeforeEnd(it)))
   return visibleSamples.length === 0
     ? undefined
@@ -157,7 +163,10 @@ export interface StallsRequest extends LagTimeRange {
   readonly ongoing: readonly Stall[]
 }
 
-/** Returns the newest stalls that overlap the range, in the order of their end. The first one says how many older ones were omitted. */
+/**
+ * Returns the newest stalls that overlap the range, sorted by their end. If there are too many, the first one in the result has
+ * `omittedBefore`, the number of older stalls that were left out.
+ */
 export async function readStalls(history: LagSegments, { group, ongoing, fromMs, toMs }: StallsRequest): Promise<Stall[]> {
   const newestStalls = new NewestStalls()
   const collectOverlapping = async (stalls: Iterable<Stall>) => {
@@ -182,7 +191,7 @@ export async function readStalls(history: LagSegments, { group, ongoing, fromMs,
 /** Yields the stalls of each group whose last stall in this segment ended at or after `fromMs`. */
 async function* scanStallsEndingFrom(segment: ListedSegment, fromMs: number): AsyncGenerator<Series, void> {
   for await (const series of segment.scan('stalls')) {
-    // For stalls, `peak` is the end of the last one. The scan is sorted by it, so all further series have ended even earlier.
+    // In a series of stalls, `peak` is not a lag, but the time at which the last stall ended. All further series have ended even earlier.
     if (series.peak < fromMs) return
     yield series
   }

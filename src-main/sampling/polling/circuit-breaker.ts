@@ -38,10 +38,11 @@ export interface CircuitBreaker {
    * coordinators are moving then, and the next poll tries again anyway.
    */
   chooseRetryMs(client: KafkaClient, usualMs: number): number
-  /** The total of all responses through this breaker. */
+  /** The total size of all responses through this breaker. */
   readonly receivedBytes: number
 }
 
+/** `findBaseTimeoutMs` returns how long a broker may send nothing before a request times out. A slow broker gets extra time. */
 export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBreaker {
   const statesByConnection = new Map<string, ConnectionState>()
   function getState(destination: Destination, api: string): ConnectionState {
@@ -59,6 +60,7 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
     get receivedBytes() {
       return [...statesByConnection.values()].reduce((bytes, state) => bytes + state.receivedBytes, 0)
     },
+    // All group requests share a connection, so any of their APIs leads to its state.
     isCoordinatorUnresponsive: nodeId => getState({ to: 'broker', nodeId }, 'OffsetFetch').isUnresponsive,
     chooseRetryMs({ env }, usualMs) {
       const sinceMs = env.clock.monotonicMs() - recoveryPeriodMs
@@ -73,14 +75,14 @@ export function createCircuitBreaker(findBaseTimeoutMs: () => number): CircuitBr
           if (direction === 'received') state.receivedBytes += bytes
         }
         const send = () => client.send(api, body, to, { ...options, onBytes })
-        // With a single broker, there are no other responses to protect.
+        // With a single broker, no other broker's responses can be delayed, so the breaker is not needed.
         if (client.cluster().brokers.size < 2) return send()
         return sendWithTimeout(client, state, { api: api.name, baseTimeoutMs: findBaseTimeoutMs() }, send)
       }),
   }
 }
 
-/** Group requests have their own connection to a broker, so the key has both parts, as in "2 groups". */
+/** Group requests use a separate connection to each broker. The key is therefore the broker and the connection's name: "2 groups". */
 function toConnectionKey(destination: Destination, api: string): string {
   const broker = destination.to === 'broker' ? destination.nodeId : destination.to
   return `${broker} ${connectionFor(api) ?? ''}`
@@ -91,7 +93,10 @@ interface TimedRequest {
   readonly baseTimeoutMs: number
 }
 
-/** Sends a request unless the broker is unresponsive, and updates `state` with the outcome. */
+/**
+ * Sends a request, and updates `state` with the outcome. If the broker is unresponsive, the promise is rejected at once. The request may
+ * still be sent then, as a probe that notices when the broker responds again.
+ */
 function sendWithTimeout<T>(
   { env }: KafkaClient,
   state: ConnectionState,
@@ -106,11 +111,11 @@ function sendWithTimeout<T>(
     }
     if (state.isUnresponsive) {
       failWithTimeout()
-      // The caller has its error. The request is only sent if no other one is in flight, to notice when the broker responds again.
-      if (state.inFlight > 0) return
+      const isProbeInFlight = state.inFlight > 0
+      if (isProbeInFlight) return
     }
     const sentAtMs = env.clock.monotonicMs()
-    // The timeout grows with the broker's last response time, so that a slow broker is not skipped.
+    // The timeout grows with the broker's last response time, so that a slow broker is not mistaken for an unresponsive one.
     const timeoutMs = baseTimeoutMs + 2 * (state.responseTimesMs.get(api) ?? 0)
     const timeout = { timers: env.timers, timeoutMs, countBytes: () => state.receivedBytes }
     // The timer only fires once no byte has arrived for `timeoutMs`.

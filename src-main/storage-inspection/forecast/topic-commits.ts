@@ -1,3 +1,5 @@
+// A storage forecast predicts which records retention and compaction will remove. To warn about groups that have not consumed those
+// records yet, it needs the committed offsets of all groups.
 import { readOffsetsOfGroups } from '../../../broker-core/client/admin/offsets-of-groups.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -20,7 +22,7 @@ export async function listTopicCommits(
   topic: string,
   signal: AbortSignal,
 ): Promise<GroupCommits[]> {
-  // The sampler's timestamp is 0 until its first poll has finished.
+  // `sampler.now.value` is the latest sample of the cluster. Its timestamp is 0 until the first poll has finished.
   const hasPolled = sampler.now.value.asOfMs !== 0
   if (!hasPolled) await sampler.nextRound(timeoutMs)
   const sampledCommits = sampler

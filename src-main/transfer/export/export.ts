@@ -13,7 +13,7 @@ import type { RecordSearch } from '../../records/search/record-search.ts'
 import {
   createSearch,
   rangeGroups,
-  readRange,
+  readRange as toReadRange,
   type ResolvedSelection,
   resolveSelection,
 } from '../../records/search/record-selection.ts'
@@ -46,6 +46,7 @@ export interface ExportContext {
   readonly emit: (progress: ExportProgress) => void
   /** An additional filter: only records for which it returns true are exported. */
   readonly isWanted?: (partition: number, record: LogRecord) => boolean
+  /** Tests can replace the sorter's limits, and the way it opens its temporary files. */
   readonly sortLimits?: SortLimits
   readonly openScratchFile?: typeof openScratchFile
 }
@@ -63,28 +64,29 @@ export async function exportRecords(context: ExportContext): Promise<void> {
   const decodedParts = needsDecoding ? keyAndValue : []
   // The search applies the request's filter and time range to each record. The selection is the offset ranges to fetch.
   const search = createSearch(request, context, decodedParts)
-  const lines = createExportLines(request, context.decoding)
+  const lineFormat = createExportLines(request, context.decoding)
   const sorter = createSorter(context)
   const selection = await resolveSelection(request, context)
   const { unreadable: unreadablePartitionsNote } = selection
   if (unreadablePartitionsNote !== null)
     throw refused(unreadablePartitionsNote, 'Wait until the partition has a leader, or export the other partitions.')
 
+  // The file is written under a temporary name, `toPartPath(path)`.
   const file = openExportFile(path)
+  // The writer updates these counts, and the reporter reads them.
   const counts: ExportCounts = { records: 0, bytes: 0, reportedAtMs: startMs, uncommitted: new UncommittedRecords() }
   const reporter = createReporter(context, { search, selection, counts, startMs })
   try {
-    await file.write(Buffer.from(lines.header))
-    const writer = createChunkWriter(context, search, { file, lines, sorter }, counts, reporter.reportProgress)
+    await file.write(Buffer.from(lineFormat.header))
+    const writer = createChunkWriter(context, search, { file, lines: lineFormat, sorter }, counts, reporter.reportProgress)
     // A fetch can read each partition at only one offset, so several ranges of one partition are read in separate groups.
-    for (const group of rangeGroups(selection.ranges)) await selection.read(group.map(readRange), writer.write)
+    for (const group of rangeGroups(selection.ranges)) await selection.read(group.map(toReadRange), writer.write)
     const filterError = search.failure()
     if (filterError !== null) throw badInput(filterError)
     await writer.finish()
     await file.close()
-    // A cancellation is normally noticed by the next fetch, but no fetches are sent while the sorted lines are written.
+    // Normally the next fetch notices a cancellation. A sorted export writes its lines after the last fetch, so it has to check here.
     if (sorter !== undefined) context.signal.throwIfAborted()
-    // Until now, the file had a temporary name.
     await renamePath(toPartPath(path), path)
     reporter.reportCompletion()
   } catch (error) {
@@ -187,7 +189,7 @@ function createChunkWriter(
   counts: ExportCounts,
   report: () => void,
 ) {
-  const { file, lines, sorter } = output
+  const { file, lines: lineFormat, sorter } = output
   const buffer = new LineBuffer(bufferBytes)
   let lastWrite: Promise<unknown> = Promise.resolve()
   const writeIfFull = async () => {
@@ -202,9 +204,10 @@ function createChunkWriter(
   const writeChunk = async (chunk: FetchedChunk) => {
     await search.read(chunk, {
       found(record) {
-        if (record.damage !== undefined || isWanted?.(chunk.partition, record) === false) return
-        lines.write(buffer, chunk.partition, record)
-        // A sorter takes the line out of the buffer again, and returns it later in the right order.
+        if (record.damage !== undefined) return
+        if (isWanted?.(chunk.partition, record) === false) return
+        lineFormat.write(buffer, chunk.partition, record)
+        // In a sorted export, the line moves from the buffer to the sorter. `finish` later writes all lines in the right order.
         sorter?.add(chunk.partition, record, buffer.takeCopy())
         counts.records += 1
         counts.uncommitted.add(chunk.partition, record)
@@ -228,7 +231,7 @@ function createChunkWriter(
     }
   }
   return {
-    /** Resolves to true, which tells the reader to keep fetching. */
+    /** Writes a chunk once all earlier ones have been written. Resolves to true, which tells the reader to keep fetching. */
     async write(chunk: FetchedChunk): Promise<boolean> {
       const thisWrite = lastWrite.then(() => writeChunk(chunk))
       lastWrite = thisWrite

@@ -1,6 +1,7 @@
 // Computes the cells that the Messages table would show for a record, so that an export can write or sort by the same columns.
-// A part is the key, the value or a header of a record, and a preview is its decoded text, truncated if it is long. For
-// example, the columns `offset` and `customer.city` give the cells `[7, 'Oslo']`.
+// For example, the columns `offset` and `customer.city` give the cells `[7, 'Oslo']`.
+// As in the table, a record is first converted to a *row*, from which each column takes its cell. A row has a *preview* of each *part* of
+// the record (its key, value and headers), which is the decoded text, truncated if it is long.
 import type { ViewColumns } from '../../contract/calls/view-layout.ts'
 import { formatColumnTitle } from '../../shared/fields/column-path.ts'
 import { minifyJson } from '../../shared/json/json-scanner.ts'
@@ -17,33 +18,37 @@ import { createWholeFieldReader, rowColumns } from '../../records/messages/row-c
 /** The cells of the Messages table. The caller must first load the records' schemas with `decoding.prepare`. */
 export interface ViewCells {
   readonly titles: readonly string[]
-  /** Long cells are truncated, as in the table, which sorts by this text. */
+  /** Returns the cells for sorting. Long texts are truncated, as in the table, so that the order is the same as there. */
   preview(partition: number, record: LogRecord): Cell[]
-  /** Nothing is truncated, as when the user copies rows from the table. */
+  /** Returns the cells for writing. Nothing is truncated. */
   whole(partition: number, record: LogRecord): Cell[]
 }
 
 /** Throws BAD_INPUT for a column that names no field. */
 export function createViewCells(columns: ViewColumns, decoding: Decoding, timeZone: string): ViewCells {
   const { resolvedColumns, fieldPaths } = resolveColumns(columns)
-  // A row has the given fields of the value, and the details of the record's batch, only if they are requested.
-  const rowContents = rowColumns({ fields: fieldPaths, batchFacts: true }, decoding)
+  // Rows are to include the fields that the columns name, and the details of the record's batch, such as its producer id.
+  const rowExtras = rowColumns({ fields: fieldPaths, batchFacts: true }, decoding)
   const readWholeFields = createWholeFieldReader(fieldPaths, decoding)
-  const fullDecoding = createRowDecoding(decoding)
-  const sortDecoding = limitToShownParts(fullDecoding, columns)
+  const allPartsDecoding = withoutFormatCheck(decoding)
+  const shownPartsDecoding = limitToShownParts(allPartsDecoding, columns)
   const listCells = (row: RecordRow) => resolvedColumns.map(({ cell }) => cell(row, timeZone))
   return {
     titles: resolvedColumns.map(({ title }) => title),
-    preview: (partition, record) => listCells(recordRow(partition, record, sortDecoding, rowContents)),
+    preview: (partition, record) => listCells(recordRow(partition, record, shownPartsDecoding, rowExtras)),
     whole(partition, record) {
-      const row = recordRow(partition, record, fullDecoding, rowContents)
+      const row = recordRow(partition, record, allPartsDecoding, rowExtras)
       if (!isTruncated(row)) return listCells(row)
-      return listCells({ ...completeParts(row, record, decoding), fields: readWholeFields(record) })
+      const untruncatedRow = { ...completeParts(row, record, decoding), fields: readWholeFields(record) }
+      return listCells(untruncatedRow)
     },
   }
 }
 
-/** A column is either built in, such as `offset`, or the path of a field. A row lists its fields in the order of `fieldPaths`. */
+/**
+ * Gives each column a title, and a function `cell` that reads it from a row. A column is either built in, such as `offset`, or the path
+ * of a field. Those paths are returned as `fieldPaths`, and a row must have their values in the same order.
+ */
 function resolveColumns(columns: ViewColumns) {
   const fieldPaths: string[] = []
   const resolvedColumns = columns.map(column => {
@@ -60,7 +65,7 @@ function resolveColumns(columns: ViewColumns) {
 type RowDecoding = Pick<Decoding, 'preview' | 'checkFormat'>
 
 /** Skips the check of each record's format. It only serves to highlight invalid records in the table, and no cell depends on it. */
-const createRowDecoding = (decoding: Decoding): RowDecoding => ({
+const withoutFormatCheck = (decoding: Decoding): RowDecoding => ({
   preview: decoding.preview.bind(decoding),
   checkFormat: () => undefined,
 })
@@ -108,9 +113,11 @@ function completeParts(row: RecordRow, record: LogRecord, decoding: Decoding): R
 
 /** Bytes that cannot be decoded are written in hex, as the table shows them. */
 function decodeWhole(part: Part, bytes: Uint8Array, record: LogRecord, decoding: Decoding): string {
+  // `whole` detects the language, but even its text is truncated at some length. `text` has no limit.
   const decoded = decoding.whole(part, bytes, record)
   try {
-    const text = decoded.truncated || decoded.text === null ? decoding.text(part, bytes, record) : decoded.text
+    const completeText = decoded.truncated ? null : decoded.text
+    const text = completeText ?? decoding.text(part, bytes, record)
     return decoded.language === 'json' ? minifyJson(text) : text
   } catch (error) {
     if (error instanceof DecodeError) return decodeFormatted(bytes, 'hex')

@@ -7,14 +7,14 @@ import { plural } from '../../shared/text/numbers.ts'
 import type { FieldNode, FieldTree } from './survey/field-node.ts'
 
 export interface MaskSummary {
-  /** The fields whose values were all replaced, each with its topic unless a rule masked it in every topic. */
+  /** The fields whose values were all replaced, as `topic:path`. A field that a rule has masked in every topic has only its path. */
   readonly masked: string[]
   readonly reports: MaskReport[]
 }
 
 /**
  * Cuts off each path at its first unreviewed name. A warning that mentions such a path loses its list of fields, or is left out.
- * Names that masking has replaced need no redaction, because they are not in any path.
+ * `trees` has the tree of each topic's fields. A name that masking has treated as a map key is already `*` there, and needs no redaction.
  */
 export function withoutUnreviewedNames({ masked, reports }: MaskSummary, trees: readonly FieldTree[]): MaskSummary {
   const unreviewedPaths = findUnreviewedPaths(trees)
@@ -43,6 +43,7 @@ function findUnreviewedPaths(trees: readonly FieldTree[]): UnreviewedPaths {
         continue
       }
       outermost.push(child.path)
+      // The descendants include the child itself.
       for (const { path } of child.descendants()) replacements.set(`${topic}:${path}`, `${topic}:${parent.path}.*`)
     }
   }
@@ -54,11 +55,13 @@ function redactReport(report: MaskReport, { outermost, replacements }: Unreviewe
   const prefix = `${report.topic}:`
   const redactPath = (path: string) => replacements.get(prefix + path)?.slice(prefix.length) ?? path
   const redactPaths = (paths: readonly string[]) => [...new Set(paths.map(redactPath))]
-  // The only reason that mentions a path is "it repeats <path>".
+  // `looksPrivate` lists unmasked fields that may be private, each with a reason. One reason mentions a path: "it repeats <path>".
   const redactReason = (reason: string) => (outermost.some(path => reason.includes(path)) ? 'it repeats a masked field' : reason)
   const keptPaths = redactPaths(report.kept)
   const replacedPaths = redactPaths([...report.masked, ...report.partlyMasked])
   const reasonByField = new Map(report.looksPrivate.map(({ field, reason }) => [redactPath(field), reason]))
+  // `dottedNames` lists the field names that contain a dot. It must not reveal one that was cut out of the paths.
+  const isStillInAPath = (name: string) => [...keptPaths, ...replacedPaths].some(path => path.includes(name))
   return {
     topic: report.topic,
     records: report.records,
@@ -67,7 +70,7 @@ function redactReport(report: MaskReport, { outermost, replacements }: Unreviewe
     kept: keptPaths,
     unreviewedNames: report.unreviewedNames,
     namesReplacedIn: redactPaths(report.namesReplacedIn ?? []),
-    dottedNames: report.dottedNames?.filter(name => [...keptPaths, ...replacedPaths].some(path => path.includes(name))),
+    dottedNames: report.dottedNames?.filter(isStillInAPath),
     unmaskable: report.unmaskable,
     times: report.times,
     dropped: report.dropped,

@@ -47,8 +47,11 @@ export function MessagesView(props: MessagesViewProps) {
 
 function OpenedMessages({ initialState, ...props }: MessagesViewProps & { readonly initialState: TabState }) {
   const messages = useMessages(props, initialState)
-  // `reading` has the user's choice of which records to read. `live` is null unless new records are shown as they arrive.
-  const { context, reading, live, isPaging, pager } = messages
+  // The rows come from one of three sources: `scan` is a submitted search, `live` streams new records, and `pager` reads the topic page
+  // by page. `scan` and `live` are null while they are not in use.
+  const { scan, live, pager, isPaging } = messages
+  // `reading.choice` is what the user has chosen to read, such as the last hour. `readContext` has the resulting read settings.
+  const { reading, context: readContext } = messages
   // The list reports which columns it shows, because the toolbar's menus need them.
   const [columns, setColumns] = useState<ColumnsInView | null>(null)
   const isActiveTab = useIsActiveTab()
@@ -58,22 +61,27 @@ function OpenedMessages({ initialState, ...props }: MessagesViewProps & { readon
   /** Arrow Down in the search box moves the focus to the rows. */
   const focusRows = () => {
     const grid = viewRef.current?.querySelector<HTMLElement>('[role=grid]')
-    // The rows are outdated if they do not reflect the typed search yet.
-    if (messages.rows.length === 0 || messages.matching.state === 'outdated') return
+    // The rows are outdated until they have been filtered by the text in the search box.
+    const areRowsOutdated = messages.matching.state === 'outdated'
+    if (messages.rows.length === 0 || areRowsOutdated) return
     grid?.focus()
     // The list then handles the key as if it had had the focus, and selects a row.
     grid?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowDown', bubbles: true }))
   }
+  // The histogram highlights this range. It is null unless the user has chosen to read a time range.
+  const chosenTimeRange = chosenSpan(reading.choice, readContext)
+  const readTimeRange = (fromMs: number, untilMs: number) =>
+    reading.choose({ ...reading.choice, kind: 'between', timestampMs: fromMs, untilMs })
   const list = (
     <WithHistogram
-      context={context}
-      search={messages.scan?.state}
+      context={readContext}
+      search={scan?.state}
       isActiveTab={isActiveTab}
       isLive={live !== null}
       hasSidePanel={props.isInspecting || stats.isShown}
       isLoadingRows={isPaging && pager.isLoading}
-      readRange={chosenSpan(reading.choice, context)}
-      onChoose={(timestampMs, untilMs) => reading.choose({ ...reading.choice, kind: 'between', timestampMs, untilMs })}
+      readRange={chosenTimeRange}
+      onChoose={readTimeRange}
     >
       <MessagesBody
         messages={messages}
@@ -83,13 +91,13 @@ function OpenedMessages({ initialState, ...props }: MessagesViewProps & { readon
       />
     </WithHistogram>
   )
+  // The topic page owns the inspector. It places either that or the statistics panel beside the list.
+  const listWithSidePanel = props.withInspector(list, { highlight: messages.highlight, panel: stats.panel, onStats: stats.show })
   return (
     <div ref={viewRef} className={styles.view}>
       <Toolbar page={props} messages={messages} columns={columns} stats={stats} onArrowDown={focusRows} />
       <QueryNotes {...messages} />
-      <FieldActionsContext value={fieldActions}>
-        {props.withInspector(list, { highlight: messages.highlight, panel: stats.panel, onStats: stats.show })}
-      </FieldActionsContext>
+      <FieldActionsContext value={fieldActions}>{listWithSidePanel}</FieldActionsContext>
     </div>
   )
 }
@@ -101,7 +109,10 @@ function useFieldActions(messages: Messages, columns: ColumnsInView | null) {
   return useMemo(() => ({ addColumn, addTerm: (term: string) => addTerm.current(term) }), [addColumn, addTerm])
 }
 
-/** Owns the state of the statistics panel. Its scan is kept here, so that it continues while the inspector covers the panel. */
+/**
+ * Owns the state of the statistics panel. `target` is the field and the kind of statistics to show, or null if the panel is closed.
+ * The statistics are computed here and not in the panel, so that the computation continues while the inspector covers the panel.
+ */
 function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages: Messages) {
   const [target, setTarget] = useState<StatsTarget | null>(null)
   const [timesOpened, setTimesOpened] = useState(0)
@@ -111,7 +122,8 @@ function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages:
   // Moves the focus to the panel each time it is opened.
   useEffect(() => {
     if (timesOpened === 0) return undefined
-    // A menu that is closing moves the focus back to its button in a timer. Wait for a frame and a timer, so that the panel gets it last.
+    // The panel may have been opened from a menu. When that menu closes, it uses a timer to move the focus back to its button.
+    // Waiting for a frame and then for another timer lets the panel take the focus after that.
     let timer: ReturnType<typeof setTimeout> | undefined
     const frame = requestAnimationFrame(() => {
       timer = setTimeout(() => panelRef.current?.focus())
@@ -132,11 +144,12 @@ function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages:
     buttonRef.current?.focus()
   }
   const isShown = target !== null && !isInspecting
+  const mostFrequentKeys: StatsTarget = { field: 'key', view: 'top' }
   return {
     show,
     isShown,
     buttonRef,
-    toggle: () => (isShown ? close() : show(target ?? { field: 'key', view: 'top' })),
+    toggle: () => (isShown ? close() : show(target ?? mostFrequentKeys)),
     panel: target && (
       <StatsPanel ref={panelRef} messages={messages} target={target} run={statsRun} onTarget={setTarget} onClose={close} />
     ),
@@ -169,12 +182,14 @@ function Toolbar({ page, messages, columns, stats: { buttonRef, isShown, toggle 
   )
 }
 
-/** Copies a link with the current view state, which the URL reflects only after a delay, and with the record in the inspector. */
-function copyViewLink({ connection, topic, at, isInspecting }: MessagesViewProps, messages: Messages): void {
+/** Copies a link to this view and its inspected record. The link is built from the view's state, because the URL lags behind that. */
+function copyViewLink({ connection, topic, at: startPosition, isInspecting }: MessagesViewProps, messages: Messages): void {
   const { selected, searching } = messages
   const inspectedRecord = isInspecting && selected !== null ? { selected: rowKey(selected) } : {}
   const viewState = { ...messages.urlState, ...inspectedRecord }
-  if (hasCode(searching.search.draft.text))
-    toast({ level: 'info', title: texts.foot.codeOmitted, detail: texts.foot.linkWithoutCode })
-  copyLink({ kind: 'topic', connection, topic, view: 'messages', shown: viewState, ...(at === undefined ? {} : { at }) })
+  const queryHasCode = hasCode(searching.search.draft.text)
+  // Links never contain the JavaScript of a query, so the user is told that it is missing.
+  if (queryHasCode) toast({ level: 'info', title: texts.foot.codeOmitted, detail: texts.foot.linkWithoutCode })
+  const position = startPosition === undefined ? {} : { at: startPosition }
+  copyLink({ kind: 'topic', connection, topic, view: 'messages', shown: viewState, ...position })
 }

@@ -26,19 +26,16 @@ type OpenDialog = { readonly kind: 'save' } | { readonly kind: 'rename' | 'delet
 
 /** Saves the form under a name, and loads, renames and deletes saved records. */
 export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsProps) {
-  const { data, failure } = useLatest('saved.watch', undefined)
-  const records = data?.records ?? []
-  const isFileReadable = data?.problem === null
-  const problem = data?.problem ?? failure?.message
+  // The stream takes no input. It sends the content of the file of saved records whenever that changes.
+  const { data: file, failure } = useLatest('saved.watch', undefined)
+  const records = file?.records ?? []
+  const isFileReadable = file?.problem === null
+  const problem = file?.problem ?? failure?.message
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
-  // The saved record as it was when the form loaded it. If the file has changed since, for example by `git pull`, saving over it is rejected.
+  // The record that was last loaded into the form, or saved from it.
   const [loadedRecord, setLoadedRecord] = useState<SavedRecord | null>(null)
   const close = () => setDialog(null)
   const findRecord = (name: string) => records.find(record => record.name === name)
-  const describeReplacement = (name: string) => {
-    const replacedRecord = findRecord(name)
-    return replacedRecord && { action: words.replace, hint: words.replaces(replacedRecord.topic) }
-  }
   const save = async (name: string) => {
     const formRecord = formToSaved(form, name, topic)
     const key = await withoutLatestVersion(connection, formRecord.key)
@@ -46,7 +43,9 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
     const record = { ...formRecord, key, value }
     const existingRecord = findRecord(name) ?? null
     const replacesLoaded = existingRecord !== null && loadedRecord?.name === name
-    await changeRecord(replacesLoaded ? loadedRecord : existingRecord, record)
+    // Expecting the record as it was loaded makes the call fail if someone has changed it since, for example with `git pull`.
+    const expectedRecord = replacesLoaded ? loadedRecord : existingRecord
+    await changeRecord(expectedRecord, record)
     setLoadedRecord(record)
   }
   const rename = async (record: SavedRecord, name: string) => {
@@ -74,7 +73,7 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
           title={words.save}
           initial={loadedRecord?.topic === topic ? loadedRecord.name : ''}
           hint={form.fillPlaceholders ? words.placeholders : undefined}
-          describeReplacement={describeReplacement}
+          describeReplacement={name => describeReplacement(findRecord(name))}
           run={save}
           onClose={close}
         />
@@ -90,16 +89,20 @@ export function SavedRecords({ connection, topic, form, onLoad }: SavedRecordsPr
           onClose={close}
           run={() => changeRecord(dialog.record, null)}
         >
-          {words.deleteNote(data?.path ?? '')}
+          {words.deleteNote(file?.path ?? '')}
         </ConfirmDialog>
       )}
     </Section>
   )
 }
 
+/** If a record already has the typed name, this returns the button label and the hint that warn of replacing it. */
+const describeReplacement = (existingRecord: SavedRecord | undefined) =>
+  existingRecord && { action: words.replace, hint: words.replaces(existingRecord.topic) }
+
 /**
- * Removes the schema version from a part if it is the subject's latest. The saved record then follows its subject, even on
- * clusters that number the versions differently.
+ * Removes the schema version from a key or value if it is the subject's latest. The saved record then always uses the latest version,
+ * even on clusters that number the versions differently.
  */
 async function withoutLatestVersion(connection: string, part: SavedRecord['key']): Promise<SavedRecord['key']> {
   if (part?.version === undefined || part.subject === undefined) return part
@@ -109,7 +112,10 @@ async function withoutLatestVersion(connection: string, part: SavedRecord['key']
   return hasNewerVersion ? part : partWithoutVersion
 }
 
-/** Replaces `before` with `after`. Null for `before` adds a record, and null for `after` deletes one. */
+/**
+ * Replaces `before` with `after`, and fails if the file no longer has `before` as it is given. Null for `before` adds a record, and null
+ * for `after` deletes one.
+ */
 async function changeRecord(before: SavedRecord | null, after: SavedRecord | null): Promise<void> {
   await bridge.call('saved.changeRecord', { before, after })
 }

@@ -10,10 +10,11 @@ import { readStoredDraft, useStoredDraft } from './stored-draft.ts'
 type SetForm = (change: SetStateAction<ProduceForm>) => void
 
 /**
- * The state of the Produce form. It is filled from the first of these that exists:
+ * The state of the Produce form. When the page opens, the form is filled from the first of these that exists:
  * 1. A record that the user has chosen to edit and resend.
  * 2. The stored draft: what the user last typed for this topic.
- * 3. A copy of the newest record. If the topic has too few records to show its format, its registry subjects are selected.
+ * 3. The prefill: a copy of the newest record in the topic's usual format, such as Avro. If the topic has too few records to have a usual
+ *    format, the key and the value are switched to the topic's subjects in the schema registry.
  *
  * `isLoading` is true until the form has been filled or cleared. `isTooLarge` means that the form is too large to be stored as a draft.
  */
@@ -24,22 +25,28 @@ export function useProduceForm(connection: string, topic: string) {
 
   // Every change creates a new form object, so comparing the objects shows whether anything has changed.
   const isUntouched = form === emptyProduceForm || form === prefilledForm
-  // With null as its input, the call is not made.
-  const { data: subjects, failure } = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null)
-  // Selects the topic's subjects in the prefilled form, unless its records have already shown which format to use.
+  // Only an untouched form needs the subjects. With null as its request, `useCall` makes no call.
+  const subjectsRequest = isUntouched ? { connection, topic } : null
+  const { data: subjects, failure: subjectsFailure } = useCall('records.topicSchemas', subjectsRequest)
   useEffect(() => {
-    if (isUntouched && prefilledForm !== undefined && subjects && !hasUsualFormat.current)
-      setForm(previous => (previous === form ? withSubjects(form, subjects) : previous))
+    const showsPrefill = isUntouched && prefilledForm !== undefined
+    const needsSubjects = showsPrefill && !hasUsualFormat.current
+    // The user may have typed since this render. The form then stays as it is.
+    if (needsSubjects && subjects) setForm(latestForm => (latestForm === form ? withSubjects(form, subjects) : latestForm))
   }, [form, isUntouched, prefilledForm, subjects, hasUsualFormat])
 
+  // Loading ends when the prefill and the subjects have arrived, or when something else has filled the form. It never starts again.
   const [isReady, setReady] = useState(false)
-  const isPrefillLoaded = prefilledForm !== undefined && (subjects !== undefined || failure !== undefined)
-  if (!isReady && (isPrefillLoaded || !isUntouched)) setReady(true)
+  const hasSubjectsCallEnded = subjects !== undefined || subjectsFailure !== undefined
+  const isPrefillComplete = prefilledForm !== undefined && hasSubjectsCallEnded
+  const isFilled = isPrefillComplete || !isUntouched
+  if (isFilled && !isReady) setReady(true)
 
   // Opening the page must not store a draft, so only the user's own changes count.
   const [isEditedByUser, setEditedByUser] = useState(false)
-  const { isTooLarge, forget: forgetStoredDraft } = useStoredDraft(connection, topic, isEditedByUser ? form : undefined)
-  /** `isAutomatic` marks a default that a field has filled in without the user. */
+  const formToStore = isEditedByUser ? form : undefined
+  const { isTooLarge, forget: forgetStoredDraft } = useStoredDraft(connection, topic, formToStore)
+  /** `isAutomatic` is true if the change does not come from the user, but from a field that is setting its own default. */
   const edit = (change: SetStateAction<ProduceForm>, isAutomatic = false) => {
     if (!isAutomatic) setEditedByUser(true)
     setForm(change)
@@ -56,20 +63,23 @@ export function useProduceForm(connection: string, topic: string) {
 
 /** Fills the form whenever another page hands over a record to edit and resend. */
 function useRecordToResend(connection: string, topic: string, setForm: SetForm): void {
-  const pendingDraft = useProduceDraft(connection, topic)
+  const pendingRecord = useProduceDraft(connection, topic)
   useEffect(() => {
-    if (pendingDraft === undefined) return
-    const draft = takeProduceDraft(connection, topic)
-    if (draft !== undefined) setForm(previous => applyDraft(previous, draft))
-  }, [pendingDraft, connection, topic, setForm])
+    if (pendingRecord === undefined) return
+    // Taking the record removes it from the shared store, so that it is applied only once.
+    const record = takeProduceDraft(connection, topic)
+    if (record !== undefined) setForm(previous => applyDraft(previous, record))
+  }, [pendingRecord, connection, topic, setForm])
 }
 
-/** Loads the stored draft (`restoredForm`), or else a copy of the newest record (`prefilledForm`), into the form if it is still empty. */
+/**
+ * Loads the stored draft (`restoredForm`), or else the prefill (`prefilledForm`), and puts it into the form if that is still empty.
+ * If the topic has no record to copy, the prefill is the empty form.
+ */
 function useInitialForm(connection: string, topic: string, setForm: SetForm) {
   const [prefilledForm, setPrefilledForm] = useState<ProduceForm | undefined>()
   const [restoredForm, setRestoredForm] = useState<ProduceForm | undefined>()
   const isDiscarded = useRef(false)
-  // Whether enough of the newest records have the copied record's format, such as Avro, to treat it as the topic's usual one.
   const hasUsualFormat = useRef(false)
   useEffect(() => {
     const abort = new AbortController()
@@ -108,20 +118,26 @@ const prefillBytesMax = 65_536
 /** This many of the newest records are examined. */
 const sampleRows = 20
 
-/** Fewer records do not establish a format. */
+/** A format counts as the topic's usual one if at least this many of the examined records have it. */
 const usualRecordsMin = 3
 
 /** Returns the rows whose value has the most frequent format. In a tie, the format that comes first wins. */
-function keepUsualFormat(rows: readonly RecordRow[]): RecordRow[] {
-  let usualRows: RecordRow[] = []
+function keepMostFrequentFormat(rows: readonly RecordRow[]): RecordRow[] {
+  let largestGroup: RecordRow[] = []
   for (const { value } of rows) {
     const sameFormatRows = rows.filter(other => other.value?.decoder === value?.decoder)
-    if (sameFormatRows.length > usualRows.length) usualRows = sameFormatRows
+    if (sameFormatRows.length > largestGroup.length) largestGroup = sameFormatRows
   }
-  return usualRows
+  return largestGroup
 }
 
-/** The draft of the topic's newest record in its most frequent format, or undefined if there is none to read. */
+const isCopyable = ({ damage, value, sizeBytes }: RecordRow): boolean =>
+  damage === undefined && value !== null && sizeBytes <= prefillBytesMax
+
+/**
+ * Loads the newest record that has the topic's most frequent format, or returns undefined if no record can be copied. In the result,
+ * `draft` is the record's editable content, and `isUsual` says whether its format counts as the usual one.
+ */
 async function loadNewestRecord(connection: string, topic: string, signal: AbortSignal) {
   const request = {
     connection,
@@ -132,17 +148,15 @@ async function loadNewestRecord(connection: string, topic: string, signal: Abort
     firstRows: sampleRows,
   } as const
   const { firstPage, session } = await bridge.call('records.open', { ...request, inBackground: true }, signal)
+  // The session would serve further pages, but only the first one is needed.
   void bridge.call('records.close', { session }).catch(() => undefined)
-  const usableRows =
-    firstPage?.rows.filter(
-      candidate => candidate.damage === undefined && candidate.value !== null && candidate.sizeBytes <= prefillBytesMax,
-    ) ?? []
-  const newestFirst = usableRows.toReversed()
-  const usualRows = keepUsualFormat(newestFirst)
-  const [row] = usualRows
+  const copyableRows = firstPage?.rows.filter(isCopyable) ?? []
+  const newestFirst = copyableRows.toReversed()
+  const sameFormatRows = keepMostFrequentFormat(newestFirst)
+  const [row] = sameFormatRows
   if (row === undefined) return undefined
   const record = { connection, topic, partition: row.partition, offset: row.offset }
   const detail = await bridge.call('records.detail', { ...record, inBackground: true }, signal)
   const decoders = { key: 'auto', value: 'auto' } as const
-  return { draft: await loadDraft(record, detail, decoders), isUsual: usualRows.length >= usualRecordsMin }
+  return { draft: await loadDraft(record, detail, decoders), isUsual: sameFormatRows.length >= usualRecordsMin }
 }

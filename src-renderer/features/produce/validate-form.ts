@@ -10,7 +10,10 @@ export interface FormProblems {
   readonly timestamp?: string
 }
 
-/** Finds obvious mistakes. The main process checks everything again, including templates. */
+/**
+ * Finds obvious mistakes. The text of a template, which has placeholders such as `{{uuid}}`, is not checked here. The main process checks
+ * everything again once it has filled them in.
+ */
 export function validateForm(form: ProduceForm, timeZone: string): FormProblems {
   const keyProblem = partProblem(form.key, isTemplate(form, form.key))
   const valueProblem = partProblem(form.value, isTemplate(form, form.value))
@@ -22,14 +25,16 @@ export function validateForm(form: ProduceForm, timeZone: string): FormProblems 
   }
 }
 
-/** Returns why the part cannot be sent. With `isFilledLater`, the text still has placeholders, so only the schema choice is checked. */
-export function partProblem(part: PartField, isFilledLater = false): string | undefined {
+/** Returns why the part cannot be sent. If its text has placeholders, only the choice of the schema is checked. */
+export function partProblem(part: PartField, hasPlaceholders = false): string | undefined {
   const { encoding, text, isNull, schema, subject } = part
+  // If the part was copied from an existing record and is unchanged, its original bytes are sent.
   if (isNull || isUnchanged(part)) return undefined
   if (encoding === 'schema' && schema === '') return texts.problems.noSchema
-  // A part that was copied from an existing record needs no subject, because its `envelope` already identifies the schema.
-  if (encoding === 'registry' && subject === '' && part.envelope === undefined) return texts.problems.noSubject
-  if (isFilledLater) return undefined
+  // A copied part needs no subject, because its `envelope` records the schema with which the original was serialized.
+  const lacksSubject = subject === '' && part.envelope === undefined
+  if (encoding === 'registry' && lacksSubject) return texts.problems.noSubject
+  if (hasPlaceholders) return undefined
   if (takesJson(encoding)) return jsonProblem(text)
   return encoding === 'hex' && !isHex(text) ? texts.problems.notHex : undefined
 }

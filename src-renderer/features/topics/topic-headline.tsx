@@ -1,14 +1,11 @@
+// Shows the diagnosis on a topic's page. A diagnosis lists *findings*, such as a stuck group, worst first. Its *alarms* are the first few
+// findings, which are serious enough to need attention. Its *verdict* is the headline, which states the worst alarm if there is one.
 import type { Diagnosis, Finding, Verdict } from '../../../src-main/contract/views/findings.ts'
 import { alarmTone, levelTones } from '../../common/monitoring/group-findings.tsx'
 import { VerdictHeadline } from '../../common/monitoring/headline.tsx'
 import { FindingLink } from '../../navigation/finding-link.tsx'
 import type { TabBadge } from '../../widgets/controls/tabs.tsx'
 import styles from './topics.module.css'
-
-/**
- * Shows the diagnosis on a topic's page. The diagnosis lists findings, worst first. Its "alarms" are the findings that prevent a
- * healthy verdict, and the "verdict" is the resulting headline.
- */
 
 /** The most findings that a headline or a tooltip lists. */
 const listedMax = 4
@@ -26,14 +23,13 @@ export function TopicHeadline({ connection, diagnosis, showsOnlyTopicProblems }:
   // Outages already have a banner above the page.
   if (verdict === null || isOutage(verdict)) return null
   const verdictSubject = verdict.finding?.about
+  const isAboutAnotherPage = verdictSubject !== undefined && verdictSubject.kind !== 'topic'
   // The first alarm is already in the headline.
   const furtherAlarms = listAlarms(diagnosis).slice(1, listedMax)
   return (
     <div className={styles.sentence}>
       <VerdictHeadline verdict={verdict} isSmall />
-      {verdictSubject !== undefined && verdictSubject.kind !== 'topic' && (
-        <FindingLink connection={connection} about={verdictSubject} />
-      )}
+      {isAboutAnotherPage && <FindingLink connection={connection} about={verdictSubject} />}
       {!showsOnlyTopicProblems && furtherAlarms.length > 0 && (
         <p className="muted">Also: {furtherAlarms.map(it => it.sentence).join(' ')}</p>
       )}

@@ -26,6 +26,7 @@ const refreshMs = 2_000
 const longListRows = 2_000
 const longListRefreshMs = 15_000
 
+/** What the open abort dialog is about: a transaction that its coordinator knows, or a hanging one. */
 type AbortRequest =
   | { readonly kind: 'known'; readonly row: TransactionRow; readonly waitingRecords: number }
   | { readonly kind: 'hanging'; readonly blocker: BlockingTransaction }
@@ -50,7 +51,7 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
   const mayBeIncomplete = useMayBeLimited(connection)
   const state = useTransactionList(connection)
   const [abortRequest, setAbortRequest] = useState<AbortRequest | null>(null)
-  // The transaction whose details are shown. While this is undefined, a blocking transaction is shown by default. Null shows none.
+  // The transaction whose details are shown, or null for none. Until the user has chosen, it is undefined, and a blocking one is shown.
   const [selection, setSelection] = useState<TransactionSelection | null | undefined>(linkedTransaction)
   const readOnlyReason = useReadOnlyReason(connection)
   const dialogProps = { connection, onClose: () => setAbortRequest(null), onDone: () => void state.reload() }
@@ -58,15 +59,17 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
   const columns = useMemo(() => transactionColumns(asOfMs), [asOfMs])
   const openTransactions = useMemo(() => (state.data === undefined ? [] : listOpenTransactions(state.data)), [state.data])
   const blockers = openTransactions.filter(it => it.isBlocking)
-  const abortRow = (row: TransactionRow) => {
+  const confirmAbortOfRow = (row: TransactionRow) => {
     const waitingRecords = openTransactions.find(it => it.transactionalId === row.transactionalId)?.waitingRecords ?? 0
     setAbortRequest({ kind: 'known', row, waitingRecords })
   }
-  const selectTransaction = (transactionalId: string) => setSelection({ transactionalId, atMs: Date.now() })
-  const onAbort = (blocker: BlockingTransaction) =>
-    blocker.row === undefined ? setAbortRequest({ kind: 'hanging', blocker }) : abortRow(blocker.row)
-  // Other parts of the UI can request the action `abort-transaction`. It stays pending until the list has loaded.
-  const onAbortAction = state.data && (() => abortFirst(blockers, onAbort))
+  // A transactional id has many transactions over time. This selects the one that is the latest at the moment of the click.
+  const selectLatestTransaction = (transactionalId: string) => setSelection({ transactionalId, atMs: Date.now() })
+  const confirmAbortOfBlocker = (blocker: BlockingTransaction) =>
+    blocker.row === undefined ? setAbortRequest({ kind: 'hanging', blocker }) : confirmAbortOfRow(blocker.row)
+  // Other pages can open this one with the action `abort-transaction`. The action waits as long as its handler is undefined, which is
+  // until the list has loaded.
+  const onAbortAction = state.data && (() => confirmAbortOfFirst(blockers, confirmAbortOfBlocker))
   usePageAction({ kind: 'transactions', connection }, 'abort-transaction', onAbortAction)
   const table = (
     <DataTable
@@ -78,8 +81,8 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
       storageKey="transactions"
       highlightedKey={linkedTransaction?.transactionalId}
       initialSorting={{ column: 'age', descending: true }}
-      rowMenu={row => buildRowMenu(row, readOnlyReason, abortRow)}
-      onSelect={row => selectTransaction(row.transactionalId)}
+      rowMenu={row => buildRowMenu(row, readOnlyReason, confirmAbortOfRow)}
+      onSelect={row => selectLatestTransaction(row.transactionalId)}
       empty={<EmptyState title={words.none}>{mayBeIncomplete ? words.noneVisibleHint : words.noneHint}</EmptyState>}
     />
   )
@@ -97,7 +100,7 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
                 list={list}
                 blockers={blockers}
                 choice={selection}
-                onAbort={onAbort}
+                onAbort={confirmAbortOfBlocker}
                 onChoose={setSelection}
               >
                 {table}
@@ -125,7 +128,7 @@ const buildRowMenu = (
 ]
 
 /** Opens the abort dialog for the first blocking transaction that can be aborted. */
-function abortFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker: BlockingTransaction) => void): void {
+function confirmAbortOfFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker: BlockingTransaction) => void): void {
   // Only the kinds that cannot be aborted have a text that explains why.
   const isAbortable = ({ kind }: BlockingTransaction) => texts.blocking.notAbortable[kind] === undefined
   const firstAbortable = blockers.find(isAbortable)

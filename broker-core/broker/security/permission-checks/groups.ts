@@ -78,11 +78,11 @@ const offsetCommitCheck = permissionCheck(offsetCommit, ({ access, image, next, 
     mayAccessTopic(access, aclOperation.read, image(), topic),
   )
   if (refused.length === 0) return next(request)
-  const topics = toErrorTopics(refused, topicDeniedCode)
-  if (allowed.length === 0) return { throttleTimeMs: 0, topics }
+  const errorTopics = toErrorTopics(refused, topicDeniedCode)
+  if (allowed.length === 0) return { throttleTimeMs: 0, topics: errorTopics }
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
-    topics: [...response.topics, ...topics],
+    topics: [...response.topics, ...errorTopics],
   }))
 })
 
@@ -97,7 +97,10 @@ const toPartitionError = (partitionIndex: number, error: number) => ({
   errorCode: error,
 })
 
-/** Each group and topic that the user may not describe gets an error. A request for all offsets leaves such topics out instead. */
+/**
+ * Each requested group or topic that the user may not describe gets an error. If a request asks for all offsets of a group (`topics` is
+ * null), such topics are silently left out of the response instead.
+ */
 const offsetFetchCheck = permissionCheck(offsetFetch, async checked => {
   const { access, context, image, next, request } = checked
   if (context.apiVersion < 8) return await checkSingleGroupOffsetFetch(checked)
@@ -191,11 +194,11 @@ const findCoordinatorCheck = permissionCheck(findCoordinator, ({ access, context
     return mayFind(request.key) ? next(request) : { ...findCoordinator.response.zero, ...error, ...noNode }
   const { allowed, refused } = splitByPermission(request.coordinatorKeys, mayFind)
   if (refused.length === 0) return next(request)
-  const coordinators = refused.map(key => ({ key, ...noNode, ...error }))
-  if (allowed.length === 0) return { ...findCoordinator.response.zero, coordinators }
+  const errors = refused.map(key => ({ key, ...noNode, ...error }))
+  if (allowed.length === 0) return { ...findCoordinator.response.zero, coordinators: errors }
   return mapResponse(next({ ...request, coordinatorKeys: allowed }), response => ({
     ...response,
-    coordinators: [...response.coordinators, ...coordinators],
+    coordinators: [...response.coordinators, ...errors],
   }))
 })
 
@@ -264,13 +267,13 @@ const offsetDeleteCheck = permissionCheck(offsetDelete, ({ access, next, request
     access.may(aclOperation.read, aclResource.topic, name),
   )
   if (refused.length === 0) return next(request)
-  const topics = refused.map(({ name, partitions }) => ({
+  const errorTopics = refused.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: topicDeniedCode })),
   }))
   return mapResponse(next({ ...request, topics: allowed }), response => ({
     ...response,
-    topics: [...response.topics, ...topics],
+    topics: [...response.topics, ...errorTopics],
   }))
 })
 
@@ -285,7 +288,7 @@ const consumerHeartbeatCheck = permissionCheck(consumerGroupHeartbeat, ({ access
 
 type DescribedGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number]
 
-/** A consumer group or share group that the user may not describe. */
+/** Returns the response entry for a consumer group or share group that the user may not describe. */
 export const toDeniedGroupDescription = (groupId: string) => ({
   groupId,
   ...errorFields(groupAuthorizationFailed),

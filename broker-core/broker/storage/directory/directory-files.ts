@@ -25,6 +25,7 @@ export class DirectoryFiles {
   onLocked: ((path: string) => void) | undefined
   readonly #disk: Disk
   readonly #onFailure: (failure: StorageFailure) => void
+  /** By path. The first entry is closed when the limit is reached. */
   readonly #openFiles = new Map<string, DiskFile>()
   readonly #openFilesMax: number
   /** The number of background syncs that are running or waiting. */
@@ -45,6 +46,16 @@ export class DirectoryFiles {
 
   get failure(): StorageFailure | undefined {
     return this.#failure
+  }
+
+  /** Runs a disk operation, and handles its error. Only writes pass `writtenPath`, because only they may tolerate a full disk. */
+  #guard<T>(work: () => T, writtenPath?: string): T {
+    if (this.#failure !== undefined) throw this.#failure
+    try {
+      return work()
+    } catch (error) {
+      throw this.#handleError(error, this.#toleratesLocks, writtenPath)
+    }
   }
 
   read(path: string, into: Uint8Array, position: number): number {
@@ -240,8 +251,8 @@ export class DirectoryFiles {
   }
 
   /**
-   * DISK-39: for work that can be tried again. If another program has locked a file against reading, it throws DiskError `busy` at
-   * once, and the directory stays online.
+   * DISK-39: runs work that the caller will repeat later if another program has locked one of its files. The work then throws DiskError
+   * `busy` at once, without waiting for the lock, and the directory stays online.
    */
   toleratingLocks<T>(work: () => T): T {
     const previousSetting = this.#toleratesLocks
@@ -279,7 +290,7 @@ export class DirectoryFiles {
   #getOpenFile(path: string): DiskFile {
     const openFile = this.#openFiles.get(path)
     if (openFile !== undefined) {
-      // The order of the map decides which file is closed next. It only matters at the limit, so it is only updated then.
+      // Moves the file to the end of the map, so that it is closed last. Below the limit, no file is closed, so this work is skipped.
       if (this.#openFiles.size >= this.#openFilesMax) {
         this.#openFiles.delete(path)
         this.#openFiles.set(path, openFile)
@@ -295,16 +306,6 @@ export class DirectoryFiles {
   #closeLeastRecentlyUsed(): void {
     const [oldest] = this.#openFiles.keys()
     if (oldest !== undefined) this.close(oldest)
-  }
-
-  /** Runs a disk operation, and handles its error. Only writes pass `writtenPath`, because only they may tolerate a full disk. */
-  #guard<T>(work: () => T, writtenPath?: string): T {
-    if (this.#failure !== undefined) throw this.#failure
-    try {
-      return work()
-    } catch (error) {
-      throw this.#handleError(error, this.#toleratesLocks, writtenPath)
-    }
   }
 
   /** Takes the directory offline unless the error is tolerated. Returns the error to throw. */

@@ -1,7 +1,8 @@
 // A scenario runs the user's application with faults, and compares its result with that of fault-free runs. This file builds the failed
 // verdict for missing or duplicated entries, and traces them to input records or produce requests where it can.
 // A *part* of a result is one output topic, or the output of the user's --result command, and its *entries* are the records or lines.
-// In an *aggregate* part, such as a running total, only the last entry of each key counts.
+// In an *aggregate* part, such as a running total, only the last entry of each key counts. An entry whose numbers are too high is also
+// classified as `duplicated`, and one with other wrong values as `missing`.
 // Example: "3 of 400 records in payments are missing or changed, first for orders-0 at offset 17."
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
@@ -41,54 +42,57 @@ interface WrongEntries {
 }
 
 /**
- * `evidence` is what was recorded about the run: its result, the topics' logs and the requests. `inputTopic` is undefined for an
- * application that only produces.
+ * Returns the failed verdict: a sentence for the user (in its field `evidence`) and, if possible, an `explanation` with the likely bug.
+ * `run` is what was recorded about the run: its result, the topics' logs and the clients' requests (`history`). `inputTopic` is undefined
+ * for an application that only produces.
  */
-export function failForEntries(wrongEntries: WrongEntries, inputTopic: string | undefined, evidence: Evidence): ScenarioVerdict {
+export function failForEntries(wrongEntries: WrongEntries, inputTopic: string | undefined, run: Evidence): ScenarioVerdict {
   const { problem, part, entries } = wrongEntries
-  const changedFields = findChangedFields(part, entries, listEntries(evidence.result, part.name))
+  const changedFields = findChangedFields(part, entries, listEntries(run.result, part.name))
   const sentence = `${describeAffected(entries, part)} ${describeProblem(wrongEntries, changedFields)}`
+  const pendingEntryCount = entries.length
   const verdict = {
     // The failure is not final yet: missing entries may still arrive, and an aggregate may be between two updates.
-    ...provisional(failed(`${sentence}.`), entries.length),
-    // A correct application that is merely slow could have this failure too.
-    mayBeTimeout: problem === 'missing' && !hasFinishedWork(inputTopic, evidence),
+    ...provisional(failed(`${sentence}.`), pendingEntryCount),
+    // Until it has finished its work, a correct application that is merely slow has missing entries too.
+    mayBeTimeout: problem === 'missing' && !hasFinishedWork(inputTopic, run),
   }
-  if (inputTopic === undefined) return { ...verdict, ...explainProducer(wrongEntries, evidence) }
+  if (inputTopic === undefined) return { ...verdict, ...explainProducer(wrongEntries, run) }
 
-  // Numbers that are too high mean that input was counted twice, unless aborted records may have been counted instead.
+  // Numbers that are too high show that input was counted twice. If the input has aborted records, they show nothing, because the
+  // application may have counted those instead.
   const isTooHigh = problem === 'duplicated' && changedFields.length > 0
-  const hasAbortedInput = listLoggedRecords(evidence.logs, 'aborted', inputTopic).length > 0
+  const hasAbortedInput = listLoggedRecords(run.logs, 'aborted', inputTopic).length > 0
   if (isTooHigh && !hasAbortedInput) return { ...verdict, explanation: { records: [], ...likelyBugs.countedTwice } }
 
-  const trace = traceToInputs(wrongEntries, inputTopic, evidence)
+  const trace = traceToInputs(wrongEntries, inputTopic, run)
   if (trace === undefined) return verdict
   return {
     ...verdict,
-    // A verdict's `evidence` is its sentence for the user.
     evidence: `${sentence}, first for ${trace.firstPosition}.`,
     explanation: trace.explanation,
+    // A committed input is not delivered again, so waiting longer would not bring its output.
     mayBeTimeout: verdict.mayBeTimeout && !trace.hasCommittedInput,
   }
 }
 
 /** Whether no more output can be expected: all input offsets have been committed, or an application without input has exited. */
-const hasFinishedWork = (inputTopic: string | undefined, evidence: Evidence): boolean =>
-  inputTopic === undefined ? evidence.isApplicationGone : measureTimeSinceAllCommitted(inputTopic, evidence) !== undefined
+const hasFinishedWork = (inputTopic: string | undefined, run: Evidence): boolean =>
+  inputTopic === undefined ? run.isApplicationGone : measureTimeSinceAllCommitted(inputTopic, run) !== undefined
 
 /** Explains what happened to the input records of the entries. Undefined if those records are unknown. */
-function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, evidence: Evidence) {
+function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, run: Evidence) {
   const { problem, part } = wrongEntries
-  const linkedInputs = findLinkedInputs(wrongEntries, inputTopic, evidence)
+  const linkedInputs = findLinkedInputs(wrongEntries, inputTopic, run)
   // Prefer inputs whose offsets were committed: they are not delivered again, so a missing output is a proven loss.
-  const committedInputs = keepCommitted(linkedInputs, evidence.history)
+  const committedInputs = keepCommitted(linkedInputs, run.history)
   const hasCommittedInput = committedInputs.length > 0
   const inputsToExplain = hasCommittedInput ? committedInputs : linkedInputs
   const [firstInput] = inputsToExplain
   if (firstInput === undefined) return undefined
   // The lines of the --result command are in no topic, so there are no produce requests to show for them.
   const outputTopic = part.name === commandPart ? '' : part.name
-  const explanation = explainInputs(problem, inputsToExplain, evidence, outputTopic)
+  const explanation = explainInputs(problem, inputsToExplain, run, outputTopic)
   // If an output with the input's id exists, the entry is not missing but has other values.
   const hasChangedOutput = problem === 'missing' && firstInput.hasOutputWithSameId
   return {
@@ -108,11 +112,11 @@ function describeProblem({ problem, part }: WrongEntries, changedFields: readonl
  * Returns the input records that the entries came from, each with its outputs. That needs a `link`: an id field of the input
  * (`link.input`) whose value reappears in a field of the output (`link.output`).
  */
-function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, inputTopic: string, evidence: Evidence) {
+function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, inputTopic: string, run: Evidence) {
   if (link === undefined) return []
   const ids = new Set(entries.map(it => it.fields.get(link.output)))
-  const outputsById = groupedBy(listEntries(evidence.result, name), it => it.fields.get(link.output))
-  return listLoggedRecords(evidence.logs, 'visible', inputTopic).flatMap(inputRecord => {
+  const outputsById = groupedBy(listEntries(run.result, name), it => it.fields.get(link.output))
+  return listLoggedRecords(run.logs, 'visible', inputTopic).flatMap(inputRecord => {
     const id = inputRecord.record.fields?.get(link.input)
     if (!ids.has(id)) return []
     const outputs = outputsById.get(id) ?? []
@@ -123,17 +127,21 @@ function findLinkedInputs({ part: { name, link }, entries }: WrongEntries, input
 }
 
 /** A producer has no input to trace, but the brokers may have seen its attempts to send the same records. */
-function explainProducer({ problem, entries }: WrongEntries, evidence: Evidence): Pick<ScenarioVerdict, 'explanation'> {
+function explainProducer({ problem, entries }: WrongEntries, run: Evidence): Pick<ScenarioVerdict, 'explanation'> {
   // Records and produce attempts are matched by the checksum of their content.
-  const lastAttempts = new Map(evidence.history.produced.map(it => [it.checksum, it]))
-  const attempts = entries.flatMap(({ located }) => (located && lastAttempts.get(located.record.checksum)) ?? [])
+  const lastAttempts = new Map(run.history.produced.map(it => [it.checksum, it]))
+  const checksums = entries.flatMap(({ located }) => located?.record.checksum ?? [])
+  const attempts = checksums.flatMap(checksum => lastAttempts.get(checksum) ?? [])
   const [firstAttempt] = attempts
   if (firstAttempt === undefined) {
-    // No attempt reached a broker. If the scenario has disrupted the application itself, it probably exited without flushing.
-    const wasRestarted = evidence.disruptions.some(it => it.planned?.application !== undefined)
-    return problem === 'missing' && wasRestarted ? { explanation: { records: [], ...likelyBugs.exitWithoutFlush } } : {}
+    // No attempt reached a broker. If a fault has hit the application itself, the application probably exited without flushing.
+    const wasApplicationDisrupted = run.disruptions.some(it => it.planned?.application !== undefined)
+    return problem === 'missing' && wasApplicationDisrupted
+      ? { explanation: { records: [], ...likelyBugs.exitWithoutFlush } }
+      : {}
   }
-  if (problem === 'duplicated') return { explanation: explainAttempts(problem, attempts, evidence) }
+  if (problem === 'duplicated') return { explanation: explainAttempts(problem, attempts, run) }
+  // A missing record was `lost` by the brokers if they had acknowledged it. Otherwise the application has `dropped` it.
   const wasAcknowledged = hasSucceeded(firstAttempt)
-  return { explanation: explainAttempts(wasAcknowledged ? 'lost' : 'dropped', attempts, evidence) }
+  return { explanation: explainAttempts(wasAcknowledged ? 'lost' : 'dropped', attempts, run) }
 }

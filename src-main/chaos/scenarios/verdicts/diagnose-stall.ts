@@ -20,7 +20,9 @@ export function diagnoseStall(evidence: Evidence): LikelyBug {
   const observedBug = findLastingRejection(evidence) ?? findAbandonedTransaction(evidence)
   if (observedBug !== undefined) return observedBug
   const poison = tracePoison(evidence)
-  const isStuckAtPoison = poison.delivery !== undefined && poison.commit === undefined
+  const hasFetchedPoison = poison.delivery !== undefined
+  const hasCommittedPastPoison = poison.commit !== undefined
+  const isStuckAtPoison = hasFetchedPoison && !hasCommittedPastPoison
   return isStuckAtPoison ? likelyBugs.poison : likelyBugs.stalled
 }
 
@@ -41,22 +43,26 @@ export function findLastingRejection(evidence: Evidence): LikelyBug | undefined 
 
 /** Finds a transaction that the application has neither committed nor aborted, in its current instance or in one before its restart. */
 function findAbandonedTransaction(evidence: Evidence): LikelyBug | undefined {
+  // If the application was never restarted, this is 0, and all attempts count as those of the current instance.
   const restartMs = evidence.disruptions.findLast(interruptsInstance)?.untilMs ?? 0
+  // An attempt is one try to produce a record. Only transactional ones matter here.
   const attempts = evidence.history.produced.filter(it => isFromApplication(it) && isTransactional(it))
   const attemptsSinceRestart = attempts.filter(it => it.atMs >= restartMs)
   if (attemptsSinceRestart.some(it => isInUnendedTransaction(it) && isTransactionOverdue(it, evidence)))
     return likelyBugs.transactionTimeout
 
-  // A stable transactional id keeps its producer id across a restart, which aborts the old transaction. If an old producer id never
-  // comes back, nothing has aborted its transaction.
+  // If the application restarts with the same transactional id, it gets the same producer id, and the broker aborts its old transaction.
+  // So if a producer id is not used again after the restart, its transaction may have been left open.
   const currentProducerIds = new Set(attemptsSinceRestart.map(it => producerIdOf(it.producer)))
   const orphanedAttempt = attempts.findLast(
     it => it.atMs < restartMs && isInUnendedTransaction(it) && !currentProducerIds.has(producerIdOf(it.producer)),
   )
   if (orphanedAttempt === undefined) return undefined
+  // If the application has produced since the restart, it has done so under another producer id, which confirms the suspicion.
   const hasNewProducerId = currentProducerIds.size > 0
   const isStillOpen = findStoredRecord(orphanedAttempt, evidence.logs)?.state === 'open'
   if (hasNewProducerId || isStillOpen) return likelyBugs.openTransaction
+  // Otherwise the application may just as well have stalled for another reason, so both bugs are named.
   return listCandidates(likelyBugs.openTransaction, likelyBugs.stalled)
 }
 
@@ -85,6 +91,7 @@ interface PoisonTrace {
 export function tracePoison({ disruptions, history }: Evidence): PoisonTrace {
   const poison = disruptions.findLast(it => it.poison)?.poison
   if (poison === undefined) return {}
+  // The history stores a hash in place of each topic's name.
   const topicHash = nameHash(poison.topic)
   // Poison records are always produced to partition 0.
   const isInPoisonPartition = (event: ClientEvent) => event.topic === topicHash && event.partition === 0

@@ -35,6 +35,7 @@ export async function printTopics(context: TopicsContext): Promise<void> {
   const client = await context.connect(withAllTopics)
   const selectedTopics = findTopics(client, context)
   const configs = await fetchOverriddenConfigs(client, selectedTopics)
+  // The topics are described even if the reassignments cannot be listed.
   const reassignments = await listReassignments(client).catch(() => [])
   const reassignmentsByPartition = new Map(reassignments.map(it => [`${it.topic}-${it.partition}`, it]))
   const eligibleByPartition = await fetchEligibleReplicas(client, selectedTopics)
@@ -150,7 +151,7 @@ type EligibleReplicas = Pick<DescribedPartition, 'eligible' | 'lastKnownEligible
 
 type Page = ResponseOf<typeof describeTopicPartitions>
 
-/** Topics are requested in batches, because the request for each page of a response repeats all their names. */
+/** Responses come in pages, and each request for a page repeats all topic names. Limiting the topics keeps these requests small. */
 const topicsPerRequest = 200
 
 /** Reads the eligible leader replicas (KIP-966), page by page. Empty if the brokers do not support this. */

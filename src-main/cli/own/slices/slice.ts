@@ -51,23 +51,30 @@ async function runSlice(context: SliceCommand, masking: Masking | undefined): Pr
   const writeBundle = (path: string) =>
     withSource(context, async source => {
       const decoders = commandDecoders(given, io, source.registry)
+      const findDecoding = (topic: string) => selectDecoding(given, decoders, { topic, client: () => source.client })
       const options: TakeOptions = {
         signal: io.signal,
         onProgress: createProgressListener(context),
         ...(masking && { maskFor: createMaskFactory(context, source, masking) }),
-        ...(request.filter && { decodingOf: topic => selectDecoding(given, decoders, { topic, client: () => source.client }) }),
+        // Only a filter needs the chosen decoders.
+        ...(request.filter && { decodingOf: findDecoding }),
       }
-      return (await writeSlice(request, source, { path, overwrite: given.overwrite }, options)).report as SliceReport
+      const { report } = await writeSlice(request, source, { path, overwrite: given.overwrite }, options)
+      return report as SliceReport
     })
   const localNames = parseLocalNames(context)
   if (given.out !== undefined) return await writeBundle(resolve(given.out))
   return await importIntoLocalCluster(context, { topics: request.topics ?? [], localNames }, writeBundle)
 }
 
-/** Returns a function that builds the mask, which replaces sensitive values, once the source has been scanned. */
+/**
+ * Returns the function that builds the mask, which replaces sensitive values with pseudonyms. It is called before the first record is
+ * written, and uses `scan` to examine the selected records first.
+ */
 const createMaskFactory = (context: SliceCommand, source: SliceSource, masking: Masking) => async (scan: SliceScan) => {
   const secret = readMaskingSecret(context.io, context.given.data)
   const mask = await createSliceMask(await openMaskSource(source, context.io.signal), { masking, secret }, scan)
+  // Prints the values that `--keep-safe` leaves unmasked, while the user can still stop the command.
   announceSafeValues(context.io, mask.summarize().reports)
   return mask
 }
@@ -92,6 +99,7 @@ function formatReport(
   { bundle, topics, groups, schemas: schemaCount, masked: maskedFields, leftOut, masking: maskingReports = [] }: SliceReport,
   { isAnonymized }: { readonly isAnonymized: boolean },
 ): string[] {
+  const listsMaskedFields = maskedFields.length > 0 && !isAnonymized
   return [
     bundle === null ? 'The slice is in the local cluster.' : `Wrote ${bundle.path} (${formatBytes(bundle.sizeBytes)}).`,
     // Masking reports are matched to topics by index, not by name, because an import may have renamed the topics.
@@ -101,7 +109,7 @@ function formatReport(
     ]),
     ...(groups.length === 0 ? [] : [`Positions of ${groups.map(it => it.name).join(', ')}`]),
     ...(schemaCount === 0 ? [] : [plural(schemaCount, 'schema')]),
-    ...(maskedFields.length === 0 || isAnonymized ? [] : [`Masked: ${maskedFields.join(', ')}`]),
+    ...(listsMaskedFields ? [`Masked: ${maskedFields.join(', ')}`] : []),
     ...leftOut.map(({ records, reason }) => `${formatCount(records)} left out because ${reason}`),
   ]
 }

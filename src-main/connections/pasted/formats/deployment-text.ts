@@ -27,7 +27,8 @@ export async function readManifest(
 ): Promise<readonly Setting[]> {
   const findValue = (name: string) => settings.find(it => it.name === name)?.value
   const manifest = { documentNumber, kind: findValue('kind'), title: findValue('metadata.name') ?? '' }
-  const entries = unwrapVariables(settings, manifest).map(setting => unwrapDataEntry(setting, manifest))
+  const withPlainVariables = unwrapVariables(settings, manifest)
+  const entries = withPlainVariables.map(setting => unwrapDataEntry(setting, manifest))
   const expanded = await Promise.all(entries.map(entry => expandEmbeddedFile(entry, manifest, readText)))
   return expanded.flat()
 }
@@ -43,8 +44,8 @@ const base64 = /^[\w+/=\s-]*$/
 /** Gives an entry of a Secret or ConfigMap its plain name and value. Other settings stay as they are. */
 function unwrapDataEntry(setting: Setting, { kind, title, documentNumber }: Manifest): DataEntry {
   const { field, key } = dataField.exec(setting.name)?.groups ?? {}
-  const hasData = kind === 'Secret' || kind === 'ConfigMap'
-  if (!hasData || key === undefined) return { setting, wasBase64: false }
+  const isSecretOrConfigMap = kind === 'Secret' || kind === 'ConfigMap'
+  if (!isSecretOrConfigMap || key === undefined) return { setting, wasBase64: false }
   const wasBase64 = kind === 'Secret' && field === 'data' && base64.test(setting.value)
   const value = wasBase64 ? Buffer.from(setting.value, 'base64').toString('utf8') : setting.value
   // `isVerbatim` means that a `$name` in the value is not a reference to a variable.
@@ -87,24 +88,48 @@ interface Variable {
   readonly containerId: string
 }
 
-/** Turns the variables of each container into settings with their plain names, in a section of their own. */
+/**
+ * A *listed* variable is an item of a list, and is spread over several settings: `env.0.name`, and either `env.0.value` or a reference
+ * such as `env.0.valueFrom.secretKeyRef.key`. This describes one of those settings.
+ */
+interface ItemField {
+  readonly setting: Setting
+  readonly containerPath: string
+  /**
+   * Equal for the fields of one item. In YAML, items differ in the index in their names. In JSON, the names have no index (`env.name`),
+   * and each item has its own section instead. So the id combines the section and the name.
+   */
+  readonly itemId: string
+  /** `name`, `value` or `valueFrom`. */
+  readonly field: string
+}
+
+/**
+ * Turns the variables of each container into settings with their plain names, in a section of their own. Kubernetes has listed variables.
+ * Compose and Helm have *mapped* ones, which are written as `NAME: value`. All other settings stay as they are.
+ */
 function unwrapVariables(settings: readonly Setting[], manifest: Manifest): Setting[] {
   const moveToContainerSection = createSectionAssigner(manifest)
   const itemFields = settings.map(parseItemField)
   const variableNames = findVariableNames(itemFields.filter(it => it !== undefined))
   return settings.flatMap((setting, index) => {
-    // Kubernetes lists each variable as an item with the fields `name` and `value`.
     const itemField = itemFields[index]
     const variableName = itemField && variableNames.get(itemField.itemId)
-    if (itemField !== undefined && variableName !== undefined) {
-      // An item results in one variable, at its `value` or at the first subfield of its `valueFrom`. Its other fields are dropped.
-      const isDropped = itemField.field === 'name' || isFurtherSubfield(itemField, itemFields[index - 1])
-      return isDropped ? [] : [moveToContainerSection(toListedVariable(itemField, variableName))]
+    const belongsToListedVariable = itemField !== undefined && variableName !== undefined
+    if (belongsToListedVariable) {
+      // The settings of an item must result in a single variable. It replaces the first setting of the value, and the others are dropped.
+      if (!isFirstValueField(itemField, itemFields[index - 1])) return []
+      return [moveToContainerSection(toListedVariable(itemField, variableName))]
     }
-    // Compose and Helm write a variable as `NAME: value`.
-    const variable = parseMappedVariable(setting)
-    return variable === undefined ? [setting] : [moveToContainerSection(variable)]
+    const mappedVariable = parseMappedVariable(setting)
+    return mappedVariable === undefined ? [setting] : [moveToContainerSection(mappedVariable)]
   })
+}
+
+/** True for `value`, and for the first of the settings below `valueFrom`, such as `secretKeyRef.name` before `secretKeyRef.key`. */
+function isFirstValueField({ itemId, field }: ItemField, previous: ItemField | undefined): boolean {
+  const continuesPreviousField = previous?.itemId === itemId && previous.field === field
+  return field !== 'name' && !continuesPreviousField
 }
 
 /** Returns a function that puts a variable into the section of its container. The numbers in a section's label only make it unique. */
@@ -118,41 +143,29 @@ function createSectionAssigner({ title, documentNumber }: Manifest): (variable: 
   }
 }
 
-/** For example, `valueFrom.secretKeyRef.key` after `valueFrom.secretKeyRef.name`. */
-const isFurtherSubfield = (item: ItemField, previous: ItemField | undefined): boolean =>
-  previous?.itemId === item.itemId && previous.field === item.field
-
 /** Returns the last part of a path that is not a list index. */
 const findLastName = (path: string): string => path.split('.').findLast(part => /\D/.test(part)) ?? ''
 
-/** Bounds the backtracking of the patterns for names. */
+/** Longer names are truncated before a pattern is matched, because the patterns would be slow on them. */
 const nameCharactersMax = 500
 
-/** A field of an item in a list of variables, such as `env.0.name` or `env.0.valueFrom.secretKeyRef.key`. */
-interface ItemField {
-  readonly setting: Setting
-  readonly containerPath: string
-  /** Identifies the item. It includes the section, because the JSON reader gives each item a section instead of an index. */
-  readonly itemId: string
-  /** `name`, `value` or `valueFrom`. */
-  readonly field: string
-}
-
-/** An item of a list such as `env`, `extraEnvVars` or `secrets`, with or without its index, or a bare index. */
-const listItem = String.raw`\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?|\d+`
-/**
- * Splits `containers.0.env.1.valueFrom.secretKeyRef.key` into the container's path `containers.0`, the field `valueFrom` and the subfield
- * `.secretKeyRef.key`. The path is matched lazily, and may be absent, so that a list such as `env.0` is not taken for a part of it.
- */
-const itemFieldName = new RegExp(
-  String.raw`^(?:(?<containerPath>.*?)\.)??(?:${listItem})\.(?<field>name|value|valueFrom)(?<subfield>\..*)?$`,
-)
+// The patterns for the parts of a name such as `containers.0.env.1.valueFrom.secretKeyRef.key`.
+/** `containers.0.` in the example. It is optional and as short as possible, so that it does not swallow the name of the list. */
+const containerPrefix = String.raw`(?:(?<containerPath>.*?)\.)??`
+/** `env.1` in the example. Other lists are `extraEnvVars` and `secrets`. In JSON, there is no index. */
+const itemOfVariableList = String.raw`\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?`
+/** An item of any other list is recognized by its index alone. */
+const itemIndex = String.raw`\d+`
+/** In the example, the field is `valueFrom`, and the subfield is `.secretKeyRef.key`. */
+const fieldAndSubfield = String.raw`(?<field>name|value|valueFrom)(?<subfield>\..*)?`
+const itemFieldName = new RegExp(String.raw`^${containerPrefix}(?:${itemOfVariableList}|${itemIndex})\.${fieldAndSubfield}$`)
 
 function parseItemField(setting: Setting): ItemField | undefined {
   const { name, section = '' } = setting
   const { containerPath = '', field, subfield = '' } = itemFieldName.exec(name.slice(0, nameCharactersMax))?.groups ?? {}
+  if (field === undefined) return undefined
   // A variable's name is a plain string, so `name.first` must belong to some other list.
-  if (field === undefined || (field === 'name' && subfield !== '')) return undefined
+  if (field === 'name' && subfield !== '') return undefined
   const itemPath = name.slice(0, name.length - field.length - subfield.length)
   return { setting, containerPath, field, itemId: `${section} ${itemPath}` }
 }
@@ -164,10 +177,11 @@ function findVariableNames(fields: readonly ItemField[]): Map<string, string> {
   return new Map(nameFields.map(it => [it.itemId, it.setting.value]))
 }
 
-/** Creates the variable for a `value` or `valueFrom` field. The text does not contain the value that `valueFrom` refers to. */
+/** Creates the variable for a `value` or `valueFrom` field. `valueFrom` refers to a value outside the text, so it gets a placeholder. */
 function toListedVariable({ setting, containerPath }: ItemField, name: string): Variable {
   const value = setting.name.endsWith('.value') ? setting.value : unresolvedValue
-  // The JSON reader appends a number to the section of each item. Removing it puts all items of a list into one container.
+  // In JSON, the items of the list in the section `spec 1` have the sections `spec 1 2`, `spec 1 3` and so on. Without the last number,
+  // they all get the same container id.
   const listSection = setting.section?.replace(/ \d+$/, '')
   return { setting: { ...setting, name, value }, containerPath, containerId: `${listSection} ${containerPath}` }
 }
@@ -176,7 +190,7 @@ const composeVariable = /^(?<containerPath>services\.[^.]+)\.environment\.(?<nam
 /** A name such as `app.extraEnv.KAFKA_USER`. Outside of Compose, only the capitals show that it is a variable. */
 const helmVariable = /^(?:(?<containerPath>.*)\.)?\w*[eE]nv\w*\.(?<name>[A-Z][A-Z0-9_]*)$/
 
-/** Recognizes a variable that is written as `NAME: value`. */
+/** Returns the variable if the setting is a mapped one, such as `services.billing.environment.KAFKA_USER`. */
 function parseMappedVariable(setting: Setting): Variable | undefined {
   const fullName = setting.name.slice(0, nameCharactersMax)
   const { containerPath = '', name } = (composeVariable.exec(fullName) ?? helmVariable.exec(fullName))?.groups ?? {}
@@ -185,11 +199,12 @@ function parseMappedVariable(setting: Setting): Variable | undefined {
 }
 
 /**
- * In Compose, `$$` is a literal dollar sign. The result is marked as verbatim, so that a literal `$b` is not expanded later. Real
- * references get braces, which keeps them working: `a$$b$HOST` becomes `a$b${HOST}`.
+ * In Compose, `$$` is a literal dollar sign. This turns `a$$b$HOST` into `a$b${HOST}`. The resulting `$b` must not be taken for a variable
+ * later, so the setting is marked as verbatim. In a verbatim value, only references with braces are expanded, so `$HOST` gets braces.
  */
 function unescapeDollars(setting: Setting): Setting {
-  if (!/(?:^|\.)environment\./.test(setting.name) || !setting.value.includes('$$')) return setting
+  const isComposeVariable = /(?:^|\.)environment\./.test(setting.name)
+  if (!isComposeVariable || !setting.value.includes('$$')) return setting
   const value = setting.value.replace(/\$(?:\$|\w+)/g, match => (match === '$$' ? '$' : `\${${match.slice(1)}}`))
   return { ...setting, value, isVerbatim: true }
 }

@@ -79,7 +79,7 @@ class Normalizer {
     return [...fieldsByExtendee].map(([extendee, fields]) => ({ of: extendee, fields: this.#normalizeFields(fields, scope) }))
   }
 
-  /** Only a proto2 group has a `body`. It declares its own type, which needs no resolving. */
+  /** A field with a `body` is a proto2 group. A group declares its type inline, so its type name needs no resolving. */
   #normalizeFields(fields: readonly DocumentField[], scope: string): readonly DocumentField[] {
     return fields
       .map(field => ({
@@ -110,7 +110,10 @@ const normalizeEnum = ({ options, reserved, values, ...rest }: DocumentEnum): Do
     .sort((a, b) => a.number - b.number || (a.name < b.name ? -1 : 1)),
 })
 
-/** Gives each reserved number, range or name a statement of its own, and sorts numbers before names. */
+/**
+ * A `reserved` statement lists numbers, names and ranges `[from, to]`. This gives each of them a statement of its own, and sorts numbers
+ * before names. For example, `reserved 9, 2 to 4;` becomes `reserved 2 to 4; reserved 9;`.
+ */
 const normalizeReserved = (statements: readonly (readonly Reserved[])[]): Reserved[][] =>
   statements
     .flat()
@@ -118,7 +121,7 @@ const normalizeReserved = (statements: readonly (readonly Reserved[])[]): Reserv
     .sort((a, b) => getRangeStart(a) - getRangeStart(b) || (String(a) < String(b) ? -1 : 1))
     .map(range => [range])
 
-/** A `Reserved` is a number, a name, or a range `[from, to]`. This turns the range `5 to 5` into the number `5`. */
+/** Turns the range `5 to 5` into the number `5`. Numbers and names stay as they are. */
 function collapseRange(range: Reserved): Reserved {
   if (typeof range !== 'object') return range
   const [from, to] = range
@@ -144,21 +147,24 @@ function compareOptions(a: ProtoOption, b: ProtoOption): number {
 const normalizeOptions = (options: readonly ProtoOption[]): readonly ProtoOption[] =>
   options.map(({ name, value }) => ({ name, value: normalizeValue(value) })).sort(compareOptions)
 
+/** An option's value is unquoted (`plain`), such as a number or an enum constant, or it is a list, a string (`text`) or a message. */
 function normalizeValue(value: OptionValue): OptionValue {
-  // `plain` is an unquoted value, such as a number or an enum constant. `text` is a string, and `members` is a message value.
   if (value.kind === 'plain') return { kind: 'plain', text: normalizeNumber(value.text) }
   if (value.kind === 'list') return { kind: 'list', items: value.items.map(normalizeValue) }
   if (value.kind === 'text') return value
-  // In a message value, an empty list is the same as no member, and a list of one item is the same as that item.
-  const members = [...value.members].filter(([, member]) => member.kind !== 'list' || member.items.length > 0)
+  return { kind: 'members', members: normalizeMembers(value.members) }
+}
+
+/**
+ * Sorts the fields of a message value, drops empty lists, and unwraps lists of one item. For example, `{ c: [], b: [2], a: 1 }` becomes
+ * `{ a: 1, b: 2 }`.
+ */
+function normalizeMembers(members: ReadonlyMap<string, OptionValue>): Map<string, OptionValue> {
+  const isEmptyList = (member: OptionValue) => member.kind === 'list' && member.items.length === 0
   const unwrapSingleItem = (member: OptionValue) =>
     member.kind === 'list' && member.items.length === 1 ? (member.items[0] as OptionValue) : member
-  return {
-    kind: 'members',
-    members: new Map(
-      members.sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, member]) => [name, normalizeValue(unwrapSingleItem(member))]),
-    ),
-  }
+  const sortedMembers = [...members].filter(([, member]) => !isEmptyList(member)).sort(([a], [b]) => (a < b ? -1 : 1))
+  return new Map(sortedMembers.map(([name, member]) => [name, normalizeValue(unwrapSingleItem(member))]))
 }
 
 /** Normalizes `0x10` to 16 and 1.50 to 1.5. */

@@ -20,12 +20,17 @@ const wireTypeDescriptions: ReadonlyMap<number, string> = new Map([
  * missing. Unknown fields are not reported, since they are normal when schemas evolve.
  */
 export const findWireTypeMismatch = (type: MessageType, bytes: Uint8Array): string | undefined =>
-  checkMessage(new ProtobufBytes(bytes), type, bytes.length, [])
+  checkMessage(new ProtobufBytes(bytes), type, bytes.length)
 
-/** Checks the fields from the read position up to `to`. `path` has the names of the enclosing fields. */
-function checkMessage(reader: ProtobufBytes, message: MessageType, to: number, path: readonly string[]): string | undefined {
+/** Returns the first mismatch between the read position and `end`. For a nested message, `path` has the names of the enclosing fields. */
+function checkMessage(
+  reader: ProtobufBytes,
+  message: MessageType,
+  end: number,
+  path: readonly string[] = [],
+): string | undefined {
   let mismatch: string | undefined
-  reader.forEachField(to, tag => {
+  reader.forEachField(end, tag => {
     mismatch ??= checkField(reader, message, tag, path)
   })
   return mismatch
@@ -39,19 +44,21 @@ function checkField(
 ): string | undefined {
   const field = message.numbered(tag.number)
   if (field === undefined) return undefined
+  // A scalar type is a string. Other types are objects, whose kind is `missing` if no .proto file defines them.
   const { type } = field
-  // If no file defines the type, its wire type is not known.
-  if (typeof type === 'object' && type.kind === 'missing') return undefined
+  const isWireTypeUnknown = typeof type === 'object' && type.kind === 'missing'
+  if (isWireTypeUnknown) return undefined
   const encoding = classifyEncoding(field, tag.wireType)
   if (encoding === 'mismatch') {
     const actualType = wireTypeDescriptions.get(tag.wireType) ?? 'something else'
     return `${formatErrorPath([...parentPath, field.name])}: expected ${fieldTypeName(field)}, found ${actualType}`
   }
-  // The wire type fits. What remains is to check the fields of a nested message.
-  if (typeof type !== 'object' || type.kind !== 'message') return undefined
+  // The wire type fits. If the value is a nested message, its fields are checked too. Map entries and proto2 groups are not entered.
+  const isMessage = typeof type === 'object' && type.kind === 'message'
+  if (!isMessage) return undefined
   const path = [...parentPath, field.name]
-  const isMapEntryOrGroup = encoding !== 'single' || tag.wireType !== lengthDelimitedWireType
-  if (isMapEntryOrGroup || path.length >= depthMax) return undefined
+  const isOrdinaryMessage = encoding === 'single' && tag.wireType === lengthDelimitedWireType
+  if (!isOrdinaryMessage || path.length >= depthMax) return undefined
   // `within` moves the reader into the nested message for the duration of the callback.
   return reader.within(tag, messageEnd => checkMessage(reader, type, messageEnd, path))
 }

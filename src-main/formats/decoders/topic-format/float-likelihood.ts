@@ -9,7 +9,10 @@ type FloatLikelihood = 'certain' | 'likely' | 'possible' | 'no'
 
 export const favoursFloats = (likelihood: FloatLikelihood): boolean => likelihood === 'certain' || likelihood === 'likely'
 
-/** Estimates how likely it is that the values are floats rather than integers. */
+/**
+ * Tries three signs of floats, from the strongest to the weakest: few digits (19.99), an everyday magnitude (0.73418236), and the
+ * magnitude of a physical quantity (6.626e-34). A sign decides only if nearly all values show it.
+ */
 export function estimateFloatLikelihood(values: readonly Buffer[]): FloatLikelihood {
   const isFloat32 = values[0]?.length === 4
   const fewDigitsShare = measureShare(values, isFloatWithFewDigits)
@@ -17,7 +20,8 @@ export function estimateFloatLikelihood(values: readonly Buffer[]): FloatLikelih
   const everydayShare = measureShare(values, bytes => hasEverydayMagnitude(readFloat(bytes)) || isFloatWithFewDigits(bytes))
   if (everydayShare >= nearlyAll) return estimateForManyDigits(values, isFloat32)
   if (areScientificDoubles(values)) return values.length >= convincingCount ? 'certain' : 'likely'
-  return everydayShare >= 0.5 || fewDigitsShare >= 0.2 ? 'possible' : 'no'
+  const someLookLikeFloats = everydayShare >= 0.5 || fewDigitsShare >= 0.2
+  return someLookLikeFloats ? 'possible' : 'no'
 }
 
 /** Estimates how likely it is that keys are floats. Keys are nearly always ids, so only floats with few digits count as certain. */
@@ -50,22 +54,25 @@ function estimateForScatteredFloat32(values: readonly Buffer[]): FloatLikelihood
   if (areIdsInDecimalSteps(values)) return 'possible'
   // Floats from a billion upwards have the same bytes as the epoch seconds of 2011 to 2015.
   if (values.every(bytes => readFloat(bytes) >= 1e9)) return 'possible'
-  // A single value is left to the float decoder's own plausibility check.
-  if (values.length === 1) return recogniseWhole(float32, values[0] as Buffer) === undefined ? 'possible' : 'likely'
-  // Ids around a billion look like positive floats. Negative floats beside them rule out ids.
+  if (values.length === 1) return isPlausibleToFloatDecoder(values[0] as Buffer) ? 'likely' : 'possible'
+  // Read as floats, ids around a billion are all positive. A mix of positive and negative floats therefore rules out such ids.
   const hasBothSigns = new Set(values.map(bytes => readFloat(bytes) < 0)).size > 1
   return hasBothSigns && values.length >= convincingCount ? 'certain' : 'likely'
 }
 
+/** The decoder of 32-bit floats has its own check for a single value. It returns a reason if it recognizes the value. */
+const isPlausibleToFloatDecoder = (bytes: Buffer): boolean => recogniseWhole(float32, bytes) !== undefined
+
 /**
- * Whether the gaps between the values are similar but not equal, such as 41, 42, 42, 41. Rounding to floats causes this pattern in a
- * measurement that changes steadily. The gaps between ids are either equal or random.
+ * Whether the gaps between the values, read as integers, are similar but not equal, such as 41, 42, 42, 41. Rounding to floats causes this
+ * pattern in a measurement that changes steadily. The gaps between ids are either equal or random.
  */
 function isSteadyMeasurement(values: readonly Buffer[]): boolean {
   if (values.length < convincingCount) return false
   const gaps = listDistinctGaps(values)
   const smallestGap = Math.min(...gaps)
-  return gaps.length > 1 && smallestGap > 2 && Math.max(...gaps) < 2 * smallestGap
+  const areSimilar = smallestGap > 2 && Math.max(...gaps) < 2 * smallestGap
+  return gaps.length > 1 && areSimilar
 }
 
 /** For example, the ids 1100000000, 1100001000 and 1100002000. */
@@ -115,10 +122,13 @@ export const isScientificDouble = (bytes: Uint8Array): boolean =>
  */
 export function isFloatWithFewDigits(bytes: Uint8Array): boolean {
   const value = readFloat(bytes)
-  if (!Number.isFinite(value)) return bytes.subarray(2).every(byte => byte === 0)
+  if (!Number.isFinite(value)) return isStandardNanOrInfinity(bytes)
   if (isSmallInteger(bytes) || value === 0) return false
   return bytes.length === 4 ? countSignificantDigits(shortestFloat32(value)) <= 5 : countSignificantDigits(value) <= 12
 }
 
-/** Whether the first byte holds nothing but the sign of a big-endian integer. */
+/** The standard encodings have only zeros after their first two bytes. For example, the 32-bit NaN is `7f c0 00 00`. */
+const isStandardNanOrInfinity = (bytes: Uint8Array): boolean => bytes.subarray(2).every(byte => byte === 0)
+
+/** Whether the bytes start like a small big-endian integer: with 0x00 if it is positive, or with 0xff if it is negative. */
 export const isSmallInteger = (bytes: Uint8Array): boolean => bytes[0] === 0 || bytes[0] === 0xff

@@ -41,27 +41,41 @@ interface SchemaReference {
 }
 
 /**
- * Returns undefined for bytes without a schema id. It only looks at cached schemas, so the caller must have fetched those of the record.
- * `cachedDecoder` is the decoder of an earlier part with the same schema id. Passing it makes the check faster.
+ * Checks a part against the schema that it names, or returns undefined if it names none. This fetches no schemas, so the caller must
+ * have fetched those of the record. `cachedDecoder` is the decoder of an earlier part with the same schema id, which speeds up the check.
  */
 export function checkFramedPart(sources: TopicSchemas, checked: CheckedPart, cachedDecoder?: Decoder): FramedPart | undefined {
-  const { part, bytes, context } = checked
   const reference = findSchemaReference(sources, checked)
   if (reference === undefined) return undefined
   const { name, lookup, isCertain } = reference
   if (lookup === 'missing') return { state: 'missing', isCertain, problem: `the registry has no ${name}` }
   if (!isSchema(lookup)) return { state: 'unavailable', isCertain, problem: lookup?.problem ?? `${name} could not be fetched` }
+  const decoder = findWorkingDecoder(sources, checked)
+  if (decoder === undefined) return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
+  const knownSchema = { schema: lookup, isCertain: isCertain || isConfirmedBySubject(lookup, sources.topic, checked) }
+  return toFramedPart(checkAgainstSchema(decoder, checked.bytes, cachedDecoder), knownSchema, name)
+}
+
+/** Returns undefined if the part's schema cannot be compiled. The only decoder on offer is then the fallback that shows hex. */
+function findWorkingDecoder(sources: TopicSchemas, { part, bytes, context }: CheckedPart): Decoder | undefined {
   const [decoder] = findSchemaDecoders(sources, part, bytes, context)
-  // If a schema cannot be compiled, its decoder only shows the bytes in hex.
-  if (decoder === undefined || decoder.name === 'hex') return { state: 'unavailable', isCertain, problem: `${name} is invalid` }
-  // If the id belongs to the subject `<topic>-value`, it is certainly real, unless the value has the size of a long or a UUID.
-  const hasTopicSubject =
-    part === 'value' && lookup.registeredAs?.subject === `${sources.topic}-value` && !hasLongOrUuidSize(bytes)
-  const commonFields = { schema: lookup, isCertain: isCertain || hasTopicSubject }
-  const problem = checkAgainstSchema(decoder, bytes, cachedDecoder)
-  if (problem === undefined) return { ...commonFields, state: 'valid' }
-  if ('unchecked' in problem) return { ...commonFields, state: 'unchecked', problem: problem.unchecked }
-  return { ...commonFields, state: 'mismatch', name: formatSubjectVersion(lookup) ?? name, problem: problem.misfit }
+  return decoder?.name === 'hex' ? undefined : decoder
+}
+
+/** A value's schema id is no coincidence if it belongs to the subject `<topic>-value`, unless the value could be a long or a UUID. */
+const isConfirmedBySubject = ({ registeredAs }: RegisteredSchema, topic: string, { part, bytes }: CheckedPart): boolean =>
+  part === 'value' && registeredAs?.subject === `${topic}-value` && !hasLongOrUuidSize(bytes)
+
+/** `check` is undefined for a valid part. Otherwise it says why the check failed to run (`unchecked`), or what is wrong (`misfit`). */
+function toFramedPart(
+  check: SchemaCheck,
+  knownSchema: { readonly schema: RegisteredSchema; readonly isCertain: boolean },
+  fallbackName: string,
+): FramedPart {
+  if (check === undefined) return { ...knownSchema, state: 'valid' }
+  if ('unchecked' in check) return { ...knownSchema, state: 'unchecked', problem: check.unchecked }
+  const name = formatSubjectVersion(knownSchema.schema) ?? fallbackName
+  return { ...knownSchema, state: 'mismatch', name, problem: check.misfit }
 }
 
 const formatSubjectVersion = ({ registeredAs }: RegisteredSchema): string | undefined =>
@@ -77,15 +91,17 @@ const hasLongOrUuidSize = ({ length }: Uint8Array): boolean => length === 8 || l
 const lookupWithoutRegistry = (problem: string): SchemaLookup => ({ problem, isRegistered: false })
 
 function findSchemaReference(sources: TopicSchemas, { part, bytes, context }: CheckedPart): SchemaReference | undefined {
-  const { topic, schemas, glue } = sources
+  const { topic, schemas: registry, glue: glueRegistry } = sources
   const glueVersion = readGlueVersion(bytes)
   if (glueVersion !== undefined) {
     const lookup =
-      glue === undefined ? lookupWithoutRegistry('AWS Glue is not configured') : glue.get(glueKey(glueVersion, topic))
+      glueRegistry === undefined
+        ? lookupWithoutRegistry('AWS Glue is not configured')
+        : glueRegistry.get(glueKey(glueVersion, topic))
     return { name: `schema version ${glueVersion}`, lookup, isCertain: true }
   }
   const framing = detectFraming(sources, part, bytes, context)
-  if (framing !== undefined) return { name: framing.name, lookup: schemas?.get(framing.schema), isCertain: framing.isInHeaders }
+  if (framing !== undefined) return { name: framing.name, lookup: registry?.get(framing.schema), isCertain: framing.isInHeaders }
   if (!hasPlausibleId(bytes)) return undefined
   return { name: 'its schema', lookup: lookupWithoutRegistry('no schema registry is configured'), isCertain: false }
 }
@@ -102,7 +118,10 @@ function checkAgainstSchema(decoder: Decoder, bytes: Uint8Array, cachedDecoder: 
   }
 }
 
-/** Throws DecodeError for malformed bytes. The text is not needed, so this uses the cheapest method that the decoder has. */
+/**
+ * Decodes the bytes only to see whether that throws a DecodeError. The text is discarded, so this uses the cheapest method that the
+ * decoder has: `compact`, which skips the formatting, or else `decodeStart`, which returns only the first characters.
+ */
 function assertDecodable(decoder: Decoder, bytes: Uint8Array, cachedDecoder: Decoder | undefined): void {
   const decodeUnformatted = cachedDecoder?.compact ?? decoder.compact
   const charsMax = 1
@@ -114,7 +133,8 @@ function assertDecodable(decoder: Decoder, bytes: Uint8Array, cachedDecoder: Dec
 }
 
 function describeMismatch({ detail, unreadBytes }: SchemaMismatch, decoder: Decoder, bytes: Uint8Array): string {
-  // A position is only meaningful in the record's own bytes. A decoder that may decompress them first has no `layout` method.
+  // If the decoder decompresses the bytes first, the position refers to the decompressed data, and would mislead the user.
+  // Such decoders can be recognized by their lack of a `layout` method.
   const mayDecompress = decoder.layout === undefined
   if (unreadBytes === undefined || mayDecompress) return detail
   return `at byte ${formatCount(bytes.length - unreadBytes)}, ${detail}`

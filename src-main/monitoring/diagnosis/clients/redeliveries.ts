@@ -1,7 +1,9 @@
 // Reports groups that receive the same record again and again, as they do when the application fails on it (a poison pill).
 // Example: billing has committed offset 42 of orders-0, and its consumer has restarted and fetched offset 42 five more times.
 // That is a retry loop, and gives the finding "billing keeps retrying offset 42 of orders-0."
-// A check returns drafts of findings. A draft with `harm` is a problem. Without it, it is a risk, and `harmless` says when to ignore it.
+//
+// A check returns *drafts*, which are later turned into findings. A draft with `harm` becomes a problem. One without becomes a risk, and
+// its `harmless` text says when to ignore it. Drafts with the same `id` and `sharedCause` are merged, and `role` helps to rank them.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
@@ -32,33 +34,49 @@ function keepNewestPerPartition(loops: readonly RetryLoop[]): RetryLoop[] {
   return [...newestByPartition.values()].sort((one, other) => one.partition - other.partition)
 }
 
-/** Redeliveries have two possible causes: a record that the consumer fails on, or a rebalance for each of many new members. */
+/**
+ * Redeliveries have two possible causes. Usually the consumer fails on a record. But if a new member has joined for each redelivery, the
+ * cause is the rebalances.
+ */
 function describeLoop(context: ClientContext, loop: RetryLoop, otherPartitionCount: number): Draft[] {
   const members = rowsOfGroup(context.activity.members, loop.groupId)
+  const { times: redeliveryCount, consumed: consumedTopic } = loop
   const shortlyBeforeLoopMs = loop.sinceMs - autoCommitDelayMs
   const accumulatedMembers = findAccumulatedMembers(members, shortlyBeforeLoopMs)
-  const hasNewMemberPerRedelivery = accumulatedMembers.length >= Math.max(repeatsMin, loop.times)
-  if (hasNewMemberPerRedelivery) return [describeGrowingGroup(context, loop.consumed, accumulatedMembers)]
+  const hasNewMemberPerRedelivery = accumulatedMembers.length >= Math.max(repeatsMin, redeliveryCount)
+  if (hasNewMemberPerRedelivery) return [describeGrowingGroup(context, consumedTopic, accumulatedMembers)]
   return describePoisonRecord(context, loop, otherPartitionCount)
 }
 
-/** Names the client if there is only one and it has only one group, and otherwise the group. */
+/** Returns the client's name if the loop has a single client, which consumes the topic in a single group. Otherwise the group's name. */
 function nameConsumer(context: ClientContext, { clients, consumed, groupId }: RetryLoop): string {
   const [client] = clients
-  const isUnambiguous = client !== undefined && clients.length === 1 && listGroupOffsets(context, consumed).length === 1
-  return isUnambiguous ? clientName(client) : groupId
+  const isOnlyClient = client !== undefined && clients.length === 1
+  if (!isOnlyClient) return groupId
+  const groupCount = listGroupOffsets(context, consumed).length
+  return groupCount === 1 ? clientName(client) : groupId
 }
 
+/** For example, "The records from offset 42 were delivered 6 times in 30 s, and billing has committed nothing beyond." */
+function describeDeliveries({ groupId, offset, times: redeliveryCount, isEstimate, sinceMs, lastMs }: RetryLoop): string {
+  const deliveryCount = `${isEstimate ? 'about ' : ''}${formatCount(redeliveryCount + 1)}`
+  const duration = formatSeconds(lastMs - sinceMs)
+  return `The records from offset ${formatCount(offset)} were delivered ${deliveryCount} times in ${duration}, and ${groupId} has committed nothing beyond.`
+}
+
+/** Returns one draft, or none if the consumer is only a tool for viewing records. */
 function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPartitionCount: number): Draft[] {
-  const { clients, groupId, topic, partition, offset, times, sinceMs, lastMs } = loop
-  // Look for a record at or after the offset whose format is unexpected. If it is only a candidate, it may not be the cause.
+  const { clients, groupId, topic, partition, offset, times: redeliveryCount, sinceMs, lastMs } = loop
+  // An odd record is one at or after the offset whose format is unexpected for the topic. It is a mere candidate unless something
+  // shows that the consumer fails on exactly this record.
   const oddRecord = context.oddRecords.at(loop)
   const certainCause = oddRecord?.isCandidate === false ? oddRecord : undefined
   // A tool that shows the same records on each run is not failing on them.
   if (loop.looksLikeViewerTool && certainCause === undefined) return []
-  // A consumer may also seek back on purpose, to delay a record until it is due.
-  const mayBeDelaying = !loop.keepsRestarting && certainCause === undefined
-  const isFailing = !mayBeDelaying || times >= intentionalRepeatsMax
+  // A consumer may also seek back on purpose, to delay a record until it is due. It then doesn't restart, and it sleeps between fetches.
+  const hasSignOfFailure = loop.keepsRestarting || certainCause !== undefined
+  const isTooFrequentForDelaying = redeliveryCount >= intentionalRepeatsMax
+  const isFailing = hasSignOfFailure || isTooFrequentForDelaying
   const draft = clientDraft(clients, {
     id: 'poison-record',
     sharedCause: `${groupId} ${topic}`,
@@ -68,7 +86,7 @@ function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPart
     sentence: `${nameConsumer(context, loop)} keeps retrying offset ${formatCount(offset)} of ${topic}-${partition}.`,
     evidence: joinSentences(
       certainCause?.sentence,
-      `The records from offset ${formatCount(offset)} were delivered ${loop.isEstimate ? 'about ' : ''}${formatCount(times + 1)} times in ${formatSeconds(lastMs - sinceMs)}, and ${groupId} has committed nothing beyond.`,
+      describeDeliveries(loop),
       certainCause === undefined && joinSentences('The consumer probably fails on one of them.', oddRecord?.sentence),
       loop.alternativeGroups.length > 0 &&
         `The consumer may instead belong to ${formatList(loop.alternativeGroups)}, with the same client id and offset.`,
@@ -77,14 +95,15 @@ function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPart
     cure: joinSentences(
       oddRecord?.fix ?? "Check the application's log and those records.",
       'If a record can never be processed, send it to a dead-letter topic and continue.',
-      mayBeDelaying && 'To delay a record, pause its partition until it is due.',
+      !hasSignOfFailure && 'To delay a record, pause its partition until it is due.',
     ),
     groups: [groupId],
     topics: [topic],
     sinceMs,
     lastMs,
-    occurrences: times,
+    occurrences: redeliveryCount,
   })
+  // Besides the clients, the finding points to the record at which they are stuck.
   return [{ ...draft, about: { kind: 'clients', keys: clients.map(it => it.key), records: [{ topic, partition, offset }] } }]
 }
 
@@ -93,8 +112,9 @@ function describePoisonRecord(context: ClientContext, loop: RetryLoop, otherPart
  * application leaks consumers, but not in a crash loop, where each member disconnects before the next joins.
  */
 function findAccumulatedMembers(members: readonly ObservedMember[], sinceMs: number): readonly ObservedMember[] {
-  // `end` is null until a member leaves or is expelled, and `assigned` is null until its first assignment.
-  const newMembers = members.filter(it => it.firstMs >= sinceMs && it.end === null && it.assigned !== null)
+  const isStillInGroup = (member: ObservedMember) => member.end === null
+  const hasAssignment = (member: ObservedMember) => member.assigned !== null
+  const newMembers = members.filter(it => it.firstMs >= sinceMs && isStillInGroup(it) && hasAssignment(it))
   const newestMs = newMembers.reduce((latest, it) => Math.max(latest, it.firstMs), sinceMs)
   return newMembers.filter(it => it.disconnectedMs === null || it.disconnectedMs > newestMs)
 }

@@ -5,29 +5,39 @@ import { enumSymbolsMax, enumRepeatsMin, valueCharsMax } from './safe-fields.ts'
 /** Such as `PAID`, `NOT FOUND` or `in_progress`. */
 const enumColumnValue = /^(?:[A-Z][A-Z_ -]*|[A-Za-z][A-Za-z_-]*)$/
 
+/** The columns of a delimited value are the fields `value.column1`, `value.column2` and so on. */
+const valueColumnPath = /^value\.column\d+$/
+
 /**
- * Finds the columns of delimited text, such as CSV, that look like enums. They may just as well hold surnames, so they are only
- * suggested to the user.
+ * Masking replaces private data in records. This class finds the columns of delimited text, such as CSV, that look like enums and may
+ * therefore not need masking. Such a column could also hold surnames, so it stays masked, and the user only gets a suggestion to keep it.
  */
 export class EnumColumns {
-  readonly #counts = new Map<FieldNode, Map<string, number>>()
+  /** For each column, how often each value has occurred. */
+  readonly #countsByColumn = new Map<FieldNode, Map<string, number>>()
 
-  /** Counts a value of a field such as `column3`. It gives up on a column with a rule, or with too many different values. */
-  count(node: FieldNode, text: string): void {
-    if (!node.name.startsWith('column') || node.rule !== undefined || text.length > valueCharsMax) return
-    const counts = this.#counts.get(node) ?? new Map<string, number>()
+  /** Called for each value of each field. It counts the value if the field is a column that no masking rule applies to. */
+  count(field: FieldNode, text: string): void {
+    const isColumnWithoutRule = field.name.startsWith('column') && field.rule === undefined
+    if (!isColumnWithoutRule || text.length > valueCharsMax) return
+    const counts = this.#countsByColumn.get(field) ?? new Map<string, number>()
     if (counts.size > enumSymbolsMax) return
+    // `text` is a substring, which would keep the whole record in memory, so the map gets a copy.
     counts.set(detachString(text), (counts.get(text) ?? 0) + 1)
-    this.#counts.set(node, counts)
+    this.#countsByColumn.set(field, counts)
   }
 
-  /** Whether a column looks like an enum. One rare value rules it out: that may be a name which a stray delimiter has moved there. */
-  looksLikeEnum(node: FieldNode): boolean {
-    if (!/^value\.column\d+$/.test(node.path)) return false
-    const counts = [...(this.#counts.get(node) ?? [])]
+  /**
+   * Whether a column has only a few different values, each of which is frequent and spelled like an enum constant. One rare value rules
+   * the column out, because it may be a person's name that a stray delimiter has shifted into this column.
+   */
+  looksLikeEnum(field: FieldNode): boolean {
+    if (!valueColumnPath.test(field.path)) return false
+    const counts = [...(this.#countsByColumn.get(field) ?? [])]
     const countedValues = counts.reduce((sum, [, count]) => sum + count, 0)
+    const totalValues = field.stats.values
     // `count` skips long values, and stops at too many different ones. Either shows that the column is not an enum.
-    const hasCountedAll = countedValues === node.stats.values
+    const hasCountedAll = countedValues === totalValues
     return hasCountedAll && counts.every(([text, count]) => count >= enumRepeatsMin && enumColumnValue.test(text))
   }
 }

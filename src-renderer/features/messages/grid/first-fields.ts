@@ -73,18 +73,19 @@ export function reviseField(field: FirstField, addedRows: readonly RecordRow[]):
 
 function findRedundancy(name: string, rows: readonly RecordRow[], earlierFields: readonly FirstField[]): Redundancy | null {
   const distinctValues = new Set(rows.slice(-sampleRows).flatMap(row => readScalar(row, name) ?? []))
-  const possibleOriginals = distinctValues.size < distinctValuesMin ? [] : earlierFields
+  const fieldsItMayRepeat = distinctValues.size < distinctValuesMin ? [] : earlierFields
   const candidates: Redundancy[] = [
     { kind: 'empty' },
     { kind: 'key' },
     { kind: 'time' },
-    ...possibleOriginals.map(field => ({ kind: 'field' as const, name: field.name })),
+    ...fieldsItMayRepeat.map(field => ({ kind: 'field' as const, name: field.name })),
   ]
   return candidates.find(candidate => rows.every(row => isRedundantIn(row, name, candidate))) ?? null
 }
 
 function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): boolean {
   const text = readScalar(row, name)
+  // A row without the field is no evidence against the redundancy.
   if (text === undefined) return true
   switch (redundancy.kind) {
     case 'empty':
@@ -104,10 +105,10 @@ function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): bo
 export const widthFor = (characters: number, maxPx = maxWidthPx): number =>
   Math.round(Math.min(maxPx, Math.max(minWidthPx, characters * characterPx + paddingPx)))
 
-/** Returns the fields, in order, until their columns exceed this width. */
-export function fittingFields(fields: readonly FirstField[], roomPx: number): readonly FirstField[] {
+/** Returns as many of the fields, from the first one on, as fit into the available width. */
+export function fittingFields(fields: readonly FirstField[], availablePx: number): readonly FirstField[] {
   const fitting: FirstField[] = []
-  let remainingPx = roomPx
+  let remainingPx = availablePx
   for (const field of fields) {
     remainingPx -= field.widthPx
     if (remainingPx >= 0) fitting.push(field)

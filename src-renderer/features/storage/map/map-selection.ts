@@ -48,7 +48,7 @@ function findChildLayerName({ segment, batch }: StoragePart): LayerName {
 const listPartsInLayer = (layers: readonly Layer[], name: LayerName): StoragePart[] =>
   layers.filter(layer => layer.name === name).flatMap(({ items, partOf }) => items.map((_, index) => partOf(index)))
 
-/** Returns the loaded part that is `step` positions away on the same level. */
+/** Returns the part that is `step` positions away on the same level. If `part` is not loaded, it returns the first or the last one. */
 export function adjacentPart(layers: readonly Layer[], part: StoragePart, step: number): StoragePart | undefined {
   const partsOnLevel = listPartsInLayer(layers, findLayerName(part))
   const index = partsOnLevel.findIndex(candidate => isSamePart(candidate, part))
@@ -83,8 +83,8 @@ export function findItemOfPart(layers: readonly Layer[], part: StoragePart): Str
 const visibleShareMin = 0.003
 
 /**
- * Returns the selection after the user has zoomed or panned. That is the smallest part that fills the view, unless the current
- * selection is still visible and is on the same or a deeper level.
+ * Returns the selection after the user has zoomed or panned. Normally that is the smallest part that fills the view. But the selected
+ * `part` stays if it is still visible and at least as deep: if a batch fills the view, a record stays selected, and a segment does not.
  */
 export function selectAfterZoom(layers: readonly Layer[], part: StoragePart, view: StripView): StoragePart {
   const viewBytes = view.to - view.from
@@ -95,14 +95,16 @@ export function selectAfterZoom(layers: readonly Layer[], part: StoragePart, vie
   return isVisible && findDepth(part) >= findDepth(enclosingPart) ? part : enclosingPart
 }
 
+/** A partition has the depth 0, a segment 1, a batch 2 and a record 3. */
 const findDepth = ({ segment, batch, record }: StoragePart): number =>
   [segment, batch, record].filter(it => it !== undefined).length
 
 /** Returns the smallest part that fills the whole view, or else the partition. */
 function findEnclosingPart(layers: readonly Layer[], part: StoragePart, view: StripView): StoragePart {
   let enclosingPart = toPartitionPart(part)
-  // The layers go from large parts to small ones, so the last match wins. A record's fields cannot be selected.
+  // The layers go from large parts to small ones, so the last match wins.
   for (const { name, items, partOf } of layers) {
+    // The map also draws the fields of a record, but they cannot be selected.
     if (name === 'fields') continue
     const index = items.findIndex(({ start, size }) => start <= view.from && start + size >= view.to)
     const item = items[index]
@@ -135,18 +137,23 @@ function chooseWidthShare({ record, batch }: StoragePart): number {
 
 /** Returns the view that shows the part or, if it isn't loaded yet, a nearby view that triggers loading it. */
 export function viewOfPart(layers: readonly Layer[], part: StoragePart, wholeView: StripView): ZoomTarget {
-  const { record, batch, ...segmentPart } = part
   const item = findItemOfPart(layers, part)
   if (item !== undefined) return { view: fitView(item, wholeView, chooseWidthShare(part)), isFinal: true, part }
+  const loadingView = findViewThatLoads(layers, part, wholeView)
+  if (loadingView !== undefined) return { view: loadingView, isFinal: false, part }
+  // The part is the partition itself, or its segment no longer exists.
+  return { view: wholeView, isFinal: true, part: toPartitionPart(part) }
+}
+
+/** The map loads batches and records when the view comes close to them. Returns undefined for other parts, or if the segment is gone. */
+function findViewThatLoads(layers: readonly Layer[], part: StoragePart, wholeView: StripView): StripView | undefined {
+  const { record, batch: batchPosition, ...segmentPart } = part
   const segmentItem = findItemOfPart(layers, segmentPart)
-  if (segmentItem === undefined || batch === undefined) return { view: wholeView, isFinal: true, part: toPartitionPart(part) }
-  // A record is loaded by zooming into its batch, and a batch by zooming to its position in the segment.
-  const batchItem = record === undefined ? undefined : findItemOfPart(layers, { ...segmentPart, batch })
-  if (batchItem !== undefined)
-    return { view: fitView(batchItem, wholeView, widthShares.batchOfUnloadedRecord), isFinal: false, part }
-  return {
-    view: fitView({ start: segmentItem.start + batch, size: surroundingBytes }, wholeView, widthShares.surroundings),
-    isFinal: false,
-    part,
-  }
+  if (segmentItem === undefined || batchPosition === undefined) return undefined
+  // A record is loaded by zooming into its batch.
+  const batchItem = record === undefined ? undefined : findItemOfPart(layers, { ...segmentPart, batch: batchPosition })
+  if (batchItem !== undefined) return fitView(batchItem, wholeView, widthShares.batchOfUnloadedRecord)
+  // A batch is loaded by zooming to its position in the segment.
+  const surroundings = { start: segmentItem.start + batchPosition, size: surroundingBytes }
+  return fitView(surroundings, wholeView, widthShares.surroundings)
 }

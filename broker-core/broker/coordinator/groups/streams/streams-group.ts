@@ -79,7 +79,10 @@ export type StreamsFact = { readonly groupId: string } & (
 
 export const isStreamsFact = (fact: { readonly kind: string }): fact is StreamsFact => fact.kind.startsWith('streams-')
 
-/** Both epochs start at 1, because member epoch 0 means joining, and a member must get past it even before the first assignment. */
+/**
+ * The group epoch and the target epoch start at 1. A member takes on the target epoch, and this may happen before the first assignment
+ * has been computed. If that epoch were 0, the member's next heartbeat would be taken for another request to join.
+ */
 export const emptyStreamsGroup = (groupId: string): StreamsGroup => ({
   ...streamsGroupMetadataRecord.valueBody.zero,
   type: 'streams',
@@ -113,21 +116,25 @@ export const findInstance = ({ members }: StreamsGroup, instanceId: string | nul
  * compaction can leave any record as the group's first. A tombstone never creates the group.
  */
 export function evolveStreamsGroup(existingGroup: StreamsGroup | undefined, fact: StreamsFact): StreamsGroup | undefined {
+  const isGroupMissing = existingGroup === undefined
   const group = existingGroup ?? emptyStreamsGroup(fact.groupId)
   switch (fact.kind) {
     case 'streams-epoch':
       // The tombstone of this record deletes the group.
-      return fact.metadata && { ...group, ...fact.metadata, epochSinceMs: fact.timestampMs }
+      if (fact.metadata === undefined) return undefined
+      return { ...group, ...fact.metadata, epochSinceMs: fact.timestampMs }
     case 'streams-target-epoch':
       return fact.epoch === undefined ? existingGroup : { ...group, targetEpoch: fact.epoch, targetSinceMs: fact.timestampMs }
     case 'streams-topology':
       return fact.topology === undefined ? existingGroup : { ...group, topology: fact.topology, description: fact.description }
     case 'streams-target':
-      if (fact.target === undefined && existingGroup === undefined) return undefined
+      if (fact.target === undefined && isGroupMissing) return undefined
       return { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
     case 'streams-member':
-      return fact.member === undefined && existingGroup === undefined ? undefined : withMember(group, fact.memberId, fact.member)
+      if (fact.member === undefined && isGroupMissing) return undefined
+      return withMember(group, fact.memberId, fact.member)
     case 'streams-current':
+      // This record has a member's epoch and current assignment. Its tombstone resets them, but never creates the member.
       if (fact.progress === undefined && !group.members.has(fact.memberId)) return existingGroup
       return withMember(group, fact.memberId, fact.progress ?? initialProgress)
     case 'streams-offsets':
@@ -160,11 +167,11 @@ function withMember(group: StreamsGroup, memberId: string, change: Partial<Strea
 
 /** True if the member has no endpoint before and after, or the same endpoint with the same partitions. */
 function hasSameEndpointPartitions(before: StreamsMember | undefined, after: StreamsMember | undefined): boolean {
-  if (!before?.userEndpoint || !after?.userEndpoint) return !before?.userEndpoint && !after?.userEndpoint
+  if (!before?.userEndpoint) return !after?.userEndpoint
+  if (!after?.userEndpoint) return false
   const { host, port } = before.userEndpoint
-  return (
-    host === after.userEndpoint.host && port === after.userEndpoint.port && haveSamePartitions(before.assigned, after.assigned)
-  )
+  const isSameEndpoint = host === after.userEndpoint.host && port === after.userEndpoint.port
+  return isSameEndpoint && haveSamePartitions(before.assigned, after.assigned)
 }
 
 /** GRP-17: returns the tombstones that delete a group without members, in the order in which Kafka writes them. */
