@@ -1,14 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
-import { deferred } from '../../base/scheduling/async.ts'
-import { cancelled, notFound, refused } from '../../base/failures.ts'
-import type { OutputOf, ParsedOf } from '../../contract/contract.ts'
-import { valueOf as decodeIfEncoded } from '../../contract/encoded-json.ts'
+import { notFound, refused } from '../../base/failures.ts'
 import { checkExpression } from '../../records/search/javascript-filter.ts'
 import { toFilterError } from '../workers/dedicated-worker.ts'
-import type { WorkerPort } from '../workers/worker-link.ts'
-import { WorkerLost } from '../workers/worker-watch.ts'
+import { type OpenKeyTable, openKeyTable } from '../workers/open-key-table.ts'
 import type { Workbench } from '../workbench.ts'
 import { getWorkerPool } from '../worker-pool.ts'
 
@@ -22,12 +18,12 @@ const tablesMax = 4
 export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
   const { dedicatedWorkers, scanOptions } = getWorkerPool(workbench)
   /** In least recently used order. */
-  const tables = new Map<string, OpenTable>()
+  const tables = new Map<string, OpenKeyTable>()
   return {
     async *'keys.read'(request, context) {
       if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
       const id = randomUUID()
-      const table = openTable()
+      const table = openKeyTable()
       const [leastRecentTable] = tables.values()
       if (tables.size >= tablesMax) leastRecentTable?.close(evictedError())
       tables.set(id, table)
@@ -62,52 +58,3 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
 const expiredError = () => notFound('this table has expired: refresh the keys')
 const evictedError = () =>
   refused(`${tablesMax} other key tables have been opened, so this one was closed`, 'Refresh to see the keys again.')
-
-interface OpenTable {
-  /** Aborts when the table is closed. */
-  readonly signal: AbortSignal
-  /** Called with the first worker, and with each replacement. */
-  readonly setWorker: (worker: WorkerPort) => void
-  /** Called when the worker is ready, with its own id for the table. */
-  markReady(idInWorker: string): void
-  /** If the worker crashes, its replacement serves the page. */
-  page(request: ParsedOf<'keys.page'>, signal: AbortSignal): Promise<OutputOf<'keys.page'>>
-  close(reason: Error): void
-}
-
-function openTable(): OpenTable {
-  const closeController = new AbortController()
-  let worker: WorkerPort | undefined
-  /** Page requests wait for this. It is replaced by a pending one whenever the worker is replaced. */
-  let readyWorker = deferred<{ readonly worker: WorkerPort; readonly idInWorker: string }>()
-  const whenClosed = new Promise<never>((_resolve, reject) =>
-    closeController.signal.addEventListener('abort', () => reject(cancelled(closeController.signal)), { once: true }),
-  )
-  // Prevents an unhandled rejection if the table is closed while no page is waiting.
-  whenClosed.catch(() => undefined)
-  return {
-    signal: closeController.signal,
-    setWorker(newWorker) {
-      worker = newWorker
-      readyWorker = deferred()
-    },
-    markReady(idInWorker) {
-      if (worker !== undefined) readyWorker.resolve({ worker, idInWorker })
-    },
-    async page(request, signal) {
-      for (;;) {
-        const awaitedWorker = readyWorker
-        const { worker: port, idInWorker } = await Promise.race([awaitedWorker.promise, whenClosed])
-        try {
-          return decodeIfEncoded(await port.call('keys.page', { ...request, table: idInWorker }, signal))
-        } catch (error) {
-          if (!(error instanceof WorkerLost)) throw error
-          // The next attempt must wait for a new worker, instead of calling the crashed one again.
-          const isAlreadyReplaced = readyWorker !== awaitedWorker
-          if (!isAlreadyReplaced) readyWorker = deferred()
-        }
-      }
-    },
-    close: reason => closeController.abort(reason),
-  }
-}
