@@ -25,6 +25,7 @@ import type {
   TopicOptions,
 } from './kafka-client.ts'
 import type { TopicMetadata } from './metadata/cluster-metadata.ts'
+// This variant of the Metadata API leaves a large response to be decoded later.
 import { deferringMetadata as metadataApi } from './metadata/large-reply.ts'
 import { MetadataCache } from './metadata/metadata-cache.ts'
 import { retrying } from './retry.ts'
@@ -32,6 +33,9 @@ import { Router } from './router.ts'
 import { unsupportedApi } from './unsupported-api.ts'
 import { type Warn, warnings } from './warnings.ts'
 import { findResponseError, listResources } from './write-guard.ts'
+
+/** The list of topics for a metadata refresh that reads just the brokers. */
+const onlyBrokers: readonly string[] = []
 
 /**
  * Connects to a cluster and reads its brokers. Rejects with KafkaClientError if no bootstrap address responds within
@@ -41,8 +45,7 @@ import { findResponseError, listResources } from './write-guard.ts'
 export async function connectCluster(options: ClientOptions, env: ClientEnv, retry: RetryOptions = {}): Promise<KafkaClient> {
   const client = createClient(options, env)
   try {
-    // Refreshing the metadata of no topics reads just the brokers.
-    await client.refresh([], retry)
+    await client.refresh(onlyBrokers, retry)
     return client
   } catch (error) {
     await client.close()
@@ -75,7 +78,7 @@ class Client implements KafkaClient {
     this.env = env
     this.warn = warnings(this.settings.logger, this.settings.clientId, env.clock)
     this.#pool = new BrokerPool(this.settings, env, {
-      // The addresses now lead to a different cluster, for example a recreated one.
+      // Called when the addresses turn out to lead to a different cluster, for example a recreated one.
       onReplaced: () => {
         this.#metadata.markAllStale()
         this.#coordinators.forgetAll()
@@ -84,7 +87,7 @@ class Client implements KafkaClient {
     this.#metadata = new MetadataCache(
       this.settings,
       env,
-      // The cache sends its Metadata requests through this function. This variant of the API leaves a large response to be decoded later.
+      // The cache sends its Metadata requests through this function.
       (endpoint, body, options) =>
         this.#request(metadataApi, body, endpoint, noErrorContext, { ...options, versionMin: metadataVersionMin }),
       this.#pool,
@@ -131,8 +134,10 @@ class Client implements KafkaClient {
     if (this.#isClosed) throw new KafkaClientError('CLOSED')
     return this.#withEndpoint(destination, options, endpoint => {
       const response = this.#request(api, body, endpoint, toErrorContext(destination), options)
-      // Pending requests on the shared connection are counted, so that the router can choose the least loaded broker.
-      return options.connectionName === undefined ? this.#pool.trackPending(endpoint, response) : response
+      // Requests share one connection per broker, unless they name one of their own. The pending requests on that shared connection are
+      // counted, so that the router can choose the least loaded broker.
+      const usesSharedConnection = options.connectionName === undefined
+      return usesSharedConnection ? this.#pool.trackPending(endpoint, response) : response
     })
   }
 
@@ -146,9 +151,10 @@ class Client implements KafkaClient {
       try {
         return await orCancelled(use(endpoint), signal)
       } catch (error) {
-        if (!isFirstAttempt || !isOtherCluster(error)) throw error
+        const shouldRetry = isFirstAttempt && isOtherCluster(error)
+        if (!shouldRetry) throw error
         this.#metadata.markAllStale()
-        await orCancelled(this.#metadata.refresh([]), signal)
+        await orCancelled(this.#metadata.refresh(onlyBrokers), signal)
       }
     }
   }

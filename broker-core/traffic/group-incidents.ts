@@ -1,6 +1,6 @@
 // Detects three problems of group members from the requests that they send:
-// - A member exceeds `max.poll.interval.ms`. Java gives that as its reason for leaving. For other libraries it is inferred, if a member
-//   leaves after a whole poll interval without commits, and its client rejoins later.
+// - A "late poll": a member exceeds `max.poll.interval.ms`, which it sends as its rebalance timeout. Java gives that as its reason for
+//   leaving. For other libraries it is inferred, if a member leaves after a whole poll interval without commits, and its client rejoins.
 // - A member exceeds its session timeout, and gets UNKNOWN_MEMBER_ID.
 // - An eager rebalance stops a member from consuming.
 // A timeout is not counted if this process itself was suspended meanwhile, as when the computer slept.
@@ -77,6 +77,10 @@ const eagerAssignors = new Set(['range', 'roundrobin', 'sticky', 'RoundRobinAssi
 const autoCommitDelayMs = 5_500
 /** An application that merely resubscribes commits, leaves and rejoins within this time. */
 const resubscribeMs = 200
+/** No silence can exceed this. */
+const unknownSessionTimeoutMs = Number.POSITIVE_INFINITY
+/** Unlike LeaveGroup, a heartbeat has no field for the reason. */
+const noLeaveReason = null
 const unknownMemberCode = errorCode('UNKNOWN_MEMBER_ID')
 
 export class GroupIncidentTracker {
@@ -120,9 +124,12 @@ export class GroupIncidentTracker {
     this.#confirmInferredLatePoll(exchange, nowMs)
     const membership = this.#recordContact(exchange, response?.errorCode ?? 0, nowMs)
     if (response?.errorCode !== 0) return
-    if (membership === undefined)
+    if (membership === undefined) {
       this.#startMembership(exchange, response.memberId, request.sessionTimeoutMs, request.rebalanceTimeoutMs, nowMs)
-    else if (eagerAssignors.has(response.protocolName ?? '')) membership.stoppedSinceMs ??= startedMs
+    } else if (eagerAssignors.has(response.protocolName ?? '')) {
+      // The member gave up its partitions when it sent this request. The stop ends with its next successful SyncGroup.
+      membership.stoppedSinceMs ??= startedMs
+    }
   }
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, responseCode: number, nowMs: number): void {
@@ -157,11 +164,11 @@ export class GroupIncidentTracker {
     const isShareGroup = rebalanceTimeoutMs === undefined
     if (isShareGroup) return
     const isLeaving = memberEpoch < 0
-    if (isLeaving) return this.#onLeave(exchange, null, nowMs)
+    if (isLeaving) return this.#onLeave(exchange, noLeaveReason, nowMs)
     const hasJoined = memberEpoch === 0 && responseCode === 0
     if (!hasJoined) return
     this.#confirmInferredLatePoll(exchange, nowMs)
-    this.#startMembership(exchange, memberId, Number.POSITIVE_INFINITY, rebalanceTimeoutMs, nowMs)
+    this.#startMembership(exchange, memberId, unknownSessionTimeoutMs, rebalanceTimeoutMs, nowMs)
   }
 
   #onLeave(exchange: Exchange<GroupApi>, reason: string | null | undefined, atMs: number): void {
@@ -184,16 +191,18 @@ export class GroupIncidentTracker {
     this.#members.markEvicted(groupId, memberId, eviction)
   }
 
-  /** Called when a client joins. If it last left after a likely late poll, this counts it, unless the client has only resubscribed. */
+  /** Called when a client joins. Counts a late poll if one was likely when it last left, unless it is back at once after resubscribing. */
   #confirmInferredLatePoll(exchange: Exchange<GroupApi>, nowMs: number): void {
     const membership = this.#findMembership(exchange) ?? this.#lastLeftMemberships.get(exchange.client)
-    if (!membership?.end?.isLikelyLatePoll || membership.groupId !== exchange.request.groupId) return
-    const { atMs } = membership.end
-    if (exchange.startedMs - atMs >= resubscribeMs) {
+    if (membership === undefined || membership.groupId !== exchange.request.groupId) return
+    if (!membership.end?.isLikelyLatePoll) return
+    const leftMs = membership.end.atMs
+    if (exchange.startedMs - leftMs >= resubscribeMs) {
       const row = this.#countIncident(exchange, 'absences', nowMs)
       row.limitMs = membership.pollIntervalMs
     }
-    membership.end = { atMs, isLikelyLatePoll: false }
+    // The next join must not count it again.
+    membership.end = { atMs: leftMs, isLikelyLatePoll: false }
   }
 
   /** Records that the member has sent a request. Returns its membership, or undefined if it is unknown or no longer in the group. */
@@ -240,6 +249,7 @@ export class GroupIncidentTracker {
     return membership?.groupId === request.groupId ? membership : undefined
   }
 
+  /** Adds 1 to the named counter of this client and group. Returns their row, so that the caller can add details. */
   #countIncident({ client, request }: Exchange<GroupApi>, name: (typeof countNames)[number], lastMs: number): IncidentRow {
     const groupId = truncateText(request.groupId)
     const key = `${client.id} ${groupId}`

@@ -49,7 +49,7 @@ interface RangeToFetch {
   readonly to: number
   /** The offset of the next request. */
   readonly next: number
-  /** Batches that were already received while reading an adjacent range. */
+  /** Brokers send whole batches, so reading an adjacent range may already have delivered some batches of this one. They are kept here. */
   readonly spare?: SpareBatches
 }
 
@@ -57,9 +57,9 @@ interface RangeToFetch {
 export function chooseFetchBytes(range: RangeToFetch, sizes: BatchSizes): number {
   const { next, to, spare } = range
   const { batchBytesMax } = sizes
-  // The request only has to reach the first batch that has already been received.
+  // The request only has to reach the next spare batch.
   const fetchEnd = spare === undefined ? to : Math.min(to, spare.firstAfter(next))
-  // If the range ends at a spare batch, the size of that batch's records gives a better estimate than the topic's averages.
+  // If a spare batch follows, the size of its records gives a better estimate than the topic's averages.
   const expectedBytes = spare?.estimateBytesBefore(range) ?? estimateBytes(fetchEnd - next, sizes)
   // Without a margin, a batch that is cut off by a few bytes would be received twice.
   const marginBytes = Math.min(expectedBytes / 10, batchBytesMax)
@@ -67,7 +67,7 @@ export function chooseFetchBytes(range: RangeToFetch, sizes: BatchSizes): number
   return Math.min(bytesMax, Math.max(partitionBytesMin, Math.ceil(expectedBytes + marginBytes)))
 }
 
-/** Estimates the bytes of this many offsets, rounded up to whole batches of the average size. */
+/** Estimates the bytes of this many offsets, rounded up to whole batches of the average size, and at least the largest batch. */
 function estimateBytes(offsetCount: number, { bytes, offsets, batches, batchBytesMax }: BatchSizes): number {
   if (batches === 0) return offsetCount * initialBytesPerOffset
   const batchCount = Math.ceil((offsetCount * batches) / offsets)

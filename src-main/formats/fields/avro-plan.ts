@@ -1,7 +1,9 @@
-// Compiles an Avro schema and a query into a tree of plans, which tell `avro-walk.ts` what to do with each value of a record.
-// A query has field paths, whose values it needs, and search words ("needles"), which it looks for in the decoded JSON.
-// Example: for {id: long, note: string} and the path `id`, the plan of `id` gets a `wantedPath`, and that of `note` is skippable.
-// A `NeedleMask` is a set of needles, with one bit for each. A value "shows" a needle if its JSON would contain that word.
+// Lets a search read Avro records without decoding them to JSON. This file compiles a schema and a query into a tree of plans, and
+// `avro-walk.ts` then walks over the bytes of each record as the plans say. A query needs two things from a record:
+// - The values at its field paths. Example: for {id: long, note: string} and the path `id`, the plan of `id` gets a `wantedPath`, and
+//   that of `note` is skippable. A `PathTree` holds several paths, and each of its `children` holds their remainders after one step.
+// - Whether its search words ("needles") would be in the JSON although they are not in the bytes, as in a field name or a number.
+//   A value "shows" a needle if its JSON contains it. A `NeedleMask` is a set of needles, with one bit for each, so 0 is the empty set.
 // Plans are plain data rather than generated functions, because a schema from a registry must never become code.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import type { NumberLogical } from '../decoders/avro/avro-logical.ts'
@@ -34,7 +36,7 @@ export class ValuePlan {
   needlesShownByIndex: NeedleMask[] = []
   /** The needles that may or may not be in the value's text, such as "42" for a long. */
   needlesToCheck: NeedleMask = 0
-  /** Whether no path or needle concerns this scalar, or union of scalars. A string is still checked for `#escapeNeedles`. */
+  /** True for a scalar, or a union of scalars, that need not be decoded for any path or needle. */
   isSkippable = false
   isString = false
   isDouble = false
@@ -42,7 +44,7 @@ export class ValuePlan {
   logical: NumberLogical | undefined = undefined
   /** The JSON of each enum symbol. */
   symbols: readonly string[] = []
-  /** An upper bound for the text of a record's fields, or of one element. Overly long values are left to the full decoder. */
+  /** An upper bound for the JSON of a record's fields, or of one element. The walk sums these up, and gives up on a huge value. */
   textCharsMax = 0
 
   constructor(type: AvroType) {
@@ -53,8 +55,11 @@ export class ValuePlan {
 
 export class AvroCompiler {
   readonly #needles: Needles
-  /** The needles that may start inside a JSON escape, as "note" does in `\note`. A search of the raw bytes would miss them. */
-  readonly #escapeNeedles: number
+  /**
+   * The needles that may start inside a JSON escape. For example, a line break followed by "ote" is shown as `\note`. That contains the
+   * needle "note", which a search of the raw bytes would miss.
+   */
+  readonly #escapeNeedles: NeedleMask
   readonly #plans = new CompiledTypes<AvroType, ValuePlan>()
 
   constructor(needles: Needles) {
@@ -67,6 +72,7 @@ export class AvroCompiler {
     const cachedPlan = this.#plans.get(type, path)
     if (cachedPlan !== undefined) return cachedPlan
     const plan = new ValuePlan(type)
+    // The plan is cached while it is still empty, so that a recursive type finds it. The `#compile…` methods then fill it in.
     this.#plans.set(type, path, plan)
     if (type.kind === 'record') this.#compileRecord(plan, type, path)
     else if (type.kind === 'union') this.#compileUnion(plan, type, path)
@@ -99,6 +105,7 @@ export class AvroCompiler {
   }
 
   #compileRecord(plan: ValuePlan, { fields }: AvroRecord, path: PathTree | undefined): void {
+    // Either all paths continue into named fields, or the record is needed as a whole.
     const pathIntoFields = path !== undefined && namesOnlyMembers(path) ? path : undefined
     // Of two fields with the same name, the last one counts.
     const lastFieldByName = new Map(fields.map(field => [field.name, field]))
@@ -115,7 +122,7 @@ export class AvroCompiler {
 
   #compileUnion(plan: ValuePlan, type: AvroUnion, path: PathTree | undefined): void {
     const { predict } = createBranchNaming(type)
-    // For each branch, whether the JSON shows its type name: 'never', 'always' or 'sometimes'.
+    // JSON shows a branch either as `5` or with its type name, as `{"long": 5}`. The naming is 'never', 'always' or 'sometimes'.
     const namings = type.branches.map((_, index) => predict(index))
     const entersBranches = path !== undefined && namings.every(naming => canFollowIntoBranch(path, naming))
     plan.encoding = 'union'
@@ -123,7 +130,7 @@ export class AvroCompiler {
     for (const [index, branch] of type.branches.entries()) {
       const name = namings[index] === 'never' ? undefined : branchName(branch)
       plan.needlesShownByIndex.push(name === undefined ? 0 : this.#needles.findInName(name))
-      // A branch that is shown with its name, as in `{"long": 5}`, adds that name to the path.
+      // If the branch is shown with its name, that name is one step of the path, as in `amount.long`.
       const branchPath = name === undefined ? path : path?.children.get(name)
       plan.children.push(this.compile(branch, entersBranches ? branchPath : undefined))
     }
@@ -160,7 +167,7 @@ export class AvroCompiler {
       case 'bytes':
       case 'fixed':
         plan.encoding = type.kind === 'bytes' ? 'length-prefixed' : 'fixed-size'
-        // `giveUpPosition` is beyond the end of any value. Capping the size there keeps positions within V8's small integers.
+        // A schema may declare any size. Capping it at `giveUpPosition`, which no value reaches, keeps the walk in fast 31-bit integers.
         plan.sizeBytes = type.kind === 'bytes' ? 0 : Math.min(type.sizeBytes, giveUpPosition)
         plan.needlesToCheck =
           needles.selectPossibleInHex() | (type.logical === undefined ? 0 : needles.select(decimalUuidOrDuration))
@@ -181,7 +188,7 @@ const canFollowIntoBranch = (path: PathTree, naming: 'never' | 'always' | 'somet
 
 function isSkippable(plan: ValuePlan): boolean {
   const showsNeedles = plan.needlesAlwaysShown !== 0 || plan.needlesShownByIndex.some(mask => mask !== 0)
-  // A string needs no decoding for its check, because its bytes are its text.
+  // A string is only checked for needles in escapes, and the walk can do that while it skips the bytes.
   const mustBeDecoded = plan.needlesToCheck !== 0 && !plan.isString
   if (showsNeedles || mustBeDecoded) return false
   if (plan.encoding === 'union') return plan.children.every(branch => branch.isSkippable && branch.isScalar)
@@ -192,14 +199,19 @@ const mapKeyType: AvroType = { kind: 'string', attributes: {} }
 /** Matches the needles that could occur in the text of a decimal, a UUID or a duration. */
 const decimalUuidOrDuration = /^[\da-fpymths.+-]+$/
 
-/** An upper bound for the JSON that a value adds by itself. The content of strings and bytes, and nested values, are counted elsewhere. */
+/**
+ * An upper bound for the JSON that a value adds by itself. `memberCharsMax` is enough for any number with its punctuation. The content of
+ * strings and bytes, and nested values, are counted elsewhere.
+ */
 function estimateTextChars(type: AvroType): number {
   const findMax = (counts: readonly number[]) => counts.reduce((a, b) => Math.max(a, b), 0)
   // A branch may be shown with its name, inside a pair of braces.
   if (type.kind === 'union')
     return findMax(type.branches.map(it => JSON.stringify(branchName(it)).length + 2 + estimateTextChars(it)))
   if (type.kind === 'enum') return memberCharsMax + findMax(type.symbols.map(symbol => JSON.stringify(symbol).length))
-  if ((type.kind !== 'bytes' && type.kind !== 'fixed') || type.logical === undefined) return memberCharsMax
+  // A decimal, which is stored as bytes, also needs room for its fraction.
+  const mayBeDecimal = (type.kind === 'bytes' || type.kind === 'fixed') && type.logical !== undefined
+  if (!mayBeDecimal) return memberCharsMax
   const { logicalType, scale } = type.attributes
   const fractionDigitsMax = logicalType === 'big-decimal' ? 1_000 : Math.max(0, Number(scale) || 0)
   return memberCharsMax + fractionDigitsMax

@@ -1,6 +1,7 @@
 // Collects what the local brokers have seen of each thread of a Kafka Streams application, from which its topology is inferred.
 // A thread's clients are matched by their ids: "shop-StreamThread-1-consumer" and "shop-StreamThread-1-producer" on one host
 // belong together, so the topics that the first consumes are the inputs, and those that the second produces to are the outputs.
+// `ClientActivity` is what the brokers have observed, as lists of rows. The field `client` of a row is the `key` of its client.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
@@ -15,13 +16,13 @@ const keysPerTopicMax = 128
 
 /** Collects what each stream thread of an application has consumed and produced. Undefined if none of them was observed. */
 export function observeStreamsApplication(activity: ClientActivity, group: string): ObservedApplication | undefined {
-  const model = modelApplications(activity)
-  const groupClientKeys = new Set(model.listClients(group).map(it => it.client))
+  const clientsAndGroups = modelApplications(activity)
+  const groupClientKeys = new Set(clientsAndGroups.listClients(group).map(it => it.client))
   const clients = activity.clients
     .filter(it => groupClientKeys.has(it.key))
     .map(it => ({ ...it, streamsId: parseStreamsClientId(it.clientId) }))
   // Several applications may have been given the same `client.id`. Only clients that are linked to no other group are used.
-  const exclusiveClients = clients.filter(it => model.findGroupOfProducer(it.key) === group)
+  const exclusiveClients = clients.filter(it => clientsAndGroups.findGroupOfProducer(it.key) === group)
   const currentMembers = activity.members.filter(it => it.groupId === group && isStillMember(it))
   const threads = currentMembers.flatMap(member => {
     const consumer = clients.find(it => it.key === member.client)
@@ -64,8 +65,8 @@ function isObservedFromStart(
   producers: readonly ObservedClient[],
   produced: readonly ProducedTopic[],
 ): boolean {
-  const hasEvictedActivity = activity.forgotten !== 0
-  if (hasEvictedActivity) return false
+  const isActivityIncomplete = activity.forgotten !== 0
+  if (isActivityIncomplete) return false
   const firstWriteMs = Math.min(...produced.map(it => it.counts.records.firstMs))
   // A new producer sends InitProducerId before its first record. Without that request, it may only have reconnected.
   return producers.some(({ apis }) => apis.some(it => it.api === 'InitProducerId' && it.count.firstMs <= firstWriteMs))
@@ -83,7 +84,7 @@ function findRebalancedMs({ members }: ClientActivity, member: ObservedMember): 
 function observeThread(activity: ClientActivity, member: ObservedMember, producers: readonly ObservedClient[]): ObservedThread {
   const produced = activity.produced.filter(it => producers.some(({ key }) => key === it.client))
   const inputs = activity.consumed.filter(it => it.client === member.client && it.counts.deliveries.total > 0)
-  // The topology compares when each input and each output began, which only works if no early output was missed.
+  // The times of the first inputs are later compared with those of the first outputs, which only works if no early output was missed.
   const knowsFirstInputs = isObservedFromStart(activity, producers, produced)
   return {
     memberId: member.memberId,

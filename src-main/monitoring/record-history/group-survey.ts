@@ -14,7 +14,7 @@ export interface SurveyedGroup extends LocatedGroup {
   readonly state: string
 }
 
-/** A group is not queried if the background sampler saw it consume only other topics at most this long ago. */
+/** The sampler's list of a group's topics is trusted if it is at most this old. */
 const recentSampleMs = 5_000
 /** Up to this many groups, a survey is so cheap that each refresh starts a new one. */
 const cheapSurveyGroups = 500
@@ -73,10 +73,10 @@ export class GroupSurvey {
   /** Marks a group as checked without a query, if both a recent sample and the previous survey say that it consumes only other topics. */
   skipUnrelatedGroups(previous: GroupSurvey, sampler: ClusterSampler, topic: string, nowMs: number): void {
     for (const id of this.#unchecked) {
-      const sample = sampler.group(id)?.now
-      if (sample === undefined || sample.isStale) continue
-      const isRecent = Math.abs(nowMs - (sample.asOfMs ?? 0)) <= recentSampleMs
-      const consumesOnlyOtherTopics = sample.topics.length > 0 && !sample.topics.includes(topic)
+      const latestSample = sampler.group(id)?.now
+      if (latestSample === undefined || latestSample.isStale) continue
+      const isRecent = Math.abs(nowMs - (latestSample.asOfMs ?? 0)) <= recentSampleMs
+      const consumesOnlyOtherTopics = latestSample.topics.length > 0 && !latestSample.topics.includes(topic)
       if (isRecent && consumesOnlyOtherTopics && !previous.consumers.has(id)) this.#unchecked.delete(id)
     }
   }
@@ -95,6 +95,7 @@ export class GroupSurvey {
     const isAssigned = (groupId: string) =>
       sampler.description(groupId)?.members.some(member => member.assignment.some(isOfTopic)) === true
     for (const { group: groupId, topics } of sampler.now.value.groups) {
+      // A group that the sampler knows but this survey lacks was not listed by the brokers, so it is taken to be deleted.
       const wasDeleted = !this.groups.has(groupId)
       if (!wasDeleted && (topics.includes(topic) || isAssigned(groupId))) this.consumers.add(groupId)
     }

@@ -26,6 +26,7 @@ export function describeTerm(term: Term, settings: QuerySettings): string {
 export const formatLocalTime = (timeMs: number, timeZone: string): string =>
   new Date(timeMs + zoneOffsetMs(timeMs, timeZone)).toISOString().slice(0, 'YYYY-MM-DDThh:mm:ss'.length).replace('T', ' ')
 
+/** A pattern is stored as `pieces`, the texts between its `*` wildcards: `a*b` has the pieces `a` and `b`. */
 function describeTest(test: ValueTest, settings: QuerySettings): string {
   switch (test.kind) {
     case 'exists':
@@ -34,7 +35,6 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
       return 'has no value'
     case 'match':
       return describePattern(test.pieces)
-    // Each piece is the text between two `*` wildcards.
     case 'like':
       return `matches ${test.pieces.map(formatLikePiece).join('*')}`
     case 'regex':
@@ -42,7 +42,7 @@ function describeTest(test: ValueTest, settings: QuerySettings): string {
     case 'compare':
       return describeComparison(test, settings)
     case 'all': {
-      // A range: all its bounds must hold. "Has a value" goes without saying if there is any other test.
+      // For example, the two bounds of a range. "Has a value" is left out if there is any other test, which implies it.
       const bounds = test.tests.length > 1 ? test.tests.filter(it => it.kind !== 'exists') : test.tests
       return bounds.map(it => describeTest(it, settings)).join(' and ')
     }
@@ -68,7 +68,7 @@ function negateDescription(description: string): string {
   return description.replace(thirdPersonVerb, 'does not $<stem> ')
 }
 
-/** The pieces are the texts between the wildcards, so `a*` has the pieces `a` and an empty one. */
+/** A wildcard at either end leaves an empty piece there, so `a*` has the pieces `a` and an empty one. */
 function describePattern(pieces: readonly string[]): string {
   const [first = '', second = '', third = ''] = pieces
   const wildcardCount = pieces.length - 1

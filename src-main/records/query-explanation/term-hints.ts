@@ -1,6 +1,6 @@
-// Decides which diagnoses of a query's terms are shown to the user as hints, and words them.
-// A term is one word or condition of the query, such as `status:paid`. The search "watches" each term, that is, notes what it matches.
-// A term that is probably a mistake always gets a hint. Any other term gets one only if it explains why the result is empty.
+// Turns the diagnoses of a search query's terms into hints for the user. A term is one word or condition, such as `status:PIAD`, and its
+// diagnosis says why it may not do what was intended. While records are scanned, the search "watches" each term: it notes what it matches.
+// A term that is probably a mistake (`isSuspicious`) always gets a hint. Any other term gets one only if it explains an empty result.
 import type { QueryFix, QueryHint } from '../../contract/views/search.ts'
 import { diagnoseCombination } from './diagnose-combination.ts'
 import type { ListedTerm } from './query-terms.ts'
@@ -32,21 +32,29 @@ export const listTermHints = (query: WatchedQuery, terms: readonly DiagnosedTerm
   listAllHints(query, terms, outcome).slice(0, termHintsMax)
 
 function listAllHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] {
-  const { isDone, hasMatches, hasMissingField } = outcome
-  const suspiciousHints = terms.flatMap(({ text, diagnosis }) => {
+  const suspiciousHints = listSuspiciousTermHints(query, terms, outcome)
+  if (suspiciousHints.length > 0) return suspiciousHints
+  const isResultEmpty = outcome.isDone && !outcome.hasMatches
+  return isResultEmpty ? explainEmptyResult(query, terms, outcome) : []
+}
+
+function listSuspiciousTermHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], { isDone }: ScanOutcome): QueryHint[] {
+  return terms.flatMap(({ text, diagnosis }) => {
     if (diagnosis === undefined || !diagnosis.isSuspicious) return []
     // While the scan is running, a match may still turn up, so only a hint with a correction is worth showing.
     return isDone || diagnosis.correction !== undefined ? toTermHint(query, text, diagnosis) : []
   })
-  const isResultEmpty = isDone && !hasMatches
-  if (suspiciousHints.length > 0 || !isResultEmpty) return suspiciousHints
+}
+
+function explainEmptyResult(query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] {
+  // The user may have meant OR, as in `status:NEW status:PAID`.
   const combinationDiagnosis = diagnoseCombination(query)
   if (combinationDiagnosis !== undefined) return [toTermHint(query, query.text, combinationDiagnosis)]
-  return hasMissingField ? [] : explainEmptyResult(query, terms, outcome)
+  return outcome.hasMissingField ? [] : listExcludingTermHints(query, terms, outcome)
 }
 
 /** Names the terms that rule out every record, although nothing seems to be wrong with them. */
-function explainEmptyResult(query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] {
+function listExcludingTermHints(query: WatchedQuery, terms: readonly DiagnosedTerm[], outcome: ScanOutcome): QueryHint[] {
   // If the counts come from a sample, a term may have a rare match that was not seen, because other terms ruled that record out first.
   const caveats = outcome.areCountsExact ? [] : ['To be sure, search for this term alone.']
   return terms
@@ -65,7 +73,8 @@ const plainWord = /^[\p{L}\p{N}][\p{L}\p{N} _.:@/-]*$/u
 
 /** A query that is just one word, pattern or flag such as `is:poison` needs no hint: the empty result already says it was not found. */
 function isSelfEvident({ term, isNegated }: DiagnosedTerm, { terms, settings }: WatchedQuery): boolean {
-  if (terms.length !== 1 || isNegated || settings.caseSensitive) return false
+  const isSimpleQuery = terms.length === 1 && !isNegated && !settings.caseSensitive
+  if (!isSimpleQuery) return false
   return term.kind === 'word' ? plainWord.test(term.word) : term.kind !== 'condition'
 }
 
@@ -73,25 +82,26 @@ function toFix(query: string, { from, to, text, label }: Correction): QueryFix {
   return { label, query, corrected: query.slice(0, from) + text + query.slice(to) }
 }
 
+/** `subject` is what the hint is about. With `maySuggestWiderRange`, a hint that has no fix suggests a wider time range instead. */
 function toTermHint(
-  { text }: WatchedQuery,
+  { text: queryText }: WatchedQuery,
   subject: string,
   { summary, detail, correction, isSuspicious }: TermDiagnosis,
-  hasTimeRange = false,
+  maySuggestWiderRange = false,
 ): QueryHint {
-  const fix = correction === undefined ? null : toFix(text, correction)
-  const widensRange = hasTimeRange && fix === null
+  const fix = correction === undefined ? null : toFix(queryText, correction)
+  const suggestsWiderRange = maySuggestWiderRange && fix === null
   const sentences = [summary, detail]
   if (fix !== null) sentences.push(`Did you mean ${fix.label}?`)
-  if (widensRange) sentences.push('A wider time range may have matches.')
-  // `isRoutine` tells the UI that the query may well be right, and `widensRange` that the hint suggests a wider time range.
+  if (suggestsWiderRange) sentences.push('A wider time range may have matches.')
   return {
     kind: 'term',
     subject,
     summary,
     message: sentences.filter(Boolean).join(' '),
     fix,
+    // A routine hint is no warning: the query may well be right.
     ...(!isSuspicious && { isRoutine: true }),
-    ...(widensRange && { widensRange }),
+    ...(suggestsWiderRange && { widensRange: true }),
   }
 }

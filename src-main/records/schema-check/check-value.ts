@@ -41,8 +41,8 @@ export function createValueCheck(newSchema: RegisteredSchema): ValueCheck {
       const parsedWriter = parseWriter(writer)
       const violations = compareSchemas(writer)
       // If the schemas are compatible, every value can be read. Otherwise, an Avro value may still avoid the incompatible parts.
-      if (violations.length === 0 || reader.type !== 'AVRO' || parsedWriter.type !== 'AVRO') return violations
-      return findAvroViolations(reader.schema, parsedWriter.schema, value)
+      const mayStillBeReadable = violations.length > 0 && reader.type === 'AVRO' && parsedWriter.type === 'AVRO'
+      return mayStillBeReadable ? findAvroViolations(reader.schema, parsedWriter.schema, value) : violations
     } catch (error) {
       return [{ problem: (error as Error).message, cause: 'cannot be decoded' }]
     }
@@ -64,8 +64,8 @@ function jsonText(value: Uint8Array): string {
  * symbol matters only if the value uses it. Throws DecodeError if the bytes do not match the writer schema.
  */
 function findAvroViolations(reader: AvroType, writer: AvroType, bytes: Uint8Array): readonly Violation[] {
-  // A value whose whole schema is `bytes` has no length in front of it. The cursor expects one, so it is given an empty value
-  // instead.
+  // If the whole schema is `bytes`, serializers omit the length that Avro normally puts in front, so the cursor could not read the value.
+  // Its content doesn't matter for the check, so an empty value takes its place: a single byte with the length 0.
   const cursor = new AvroCursor(writer.kind === 'bytes' ? new Uint8Array(1) : bytes)
   const check = new ResolutionCheck(cursor, reader)
   visitAvro(writer, cursor, check)
@@ -78,9 +78,9 @@ class ResolutionCheck implements AvroVisitor {
   readonly violations = new Map<string, Violation>()
   readonly #cursor: AvroCursor
   /** The writer type of the enclosing value. */
-  #writer: AvroType | undefined
-  /** The reader type of the enclosing value; undefined if the new schema skips it. */
-  #reader: AvroType | undefined
+  #parentWriter: AvroType | undefined
+  /** The reader type of the enclosing value; undefined if the new schema skips it. At first, it is the whole new schema. */
+  #parentReader: AvroType | undefined
   /** The field names on the path to the current value. */
   readonly #fields: string[] = []
   /** Like `#fields`, but including array indexes and map keys. */
@@ -88,40 +88,42 @@ class ResolutionCheck implements AvroVisitor {
 
   constructor(cursor: AvroCursor, reader: AvroType) {
     this.#cursor = cursor
-    this.#reader = reader
+    this.#parentReader = reader
   }
 
   /**
-   * Called for each value. `read` returns its JSON, and calls this method for the values inside it. `step` leads to it from its parent:
-   * a field (an object), an array index or a map key, or undefined for the root and for the branch of a union. No text is produced.
+   * The decoder calls this for each value. `read` decodes the value to JSON, and calls this method again for each value inside it.
+   * `step` says where the value is in its parent: a record's field (an object), an array index (a number) or a map key (a string). It is
+   * undefined for the root and for the branch of a union. Returns an empty text, because nobody needs the JSON of the whole value.
    */
   value(writer: AvroType, read: AvroReader, step: AvroStep): string {
-    const parentWriter = this.#writer
-    const parentReader = this.#reader
+    const parentWriter = this.#parentWriter
+    const parentReader = this.#parentReader
     const declaredReader = this.#findReaderType(step)
-    const isField = typeof step === 'object'
-    this.#withStep(isField ? step.name : step, isField, () => {
+    this.#withStep(step, () => {
       // A writer's union is resolved in the nested call for the branch that the value has.
       const needsResolution = declaredReader !== undefined && writer.kind !== 'union'
       const reader = needsResolution ? this.#resolve(writer, declaredReader) : declaredReader
-      this.#writer = writer
-      this.#reader = reader
+      // While `read` is running, this value is the parent.
+      this.#parentWriter = writer
+      this.#parentReader = reader
       this.#check(writer, reader, read(this.#cursor))
     })
-    this.#writer = parentWriter
-    this.#reader = parentReader
+    this.#parentWriter = parentWriter
+    this.#parentReader = parentReader
     return ''
   }
 
   /** Returns the type that the new schema has for a nested value, or undefined if it skips that value. */
   #findReaderType(step: AvroStep): AvroType | undefined {
-    const reader = this.#reader
+    const reader = this.#parentReader
     if (step === undefined) return reader
     if (typeof step !== 'object') {
       if (reader?.kind === 'array') return reader.items
       return reader?.kind === 'map' ? reader.values : undefined
     }
-    const writerFields = (this.#writer as AvroRecord).fields
+    // A reader's field matches by its name. It also matches by an alias, unless the writer has a field with the new name too.
+    const writerFields = (this.#parentWriter as AvroRecord).fields
     const isRenamed = ({ name, aliases }: AvroField) => aliases.includes(step.name) && !writerFields.some(it => it.name === name)
     return reader?.kind === 'record' ? reader.fields.find(it => it.name === step.name || isRenamed(it))?.type : undefined
   }
@@ -144,9 +146,10 @@ class ResolutionCheck implements AvroVisitor {
   /** Each field of the reader that has no default must be in the writer, under its name or an alias. */
   #checkRequiredFields(writer: AvroRecord, reader: AvroRecord): void {
     const writerFieldNames = new Set(writer.fields.map(({ name }) => name))
-    for (const { name, aliases, fallback: defaultValue } of reader.fields) {
+    for (const readerField of reader.fields) {
+      const { name, aliases, fallback: defaultValue } = readerField
       if (defaultValue !== undefined || [name, ...aliases].some(it => writerFieldNames.has(it))) continue
-      this.#withStep(name, true, () =>
+      this.#withStep(readerField, () =>
         this.#report('the record does not have it, and there is no default', field => `no ${field}`),
       )
     }
@@ -168,15 +171,17 @@ class ResolutionCheck implements AvroVisitor {
   }
 
   /** Calls `visit` with the step appended to the current path. */
-  #withStep(step: string | number | undefined, isField: boolean, visit: () => void): void {
+  #withStep(step: AvroStep, visit: () => void): void {
     if (step === undefined) return visit()
-    if (isField) this.#fields.push(String(step))
-    this.#path.push(step)
+    const isField = typeof step === 'object'
+    if (isField) this.#fields.push(step.name)
+    this.#path.push(isField ? step.name : step)
     visit()
     this.#path.pop()
     if (isField) this.#fields.pop()
   }
 
+  /** `describeCause` gets the path of the current field, without array indexes and map keys. */
   #report(problem: string, describeCause: (field: string) => string): void {
     const cause = describeCause(fieldText(this.#fields))
     if (!this.violations.has(cause))

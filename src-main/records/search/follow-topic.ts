@@ -16,7 +16,7 @@ interface FollowContext {
   readonly reader: TopicReader
   readonly search: RecordSearch
   readonly state: TailState
-  /** The partitions whose end offset is still unknown. Each is removed with its first response. */
+  /** The partitions that are to be read from their end offset, which is still unknown. Each is removed with its first response. */
   readonly unstartedPartitions: Set<number>
   /** Whether to follow partitions that are added to the topic later. */
   readonly followsNewPartitions: boolean
@@ -68,6 +68,7 @@ export async function followTopic(context: FollowContext): Promise<void> {
       if (isClusterReplaced) throw error
       state.failed(error)
       if (error instanceof KafkaClientError && topicDeletedErrors.has(error.code)) {
+        // A recreated topic is read from offset 0 in all partitions, so none of them may start at its end.
         state.restart()
         unstartedPartitions.clear()
       }
@@ -82,29 +83,31 @@ const topicDeletedErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTI
 async function receive({ search, state, unstartedPartitions }: FollowContext, arrived: TailBatches): Promise<void> {
   const { partition, batches, fromOffset: from } = arrived
   unstartedPartitions.delete(partition)
-  // The topic may have been empty when its usual formats were last sampled.
+  // The filter needs to know which formats the topic's records usually have. When it last checked, the topic may have been empty.
   search.filter.refreshFormats()
   let nextOffset = from
   const matches: LogRecord[] = []
   // Hands the matches so far to the state. The search calls this after each group of records, and continues if it returns true.
   const flush = () => {
-    state.arrived(partition, matches, nextOffset, matches.length)
+    const matchCount = matches.length
+    state.arrived(partition, matches, nextOffset, matchCount)
     matches.length = 0
     return true
   }
-  await search.read(
-    { partition, from, to: Number.POSITIVE_INFINITY, batches, bytes: 0 },
-    {
-      found(record) {
-        matches.push(record)
-        nextOffset = endOf(record)
-      },
-      // The state updates the records that were shown while their transaction was open.
-      onTransactionMarker: ({ header, outcome }) =>
-        state.ended(partition, header.producerId, outcome === 'aborted' ? 'aborted' : null),
-      flush,
+  // A tail has no end offset. The type of a chunk also demands its size in `bytes`, but the search does not use it.
+  const chunk = { partition, from, to: Number.POSITIVE_INFINITY, batches, bytes: 0 }
+  await search.read(chunk, {
+    found(record) {
+      matches.push(record)
+      nextOffset = endOf(record)
     },
-  )
+    // Records may have been shown while their transaction was open. This labels them as aborted, or removes the label after a commit.
+    onTransactionMarker({ header, outcome }) {
+      const recordLabel = outcome === 'aborted' ? 'aborted' : null
+      state.ended(partition, header.producerId, recordLabel)
+    },
+    flush,
+  })
   // Advance past the records after the last match too.
   nextOffset = (batches.at(-1)?.lastOffset ?? from - 1) + 1
   flush()

@@ -7,14 +7,17 @@ const openBracket = 0x5b
 const backslash = 0x5c
 const slash = 0x2f
 const letterU = 0x75
-/** If a value starts with a bracket and this many of its first bytes are text, it can't be in any auto-detected binary format. */
-const startBytes = 16
+/** A binary value may start with a bracket by chance. If this many of its first bytes are text, no binary format is detected in it. */
+const checkedStartBytes = 16
 
 /**
- * Returns a test for whether a value, given as a range of the batch's `bytes`, is plain. A value that starts like JSON is shown as text or
- * in hex, so only its start and its escapes need checking. Other values are left to the general test, `isPlain`.
+ * Returns a test for whether a value, given as a range of the batch's `bytes`, is plain. Call it for the values in their order.
+ *
+ * `isPlainText` is the general test, which reads every byte of a range. For a value that starts like JSON, it is applied only to the start,
+ * and the rest is only searched for escapes. If the rest is binary after all, the value is shown in hex. So the caller must use this test
+ * only for a needle that cannot occur in a hex dump.
  */
-export function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleText: string): IsPlain {
+export function createPlainJsonTest(bytes: Uint8Array, isPlainText: IsPlain, needleText: string): IsPlain {
   const needleHasSlash = needleText.includes('/')
   // `Buffer.indexOf` is much faster than `Uint8Array.indexOf`.
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -35,10 +38,13 @@ export function createPlainJsonTest(bytes: Uint8Array, isPlain: IsPlain, needleT
   return (from, to) => {
     const firstByte = bytes[from]
     const startsLikeJson = firstByte === openBrace || firstByte === openBracket
-    if (!startsLikeJson || to - from < startBytes) return isPlain(from, to)
+    if (!startsLikeJson || to - from < checkedStartBytes) return isPlainText(from, to)
     if (escapeAt < from) escapeAt = findEscape(from)
-    for (; escapeAt < to; escapeAt = findEscape(escapeAt + 1)) if (mayHideNeedle(escapeAt)) return false
-    return isPlain(from, from + startBytes)
+    while (escapeAt < to) {
+      if (mayHideNeedle(escapeAt)) return false
+      escapeAt = findEscape(escapeAt + 1)
+    }
+    return isPlainText(from, from + checkedStartBytes)
   }
 }
 

@@ -1,7 +1,7 @@
 // Polls a cluster and publishes the results. Each poll reads the metadata and the list of groups, then the offsets, and then publishes a
-// `ClusterSample`. In a small cluster, it reads all offsets and recomputes the cluster's totals, such as the lag of all groups.
-// A large cluster (`budget.isLimited`) has a traffic budget: a poll reads little more than what is on screen, only some polls recompute
-// the totals, and the other groups and topics are read in background batches.
+// `ClusterSample`. In a small cluster, it reads all offsets and recomputes the "totals": figures for the whole cluster, such as the lag
+// of all groups. A large cluster has a traffic budget: a poll reads little more than what is on screen, only some polls recompute the
+// totals, and the other groups and topics are read in background batches. A "batch" is a set of groups and topics that are read together.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { pauseUnlessAborted, type Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
@@ -99,16 +99,16 @@ export class ClusterPoller {
   readonly listeners = new Set<OnSample>()
   readonly onScreen: OnScreen
   readonly budget: PollingBudget
-  readonly #reader: BatchReader
+  readonly #offsetReader: BatchReader
   readonly #options: PollerOptions
   /** Aborts when polling ends for good. */
   readonly #stopped: AbortSignal
   readonly #schedule: Schedule
-  readonly #lister: GroupLister
+  readonly #groupLister: GroupLister
   /** The requests that follow a poll without delaying it: for the members of groups, and the timestamps of unconsumed records. */
   readonly #followUps: FollowUps
   #pollingWithoutGapSinceMs = 0
-  #isHistoryMemoryShort = false
+  #isShortOfHistoryMemory = false
   #isReadingInBackground = false
   #totalsRenewedAtMs = Number.NEGATIVE_INFINITY
 
@@ -122,9 +122,9 @@ export class ClusterPoller {
     this.onScreen = onScreen
     this.budget = budget
     this.#schedule = new Schedule({ groups, offsets, onScreen, budget, clock })
-    this.#lister = new GroupLister(probe, groups, budget)
+    this.#groupLister = new GroupLister(probe, groups, budget)
     this.#followUps = new FollowUps({ probe, budget, groups, offsets, onScreen, rebalances, unread, stopped, clock, timers })
-    this.#reader = new BatchReader({
+    this.#offsetReader = new BatchReader({
       groups,
       offsets,
       unread,
@@ -132,8 +132,13 @@ export class ClusterPoller {
       clock,
       timers,
       wasQueuedSince: asOfMs => this.#wasQueuedSince(asOfMs),
-      keepsFewerSamples: ({ group }) => this.#isHistoryMemoryShort && !onScreen.groups.has(group),
+      keepsFewerSamples: ({ group }) => this.#isShortOfHistoryMemory && !onScreen.groups.has(group),
     })
+  }
+
+  /** Whether the cluster is too large to be read completely in each poll. `#reassessClusterSize` may change this during a poll. */
+  get #isLargeCluster(): boolean {
+    return this.budget.isLimited
   }
 
   get totalsIntervalMs(): number {
@@ -168,21 +173,21 @@ export class ClusterPoller {
     // The traffic budget has an account for each purpose. The probe charges all offset requests to 'backgroundOffsets', so the
     // estimated cost of these is moved to 'topicDetails'.
     this.#schedule.moveCharge('topicDetails', partitions.length * listOffsetsBytesPerPartition)
-    await this.#reader.readStarts(partitions, {
-      probe: this.budget.isLimited ? probe.inBackground : probe,
+    await this.#offsetReader.readStarts(partitions, {
+      probe: this.#isLargeCluster ? probe.inBackground : probe,
       signal: this.#stopped,
     })
   }
 
   async #readAndPublish(signal: AbortSignal): Promise<void> {
-    const wasLargeCluster = this.budget.isLimited
+    const wasLargeCluster = this.#isLargeCluster
     const [cluster, controllerId] = await this.#readMetadataAndGroups(signal)
     if (this.#isAfterGap()) this.#pollingWithoutGapSinceMs = this.#options.clock.nowMs()
     this.#storeMetadata(cluster, wasLargeCluster)
 
     const renewsTotals = this.#startTotalsIfDue()
     if (renewsTotals) this.#reassessClusterSize(cluster)
-    if (wasLargeCluster) this.#lister.listInBackground(cluster, this.#stopped)
+    if (wasLargeCluster) this.#groupLister.listInBackground(cluster, this.#stopped)
 
     const { batch, unreadable } = this.#splitOffUnreadable(this.#schedule.planPoll(renewsTotals))
     const sampled = signal.aborted ? undefined : await this.#readOffsets(batch, signal)
@@ -194,10 +199,10 @@ export class ClusterPoller {
 
   /** Resolves to the metadata and the controller's id. In a small cluster, the groups are listed at the same time. */
   #readMetadataAndGroups(signal: AbortSignal) {
-    const isSmall = !this.budget.isLimited
+    const listsGroups = !this.#isLargeCluster
     const metadata = this.#readMetadata(signal)
     const publishFirstGroups = () => this.#publishEarly({ groups: this.groups.all })
-    const listing = isSmall ? this.#lister.list(metadata, signal, publishFirstGroups) : undefined
+    const listing = listsGroups ? this.#groupLister.list(metadata, signal, publishFirstGroups) : undefined
     return Promise.all([
       metadata,
       this.#options.probe.controllerId(signal),
@@ -205,7 +210,7 @@ export class ClusterPoller {
     ])
   }
 
-  /** The cluster can be reached if its metadata arrives, so a timeout of the other requests does not fail the poll. */
+  /** Rethrows any error but the poll's timeout. If the metadata has arrived, the cluster is reachable, and the poll must not fail. */
   #ignoreTimeout(error: unknown, pollSignal: AbortSignal): undefined {
     const isTimeout = pollSignal.aborted && !this.#stopped.aborted
     if (!isTimeout) throw error
@@ -214,20 +219,25 @@ export class ClusterPoller {
   /** Resolves to undefined if the poll times out. */
   #readOffsets(batch: Batch, signal: AbortSignal): Promise<SampledBatch | undefined> {
     const { probe } = this.#options
-    const offsetsMax = this.budget.isLimited ? foregroundOffsetsMax : Number.POSITIVE_INFINITY
-    return this.#reader.read(batch, { probe, signal, offsetsMax }).catch(error => this.#ignoreTimeout(error, signal))
+    const offsetsMax = this.#isLargeCluster ? foregroundOffsetsMax : Number.POSITIVE_INFINITY
+    return this.#offsetReader.read(batch, { probe, signal, offsetsMax }).catch(error => this.#ignoreTimeout(error, signal))
   }
 
   #recordOffsetsRead({ atMs, unresponsiveCoordinators }: SampledBatch, unreadable: readonly TrackedGroup[]): OffsetsOutcome {
-    this.#reader.fail(unreadable, atMs)
+    this.#recordReadFailure(unreadable, atMs)
     return { atMs, hasOffsets: true, groupsFailure: this.#findGroupsFailure(unresponsiveCoordinators) }
   }
 
   #recordOffsetsTimeout(unreadable: readonly TrackedGroup[]): OffsetsOutcome {
     const atMs = this.#options.clock.nowMs()
     // In a large cluster, the groups keep their older figures, because the UI shows how old each one is.
-    this.#reader.fail(this.budget.isLimited ? unreadable : this.groups.all, atMs)
+    this.#recordReadFailure(this.#isLargeCluster ? unreadable : this.groups.all, atMs)
     return { atMs, hasOffsets: false, groupsFailure: pollTimeoutFailure }
+  }
+
+  /** Records in the lag history of each group that its offsets could not be read. */
+  #recordReadFailure(groups: readonly TrackedGroup[], atMs: number): void {
+    this.#offsetReader.fail(groups, atMs)
   }
 
   #storeMetadata(cluster: ListedTopics, wasLargeCluster: boolean): void {
@@ -240,16 +250,16 @@ export class ClusterPoller {
 
   /** Starts reading the members of groups and the timestamps of records, and in a large cluster also the background batches. */
   #startBackgroundWork(atMs: number, renewsTotals: boolean): void {
-    const canReadGroups = this.#lister.failure === null || this.budget.isLimited
+    const canReadGroups = this.#groupLister.failure === null || this.#isLargeCluster
     if (canReadGroups) this.#followUps.start(atMs, { renewsTotals, isWarmingUp: this.#schedule.isWarmingUp })
-    if (this.budget.isLimited) this.#startBackgroundBatches()
+    if (this.#isLargeCluster) this.#startBackgroundBatches()
   }
 
   /** Why the groups may be incomplete: their listing failed, or some coordinators did not respond to it or to OffsetFetch. */
   #findGroupsFailure(unresponsiveCoordinators: readonly number[]): Failure | null {
-    if (this.#lister.failure !== null) return this.#lister.failure
+    if (this.#groupLister.failure !== null) return this.#groupLister.failure
     const reasonsByBroker = new Map(unresponsiveCoordinators.map(brokerId => [brokerId, 'it is silent']))
-    for (const [brokerId, reason] of this.#lister.unresponsiveBrokers) reasonsByBroker.set(brokerId, reason)
+    for (const [brokerId, reason] of this.#groupLister.unresponsiveBrokers) reasonsByBroker.set(brokerId, reason)
     return describeUnresponsiveCoordinators(reasonsByBroker)
   }
 
@@ -266,7 +276,7 @@ export class ClusterPoller {
     const countPartitions = (name: string) =>
       this.offsets.topics.get(name)?.metadata.partitions.length ?? Number.POSITIVE_INFINITY
     const topicsToRefresh = topics.list().filter(name => topics.isOpen(name) && countPartitions(name) <= refreshedPartitionsMax)
-    const cluster = await this.#options.probe.metadata(signal, { isLimited: this.budget.isLimited, current: topicsToRefresh })
+    const cluster = await this.#options.probe.metadata(signal, { isLimited: this.#isLargeCluster, current: topicsToRefresh })
     this.#publishEarly({ cluster })
     return cluster
   }
@@ -287,14 +297,14 @@ export class ClusterPoller {
   #reassessClusterSize(cluster: ListedTopics): void {
     this.#schedule.adaptTo(cluster)
     const numbersPerPoll = this.groups.all.reduce((sum, group) => sum + sampleOverheadNumbers + (group.committedCount ?? 0), 0)
-    this.#isHistoryMemoryShort = numbersPerPoll * liveSamplesMax > historyNumbersMax
+    this.#isShortOfHistoryMemory = numbersPerPoll * liveSamplesMax > historyNumbersMax
   }
 
   /** In a small cluster, the offsets of a group are not requested if this poll could not list the group. */
   #splitOffUnreadable(planned: Batch): { readonly batch: Batch; readonly unreadable: readonly TrackedGroup[] } {
-    const { failure, unresponsiveBrokers } = this.#lister
+    const { failure, unresponsiveBrokers } = this.#groupLister
     const isUnreadable = ({ coordinatorId }: TrackedGroup) => {
-      if (this.budget.isLimited) return false
+      if (this.#isLargeCluster) return false
       const isCoordinatorUnresponsive = coordinatorId !== null && unresponsiveBrokers.has(coordinatorId)
       return failure !== null || isCoordinatorUnresponsive
     }
@@ -311,7 +321,8 @@ export class ClusterPoller {
       const batch = this.#schedule.planBackgroundBatch()
       if (batch === undefined) return
       const startMs = clock.monotonicMs()
-      const read = (signal: AbortSignal) => this.#reader.read(batch, { probe: probe.inBackground, signal, isBackground: true })
+      const read = (signal: AbortSignal) =>
+        this.#offsetReader.read(batch, { probe: probe.inBackground, signal, isBackground: true })
       const result = await this.#runUntilIdleOrStopped(backgroundTimeoutMs, read).catch(() => undefined)
       // The polls report a cluster that cannot be reached. The batch is planned again after the next poll.
       if (result === undefined) return
@@ -335,7 +346,7 @@ export class ClusterPoller {
     for (const listener of this.listeners) listener(atMs, sampled, total, removed)
   }
 
-  /** The timeout only expires if next to nothing is transferred, so that a large response can cross a slow link. */
+  /** Aborts the work if almost no bytes are transferred for `timeoutMs`. A large response on a slow link may thus take longer. */
   #runUntilIdleOrStopped<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { probe, timers } = this.#options
     return runWithIdleTimeout({ timers, timeoutMs, countBytes: () => probe.transferredBytes() }, this.#stopped, work)
@@ -343,7 +354,7 @@ export class ClusterPoller {
 
   /** Whether a group or topic that was last sampled at this time has merely been waiting for its turn, with no gap in polling since. */
   #wasQueuedSince(sampledAtMs: number): boolean {
-    if (!this.budget.isLimited) return false
+    if (!this.#isLargeCluster) return false
     return sampledAtMs >= this.#pollingWithoutGapSinceMs && !this.#isAfterGap()
   }
 
@@ -380,21 +391,22 @@ export class ClusterPoller {
     // A user who may not describe the controller may not see any topics either, so an empty list then proves nothing.
     const mayHaveTopics = cluster.topics.size > 0 || controllerId === unknownControllerId
     const areEndOffsetsMissing = mayHaveTopics && !this.offsets.hasAnyEnd()
-    // Until every topic and group has the two samples that a rate needs, the sums are not those of the whole cluster.
+    // "Warming up" lasts until every topic and group has the two samples that a rate needs. Until then, the sums are incomplete.
     const isPartial = this.#schedule.isWarmingUp || !hasOffsets
     const produced = areEndOffsetsMissing || isPartial ? { total: null, brokers: [] } : this.offsets.sumRates(atMs)
+    const areAllGroupsListed = groupsFailure === null
     return {
       brokers: produced.brokers,
-      lag: sumClusterLag(groups, groupsFailure === null),
+      lag: sumClusterLag(groups, areAllGroupsListed),
       recordsInPerSecond: produced.total,
       ...(isPartial ? noConsumeRates : sumConsumeRates(groups.map(it => it.lag.now))),
-      progress: this.budget.isLimited ? describeProgress(groups, cluster.asOfMs ?? atMs) : null,
+      progress: this.#isLargeCluster ? describeProgress(groups, cluster.asOfMs ?? atMs) : null,
     }
   }
 
   #publishFailure(failure: Failure): void {
     const atMs = this.#options.clock.nowMs()
-    if (!this.budget.isLimited) this.#reader.fail(this.groups.all, atMs)
+    if (!this.#isLargeCluster) this.#recordReadFailure(this.groups.all, atMs)
     const noBrokerRates: RateSample['brokers'] = []
     this.#publish(atMs, noBrokerRates, { ...this.now.value, failure, lag: unknownLag, ...noConsumeRates })
   }

@@ -1,5 +1,6 @@
 // Reads the operand of a search condition from the query text. Commas separate its items and `*` is a wildcard, unless they are quoted
 // or escaped with a backslash. For example, `a*b,"c,d"` has two items: `a*b` with a wildcard, and the literal text `c,d`.
+// The `QueryCursor` is a position (`at`) in the query. `peek` matches a pattern there, and `take` consumes the text up to an index.
 import { parseString } from '../json/json-scanner.ts'
 import type { QueryCursor } from './query-cursor.ts'
 
@@ -8,8 +9,10 @@ export type Pieces = readonly string[]
 
 const doubleQuoted = /"(?:\\.|[^"\\])*"/sy
 const singleQuoted = /'(?<content>(?:[^']|'')*)'/y
+const escapeSequence = /\\(?:u[\da-fA-F]{4}|.)/gs
 /** People don't quote `yesterday 13:30`, and the time of day must not become a word of its own. */
 const dateAndTime = /(?:yesterday|today|\d{4}-\d\d-\d\d) \d\d?:\d\d(?::\d\d(?:\.\d+)?)?/iy
+/** For example `2 hours ago`, `15min ago` or `a day ago`. */
 const timeAgo = /(?:\d+(?:\.\d+)? ?|an? )[a-z]+ ago/iy
 export const spacedTime = new RegExp(`${dateAndTime.source}|${timeAgo.source}`, 'iy')
 
@@ -18,7 +21,10 @@ export function takeItems(cursor: QueryCursor, operator: string): Pieces[] {
   const isOrdering = /^[<>]=?$/.test(operator)
   // `2 hours ago` only counts as one item after `<` or `>`. After other operators, `hours` and `ago` are separate words.
   const time = cursor.peek(isOrdering ? spacedTime : dateAndTime)?.[0]
-  if (time !== undefined && cursor.isBoundary(cursor.at + time.length)) return [[cursor.take('value', cursor.at + time.length)]]
+  if (time !== undefined && cursor.isBoundary(cursor.at + time.length)) {
+    const timeItem: Pieces = [cursor.take('value', cursor.at + time.length)]
+    return [timeItem]
+  }
   const { items, end } = splitOperand(cursor)
   cursor.take('value', end)
   return items
@@ -71,6 +77,7 @@ export function readQuoted(cursor: QueryCursor, at: number): { readonly text: st
   if (cursor.text[at] !== '"') return undefined
   const source = cursor.peek(doubleQuoted, at)?.[0]
   if (source === undefined) throw cursor.unclosedQuote(at)
-  const text = source.slice(1, -1).replaceAll(/\\(?:u[\da-fA-F]{4}|.)/gs, written => parseString(`"${written}"`) ?? written)
+  // An escape that JSON doesn't know, such as `\d`, is kept as it is.
+  const text = source.slice(1, -1).replaceAll(escapeSequence, sequence => parseString(`"${sequence}"`) ?? sequence)
   return { text, end: at + source.length }
 }

@@ -42,6 +42,7 @@ interface MemberRow extends GroupMember {
   readonly isShareMember: boolean
 }
 
+/** A member is `gone` if it has disconnected without leaving, `silent` if it sends no heartbeats, and `stuck` if it does not commit. */
 const tones: Readonly<Record<MemberDiagnosis['state'], Tone>> = {
   alive: 'good',
   gone: 'bad',
@@ -133,8 +134,10 @@ const memberColumns: readonly Column<MemberRow>[] = [
 /** Describes what the badges leave out, such as "and 3 more topics". Empty if they show everything. */
 function describeUnlisted({ assigned, totals }: GroupMember): string {
   if (totals === undefined) return assigned.length > topicsMax ? memberTexts.moreTopics(assigned.length - topicsMax) : ''
-  const count = totals.partitions - countListedPartitions(assigned.slice(0, topicsMax))
-  return count === 0 ? '' : memberTexts.unlisted(count, assigned.length > 0)
+  // In a very large group, the number of topics is unknown, so partitions are counted instead.
+  const unlistedCount = totals.partitions - countListedPartitions(assigned.slice(0, topicsMax))
+  const hasBadges = assigned.length > 0
+  return unlistedCount === 0 ? '' : memberTexts.unlisted(unlistedCount, hasBadges)
 }
 
 function AssignedPartitions(member: MemberRow) {
@@ -181,7 +184,7 @@ export function MemberCards(props: MembersProps) {
   const { members, partitions, summary } = props.detail
   if (members.length === 0) return null
   const partitionsByMember = groupedBy(partitions, it => it.memberId)
-  // The sum starts at zero, so that a member without partitions has no lag rather than an unknown one.
+  // The sum starts at zero, so that a member without partitions has a lag of 0 rather than an unknown lag.
   const sumMemberLag = (memberId: string) => sumLags([toLag(0), ...(partitionsByMember.get(memberId) ?? []).map(toPartitionLag)])
   const cards = buildMemberRows(props).map(row => ({ ...row, lag: row.totals?.lag ?? sumMemberLag(row.memberId) }))
   const problemsFirst = (a: MemberRow, b: MemberRow) => Number(b.problem !== '') - Number(a.problem !== '')

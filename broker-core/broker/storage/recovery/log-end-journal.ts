@@ -11,11 +11,12 @@ const removedLogOffset = 0
 const utf8 = new TextEncoder()
 
 /**
- * Records an offset that each log is known to have reached, so that lost segments can be detected (DISK-43 in docs/rules). The
- * checkpoints are seconds old when a broker is killed, so they cannot show that a new segment or partition existed.
+ * Records an offset that each log is known to have reached, so that lost segments can be detected (DISK-43 in docs/rules).
  *
- * When a segment gets its first record, a line such as "orders-3 1501" is appended, without a sync. If `orders-3` ends below 1501
- * after a crash, it has lost records. The last line for a log counts, and offset 0 means that the broker has removed the log.
+ * After a crash, the broker expects each log to reach the offsets in its checkpoint files (recovery point and high watermark). Those are
+ * written only every few seconds, so they may not show a new segment or partition. This journal closes that gap: when a segment gets its
+ * first record, a line such as "orders-3 1501" is appended, without a sync. If `orders-3` ends below 1501 after a crash, it has lost
+ * records. The last line for a log counts, and offset 0 means that the broker has removed the log.
  */
 export class LogEndJournal {
   /** The offsets that the previous run left, by `<topic>-<partition>`. */
@@ -36,8 +37,8 @@ export class LogEndJournal {
   }
 
   /**
-   * Replaces all entries, and removes the file if there are none. Write the checkpoints first: this drops the lines for removed logs,
-   * so outdated checkpoints would make those logs look lost.
+   * Replaces all entries, and removes the file if there are none. The caller must write the checkpoints first. The new file no longer says
+   * which logs were removed, so a removed log that an outdated checkpoint still lists would look lost.
    */
   reset(endOffsets: Iterable<readonly [name: string, offset: number]>): void {
     this.#endOffsets = new Map([...endOffsets].filter(([, offset]) => offset > 0))
@@ -65,13 +66,14 @@ export class LogEndJournal {
     this.#append(name, offset, { isDurable: true })
   }
 
-  /** Records that a log was removed. The checkpoints list it until they are next written, which would otherwise look like a loss. */
+  /** Records that a log was removed. Without this line, the log would look lost as long as the checkpoints still list it. */
   noteRemoved(name: string): void {
     const hadEntry = this.#endOffsets.delete(name)
     // If the file has an earlier line for this log, the removal is synced, so that the earlier line cannot survive without it.
     this.#append(name, removedLogOffset, { isDurable: hadEntry })
   }
 
+  /** Appends a line, or else rewrites the whole file from `#endOffsets`. So the caller must have updated that map already. */
   #append(name: string, offset: number, { isDurable }: { readonly isDurable: boolean }): void {
     const isMostlyOutdated = this.#lineCount > 2 * this.#endOffsets.size + spareLines
     if (isMostlyOutdated) return this.#rewrite()
@@ -83,7 +85,7 @@ export class LogEndJournal {
       })
     } catch (error) {
       if (!isBusy(error)) throw error
-      // DISK-39: a file that another program has locked can still be replaced.
+      // DISK-39: another program has locked the file. It cannot be appended to, but it can still be replaced.
       return this.#rewrite()
     }
     this.#sizeBytes += bytes.length

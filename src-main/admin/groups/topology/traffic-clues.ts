@@ -10,7 +10,7 @@ export interface ThreadOutput extends ObservedOutput {
   readonly thread: ObservedThread
 }
 
-/** The subtopologies that may own each changelog. */
+/** For each changelog topic, the ids of the subtopologies that may own its store. */
 export type OwnersByChangelog = ReadonlyMap<string, readonly string[]>
 
 /** A store flushes its cache to its changelog, usually at a commit. The records that this causes downstream arrive within this time. */
@@ -20,7 +20,10 @@ const startupMs = 45_000
 /** With more candidates than this, keys are not compared: it is slow, and rarely leaves a single candidate. */
 const comparedSubtopologiesMax = 16
 
-/** A topic that is only written at flushes has about as many active seconds as the changelog. This is the highest ratio accepted. */
+/**
+ * A topic's "active seconds" are the seconds in which the thread produced to it. If it is only written at flushes, it has about as many
+ * as the changelog. This is the highest ratio accepted.
+ */
 const activeSecondsRatioMax = 1.5
 
 const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
@@ -56,10 +59,12 @@ export function matchFirstInput(output: ThreadOutput, evidence: TopologyEvidence
 /** Whether the times of the thread's first inputs are known, and can be compared with the time of its first write. */
 function hasComparableInputTimes({ thread, firstMs: firstWriteMs }: ThreadOutput): boolean {
   if (thread.firstInputsMs === undefined) return false
+  // The first write may come from before a restart of the application. If an input began only long after that write, it may have been
+  // added with the restart, and the write then says nothing about the current topology.
   const isWriteFromEarlierRun = firstWriteMs < thread.joinedMs
   const hasLateInput = [...thread.firstInputsMs.values()].some(inputMs => inputMs > firstWriteMs + startupMs)
-  // An input that began long after an earlier run's first write suggests that the topology has changed since.
-  return !(isWriteFromEarlierRun && hasLateInput)
+  const mayTopologyHaveChanged = isWriteFromEarlierRun && hasLateInput
+  return !mayTopologyHaveChanged
 }
 
 /** Returns when the thread first received records for a subtopology, or Infinity if it never did. */
@@ -81,7 +86,7 @@ export function matchFlushes(
     .filter(changelog => isWrittenAtFlushes(output, changelog))
     .flatMap(changelog => changelogOwners.get(changelog.topic) ?? [])
   if (!hasComparableInputTimes(output) || flushedStoreOwners.length === 0) return () => false
-  // A subtopology that got its first input at the time of the first write explains that write equally well, so it matches too.
+  // The first write may also have been caused by an input that arrived just then, not by a flush. So its subtopology matches too.
   const gotInputAtFirstWrite = (id: string) =>
     Math.abs(findFirstInputMs(id, output.thread, evidence) - output.firstMs) <= flushWindowMs
   return id => flushedStoreOwners.includes(id) || gotInputAtFirstWrite(id)
@@ -137,5 +142,6 @@ function countMatchingKeys(outputTopic: string, outputKeys: readonly ObservedKey
 function isSameOrWindowedKey(outputKey: ObservedKey, inputKey: ObservedKey): boolean {
   const windowedPrefix = `${inputKey.hex}0000`
   if (outputKey.hex === inputKey.hex || outputKey.hex.startsWith(windowedPrefix)) return true
+  // Only the start of a long key is known, so it is enough that this start agrees.
   return outputKey.isTruncated && windowedPrefix.startsWith(outputKey.hex)
 }

@@ -1,7 +1,8 @@
-// Derives an application's baseline, its correct result, from one or two runs without faults. One run is enough for an application that
-// produces one output record for each input record, or that produces endlessly. For any other, the baseline is what two runs agree on.
-// Each output topic, or the output of the user's --result command, is one part of the result. The rest of a baseline, such as the
-// application's `input` topic and main `output` topic, are its `traits`.
+// A chaos scenario compares an application's result under faults with its "baseline", the correct result. This file derives the baseline
+// from one or two runs without faults. One run is enough for an application that produces one output record for each input record, or that
+// produces endlessly. For any other, the baseline is what two runs agree on.
+// - A result consists of "parts": each output topic, and the output of the user's --result command, which may print a database table.
+// - The "traits" are the rest of a baseline, such as the application's `input` topic and its main `output` topic.
 import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario } from '../scenario.ts'
 import { listLoggedRecords } from '../verdicts/run-evidence.ts'
@@ -13,7 +14,7 @@ import { type Observation, observeRun } from './observe-run.ts'
 /** Returns the baseline, or a sentence that says why there is none. Returns undefined if it takes a second run to tell. */
 export function findBaselineInOneRun(scenario: Scenario, run: BaselineRun): ScenarioBaseline | string | undefined {
   const observation = observeRun(scenario, run)
-  return describeStaleLines(observation, run, run) ?? concludeFromFirstRun(observation, run)
+  return describeStaleLines(observation, run) ?? concludeFromFirstRun(observation, run)
 }
 
 /** Returns the baseline, or a sentence that says why there is none. */
@@ -81,7 +82,8 @@ function combineRuns(
       listEntries(secondRun.evidence.result, partName),
       inputFields,
     )
-    if (typeof partOrReason !== 'string') parts.push(partOrReason)
+    const doRunsAgree = typeof partOrReason !== 'string'
+    if (doRunsAgree) parts.push(partOrReason)
     else if (partName === mainPart) return `${partOrReason}${describePartitionChange(firstRun, secondRun, traits.input)}`
     else notes.push(`${partName} was not compared. ${partOrReason}`)
   }
@@ -89,7 +91,7 @@ function combineRuns(
     ...traits,
     // An output is traceable if it repeats the id of one input record, which an aggregate does not.
     areOutputsTraceable: traits.areOutputsTraceable && parts.some(it => it.name === mainPart && !it.isAggregate),
-    // The higher count is used, because the result command may have failed in one run, before the application had created its tables.
+    // How many lines --result prints before any input. In one run it may have failed for lack of a table, so the higher count is used.
     linesBefore: Math.max(traits.linesBefore, secondRun.lines?.before.length ?? 0),
     result: parts,
     notes,
@@ -98,6 +100,7 @@ function combineRuns(
 
 const listPartNames = ({ evidence }: BaselineRun): Iterable<string> => evidence.result?.parts.keys() ?? []
 
+/** The second run may have had another partition count on purpose. Returns a sentence about that to append, or an empty string. */
 function describePartitionChange(firstRun: BaselineRun, secondRun: BaselineRun, input: string | undefined): string {
   const countPartitions = ({ evidence }: BaselineRun) => evidence.logs.filter(it => it.topic === input).length
   if (countPartitions(firstRun) === countPartitions(secondRun)) return ''
@@ -105,10 +108,10 @@ function describePartitionChange(firstRun: BaselineRun, secondRun: BaselineRun, 
 }
 
 /**
- * Returns an error text if the --result command printed result lines before the application had any input. Rows that survive the --reset
- * command would hide their loss in a later run. A single header line is allowed.
+ * Returns an error text if the --result command already printed lines of the first run's result before the latest run had any input. Such
+ * rows have survived the user's --reset command. They would still be there if a run with faults lost them. A header line is allowed.
  */
-function describeStaleLines({ traits }: Observation, firstRun: BaselineRun, latestRun: BaselineRun): string | undefined {
+function describeStaleLines({ traits }: Observation, firstRun: BaselineRun, latestRun = firstRun): string | undefined {
   // An application that only produces needs no input, so it may already have stored its rows.
   if (traits.input === undefined) return undefined
   const result = firstRun.lines?.after ?? []

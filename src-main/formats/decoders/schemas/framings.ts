@@ -1,6 +1,7 @@
 // Reads a "framing": the way in which a key or value refers to its schema in a registry. The reference is a prefix or a header:
 // - Confluent's prefix is a zero byte and a 4-byte id. `00 00 00 00 05 …` refers to schema 5, and the payload starts at position 5.
-// - Apicurio's prefix is the same, or has an 8-byte id. Apicurio has two kinds of ids: content ids and global ids (`hasGlobalIds`).
+// - Apicurio's prefix is the same, or has an 8-byte id. Apicurio has two kinds of ids: content ids, which work like Confluent's ids, and
+//   global ids. The parameter `hasGlobalIds` says whether the registry can look up global ids too.
 // - Confluent's header `__value_schema_id` holds an id or a GUID. Apicurio has headers such as `apicurio.value.globalId`.
 // An "envelope" is what decoding remembers about a framing, so that an edited value can be encoded in the same way.
 import { dashedUuid } from '../../../base/hex.ts'
@@ -12,7 +13,7 @@ import type { LogHeader } from '../../log-record.ts'
 /** How a key or value refers to its schema in a registry. */
 export interface Framing {
   readonly kind: 'confluent' | 'confluent-header' | 'apicurio' | 'apicurio-headers' | 'spring'
-  /** Apicurio's prefix doesn't say which kind of id it has, so this is the default kind. `RegisteredSchema.idKind` is the actual one. */
+  /** A prefix doesn't say which kind of id it has, so the kind is only a guess until the schema has been looked up. */
   readonly id: EnvelopeId
   /** Identifies the schema in requests to the registry. */
   readonly schema: SchemaKey
@@ -91,8 +92,8 @@ const mayHaveLongId = (bytes: Uint8Array, shortId: number, hasGlobalIds: boolean
   hasGlobalIds && shortId === 0 && bytes.length > longPrefixBytes
 
 /**
- * Returns the size of the prefix that seems to name a schema, or 0 if there is none. The id is not looked up here, so the test is stricter
- * than in `readPrefixFraming`: only ids below 2^24 count.
+ * Returns the size of what looks like a prefix of Confluent, Apicurio or AWS Glue, or 0 if there is none. No registry confirms the id
+ * afterwards, so a number of 2^24 or more is taken for data rather than an id.
  */
 export function measurePrefix(bytes: Uint8Array, hasGlobalIds: boolean): number {
   if (hasGlueHeader(bytes)) return glueHeaderBytes
@@ -215,9 +216,9 @@ export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', heade
 
 /** A Protobuf message starts with a tag, and the smallest tag is that of field 1 with wire type 0. */
 export const protobufTagMin = 8
-/** The tag of field 1 with the length-delimited wire type. It is the second byte of Apicurio's message name. */
+/** The tag of field 1 with the length-delimited wire type. Apicurio writes the name of a Protobuf message in such a field. */
 export const messageNameTag = 0x0a
-/** In Apicurio's message name, the tag and the length of the name take one byte each. */
+/** The tag and the length of that field take one byte each. */
 export const tagAndLengthBytes = 2
 const oneByteVarintMax = 127
 

@@ -1,5 +1,10 @@
 // Guesses whether Kafka Streams wrote the keys of a topic, from the topic's name and a sample of its keys. Streams adds bytes to the
-// application's key, such as the start time of a window, in one of several layouts. The steps are:
+// application's key, in one of these layouts:
+//     windowed                   key, window start
+//     session                    key, session end, session start
+//     window-store, join-store   key, window start, sequence number
+//     outer-join                 time, side of the join, key
+// The steps are:
 // 1. Find a layout that nearly all sampled keys fit.
 // 2. Drop it if most keys can be decoded as they are.
 // 3. Apply the layout if it is likely. If it is merely possible, only offer it in a hint to the user.
@@ -10,7 +15,7 @@ import type { FormatHint } from '../../../contract/views/records.ts'
 import { measureShare, type RecordToDecode } from '../topic-format/guess.ts'
 import { splitRecentKey, type StreamsKey } from './streams-key.ts'
 
-/** How the keys of a topic are shown. A layout that is merely possible is only offered in the hint. */
+/** How the keys of a topic are shown. `layout` is set if it is applied. A layout that is merely possible is only offered in the hint. */
 interface LayoutGuess {
   readonly layout?: StreamsLayout
   readonly hint?: FormatHint
@@ -100,8 +105,8 @@ const fittingShareMin = 0.8
 const alignmentMs = 5_000
 
 /**
- * Returns the layout that nearly all keys fit. The order matters: a session also fits `windowed`, and a windowed Long may fit
- * `window-store`.
+ * Returns the layout that nearly all keys fit. A key fits if the times in it are plausible. The order matters: a session key also fits
+ * `windowed`, and a windowed key whose own part is a Long may also fit `window-store`.
  */
 function findFittingLayout(topic: string, sample: readonly KeyedSample[]): StreamsLayout | undefined {
   const layouts: StreamsLayout[] = isOuterJoinStore(topic) ? ['outer-join'] : ['session', 'windowed', 'window-store']
@@ -119,7 +124,7 @@ function applyOrOfferLayout(topic: string, layout: StreamsLayout, sample: readon
       return { layout }
     case 'session':
       if (keys.some(endsBeforeItStarts)) return notStreamsKeys
-      return isChangelog(topic) ? { layout } : { layout, hint: createAppliedHint(layout, []) }
+      return isChangelog(topic) ? { layout } : { layout, hint: createAppliedHint(layout) }
     case 'windowed':
       if (keys.some(({ startMs }) => startMs % alignmentMs !== 0)) return { hint: createOfferHint(layout) }
       return { layout, hint: createAppliedHint(layout, findTumblingChoices(layout, keys)) }
@@ -137,12 +142,12 @@ function splitFittingKeys(layout: StreamsLayout, sample: readonly KeyedSample[])
 
 const endsBeforeItStarts = ({ startMs, endMs }: StreamsKey): boolean => endMs !== undefined && endMs < startMs
 
-/** Window stores and join stores have the same bytes: key, start, sequence number. A window store usually has sequence 0. */
+/** Window stores and join stores have the same layout, but a window store's sequence numbers are usually all 0. */
 function applyOrOfferStoreLayout(topic: string, layout: StreamsLayout, keys: readonly SplitKey[]): LayoutGuess {
   if (joinStorePattern.test(topic)) return { layout: 'join-store' }
-  // A window store's key has a `sequence` only if it is not 0.
-  const hasSequences = keys.some(({ sequence }) => sequence !== undefined)
-  if (hasSequences) return isChangelog(topic) ? { hint: createOfferHint('join-store') } : notStreamsKeys
+  // The keys were split as those of a window store, which leaves `sequence` undefined if it is 0.
+  const hasNonZeroSequence = keys.some(({ sequence }) => sequence !== undefined)
+  if (hasNonZeroSequence) return isChangelog(topic) ? { hint: createOfferHint('join-store') } : notStreamsKeys
   if (!isChangelog(topic)) return { hint: createOfferHint(layout) }
   const choices = findTumblingChoices(layout, keys)
   const text = 'The keys contain only the start of their window. The sampled records fit tumbling windows of one size.'
@@ -151,11 +156,12 @@ function applyOrOfferStoreLayout(topic: string, layout: StreamsLayout, keys: rea
 
 const isChangelog = (topic: string): boolean => topic.endsWith('-changelog')
 
-const createAppliedHint = (layout: StreamsLayout, choices: FormatHint['choices']): FormatHint => ({
+/** A hint names the `current` decoder, and offers other `choices`. Choosing `hex` shows the whole key instead. */
+const createAppliedHint = (layout: StreamsLayout, extraChoices: FormatHint['choices'] = []): FormatHint => ({
   part: 'key',
   text: `The keys are shown as ${layout} keys of Kafka Streams, but may be other keys that end with a time.`,
   current: `${layout}>auto`,
-  choices: [...choices, 'hex'],
+  choices: [...extraChoices, 'hex'],
 })
 
 const createOfferHint = (layout: StreamsLayout): FormatHint => ({

@@ -1,6 +1,6 @@
 // Reconstructs a group's history from before its first sample, using the client activity that the local brokers have observed.
-// Sampling starts only with the first diagnosis, and a single call at the end of a test must find what continuous sampling
-// would have found.
+// Sampling starts only with the first diagnosis. This lets a single diagnosis, such as one at the end of a test, find the same problems
+// as continuous sampling would. In the activity, a `Count` has a `total`, and the times of the first and last event (`firstMs`, `lastMs`).
 // Example: the first sample shows a lag. The brokers saw the last commit 60 s ago, and the oldest waiting record 50 s ago, so the
 // partition has already been waiting for 50 s rather than 0.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
@@ -24,28 +24,31 @@ export function withEarlierProgress(
   { asOfMs, summary }: GroupDetail,
   activity: ClientActivity,
 ): PartitionProgress {
-  // `lagMs` is the age of the oldest waiting record. `produced` has the times of the first and the last produce to the partition.
-  if (partition.lagMs === null || progress.waitingSinceMs === null) return progress
+  const { lagMs: oldestRecordAgeMs } = partition
+  if (oldestRecordAgeMs === null || progress.waitingSinceMs === null) return progress
   const produced = countProduced(partition, activity)
-  const oldestRecordMs = clampToObserved(asOfMs - partition.lagMs, produced, activity)
+  const oldestRecordMs = clampToObserved(asOfMs - oldestRecordAgeMs, produced, activity)
   const { atOffsetSinceMs, lastCommitMs } = findOffsetHistory(summary.group, partition, activity)
-  const couldCommitSinceMs = Math.max(oldestRecordMs, atOffsetSinceMs)
+  // A commit is due once the group has arrived at its current offset and a record is waiting there.
+  const commitDueSinceMs = Math.max(oldestRecordMs, atOffsetSinceMs)
   const hasCommitLeftBacklog = lastCommitMs !== null && lastCommitMs - oldestRecordMs >= backlogMs
-  const wasProducedToSinceCommit = produced.lastMs > atOffsetSinceMs + backlogMs
+  const wasProducedToLongAfterCommit = produced.lastMs > atOffsetSinceMs + backlogMs
   return {
     ...progress,
-    waitingSinceMs: Math.min(progress.waitingSinceMs, couldCommitSinceMs),
+    waitingSinceMs: Math.min(progress.waitingSinceMs, commitDueSinceMs),
     lastCommitMs,
     // When the end offset last grew.
-    producedMs: progress.producedMs ?? (wasProducedToSinceCommit ? produced.lastMs : null),
+    producedMs: progress.producedMs ?? (wasProducedToLongAfterCommit ? produced.lastMs : null),
     backlogSinceMs: hasCommitLeftBacklog ? oldestRecordMs : null,
     lastBacklogCommitMs: hasCommitLeftBacklog ? lastCommitMs : null,
   }
 }
 
 /**
- * An application may set old timestamps, so a record's timestamp counts only from when the partition was first produced to.
- * Nor does the time before the last reset of the activity count, or the time before the computer woke up from sleep.
+ * Returns since when a record is known to have been waiting. That is its timestamp, but never earlier than:
+ * - the first produce to the partition, because an application may set old timestamps;
+ * - the start of the brokers' observation (`sinceMs`);
+ * - the last time that the computer woke up from sleep (`resumedMs`).
  */
 const clampToObserved = (timestampMs: number, produced: Count, { sinceMs, resumedMs }: ClientActivity): number =>
   Math.max(timestampMs, produced.firstMs, sinceMs, resumedMs)
@@ -59,7 +62,7 @@ function countProduced({ topic, partition }: GroupPartition, activity: ClientAct
 interface OffsetHistory {
   /** When a client first committed this offset, or got it from OffsetFetch. 0 if none has. */
   readonly atOffsetSinceMs: number
-  /** The same time if the offset was committed then, and otherwise null. */
+  /** Equal to `atOffsetSinceMs` if the offset was committed at that time. Null if it was only fetched, or not observed at all. */
   readonly lastCommitMs: number | null
 }
 

@@ -1,8 +1,9 @@
-// Finds out which format a topic's keys and values (its records' parts) have, before a record is produced to it. The evidence is a
-// sample of its records and its subjects in the registry.
-// Example: the sampled values have Confluent's prefix with an Avro schema → new values should have it too.
-// A framing is how a part names its schema, such as by that prefix or a header. An envelope is a framing with the schema that it names.
-// A decoding is the pair of decoders for a topic's keys and values. It also knows their "usual formats": those of most sampled records.
+// Finds out which format a topic's keys and values have, before a record is produced to it. The evidence is a sample of its records and
+// its subjects in the registry. Example: if the sampled values have Confluent's prefix with an Avro schema, new values should have it too.
+// - A "part" is the key or the value of a record.
+// - A "framing" is the prefix or header by which a part names its schema. An "envelope" is a framing whose schema has been looked up.
+// - A "decoding" is the pair of decoders for a topic's keys and values. The decoder `auto` detects the format of each record.
+// - The "usual formats" are those of most sampled keys and values. A decoding uses them to recognize malformed records.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { once } from '../../../base/once.ts'
@@ -53,13 +54,13 @@ export interface RecordOrigin {
 
 /** What the sample says about a topic's keys or values. */
 export interface PartUsage {
-  /** The format that most of the sample has. The record list marks the records that lack it as poison. */
+  /** The part's usual format. */
   readonly expected: UsualFormat
   /** The formats of the newest parts in each window of the sample. If schema ids are expected, parts without one are left out. */
   readonly windows: readonly (readonly PartFormat[])[]
   /** The most frequent format among the recent records, represented by the newest part that has it. */
   readonly mostFrequent: PartFormat | undefined
-  /** The records show the topic's format clearly enough to count for more than its subject in the registry. */
+  /** True if the records show the topic's format so clearly that it takes precedence over the subject in the registry. */
   readonly hasEstablishedFormat: boolean
   /** Whether nearly all sampled parts are JSON or text. */
   readonly isMostlyText: boolean
@@ -80,8 +81,8 @@ export class TopicUsage {
   readonly openDecoding = once(() => this.#openDecoding({ key: 'auto', value: 'auto' }))
   readonly #readSample = once(() => this.#readWindows())
   /**
-   * The topic's usual formats are decided once, with the target's schemas. The clock is frozen so that they never expire, and a decoding
-   * with another topic's schemas cannot decide them again.
+   * All decodings share this cache. The first one to load the usual formats determines them, using this topic's schemas. A later one may
+   * use another topic's schemas, and must not determine them again. So the cache's clock is stopped, and its entry never expires.
    */
   readonly #usualFormats = new UsualFormatCache({
     read: async () => ({ windows: await this.#readSample(), isProvisional: false }),
@@ -93,7 +94,8 @@ export class TopicUsage {
   constructor(target: WriteTarget) {
     this.target = target
     const schemaSources = target.schemas ?? { schemas: target.registry === null ? undefined : registrySchemas(target.registry) }
-    // Each decoding gets a format detector of its own. The shared one would learn from records that may never be produced.
+    // A `topicFormat` learns from each record that is decoded. The rest of the app must not learn from records that may never be
+    // produced, so each decoding here gets a new one. Only the usual formats are shared.
     this.schemas = { ...schemaSources, topicFormat: () => ({ ...createTopicFormat(), usual: this.#usualFormats }) }
   }
 
@@ -125,13 +127,17 @@ export class TopicUsage {
 
   /** Returns a decoding for records copied from another topic. It resolves schema ids at their origin, but expects this topic's formats. */
   async openForeignDecoding(origin: RecordOrigin): Promise<Decoding> {
+    // This topic's own decoding is opened first, so that it is the one that determines the usual formats.
     await this.openDecoding()
     const decoding = newDecoding({ ...origin, topicFormat: this.schemas.topicFormat, key: 'auto', value: 'auto' })
     await decoding.loadUsualFormats()
     return decoding
   }
 
-  /** Lists the valid envelopes of up to `perWindow` records per window. The most frequent format comes first, and then the newest. */
+  /**
+   * Lists the envelopes of the sampled parts that match their schema, from up to `perWindow` records per window. Those with the most
+   * frequent format come first. Otherwise, the order is newest first.
+   */
   async listEnvelopes(part: Part, decoder: ChosenDecoder, perWindow = describedPerWindow): Promise<readonly Envelope[]> {
     const { isMostlyText, mostFrequent } = await this.describe(part)
     if (decoder === 'auto' && isMostlyText) return []
@@ -139,7 +145,7 @@ export class TopicUsage {
     const formats = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
     const validFormats = formats.filter(it => it.envelope !== undefined && it.problem === undefined)
     if (validFormats.length > 0) return putMostFrequentFirst(validFormats).flatMap(it => it.envelope ?? [])
-    // Binary records may be the subject's Avro without any framing, which only the decoder `subject` recognizes.
+    // Binary records may be Avro without any framing. The decoder `subject` tries to read them with the latest schema of the subject.
     const mayBeBareAvro = decoder === 'auto' && mostFrequent?.kind === 'binary'
     if (!mayBeBareAvro) return []
     const { latest } = await this.findSubject(part)
@@ -151,18 +157,18 @@ export class TopicUsage {
     const expected = (await decoding.loadUsualFormats())[part]
     const allWindows = await this.#describeWindows(decoding, part, describedPerWindow)
     const expectsSchemaIds = expected.kind === 'framed'
-    const windows = allWindows
-      .map(window => window.filter(it => !expectsSchemaIds || it.kind === 'envelope'))
-      .filter(window => window.length > 0)
+    const isRelevant = (format: PartFormat) => (expectsSchemaIds ? format.kind === 'envelope' : true)
+    const windows = allWindows.map(window => window.filter(isRelevant)).filter(window => window.length > 0)
     const mostFrequent = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
-    // A single record with a schema id is enough, even if its schema is unavailable.
+    // With schema ids, a single record establishes the format, even if its schema is unavailable.
     const hasSchemaIds = mostFrequent?.kind === 'envelope' || mostFrequent?.hasUnavailableSchema === true
+    const isMostlyPlainText = () => mostFrequent?.kind === 'text' && isDominant(windows, it => it.kind === 'text')
     return {
       expected,
       windows,
       mostFrequent,
       hasEstablishedFormat: hasSchemaIds || allWindows.flat().length >= recordsToEstablishFormat,
-      isMostlyText: expected.kind === 'json' || (mostFrequent?.kind === 'text' && isDominant(windows, it => it.kind === 'text')),
+      isMostlyText: expected.kind === 'json' || isMostlyPlainText(),
     }
   }
 

@@ -1,11 +1,11 @@
 // Masks JSON, which means replacing private values with pseudonyms. Text and bytes of other formats are masked here too, because they
 // may contain JSON.
-// A document is first scanned for its leaves (strings, numbers and booleans). Each leaf is then reported to its `node` in the
-// topic's tree of fields: `node.visitValue` returns its pseudonym, or undefined to keep it. Only the bytes of masked leaves are
-// replaced (spliced), so `{"id": 7, "name": "Ada"}` may become `{"id": 7, "name": "Lena"}`. `type` is the value's type in a
-// schema, if there is one.
-// `depth` is the nesting level so far, which is limited.
-// The fast path handles an ASCII value without decoding it, for example by copying a cached pseudonym.
+// Example: `{"id": 7, "name": "Ada"}` may become `{"id": 7, "name": "Lena"}`. The steps are:
+// 1. The document is scanned for its leaves: strings, numbers and booleans. `JsonLeaves` has an array for each property of a leaf.
+// 2. Each leaf is passed to its `FieldNode`, which stands for one field of the topic, such as `value.name`. `node.visitValue` returns the
+//    pseudonym, or undefined to keep the value. A fast path does this without decoding an ASCII value, such as by a cached pseudonym.
+// 3. The replacements are collected in `Splices`, which applies them to the bytes and leaves all other bytes as they are.
+// In the parameters, `type` is the value's type in a schema, if there is one, and `depth` is the nesting level so far, which is limited.
 import { isUtf8 } from 'node:buffer'
 import { encodeDecimal, formatAvroDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
 import { openBrace, openBracket, quote } from '../../../formats/json/json-bytes.ts'
@@ -23,7 +23,7 @@ export function maskJson(bytes: Buffer, start: number, node: FieldNode, depth = 
   return masked
 }
 
-/** JSON inside of a string is scanned while the leaves of the outer document are in use, so each scan borrows from this pool. */
+/** A pool for reuse. One instance would not do, because JSON inside a string is scanned while the outer document's leaves are in use. */
 const idleLeaves: JsonLeaves[] = []
 /** The arrays of a larger document are not reused, so that their memory is freed. */
 const reusedLeavesMax = 100_000
@@ -68,6 +68,7 @@ function decodeAndMaskLeaf(bytes: Buffer, leaves: JsonLeaves, index: number, spl
   const isString = bytes[from] === quote
   const text = isString ? decodeString(bytes, from, to, leaves.isPlain[index] === true) : decodeLiteral(bytes, from, to)
   const enumSymbols = type?.symbols
+  // The symbols are JSON texts, so a string has to be quoted for the comparison.
   const isEnumSymbol = enumSymbols !== undefined && enumSymbols.includes(isString ? JSON.stringify(text) : text)
   if (isString && !isEnumSymbol) {
     const maskedText = maskString(text, node, depth, type)
@@ -178,17 +179,26 @@ function maskConnectBytes(bytes: Buffer, node: FieldNode, depth: number, scale: 
   const decimal = hasUsualScale ? formatAvroDecimal(bytes, scale, Infinity) : undefined
   if (decimal === undefined) return maskBytes(bytes, node, depth)
   const masked = node.visitValue(decimal, 'number')
+  // The bytes hold the unscaled value, which is the digits without the point.
   return masked === undefined ? undefined : encodeDecimal(BigInt(masked.replace('.', '')))
 }
 
-/** Masks a number or a boolean. `visitEnumOrBoolean` returns whether to use the given replacement, which for a boolean is `false`. */
+/** Every masked boolean becomes this. */
+const maskedBoolean = 'false'
+
+/** Masks a number or a boolean. */
 function maskLiteral(literal: string, node: FieldNode, type: JsonType | undefined): string | undefined {
-  if (literal === 'true' || literal === 'false') return node.visitEnumOrBoolean(literal, 'false') ? 'false' : undefined
+  if (literal === 'true' || literal === 'false') {
+    const shouldReplace = node.visitEnumOrBoolean(literal, maskedBoolean)
+    return shouldReplace ? maskedBoolean : undefined
+  }
+  // A number with a time unit in its schema is masked as a time.
   return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, 'number'))
 }
 
 /** A masked enum value is replaced with the enum's first symbol. The symbols and the result are JSON texts, such as `"RED"`. */
 function maskSymbol(text: string, node: FieldNode, symbols: readonly string[]): string | undefined {
   const firstSymbol = symbols[0] as string
-  return node.visitEnumOrBoolean(text, String(JSON.parse(firstSymbol))) ? firstSymbol : undefined
+  const shouldReplace = node.visitEnumOrBoolean(text, String(JSON.parse(firstSymbol)))
+  return shouldReplace ? firstSymbol : undefined
 }

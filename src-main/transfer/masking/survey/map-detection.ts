@@ -1,26 +1,33 @@
-// Tells from the statistics of a JSON object whether its property names vary like the keys of a map, which are data and get masked.
-// A `FieldNode` stands for one JSON path, with statistics from a first pass over all records: how many objects were there (`objects`),
-// the most members that one of them had (`membersMax`), and how often the field occurred. Its `members` are the nodes of its properties.
-// Array elements and the values of known map keys share one node each, in `unnamedChildren`.
-// A name is less suspect if it ends like a known field does: if every object has a `customerId`, then `orderId` is a field too.
+// Tells whether the property names of a JSON object are field names, which masking keeps, or the keys of a map, which are data and get
+// masked. In `{"visits": {"ada": 3}}`, `visits` is a field name and `ada` is a map key. Two signs point to map keys:
+// - The names vary from record to record, while their values are alike.
+// - The names are "unfamiliar": they don't end like a known field. If every object has a `customerId`, then `orderId` is familiar too.
+//
+// A `FieldNode` stands for one JSON path, such as `visits`, in all records. Its `members` are the nodes of the properties found there.
+// Its `stats` count how often the path occurred (`occurrences`), how often it held an object (`objects`), and the most properties in one
+// such object (`membersMax`). All array elements share the node `unnamedChildren.element`, and the values of all known map keys `mapValue`.
 import type { FieldNode } from './field-node.ts'
 import { noJsonType } from './field-stats.ts'
 import { findLastWord, isCommonName, isCompoundName, looksLikeData } from './name-forms.ts'
 
 export const isInEveryObject = (member: FieldNode, { stats }: FieldNode): boolean => member.stats.occurrences >= stats.objects
 
-/** Whether a single object had more names than can be tracked. It counts as a map, even if every record repeats the same names. */
+/**
+ * A node keeps only a limited number of members, and sets `hasUntrackedNames` if there were more. If a single object was enough to reach
+ * that limit, it counts as a map, even if every record repeats the same names.
+ */
 export const isHugeMap = ({ hasUntrackedNames, stats, members }: FieldNode): boolean =>
   hasUntrackedNames && stats.membersMax >= members.size
 
 /**
- * Collects the last word of each name that every object has, in this node and below. Those words identify field names in objects
- * whose names vary, such as an object with only the changed columns of a row.
+ * Adds to `knownEndings` the last word of each name that every object has, in this node and below: `id` for `customerId`. Those words
+ * identify field names in objects whose names vary, such as an object with only the changed columns of a row.
  */
 export function collectKnownEndings(node: FieldNode, knownEndings: Set<string>): void {
   const likelyMapKeys = findLikelyMapKeys(node, knownEndings)
   for (const member of node.members.values()) {
-    if (likelyMapKeys.has(member) || looksLikeData(member.name) || isCompoundName(member.name)) continue
+    const mayBeData = likelyMapKeys.has(member) || looksLikeData(member.name) || isCompoundName(member.name)
+    if (mayBeData) continue
     if (node.stats.objects > 1 && isInEveryObject(member, node)) knownEndings.add(findLastWord(member.name))
     collectKnownEndings(member, knownEndings)
   }
@@ -35,12 +42,14 @@ export const endsLikeField = (name: string, knownEndings: ReadonlySet<string>): 
  * alike. For example, `{"ada": 3}`, `{"bob": 1}` and `{"cy": 2}` have three names in all, but only one each.
  */
 export function findLikelyMapKeys(node: FieldNode, knownEndings: ReadonlySet<string>): Set<FieldNode> {
+  // A name is unreviewed unless a schema, a masking rule or the user has confirmed it as a field name.
   const unfamiliarMembers = node.listUnreviewedMembers().filter(({ name }) => isUnfamiliarName(name, knownEndings))
   if (isHugeMap(node)) return new Set(unfamiliarMembers)
   const optionalMembers = unfamiliarMembers.filter(member => !isInEveryObject(member, node))
   const doOptionalNamesVary = varyLikeMapKeys(optionalMembers, node)
-  // Beside map keys, an unfamiliar name with the same kind of value looks like a map key too, even if every object has it.
-  const hasMapKeys = doOptionalNamesVary || node.unnamedChildren.mapValue !== undefined
+  const hasKnownMapKeys = node.unnamedChildren.mapValue !== undefined
+  const hasMapKeys = doOptionalNamesVary || hasKnownMapKeys
+  // If some names are map keys and all values are alike, then every unfamiliar name counts as a map key, even one that all objects have.
   if (hasMapKeys && areAllValuesAlike(node)) return new Set(unfamiliarMembers)
   return new Set(doOptionalNamesVary ? optionalMembers : [])
 }

@@ -204,8 +204,10 @@ function validatePem(draft: ConnectionDraft, isKeyStored: boolean): DraftProblem
   const notPemMessage = tlsTexts.notPem
   if (draft.caPem !== '' && !pemStart.test(draft.caPem)) problems.caPem = notPemMessage
   if (draft.certificatePem !== '' && !pemStart.test(draft.certificatePem)) problems.certificatePem = notPemMessage
-  if (draft.keyPem.text !== '' && !pemStart.test(draft.keyPem.text)) problems.keyPem = notPemMessage
-  else if (draft.certificatePem !== '' && draft.keyPem.text === '' && !isKeyStored) problems.keyPem = tlsTexts.keyMissing
+  const isKeyEntered = draft.keyPem.text !== ''
+  const hasKey = isKeyEntered || isKeyStored
+  if (isKeyEntered && !pemStart.test(draft.keyPem.text)) problems.keyPem = notPemMessage
+  if (draft.certificatePem !== '' && !hasKey) problems.keyPem = tlsTexts.keyMissing
   if (needsKeyPassword(draft) && draft.keyPassword === '') problems.keyPassword = tlsTexts.keyPasswordMissing
   return problems
 }

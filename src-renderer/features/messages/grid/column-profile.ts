@@ -40,15 +40,16 @@ export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]
   const addedRows = rows.filter(row => !previousRows.has(row))
   const findMax = (size: (row: RecordRow) => number) => addedRows.reduce((max, row) => Math.max(max, size(row)), 0)
   const keyChars = findMax(row => row.key?.text.length ?? 0)
+  const offsetChars = formatCount(findMax(row => row.offset)).length
   const isWindowed = addedRows.some(row => row.key?.streamsKey !== undefined)
-  // A field that seemed redundant, because it was empty or repeated another column, becomes useful once a new row shows otherwise.
+  // A field may be marked as redundant, because it has so far been empty or repeated another column. A new row can disprove that.
   const revisedFields = profile.fields.map(field => reviseField(field, addedRows))
   return {
     rows,
     hasKeys: profile.hasKeys || addedRows.some(hasApplicationKey),
     hasHeaders: profile.hasHeaders || addedRows.some(row => row.headerCount > 0),
     keyPx: Math.max(profile.keyPx, widthFor(keyChars, isWindowed ? windowedKeyMaxPx : undefined)),
-    offsetPx: Math.max(profile.offsetPx, widthFor(formatCount(findMax(row => row.offset)).length)),
+    offsetPx: Math.max(profile.offsetPx, widthFor(offsetChars)),
     // Picks the first fields that most rows have, and keeps those that were picked before.
     fields: firstFields(rows, revisedFields),
   }

@@ -22,27 +22,30 @@ const noFields: string[] = []
 export function useRowSource({ connection, topic }: TopicTab, initialState: TabState) {
   // The paths of the columns that the user has added.
   const [fields, setFields] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
-  // The user's choices: where to start (`choice`), and whether to show control records. `context` has them in the form that reads need.
+  // `reading` holds the settings of the toolbar. Its `context` tells a source what to read: the topic, partitions, range and decoders.
   const reading = useReading(connection, topic, initialState)
-  const { context, choice, showControl, restartCount } = reading
-  const startAt = (kind: StartKind) => reading.choose({ ...choice, kind })
-  const isLive = choice.kind === 'live'
-  // The query, and its scan once it is submitted.
+  const { context, choice: startChoice, showControl: showControlRecords, restartCount } = reading
+  const startAt = (kind: StartKind) => reading.choose({ ...startChoice, kind })
+  const isLive = startChoice.kind === 'live'
+
+  // `search` is the state of the search field. `scan` is null until a search is running.
   const searching = useSearch({ opening: initialState, context, fields, isLive, onLeaveLive: () => startAt('newest') })
   const { scan, search } = searching
-  // Whether the rows need batch metadata.
-  const batchFacts = useBatchFacts(topic)
-  // A source that is given null instead of the context stays idle.
+  const needsBatchMetadata = useBatchFacts(topic)
+
+  // Hooks cannot be called conditionally, so the sources that are not in use get null as their context, and stay idle.
   const liveView = useLive(isLive ? context : null, {
     fields: appendColumnPaths(fields, searching.queryFields),
-    batchFacts,
+    batchFacts: needsBatchMetadata,
     filter: searching.filter,
   })
   const isPaging = !isLive && scan === null
+  const pagerOptions = { fields, batchFacts: needsBatchMetadata, showControl: showControlRecords }
   // The pager starts again whenever `restartCount` changes. At first, it restores the tab's saved scroll position.
-  const pager = useSession(isPaging ? context : null, { fields, batchFacts, showControl }, restartCount, initialState.position)
+  const pager = useSession(isPaging ? context : null, pagerOptions, restartCount, initialState.position)
+
   const loadedRows = scan?.rows ?? (isLive ? liveView.shown.rows : pager.window.rows)
-  // What the user has typed but not submitted yet.
+  // What the user has typed but not submitted yet. The table already uses it to filter the loaded rows.
   const unsubmittedText = useMemo(() => narrowingText(search), [search])
   const live = isLive ? liveView : null
   return { fields, setFields, reading, context, startAt, searching, scan, live, isPaging, pager, loadedRows, unsubmittedText }

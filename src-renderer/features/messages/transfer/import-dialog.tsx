@@ -64,6 +64,7 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
   const timeZone = useTimeZone()
   const [form, setForm] = useState<ImportForm>(emptyForm)
   const [runId, setRunId] = useState<number | null>(() => unfinishedTransfer('import', connection, topic)?.id ?? null)
+  // The running or finished import. It is undefined while the form is shown.
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const request = run === undefined ? buildPreviewRequest({ connection, topic }, form, timeZone) : null
   const debouncedRequest = useDebounced(request, debounceMs)
@@ -72,9 +73,10 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
   const currentPreview = debouncedRequest === null ? { data: undefined, failure: undefined } : preview
   const disabledReason = importDisabledReason(form, currentPreview)
   const start = () => {
-    if (run !== undefined || disabledReason !== undefined || request === null || preview.data === undefined) return
-    // `reading` holds the parse options. The import uses those that the preview has detected.
-    setRunId(startTransfer({ kind: 'import', ...request, reading: preview.data.reading }))
+    const canStart = run === undefined && disabledReason === undefined
+    if (!canStart || request === null || preview.data === undefined) return
+    const detectedParseOptions = preview.data.reading
+    setRunId(startTransfer({ kind: 'import', ...request, reading: detectedParseOptions }))
   }
   return (
     <Dialog
@@ -108,10 +110,10 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
 }
 
 /** The button names the number of records if the preview has read the whole file without a problem. */
-const importLabel = (preview: ImportPreview | undefined): string =>
-  preview === undefined || preview.problem !== null || !preview.counts.isWhole
-    ? importTexts.start
-    : importTexts.startCount(preview.counts.records)
+function importLabel(preview: ImportPreview | undefined): string {
+  const isCountKnown = preview !== undefined && preview.problem === null && preview.counts.isWhole
+  return isCountKnown ? importTexts.startCount(preview.counts.records) : importTexts.start
+}
 
 interface ImportFieldsProps {
   readonly form: ImportForm
