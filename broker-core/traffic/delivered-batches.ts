@@ -31,17 +31,23 @@ const transactionsMax = 16
  */
 const markerTypePosition = batchHeaderBytes + 8
 
+const unknownOffset = -1
+
 /** Inspects the headers of the batches that one consumer fetches from one partition. */
 export class DeliveredBatches {
   /** The codecs in the most recent response. */
   codecs: CodecBits = 0
-  /** The offset after the last delivered record. -1 if it is unknown, or if the last batch is transactional. */
-  endOffset = -1
-  /** The record counts of transactions whose marker has not been seen yet, by producer id. */
+  /**
+   * The offset after the last delivered record. It is unknown if the last batch is transactional, because that batch may be a marker or
+   * hold aborted records, which the application may never see.
+   */
+  endOffset = unknownOffset
+  /** The record counts of transactions whose marker has not been seen yet, by producer id. Undefined until the first one is tracked. */
   #openTransactions: Map<number, number> | undefined
 
   /**
-   * Updates `codecs` and `endOffset` from a response. Returns how many delivered records are now known to be aborted; it may undercount.
+   * Updates `codecs` and `endOffset` from a response. For a read_uncommitted consumer, returns the number of delivered records that this
+   * response's abort markers have aborted. The number may be too low, because only a limited number of headers is read.
    */
   inspect({ chunks }: Records, isReadCommitted: boolean): number {
     let abortedCount = 0
@@ -50,15 +56,16 @@ export class DeliveredBatches {
     for (const chunk of chunks) {
       for (let batchStart = 0; batchStart < chunk.length; batchStart += batchSizeBytes(chunk, batchStart)) {
         headerCount += 1
-        const limit = this.#openTransactions === undefined ? headersMax : transactionalHeadersMax
-        if (headerCount > limit || !isCompleteBatch(chunk, batchStart)) {
+        const hasSeenTransactions = this.#openTransactions !== undefined
+        const headerLimit = hasSeenTransactions ? transactionalHeadersMax : headersMax
+        if (headerCount > headerLimit || !isCompleteBatch(chunk, batchStart)) {
           this.forgetTransactions()
-          this.endOffset = -1
+          this.endOffset = unknownOffset
           return abortedCount
         }
         this.codecs |= 1 << compressionNames.indexOf(batchCompression(chunk, batchStart) ?? 'none')
         const isTransactional = batchIsTransactional(chunk, batchStart)
-        this.endOffset = isTransactional ? -1 : batchLastOffset(chunk, batchStart) + 1
+        this.endOffset = isTransactional ? unknownOffset : batchLastOffset(chunk, batchStart) + 1
         if (!isReadCommitted && isTransactional) abortedCount += this.#trackTransaction(chunk, batchStart)
       }
     }
@@ -80,7 +87,8 @@ export class DeliveredBatches {
       openTransactions.delete(producerId)
       return chunk[batchStart + markerTypePosition] === controlTypes.abort ? recordCount : 0
     }
-    if (recordCount > 0 || openTransactions.size < transactionsMax)
+    const isTracked = recordCount > 0
+    if (isTracked || openTransactions.size < transactionsMax)
       openTransactions.set(producerId, recordCount + batchRecordCount(chunk, batchStart))
     return 0
   }

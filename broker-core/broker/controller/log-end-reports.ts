@@ -18,8 +18,8 @@ export interface LogEndReport {
   /** The leader epoch of the record before `endOffset`; -1 if the log has none. */
   readonly lastEpoch: number
   /**
-   * The offset by which replicas are compared: normally the log end offset. A log with a gap reports only its committed part, so
-   * that an intact replica which has that part is elected instead.
+   * The offset by which replicas are compared: normally the log end offset. A log may have a gap, for example after losing a segment.
+   * It then reports only the end of its committed records, so that an intact replica with those records wins the election.
    */
   readonly endOffset: number
   /** The real log end offset, even if the log has a gap. */

@@ -29,8 +29,8 @@ export interface PartitionMetadata {
 }
 
 /**
- * The app can open a single broker's log directory as if it were a cluster. This is true for the partitions that were stored on that
- * cluster's other brokers, and are therefore not available.
+ * Whether a partition is unavailable because it is stored on another broker. That happens when the app opens a single broker's log
+ * directory as if it were a whole cluster.
  */
 export const isElsewhere = ({ leaderId, error }: PartitionMetadata): boolean => leaderId < 0 && error === 'REPLICA_NOT_AVAILABLE'
 
@@ -71,8 +71,10 @@ export class RepliedTopics {
 }
 
 /**
- * Applies a response to the metadata. `requestedTopics` is null if all were requested. Requested topics that no longer exist are
- * removed, and other topics stay unchanged. A large response is decoded in steps; `repliedTopics` then already has its topics.
+ * Applies a response to the metadata. A requested topic that the response lacks is removed. Topics that were not requested stay unchanged.
+ * `requestedTopics` is null if all topics were requested.
+ * This function adds `reply.topics` to `repliedTopics`. The caller may have added topics already: it decodes a large response in steps,
+ * and collects the topics in `repliedTopics` as it goes.
  */
 export function withReply(
   cluster: ClusterMetadata,
@@ -173,7 +175,8 @@ const haveSameItems = <T>(left: readonly T[], right: readonly T[]): boolean =>
   left.length === right.length && left.every((item, index) => item === right[index])
 
 /**
- * Applies a leader that a Produce or Fetch response named (KIP-951). Returns `cluster` itself unless that leader is newer and has an address.
+ * Applies a leader that a Produce or Fetch response named (KIP-951). `nodes` are the broker addresses in that response.
+ * Returns `cluster` unchanged if the cached leader is at least as new, or if the new leader's address is unknown.
  */
 export function withLeader(
   cluster: ClusterMetadata,

@@ -19,8 +19,8 @@ interface PendingFetch {
 }
 
 /**
- * Fewer partitions are faster one by one. A broker returns a batch that exceeds the size limit only for the first partition of a request,
- * so the others may have to be fetched again.
+ * Fetches are combined only for at least this many partitions, because combining can cost a second request. If a batch exceeds its
+ * partition's size limit, the broker returns it only for the first partition of a request. The others must then be fetched again.
  */
 const partitionsMin = 8
 const responseBytesMax = 8_388_608
@@ -39,7 +39,7 @@ export function fetchTogether(client: KafkaClient): FetchTogether {
   }
 
   async function sendCollected(signal: CancelSignal | undefined, byLeader: FetchesByLeader): Promise<void> {
-    // Callers that began together take the same steps, so all of them have added their fetch after one microtask.
+    // Wait for one microtask. Callers that started together run in lockstep, so by then all of them have added their fetch.
     await Promise.resolve()
     pendingBySignal.delete(signal)
     for (const [leaderId, fetches] of byLeader)

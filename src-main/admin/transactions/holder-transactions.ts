@@ -1,6 +1,7 @@
 // A partition leader only reports which producer holds back its last stable offset. This file finds that producer's transaction at the
 // coordinators, and determines whether the transaction is hanging, has been idle or open for too long, or is simply still in progress.
-// A `Holder` is such a producer, together with the partition and its offsets (`ends`).
+// A `Holder` is such a producer, together with the partition and its offsets (`ends`). A transaction is reported as *blocking* if it is
+// close to its timeout, or if its producer has been idle for too long.
 import { longestTransactionMs } from '../../../broker-core/client/admin/hanging-transactions.ts'
 import { pause } from '../../../broker-core/client/cancel.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
@@ -59,8 +60,9 @@ const getActivityTracker = oncePer<KafkaClient, ProducerActivityTracker>(() => n
 const recheckAfterMs = 1_000
 
 /**
- * Returns when each producer last wrote, by producer id. A record's timestamp may be an old event time, which makes a busy producer look
- * idle. So if a producer would count as blocking only for being idle, it is polled again to see whether its sequence number advances.
+ * Returns when each producer last wrote, by producer id. The first estimate is the timestamp of its last record. That may be an old event
+ * time, which makes a busy producer look idle. So if a producer would be blocking only because it looks idle, it is polled again a second
+ * later. If its sequence number has advanced by then, it has just written.
  */
 export async function findLastWrites(
   client: KafkaClient,
@@ -71,15 +73,16 @@ export async function findLastWrites(
   const activityTracker = getActivityTracker(client)
   activityTracker.prune(nowMs())
   const lastWrites = new Map<number, number>()
-  const recordActivity = ({ ends, producer }: Holder) => {
+  /** Passes a poll of the holder to the tracker, and stores the tracker's estimate in `lastWrites`. */
+  const updateLastWrite = ({ ends, producer }: Holder) => {
     const activity = activityTracker.observe(ends, producer, nowMs())
     lastWrites.set(producer.producerId, Math.max(activity.activeAtMs, lastWrites.get(producer.producerId) ?? 0))
     return activity
   }
   const possiblyActiveHolders: Holder[] = []
   for (const holder of holders) {
-    const isIdleSinceLastPoll = recordActivity(holder).isIdle
-    if (!isIdleSinceLastPoll) possiblyActiveHolders.push(holder)
+    const { isIdle: hasSameSequenceAsLastPoll } = updateLastWrite(holder)
+    if (!hasSameSequenceAsLastPoll) possiblyActiveHolders.push(holder)
   }
   const holdersToRecheck = possiblyActiveHolders.filter(holder =>
     isBlockingOnlyIfIdle(holder, findTransactions(holder), lastWrites.get(holder.producer.producerId), nowMs()),
@@ -89,7 +92,7 @@ export async function findLastWrites(
   await pause(client.env.timers, recheckAfterMs, signal)
   const partitionsToRecheck = holdersToRecheck.map(it => it.ends)
   const secondPoll = await findHolders(client, partitionsToRecheck, cluster, signal)
-  for (const holder of secondPoll.holders) recordActivity(holder)
+  for (const holder of secondPoll.holders) updateLastWrite(holder)
   return lastWrites
 }
 
@@ -115,7 +118,9 @@ export function describeHolder(
   const transaction = findOwningTransaction(holder, transactions)
   // A record's timestamp may be an old event time, but the producer was certainly active when it began the transaction.
   const lastActiveAtMs = Math.max(transaction?.startedAtMs ?? 0, activeAtMs)
-  // Only writes to this partition count here, because a producer can leave a transaction hanging and go on writing elsewhere.
+  // A producer can leave a transaction hanging and go on writing elsewhere. So if no coordinator knows the transaction, only the
+  // producer's last write to this partition counts.
+  const idleSinceMs = transaction === undefined ? lastTimestampMs : lastActiveAtMs
   const isPartitionAbandoned = nowMs - lastTimestampMs > longestTransactionMs
   return {
     ...holder.ends,
@@ -127,7 +132,6 @@ export function describeHolder(
     // The producer's transactional id may be known even though its current transaction does not include this partition.
     idOfProducer: transactions.find(it => it.producerId === producerId)?.transactionalId ?? null,
     isHanging: transaction === undefined && isPartitionAbandoned,
-    // Whether the transaction has been open or idle for long enough to be reported.
-    isBlocking: isBlocking(transaction, transaction === undefined ? lastTimestampMs : lastActiveAtMs, nowMs),
+    isBlocking: isBlocking(transaction, idleSinceMs, nowMs),
   }
 }

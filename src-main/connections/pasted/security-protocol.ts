@@ -26,7 +26,10 @@ function warnOfOverruledSwitch(draft: ConnectionDraft, hints: readonly Setting[]
 const isPlaintextChosen = ({ security: { protocol }, tlsSwitch }: ConnectionDraft): boolean =>
   protocol === undefined ? tlsSwitch === 'off' : protocol.endsWith('plaintext')
 
-/** With SASL switched on and no decision about TLS, `inferProtocol` chooses plaintext, unless a problem was added to the draft. */
+/**
+ * Adds a problem if SASL is switched on and something suggests TLS, but no setting switches TLS on or off. Without this problem,
+ * `inferProtocol` would choose plaintext, and the login would be unencrypted.
+ */
 function reportMissingSwitch(draft: ConnectionDraft, hints: readonly Setting[]): void {
   const { security, tlsSwitch, saslSwitch, problems } = draft
   const isTlsUndecided = security.protocol === undefined && tlsSwitch === undefined
@@ -56,8 +59,8 @@ export function inferProtocol(draft: ConnectionDraft): void {
 /** Returns undefined if the switches do not decide whether to use TLS. */
 function inferTransport({ tlsSwitch, saslSwitch, problems }: ConnectionDraft): 'tls' | 'plaintext' | undefined {
   if (tlsSwitch !== undefined) return tlsSwitch === 'on' ? 'tls' : 'plaintext'
-  // A SASL switch without a TLS switch means plaintext, unless there is a problem: the setting that could not be used may have
-  // been the TLS switch.
+  // A SASL switch without a TLS switch means plaintext. But if the draft has a problem, the transport stays undecided, because that
+  // problem may be a TLS switch that is missing or could not be parsed.
   return saslSwitch !== undefined && problems.length === 0 ? 'plaintext' : undefined
 }
 
@@ -72,6 +75,7 @@ const hasCredentials = ({ security, secrets }: ConnectionDraft): boolean =>
 /** Returns a problem for TLS settings without a protocol, which would silently result in an unencrypted connection. */
 export function findUnusedTls(draft: ConnectionDraft): readonly string[] {
   const { bootstrap, security } = draft
+  // With a user name, `inferProtocol` has already reported the missing protocol.
   const hasNoProtocolOrUser = security.protocol === undefined && security.username === undefined
   return hasTlsSettings(draft) && bootstrap !== undefined && hasNoProtocolOrUser
     ? ['There are TLS settings, but no security.protocol that uses them: choose the protocol below.']

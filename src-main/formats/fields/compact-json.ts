@@ -1,6 +1,6 @@
 // Skips JSON in the form that serializers write: without white space and escapes. That takes fewer checks per byte than the general
 // functions in `json-bytes.ts`. The `skip…` functions return the position after what they skip, or `failed` for any other JSON,
-// even if it is valid.
+// even if it is valid. The caller then falls back to the general functions.
 import {
   afterScalar,
   backslash,
@@ -14,6 +14,7 @@ import {
 } from '../json/json-bytes.ts'
 
 const failed = -1
+const littleEndian = true
 
 /**
  * The open brackets, packed into an integer so that nothing is allocated. After a leading 1, it has one bit per bracket: 1 for an
@@ -28,7 +29,10 @@ const pop = (stack: BracketStack): BracketStack => stack >> 1
 const isInObject = (stack: BracketStack): boolean => (stack & 1) === 1
 const getExpectedCloser = (stack: BracketStack): number => (isInObject(stack) ? closeBrace : closeBracket)
 
-/** Each pass of the loop skips an optional member name, and then an opening bracket or a scalar. `view` covers the same `bytes`. */
+/**
+ * Skips the value that starts at `from`, including everything that is nested in it. `view` is a DataView of `bytes`.
+ * Each pass of the loop skips a member name (if it is inside an object), and then either an opening bracket or a scalar.
+ */
 export function skipCompactValue(bytes: Uint8Array, view: DataView, from: number, to: number): number {
   let brackets = emptyStack
   let at = from
@@ -38,6 +42,7 @@ export function skipCompactValue(bytes: Uint8Array, view: DataView, from: number
       if (at === failed) return failed
     }
     const first = bytes[at]
+    // Anything but a string may be another opening bracket, for which a full stack has no bit left.
     if (first !== quote && isFull(brackets)) return failed
     if (first === openBrace || first === openBracket) {
       brackets = push(brackets, first === openBrace)
@@ -66,7 +71,7 @@ function skipName(bytes: Uint8Array, view: DataView, from: number, to: number): 
   return colonAt + 1 < to ? colonAt + 1 : failed
 }
 
-/** `from` is the opening quote. The string is inside an object or array, so at least a bracket must follow before `to`. */
+/** `from` is the opening quote. Fails if the string has an escape, or if nothing follows it before `to`, not even a closing bracket. */
 function skipString(bytes: Uint8Array, view: DataView, from: number, to: number): number {
   const closingQuoteAt = findQuoteOrEscape(view, from + 1, to)
   const end = closingQuoteAt + 1
@@ -77,7 +82,7 @@ function skipString(bytes: Uint8Array, view: DataView, from: number, to: number)
 export function findQuoteOrEscape(view: DataView, from: number, to: number): number {
   let at = from
   for (; at + 4 <= to; at += 4) {
-    const flags = flagQuotesAndEscapes(view.getInt32(at, true))
+    const flags = flagQuotesAndEscapes(view.getInt32(at, littleEndian))
     if (flags !== 0) return at + findFirstFlaggedByte(flags)
   }
   for (; at < to; at += 1) {
@@ -102,6 +107,7 @@ function flagQuotesAndEscapes(fourBytes: number): number {
 
 /** Returns 0 to 3. The bytes were read as little-endian, so the first byte has the lowest bits. */
 function findFirstFlaggedByte(flags: number): number {
-  const lowestBitIndex = 31 - Math.clz32(flags & -flags)
+  const lowestSetBit = flags & -flags
+  const lowestBitIndex = 31 - Math.clz32(lowestSetBit)
   return lowestBitIndex >> 3
 }

@@ -45,7 +45,10 @@ let broker: RunningBroker | undefined
 /** Resolves with `broker`, for calls that have to wait for it. */
 let startingBroker: Promise<RunningBroker> | undefined
 let isStopping = false
-/** Resolves with a metadata offset when the host allows the broker to serve clients. Until then, their requests are delayed. */
+/**
+ * The host resolves this with a metadata offset once all brokers that start together are ready. This broker delays client requests until
+ * it has applied the metadata up to that offset.
+ */
 const clusterReady = deferred<number>()
 
 const methods: BrokerThreadMethods = {
@@ -55,13 +58,15 @@ const methods: BrokerThreadMethods = {
   admitClients: clusterReady.resolve,
   ping: () => true,
   changeSecurity: async change => await (await startingBroker)?.changeSecurity(change),
+  // After the reset of a test cluster, sets the offsets at which its topics continue.
   continueOffsets: offsets => broker?.continueOffsets(offsets),
-  // Returns the permissions that users have needed. `learning` lists the users who are allowed everything while that is recorded.
-  permissions: learning => broker?.permissions(learning),
+  // Reports which permissions users have needed. The given users are allowed everything from now on, so that all their needs show up.
+  permissions: unrestrictedUsers => broker?.permissions(unrestrictedUsers),
   // Imports batches at their original offsets.
   place: batches => broker?.place(batches) ?? 'NOT_LEADER_OR_FOLLOWER',
   queryTraffic: query => broker && runTrafficQuery(broker.traffic, query),
   recordsInFlight: query => broker?.recordsInFlight(query) ?? [],
+  // Removes the group members whose connection has closed.
   releaseLostClients: async () => (await broker?.releaseLostClients()) ?? [],
   settings: async replacement => await broker?.settings(replacement),
 }
@@ -69,29 +74,31 @@ const methods: BrokerThreadMethods = {
 serveRpc(parentPort, methods, { mayFail: ['changeSecurity'] })
 
 /**
- * `faultPort` receives injected faults, such as a pause or a slow disk. `holdPort` receives requests to block while a snapshot copies the
- * broker's files. They are separate from the main port, so that the thread can poll them even while it is blocked.
+ * `faultPort` receives injected faults, such as a pause or a slow disk. `snapshotPort` receives "holds": requests to block while a
+ * snapshot copies the broker's files. Both are separate from the main port, so that the thread can poll them even while it is blocked.
  */
-async function start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void> {
+async function start(options: BrokerStart, faultPort: MessagePort, snapshotPort: MessagePort): Promise<void> {
   const { properties, asksBeforeChangingLevels, internalConnections } = options
   const isTestCluster = internalConnections !== undefined
   if (isTestCluster) skipDiskSyncs()
   else trimHeapRegularly()
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
-    const config = brokerConfig(properties, () => undefined)
-    // A snapshot must also work while a fault pauses the broker, so the pause keeps serving these requests.
-    const serveSnapshotRequest = serveHolds(holdPort, () => broker?.readyForCopy() ?? new Map())
-    const { faults, ready: allowPauses } = serveFaults(faultPort, createEnv(internalConnections), serveSnapshotRequest)
+    const ignoreWarning = () => undefined
+    const config = brokerConfig(properties, ignoreWarning)
+    const pollSnapshotPort = serveHolds(snapshotPort, () => broker?.readyForCopy() ?? new Map())
+    // A snapshot must also work while a fault has paused this thread, so the snapshot port is polled during a pause.
+    const { faults, ready: allowPauses } = serveFaults(faultPort, createEnv(internalConnections), pollSnapshotPort)
     // `beforeLevels` lets the host act before this node, as the controller, changes feature levels such as metadata.version.
     const observer: Parameters<typeof startBroker>[2] = {
       onRecovery: progress => host.notify('recovering', progress),
       beforeLevels: asksBeforeChangingLevels ? levels => host.call('beforeLevels', levels) : undefined,
       clusterReady: clusterReady.promise,
     }
+    // `faults` injects failures through the environment (disk and network) and into the handling of requests.
     startingBroker = startBroker(config, faults.env, observer, faults.requests)
     broker = await startingBroker
-    // A late tick shows the broker that it was not running, for example because the computer slept.
+    // The broker detects pauses by this timer: if a tick comes late, the thread was suspended, for example while the computer slept.
     setInterval(() => broker?.traffic.tick(), tickIntervalMs).unref()
     // `stop` was called before there was a broker to stop.
     if (isStopping) return await broker.stop()
@@ -118,7 +125,7 @@ async function maintain({ topic, partition, task }: MaintenanceRequest): Promise
   try {
     return await broker.maintainNow(topic, partition, task)
   } catch (error) {
-    // A broker that is stopping abandons the work. The call is rejected when the thread exits.
+    // A broker that is stopping abandons the work, which is not a bug. Never respond: the host rejects the call when this thread exits.
     if (isStopping) return await new Promise<never>(() => {})
     if (!(error instanceof StorageFailure) && !isDiskFull(error)) throw error
     return { ok: false, reason: error.message }

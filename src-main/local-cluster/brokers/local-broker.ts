@@ -30,8 +30,8 @@ export interface LocalBroker {
   /** Resolves when the broker accepts requests. Throws FailureError if it is not stopped, and Error if it exits while starting. */
   start(): Promise<void>
   /**
-   * Resolves when the broker has exited, or immediately if it was not running. By default, other brokers take over first.
-   * Like `kill`, it cancels a pending restart.
+   * Resolves when the broker has exited, or immediately if it was not running. With `handsOver`, which is the default, this is a
+   * controlled shutdown: other brokers first take over its partitions. Like `kill`, it cancels a pending restart.
    */
   stop(withinMs: number, how?: { readonly handsOver: boolean }): Promise<void>
   kill(): Promise<void>
@@ -53,8 +53,8 @@ export interface LocalBroker {
    */
   settings(replacement?: ClusterSettings): Promise<SettingsResult | undefined>
   /**
-   * Blocks the broker until the caller opens the latch, so that its files can be copied for a snapshot. Returns the files that a clean
-   * shutdown would add.
+   * Blocks the broker's thread, so that its files can be copied for a snapshot. The caller unblocks it by opening the `latch`, a flag in
+   * shared memory. Returns the files that a clean shutdown would add, which the snapshot must include.
    */
   hold(latch: Latch): Promise<StopFiles>
   /**
@@ -62,7 +62,10 @@ export interface LocalBroker {
    * recorded. Undefined if the broker is not running, or has no authorizer.
    */
   permissions(learning?: readonly string[]): Promise<PermissionReport | undefined>
-  /** Applies the current security settings without a restart. A stopped broker gets them at its next start. Throws FailureError. */
+  /**
+   * Applies the current security settings without a restart. A stopped broker gets them at its next start. Throws FailureError.
+   * `forgetsRefusals` also clears the broker's list of rejected clients, and `disconnects` closes the connections of a listener.
+   */
   changeSecurity(how: Pick<SecurityChange, 'forgetsRefusals' | 'disconnects'>): Promise<void>
 }
 
@@ -79,6 +82,7 @@ export interface LocalBrokerOptions {
   readonly properties: () => ReadonlyMap<string, string>
   /** The security failure that the user has injected, such as a changed password, if any. */
   readonly fault: () => BrokerFault | undefined
+  /** Starts the broker's thread. */
   readonly run: RunBroker
   readonly onChange: () => void
   readonly onEvent: (event: BrokerEvent) => void
@@ -87,11 +91,12 @@ export interface LocalBrokerOptions {
 }
 
 const notRunningFields = { startedAtMs: null, eventLoopDelayMs: null, recovery: null }
-const stoppedViewFields = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
+/** `uncleanable` lists the partitions whose compaction has failed. */
+const initialViewFields = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
 
 /** Holds a broker's view, and checks its state transitions. */
 function createStatusHolder({ brokerId, host, port, isVoter, onChange }: LocalBrokerOptions, restarter: BrokerRestarter) {
-  let view: LocalBrokerView = { brokerId, host, port, isVoter, state: 'stopped', ...stoppedViewFields }
+  let view: LocalBrokerView = { brokerId, host, port, isVoter, state: 'stopped', ...initialViewFields }
   const updateSilently = (change: Partial<LocalBrokerView>) => {
     view = { ...view, ...change, restart: restarter.state }
   }
@@ -145,7 +150,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     handle = launch(() => options.run(appliedProperties, onEvent, onRecovery), onExit)
     void handle.ended.then(onExit)
     await handle.ready
-    // A broker starts without the active security fault, so that is applied now.
+    // An injected security fault is not part of the start properties, so it has to be applied now.
     if (options.fault() !== undefined) await changeSecurity({})
     // The broker may have been stopped meanwhile.
     if (view().state !== 'starting') return

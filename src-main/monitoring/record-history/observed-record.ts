@@ -10,6 +10,7 @@ import type { RecordLogStatus } from './record-outcome.ts'
 /** The evidence about a record, with the traffic of its partition and the connections that belong to each group. */
 export interface ObservedRecord {
   readonly evidence: RecordEvidence
+  /** What has become of the record in the log, for example whether it was aborted or deleted. */
   readonly status: RecordLogStatus
   readonly offset: number
   readonly traffic: PartitionTraffic
@@ -20,6 +21,7 @@ export interface ObservedRecord {
 }
 
 export function observeRecord(evidence: RecordEvidence, status: RecordLogStatus): ObservedRecord {
+  // There is no position if the search for the record has found nothing. No group is then evaluated, so any offset will do.
   const offset = evidence.position?.offset ?? 0
   const traffic = mergeTraffic(evidence, status, offset)
   const consumers = matchConsumers(traffic, evidence.asOfMs)

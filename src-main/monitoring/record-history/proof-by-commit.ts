@@ -1,6 +1,8 @@
-// Proves a delivery by a later commit, for a consumer whose connection is unknown. If the client `billing-1` was sent offset 7 and then
-// committed offset 8 for the group `billing`, the record went to that group. Most of this file rules out the other explanations.
-// A Fetch request does not name a group, so each connection (a `fetcher`) has to be matched to a consumer, which is not always possible.
+// Uses a group's commit to prove that the group received a record. This is needed because a Fetch request names no group, and not every
+// connection (a `fetcher`) can be matched to a group's consumer.
+// Example: an unmatched connection of the client `billing-1` was sent offset 7. That client then committed offset 8 for the group
+// `billing`, so the record went to that group. Most of this file rules out the other explanations for such a commit.
+// A client's `key` is its identity: its address, client id, user and library.
 import { hasDefaultClientId } from '../applications/client-ids.ts'
 import { findCommitPast, type PassingCommit } from './commit-series.ts'
 import type { RecordResponse } from './partition-traffic.ts'
@@ -8,35 +10,37 @@ import type { GroupState } from './record-evidence.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
 
 /**
- * `unmatched` are the Fetch responses with the record on connections that belong to no known consumer. Returns those that went to the
- * committing client before its commit, of which at least one went to the group. Returns an empty list if the commit proves nothing.
+ * `unmatchedResponses` are the Fetch responses that delivered the record on unmatched connections. Returns those that the committing
+ * client was sent before its commit: at least one of them went to the group. Returns an empty list if the commit proves nothing.
  */
 export function proveByCommit(
   record: ObservedRecord,
   { group }: GroupState,
-  unmatched: readonly RecordResponse[],
+  unmatchedResponses: readonly RecordResponse[],
 ): readonly RecordResponse[] {
-  // After a truncation, commits refer to the record that has reused the offset.
+  // If a truncation has removed the record, commits refer to the newer record that has reused its offset.
   if (record.status.outcome === 'lost') return []
   const commits = listCommitsPastRecord(record)
   const commit = commits.find(it => it.groupId === group)
   if (commit === undefined || mayShareIdentity(record, commit)) return []
-  const beforeCommit = unmatched.filter(it => it.fetcher.client.key === commit.client.key && it.time.fromMs <= commit.time.toMs)
-  const connectionCount = new Set(beforeCommit.map(it => it.fetcher)).size
+  const responsesBeforeCommit = unmatchedResponses.filter(
+    it => it.fetcher.client.key === commit.client.key && it.time.fromMs <= commit.time.toMs,
+  )
+  const connectionCount = new Set(responsesBeforeCommit.map(it => it.fetcher)).size
   // One client may consume for several groups. With fewer connections than groups, all these responses may have gone to the others.
   if (connectionCount < countCompetingGroups(record, commit, commits)) return []
-  // A consumer that seeks past the record also commits past it, without having received it.
-  if (mayHaveJumpedOverRecord(record, commit)) return []
-  return haveSameIsolationLevel(beforeCommit) ? beforeCommit : []
+  if (mayHaveSkippedRecord(record, commit)) return []
+  // The isolation level decides whether a consumer drops an aborted record. With mixed levels, the group's own level is unknown.
+  return haveSameIsolationLevel(responsesBeforeCommit) ? responsesBeforeCommit : []
 }
 
-/** Returns the commit with which each series of commits moved past the record, if it did. */
+/** Returns the commits that moved a group's offset past the record. Brokers store one client's consecutive commits as a series. */
 export const listCommitsPastRecord = ({ traffic, offset }: ObservedRecord): PassingCommit[] =>
   traffic.commitSeries.flatMap(series => findCommitPast(series, offset) ?? [])
 
 /**
- * Counts the commit's group, and the other groups for which the same client has committed the record without a known delivery.
- * Each of them needs a connection of its own.
+ * Counts the groups to which the client's unmatched connections may belong. These are the commit's own group, and every other group
+ * for which the client has committed past the record, unless a connection that is matched to that group has received the record.
  */
 function countCompetingGroups(
   record: ObservedRecord,
@@ -44,30 +48,38 @@ function countCompetingGroups(
   commits: readonly PassingCommit[],
 ): number {
   const groupsOfClient = new Set(commits.filter(it => it.client.key === client.key).map(it => it.groupId))
-  return [...groupsOfClient].filter(it => it === groupId || !hasKnownDelivery(record, it)).length
+  return [...groupsOfClient].filter(it => it === groupId || !hasReceivedOnMatchedConnection(record, it)).length
 }
 
-/** Whether another application may use the committing client's id. That only matters if the brokers have missed some requests. */
+/**
+ * Whether a second application with the same identity may have fetched the record, while the group's own Fetch request went unobserved.
+ * This is assumed only if the requests were observed by the local brokers, and these have missed some.
+ */
 function mayShareIdentity({ status, evidence, traffic }: ObservedRecord, { client, groupId }: PassingCommit): boolean {
   if (status.isFullyObserved || evidence.source === 'proxy') return false
   return hasDefaultClientId(client.clientId) || traffic.applications.listGroups(client.key).some(it => it.groupId !== groupId)
 }
 
-function hasKnownDelivery(record: ObservedRecord, groupId: string): boolean {
-  const connections = new Set(listConsumers(record, groupId).flatMap(it => it.candidateConnections))
+/** Returns the connections that are matched to a group. A consumer has several candidates if its connection is ambiguous. */
+const findGroupConnections = (record: ObservedRecord, groupId: string) =>
+  new Set(listConsumers(record, groupId).flatMap(it => it.candidateConnections))
+
+function hasReceivedOnMatchedConnection(record: ObservedRecord, groupId: string): boolean {
+  const connections = findGroupConnections(record, groupId)
   return record.traffic.responses.some(it => connections.has(it.fetcher))
 }
 
-/** Whether a connection that may be the committing consumer's has got past the record without receiving it. */
-function mayHaveJumpedOverRecord(record: ObservedRecord, commit: PassingCommit): boolean {
-  const { traffic, offset, matchedConnections } = record
+/** Whether the committing consumer may have used `seek` to skip the record. It would then commit past a record that it never received. */
+function mayHaveSkippedRecord(record: ObservedRecord, commit: PassingCommit): boolean {
+  const { traffic, offset: recordOffset, matchedConnections } = record
   const receivers = new Set(traffic.responses.map(it => it.fetcher))
-  const groupConnections = new Set(listConsumers(record, commit.groupId).flatMap(it => it.candidateConnections))
+  const groupConnections = findGroupConnections(record, commit.groupId)
   return traffic.fetchers.some(fetcher => {
-    const isCommittingClient = fetcher.client.key === commit.client.key && fetcher.firstMs <= commit.time.toMs
-    const hasSkippedRecord = !receivers.has(fetcher) && fetcher.fetchOffset > offset
-    const isUnmatchedAndStartedEarly = !matchedConnections.has(fetcher) && fetcher.firstOffset <= offset
-    const mayBelongToGroup = groupConnections.has(fetcher) || isUnmatchedAndStartedEarly
+    const { firstMs: firstFetchMs, firstOffset: firstFetchOffset, fetchOffset: latestFetchOffset } = fetcher
+    const isCommittingClient = fetcher.client.key === commit.client.key && firstFetchMs <= commit.time.toMs
+    const hasSkippedRecord = !receivers.has(fetcher) && latestFetchOffset > recordOffset
+    const isUnmatchedAndStartedBeforeRecord = !matchedConnections.has(fetcher) && firstFetchOffset <= recordOffset
+    const mayBelongToGroup = groupConnections.has(fetcher) || isUnmatchedAndStartedBeforeRecord
     return isCommittingClient && hasSkippedRecord && mayBelongToGroup
   })
 }

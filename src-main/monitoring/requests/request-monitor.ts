@@ -73,7 +73,7 @@ export class RequestMonitor {
         // Brokers drop requests if there are too many to record.
         const dropped = results.reduce((sum, [, result]) => sum + result.dropped, 0)
         const brokersJustStarted = results.filter(([, result]) => result.isFirst).map(([brokerId]) => brokerId)
-        // If a broker only now starts recording, its earlier recording was interrupted, for example by a restart.
+        // All brokers start recording with the first poll. If one starts later, its recording was interrupted, for example by a restart.
         const interrupted = isFirstPoll ? [] : brokersJustStarted
         const hasUpdate = requests.length > 0 || dropped > 0 || interrupted.length > 0
         if (isFirstPoll || hasUpdate) yield { requests, dropped, interrupted }
@@ -136,9 +136,11 @@ export class RequestBuffer {
   readonly #routine = new Ring<RecordedRequest>(routineLimits.requests, routineLimits.bytes)
   readonly #nonRoutine = new Ring<RecordedRequest>(nonRoutineLimits.requests, nonRoutineLimits.bytes)
 
+  /** Stores a request, and returns its row for the list. */
   add(id: number, brokerId: number, recorded: RecordedRequest): RecordedRequestView {
     const { address, atMs, closedFor, error, header, request, response, routine } = recorded
-    const ring = routine === null ? this.#nonRoutine : this.#routine
+    const isRoutine = routine !== null
+    const ring = isRoutine ? this.#routine : this.#nonRoutine
     ring.add(id, recorded, estimateMemory(recorded))
     return {
       id,

@@ -6,7 +6,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { BytesChunk, DecodedPart, FieldLookup, RecordDetail, TextChunk } from '../../contract/views/records.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding, Part } from '../../formats/decoders/decoding.ts'
-import { fieldAt, type PartSpans } from '../../formats/decoders/spans/field-spans.ts'
+import { fieldAt, type PartSpans as FieldPositions } from '../../formats/decoders/spans/field-spans.ts'
 import { badInput, notFound } from '../../base/failures.ts'
 import type { RecordDamage } from '../../formats/log-record.ts'
 import { readOneRecord, type OneRecord, type RecordAddress } from '../reading/one-record.ts'
@@ -30,7 +30,7 @@ export function createRecordDetails(): RecordDetails {
   /** The decoded text of the most recently requested key, value or header. */
   let cachedText: { readonly key: string; readonly text: string } | undefined
   /** The byte positions of the fields in the most recently requested key, value or header, or the reason why there are none. */
-  let cachedFieldPositions: { readonly key: string; readonly spans: PartSpans | string } | undefined
+  let cachedFieldPositions: { readonly key: string; readonly positionsOrReason: FieldPositions | string } | undefined
   const readRecord = async (client: KafkaClient, connection: string, position: RecordAddress, signal: AbortSignal) => {
     const key = toCacheKey(connection, position)
     const cachedRecord = cachedRecords.get(key)
@@ -48,7 +48,7 @@ export function createRecordDetails(): RecordDetails {
       if (cachedText?.key.startsWith(recordKey) === true) cachedText = undefined
       const { record, batch } = await readRecord(client, request.connection, request, signal)
       if (record.damage !== undefined) return damagedDetail(request, { record, batch }, record.damage)
-      // Load the record's schemas and the topic's usual formats. `markPoison` flags a key or value that does not match those formats.
+      // Load the record's schemas, and sample which formats the topic usually has. `markPoison` flags a key or value in another format.
       await Promise.all([decoding.prepare([record]), decoding.loadUsualFormats()])
       const decodePart = (name: Part, bytes: Uint8Array | null) => (bytes === null ? null : decoding.whole(name, bytes, record))
       const { offset, timestampMs, timestampType, transaction, control } = record
@@ -77,12 +77,12 @@ export function createRecordDetails(): RecordDetails {
       if (cachedFieldPositions?.key !== key) {
         const { record } = await readRecord(client, request.connection, request, signal)
         await decoding.prepare([record])
-        cachedFieldPositions = { key, spans: locateFields(record, request.part, decoding) }
+        cachedFieldPositions = { key, positionsOrReason: locateFields(record, request.part, decoding) }
       }
-      const { spans } = cachedFieldPositions
-      return typeof spans === 'string'
-        ? { field: null, reason: spans }
-        : { field: fieldAt(spans, request.at) ?? null, reason: null }
+      const { positionsOrReason } = cachedFieldPositions
+      return typeof positionsOrReason === 'string'
+        ? { field: null, reason: positionsOrReason }
+        : { field: fieldAt(positionsOrReason, request.at) ?? null, reason: null }
     },
     async text(client, request, decoding, signal) {
       const key = toPartCacheKey(request)
@@ -97,10 +97,10 @@ export function createRecordDetails(): RecordDetails {
   }
 }
 
-/** Shows the raw bytes of damaged records, without any decoder. */
+/** Describes records that are damaged in the log. Their raw bytes are in `record.value`, and are shown as hex. */
 function damagedDetail({ topic, partition }: RecordAddress, { record, batch }: OneRecord, damage: RecordDamage): RecordDetail {
   const { offset, timestampMs, timestampType, value } = record
-  const bytes: DecodedPart = {
+  const undecodedValue: DecodedPart = {
     decoder: 'hex',
     reason: 'damaged records',
     sizeBytes: value?.length ?? 0,
@@ -111,7 +111,7 @@ function damagedDetail({ topic, partition }: RecordAddress, { record, batch }: O
     alternatives: [],
   }
   const metadata = { topic, partition, offset, timestampMs, timestampType, transaction: null, control: null }
-  return { ...metadata, key: null, value: bytes, headers: [], batch, damage: { ...damage, file: null } }
+  return { ...metadata, key: null, value: undecodedValue, headers: [], batch, damage: { ...damage, file: null } }
 }
 
 /** Returns a chunk of the text. It never splits a surrogate pair, because a lone surrogate would be lost in transit to the UI. */
@@ -154,7 +154,7 @@ function locateFields(
   record: OneRecord['record'],
   part: ParsedOf<'records.bytes'>['part'],
   decoding: Decoding,
-): PartSpans | string {
+): FieldPositions | string {
   try {
     return decoding.spans(typeof part === 'string' ? part : 'header', getPartBytes(record, part), record)
   } catch (error) {

@@ -14,13 +14,13 @@ export interface WordCase {
   /** What the search has observed: `hasMatched` if any record contained the word, and `hasMismatched` if any did not. */
   readonly watched: WatchedTerm
   readonly query: WatchedQuery
-  /** The fields of the records, each with the JSON of one value. */
+  /** Maps each field that the records have to an example value, as JSON. */
   readonly fields: ReadonlyMap<string, string>
   /** For messages: `scanned record` if the observations hold for all records, and otherwise `sampled record`. */
   readonly recordNoun: string
 }
 
-/** Quotes, wildcards and Lucene's modifiers around a word, as in `+paid`, `'paid'` or `paid~2`. Here they are searched as text. */
+/** Quotes, wildcards and Lucene's modifiers around a word, as in `+paid`, `'paid'` or `paid~2`. Our queries treat them as text. */
 const decoration = /^[+'"*%]+|(?:['"*%]|~\d*|\^[\d.]+)+$/g
 
 /** Returns why a word matches none or all of the records. */

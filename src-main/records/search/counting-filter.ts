@@ -1,5 +1,6 @@
 // Wraps a compiled search filter with the bookkeeping of a scan. It loads the schemas that records need, counts the records on which the
 // filter fails, and collects what is needed to explain the result, such as "No scanned record has the field stauts."
+// A "query" is the text from the search box, such as `status:paid`. A "gap" tells the user how many records could not be searched, and why.
 import { createGap, type Gap } from '../../contract/coverage.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -32,26 +33,27 @@ export class CountingFilter {
   readonly queryWatch: QueryWatch | undefined
   /** Reads the fields of a record. A caller that needs further fields adds them here, so that each record is parsed only once. */
   readonly reader: RecordFields
-  /** Which of key and value the caller decodes in each match. */
+  /** The parts (key, value or both) that the caller will decode in each matching record. */
   readonly matchParts: readonly PayloadPart[]
   /** Whether a query contains a regular expression. */
   readonly hasRegex: boolean
   /** Whether a query contains `is:poison`, which matches records that don't fit the formats that the topic's records usually have. */
   readonly hasPoisonTerm: boolean
-  /** Whether the filter has only one part, as opposed to a query combined with JavaScript, for example. */
-  readonly #isOnlyQuery: boolean
+  /** False if several filters are combined, such as a query and a JavaScript expression. */
+  readonly #isSingleFilter: boolean
   readonly #decoding: Decoding
   /** Resolves when the topic's usual formats have been loaded. */
   #loadingUsualFormats: Promise<unknown> | undefined
   readonly #filter: RecordFilter | undefined
-  /** Which of key and value the filter may have to decode. */
+  /** The parts that the filter itself may have to decode. */
   readonly #filterParts: readonly PayloadPart[]
+  /** Loads schemas. Its `check` counts a record whose schema is unavailable, and returns the reason. */
   readonly #schemas: MissingSchemas
-  /** The failures that a missing schema doesn't explain. */
+  /** Like `undecodable` and `firstProblem`, but without the records that failed because their schema is unavailable. */
   #filterFailureCount = 0
   #firstFilterFailure: string | null = null
 
-  /** Without a filter, every record matches. Throws BAD_INPUT for an invalid filter. */
+  /** Without a filter, every record matches. `fieldWatch` also watches the `watchedFields`. Throws BAD_INPUT for an invalid filter. */
   constructor(
     filter: Filter | null,
     decoding: Decoding,
@@ -66,7 +68,7 @@ export class CountingFilter {
     this.#filter = filter === null ? undefined : compileFilter(filter, this.reader, { fieldWatch: this.fieldWatch, queryWatch })
     this.queryWatch = queryWatch.queries.length === 0 ? undefined : queryWatch
     const subfilters = filter?.kind === 'all' ? filter.filters : [filter]
-    this.#isOnlyQuery = subfilters.length === 1
+    this.#isSingleFilter = subfilters.length === 1
     this.hasRegex = subfilters.some(subfilter => subfilter?.kind === 'query' && hasRegex(parseQuery(subfilter.text).root))
     this.hasPoisonTerm = filter !== null && hasPoisonTerm(filter)
     this.#decoding = decoding
@@ -96,14 +98,16 @@ export class CountingFilter {
   matches(partition: number, record: LogRecord): boolean {
     try {
       this.fieldWatch.observe(partition, record)
-      // To explain the result, a few records are passed in as a sample even though they are already known not to match.
-      const isOnlySample = this.queryWatch?.sampleIfReserved(partition, record) ?? false
-      if (isOnlySample) return false
+      // Records that `screen` has ruled out normally don't get here. But `queryWatch` reserves a few of them for its sample, so that it
+      // can count the matches of each term. Such a record is only sampled, and cannot match.
+      const isRuledOutSample = this.queryWatch?.sampleIfReserved(partition, record) ?? false
+      if (isRuledOutSample) return false
       this.queryWatch?.observeCandidate(partition, record)
       const isMatch = this.#filter?.matches(partition, record) ?? true
       if (isMatch) this.queryWatch?.noteMatch(partition, record)
-      // Count the record if it lacks a schema that the caller needs for a match, or that the filter needed to rule it out.
-      this.#schemas.check(record, isMatch ? this.matchParts : this.#filterParts)
+      // A missing schema matters in two cases: the caller cannot decode a match, or the filter may have missed a match.
+      const partsNeedingSchema = isMatch ? this.matchParts : this.#filterParts
+      this.#schemas.check(record, partsNeedingSchema)
       return isMatch
     } catch (error) {
       // The filter may still work on the next record.
@@ -132,7 +136,7 @@ export class CountingFilter {
     const fieldHints = this.fieldWatch.hints()
     const sources = {
       watch: this.queryWatch ?? new QueryWatch(),
-      isOnlyQuery: this.#isOnlyQuery,
+      isOnlyQuery: this.#isSingleFilter,
       fields: this.fieldWatch.sampledFields,
     }
     const { terms, hints } = explainQueries({ ...sources, ...stage, fieldHints })

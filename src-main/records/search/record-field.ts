@@ -2,6 +2,7 @@
 // header, or metadata such as the offset. It can have several values: `lines[*].qty` has one for each line.
 // Values come in two forms. A "token" is the JSON text as written, such as `1.50` or `"Ada"`. A "canonical" value is normalized so that
 // equal values compare equal: the token `1.50` → the number 1.5.
+// `RecordFields` is shared by all readers of a search. They register their paths with it, and it extracts all of them in one pass.
 import { createHash } from 'node:crypto'
 import { everyMember, type PathStep } from '../../shared/fields/field-path.ts'
 import { type MetadataField, parseField, type RecordField } from '../../shared/fields/record-field.ts'
@@ -11,7 +12,7 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { buildPathTree, findExactValues, type JsonToken } from '../../formats/json/json-path.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
-import { decimalOf, decimalOrder, formatExactDecimal } from './exact-compare.ts'
+import { decimalOf as parseDecimal, decimalOrder as compareDecimals, formatExactDecimal } from './exact-compare.ts'
 import type { RecordFields } from './record-fields.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 
@@ -72,7 +73,7 @@ export function createJsonReader(field: RecordField, fields: RecordFields): Json
       return (_, record) =>
         record.headers
           .filter(({ name }) => field.name === everyMember || name === field.name)
-          .map(({ value }) => JSON.stringify(value && decoding.compact('header', value, record)))
+          .map(({ value }) => JSON.stringify(value === null ? null : decoding.compact('header', value, record)))
     case 'headerNames':
       return (_, { headers }) => headers.map(({ name }) => JSON.stringify(name))
     default:
@@ -119,21 +120,23 @@ const createPartReader =
 
 function createPathReader(part: 'key' | 'value', steps: readonly PathStep[], fields: RecordFields): JsonReader {
   const partFields = fields[part]
-  // `fields` extracts all registered paths in one pass over a record. The slot identifies this path's values in the result.
-  const slot = partFields.addPath(steps)
-  const tree = buildPathTree([steps])
+  const pathId = partFields.addPath(steps)
+  const paths = [steps]
+  const tree = buildPathTree(paths)
   return (_, record) => {
-    // The fast reader works on the raw bytes. If it cannot handle the record, the part is decoded to JSON text and searched.
-    if (partFields.read(record)) return partFields.getValues(slot)
+    const wasReadFromRawBytes = partFields.read(record)
+    if (wasReadFromRawBytes) return partFields.getValues(pathId)
+    // The slow path decodes the part to JSON text, and searches that.
     const bytes = record[part]
     if (bytes === null) return noValues
     const text = decodeJson(part, bytes, record, fields.decoding)
     if (text === undefined) return notJson
-    // The tree has one path, so there is one list of values.
-    return findExactValues(text, tree, 1)[0] ?? noValues
+    const valuesByPath = findExactValues(text, tree, paths.length)
+    return valuesByPath[0] ?? noValues
   }
 }
 
+const byteOrderMark = /^\uFEFF/
 /** The start of an object, array, string, number, `true`, `false` or `null`. */
 const jsonStart = /^\s*[{["\dtfn-]/
 
@@ -144,7 +147,7 @@ const lastDecoded = new WeakMap<Decoding, { readonly bytes: Uint8Array; readonly
 export function decodeJson(part: 'key' | 'value', bytes: Uint8Array, record: LogRecord, decoding: Decoding): string | undefined {
   const cached = part === 'value' ? lastDecoded.get(decoding) : undefined
   if (cached?.bytes === bytes) return cached.text
-  const decoded = decoding.compact(part, bytes, record).replace(/^\uFEFF/, '')
+  const decoded = decoding.compact(part, bytes, record).replace(byteOrderMark, '')
   // A failed parse is slow, and the first character already rules out most plain text.
   const text = jsonStart.test(decoded) && isJson(decoded) ? decoded : undefined
   if (part === 'value') lastDecoded.set(decoding, { bytes, text })
@@ -163,14 +166,17 @@ function shorten(text: string): string {
   return `${start}… #${createHash('sha256').update(text).digest('hex').slice(0, hashChars)}`
 }
 
-const fromString = (text: string): string => JSON.stringify(shorten(text))
+const toCanonicalString = (text: string): string => JSON.stringify(shorten(text))
+
+/** A short string without escapes can be written in only one way. */
+const isCanonicalString = (token: string): boolean => token.length <= charsMax && !token.includes('\\')
 
 /** Converts a token to its canonical value. */
 export function fromJson(token: JsonToken): CanonicalValue {
   if (typeof token === 'number') return token
   switch (getValueType(token)) {
     case 'string':
-      return token.length <= charsMax && !token.includes('\\') ? token : fromString(JSON.parse(token) as string)
+      return isCanonicalString(token) ? token : toCanonicalString(JSON.parse(token) as string)
     case 'number':
       return parseNumber(token)
     default:
@@ -182,12 +188,12 @@ export function fromJson(token: JsonToken): CanonicalValue {
 export function parseNumber(token: string): CanonicalValue {
   const number = Number(token)
   if (String(number) === token) return number
-  const decimal = token.length <= charsMax ? decimalOf(token) : undefined
+  const decimal = token.length <= charsMax ? parseDecimal(token) : undefined
   if (decimal === undefined) return shorten(token)
-  const isExactAsDouble = decimalOrder(String(number), token) === 0
+  const isExactAsDouble = compareDecimals(String(number), token) === 0
   if (isExactAsDouble) return number
-  const digits = formatExactDecimal(decimal)
-  return digits.length <= charsMax ? digits : token
+  const exactText = formatExactDecimal(decimal)
+  return exactText.length <= charsMax ? exactText : token
 }
 
 export function getValueType(value: CanonicalValue): ValueType {

@@ -23,19 +23,21 @@ export interface TextTest {
 type AbsenceTest = (part: 'key' | 'value', record: LogRecord, raw: string) => boolean
 
 /**
- * `needle` is a text that every match contains. The test passes if neither the raw text nor any decoded field has it. `fields` can check
- * the latter by walking the encoded bytes. A search for several needles identifies each by a bit, and a result of 0 means none was found.
+ * `needle` is a text that every match must contain, such as `paid`. So a part cannot match if the needle is neither in its raw text nor
+ * in any of its decoded fields. `fields` checks the latter by walking over the encoded bytes, which is cheaper than decoding them.
  */
 export function createAbsenceTest(needle: Needle | undefined, fields: RecordFields): AbsenceTest | undefined {
   if (needle === undefined) return undefined
   const text = Buffer.from(needle.bytes).toString()
-  const needleBits = { key: fields.key.addNeedle(text), value: fields.value.addNeedle(text) }
+  const needleIds = { key: fields.key.addNeedle(text), value: fields.value.addNeedle(text) }
   const rawSearch = new Needles()
   rawSearch.add(text)
-  const isAbsentFromRaw = (raw: string) => rawSearch.findIn(raw) === 0
-  // `read` returns false if it cannot walk this part, and then nothing is proven.
-  return (part, record, raw) =>
-    fields[part].read(record) && !fields[part].mayContainWhenDecoded(needleBits[part]) && isAbsentFromRaw(raw)
+  const noNeedleFound = 0
+  return (part, record, raw) => {
+    const hasWalkedPart = fields[part].read(record)
+    const isAbsentFromFields = hasWalkedPart && !fields[part].mayContainWhenDecoded(needleIds[part])
+    return isAbsentFromFields && rawSearch.findIn(raw) === noNeedleFound
+  }
 }
 
 const utf8Decoder = new TextDecoder('utf-8')
@@ -43,13 +45,13 @@ const utf8Decoder = new TextDecoder('utf-8')
 /** The returned predicate throws DecodeError if nothing matched and some part couldn't be decoded. */
 export function createShownTextMatcher(scope: SearchScope, decoding: Decoding, textTest: TextTest): RecordFilter['matches'] {
   return (_partition, record) => {
-    let problem: unknown
+    let firstDecodeError: unknown
     const matchesPart = (part: Part, bytes: Uint8Array | null): boolean => {
       try {
         return matchesAnyShownForm(part, bytes, record, decoding, textTest)
       } catch (error) {
         if (!(error instanceof DecodeError)) throw error
-        problem ??= error
+        firstDecodeError ??= error
         return false
       }
     }
@@ -58,7 +60,7 @@ export function createShownTextMatcher(scope: SearchScope, decoding: Decoding, t
     const searchesHeaders = scope === 'headers' || scope === 'any'
     if (searchesHeaders && record.headers.some(({ name, value }) => textTest.test(name) || matchesPart('header', value)))
       return true
-    if (problem !== undefined) throw problem
+    if (firstDecodeError !== undefined) throw firstDecodeError
     return false
   }
 }
@@ -74,14 +76,25 @@ export function matchesAnyShownForm(
   if (bytes === null || bytes.length === 0) return false
   const raw = utf8Decoder.decode(bytes)
   if (test(raw)) return true
-  // Plain text has no other form that could match, unless the test depends on white space.
-  const isShownAsIs = !dependsOnLayout && !decoding.isBinary(part, bytes, record) && createPlainTextTest(bytes)(0, bytes.length)
-  if (isShownAsIs) return false
+  // Plain text has no other form that could match, unless the test depends on whitespace.
+  if (!dependsOnLayout && isPlainText(part, bytes, record, decoding)) return false
   if (part !== 'header' && provesAbsence?.(part, record, raw) === true) return false
-  if (matchesPreview(test, decoding.preview(part, bytes, record).text)) return true
-  const text = decoding.text(part, bytes, record)
+  const rowText = decoding.preview(part, bytes, record).text
+  if (matchesPreview(test, rowText)) return true
+  return matchesDecodedText(decoding.text(part, bytes, record), test, dependsOnLayout)
+}
+
+/** Whether the app shows the bytes as they are: they need no decoder, and have no control characters or escapes. */
+function isPlainText(part: Part, bytes: Uint8Array, record: LogRecord, decoding: Decoding): boolean {
+  if (decoding.isBinary(part, bytes, record)) return false
+  const isRangePlainText = createPlainTextTest(bytes)
+  return isRangePlainText(0, bytes.length)
+}
+
+function matchesDecodedText(text: string, test: TextTest['test'], dependsOnLayout: boolean): boolean {
   if (test(text)) return true
   // A column shows a JSON string on one line, without quotes and escapes.
   const unescaped = text.includes('\\') ? withoutEscapes(text) : text
-  return (unescaped !== text && test(unescaped)) || (dependsOnLayout && test(oneLine(unescaped)))
+  if (unescaped !== text && test(unescaped)) return true
+  return dependsOnLayout && test(oneLine(unescaped))
 }

@@ -2,6 +2,7 @@
 // take much more space, so they are only included once the group has earned enough allowance: 8 partitions for each poll.
 // Example: a group that is polled every second earns 120 partitions in 15 s. With 100 partitions, every stored sample includes
 // them. With 300 partitions, every third one does.
+// A "gap" is a period without polls, for example while the computer slept. The first sample after it has `gapSinceMs` set.
 import { type Lag, knownRecords } from '../../contract/lag.ts'
 import { liveHistoryMs } from '../../contract/limits.ts'
 import { minuteMs } from '../../shared/time/time-units.ts'
@@ -9,11 +10,11 @@ import type { GroupLagTracker } from '../groups/group-lag.ts'
 import type { Ranked } from './segment.ts'
 import { encodePartitionLags, encodePartitionList, type EncodedPartitions, type StoredSample } from './series-codec.ts'
 
-/** The shortest time between two stored samples of a series, except after a gap. */
+/** The shortest time between two stored samples of one group or of the total, except after a gap. */
 export const storedEveryMs = 15_000
 /** The allowance that a group earns with each poll. Polling is limited in a large cluster, so this also limits the size of its history. */
 const partitionsPerPoll = 8
-/** A longer time between two polls is a gap, such as the computer's sleep. Even an unresponsive cluster is polled more often. */
+/** A longer time between two polls is a gap. Even an unresponsive cluster is polled more often than this. */
 const pollIntervalMaxMs = 60_000
 
 interface GroupState {
@@ -100,10 +101,11 @@ const isTooSoon = (previousMs: number | undefined, atMs: number): boolean =>
 /** Encodes the lags of a group's partitions if its allowance covers them, and then resets the allowance. */
 function takePartitionsIfAllowed(state: GroupState, tracker: GroupLagTracker): EncodedPartitions | undefined {
   if (state.partitionAllowance < tracker.partitionCount) return undefined
-  const { now, latest } = tracker
-  if (now.isStale || latest === undefined) return undefined
+  const { now: currentLag, latest: sample } = tracker
+  // A stale lag is left over from an earlier poll, because the last one could not read the group.
+  if (currentLag.isStale || sample === undefined) return undefined
   state.partitionAllowance = 0
-  return { list: encodePartitionList(now.lags.partitions), lags: encodePartitionLags(latest.lags) }
+  return { list: encodePartitionList(currentLag.lags.partitions), lags: encodePartitionLags(sample.lags) }
 }
 
 /** Adds a lag to `state.peaks`. Removes the entries that are too old, and those that are not higher than the new lag. */
@@ -125,7 +127,7 @@ function createTotalRecorder(): LagRecorder['recordTotal'] {
     const atMs = Math.round(exactMs)
     const gapSinceMs = lastPolledMs !== undefined && atMs - lastPolledMs > pollIntervalMaxMs ? lastPolledMs : undefined
     lastPolledMs = atMs
-    // An unknown total is only stored where it ends a known one. So a cluster without groups writes nothing.
+    // An unknown total is stored only directly after a known one. A cluster without groups never has a known total, so it stores nothing.
     const wasKnown = lastStoredSample !== undefined && lastStoredSample.lag.kind !== 'unknown'
     if (lag.kind === 'unknown' && !wasKnown) return undefined
     const previousMs = findPredecessorMs(lastStoredSample?.atMs, atMs, gapSinceMs)

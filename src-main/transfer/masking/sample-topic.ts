@@ -1,4 +1,5 @@
-// Reads samples of a topic, from which masking learns its fields without reading all of it.
+// Reads samples of a topic. Before masking starts, a survey of these records finds out which fields the topic has.
+// Sampled records are copied, because a fetched record would keep its whole Fetch response in memory.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { LogRecord } from '../../formats/log-record.ts'

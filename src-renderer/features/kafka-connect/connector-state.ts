@@ -1,3 +1,5 @@
+// Turns the states of Kafka Connect's connectors and tasks into what the UI shows: labels, summary sentences, the load of each worker,
+// and shortened stack traces. A `tone`, such as `good` or `bad`, selects the colour of a text.
 import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
 import { firstCause as applyFirstRule, type Cause as SentenceRule, type Sentence } from '../../common/monitoring/sentence.ts'
 import type { Tone } from '../../widgets/display/tone.ts'
@@ -40,6 +42,7 @@ export const isRecordError = (trace: string): boolean =>
 
 interface ConnectorContext {
   readonly connector: ConnectorSummary
+  /** The stack trace of its failure. */
   readonly trace: string | undefined
 }
 
@@ -53,7 +56,7 @@ const sentenceRules = {
   failed({ connector, trace = '' }) {
     if (!hasFailed(connector)) return undefined
     const tasks = listTaskIds(connector, 'FAILED')
-    const main = (isRecordError(trace) ? sentenceTexts.unreadable : sentenceTexts.failed)(connector.name)
+    const main = isRecordError(trace) ? sentenceTexts.unreadable(connector.name) : sentenceTexts.failed(connector.name)
     return { tone: 'bad', main, rest: tasks.length === 0 ? '' : sentenceTexts.tasksStopped(tasks) }
   },
   unassigned: ({ connector }) =>
@@ -90,7 +93,8 @@ export const findFailedConnector = (all: readonly ConnectorSummary[], selected: 
 export function describeConnectCluster(all: readonly ConnectorSummary[], failed?: ConnectorSummary, trace?: string): Sentence {
   if (failed !== undefined) {
     const sentence = describeConnector(failed, trace)
-    return { ...sentence, rest: `${sentence.rest}${sentenceTexts.othersFailed(all.filter(hasFailed).length - 1)}`.trim() }
+    const otherFailedCount = all.filter(hasFailed).length - 1
+    return { ...sentence, rest: `${sentence.rest}${sentenceTexts.othersFailed(otherFailedCount)}`.trim() }
   }
   const firstWarning = all.map(it => describeConnector(it)).find(({ tone }) => tone === 'warn')
   return firstWarning ?? { tone: 'good', main: sentenceTexts.good, rest: sentenceTexts.counts(countByState(all)) }

@@ -1,6 +1,6 @@
 // Runs a coordinator's state machine on one partition of its internal topic, such as `__consumer_offsets`, like Kafka's
 // CoordinatorRuntime. For each command, the machine returns a decision: state changes ("facts"), timers, responses and side effects.
-// The shard applies the facts, appends them to the log, and holds back the responses and side effects until they are committed.
+// The shard applies the facts (`evolve`), appends them to the log, and holds back the responses and side effects until they are committed.
 // Each waiting request has a "ticket": a number by which the machine addresses its response, either at once or in a later decision.
 
 import { assert } from '../../../kafka/base/assert.ts'
@@ -67,9 +67,9 @@ export class Shard<State, Command, Fact, Effect> {
   readonly #log: FactLog
   readonly #ports: ShardPorts
   readonly #limits: ShardLimits
-  readonly #perform: (effect: Effect) => void
+  readonly #performEffect: (effect: Effect) => void
   readonly #timers: ShardTimers<Command>
-  readonly #unwatch: () => void
+  readonly #stopWatchingHighWatermark: () => void
   /** The output that is waiting for the high watermark. */
   #commits: CommitQueue
   /** The records that are waiting to be appended. */
@@ -94,12 +94,12 @@ export class Shard<State, Command, Fact, Effect> {
     this.leaderEpoch = log.leaderEpoch
     this.#ports = ports
     this.#limits = options.limits ?? defaultShardLimits
-    this.#perform = options.perform
+    this.#performEffect = options.perform
     this.#state = machine.initial()
     this.#timers = new ShardTimers(ports.timers, timer => this.#schedule({ kind: 'timer', timer }))
     this.#commits = new CommitQueue(ports.timers, this.#limits.commitTimeoutMs)
     this.#batches = new FactBatches(log.batchBytesMax)
-    this.#unwatch = log.watchHighWatermark(highWatermark => this.#commits.advance(highWatermark))
+    this.#stopWatchingHighWatermark = log.watchHighWatermark(highWatermark => this.#commits.advance(highWatermark))
     this.#commits.advance(log.highWatermark)
   }
 
@@ -131,14 +131,14 @@ export class Shard<State, Command, Fact, Effect> {
   close(error: KafkaErrorName): void {
     if (this.#status === 'closed') return
     this.#status = 'closed'
-    this.#unwatch()
+    this.#stopWatchingHighWatermark()
     this.#timers.close()
     this.#commits.close()
     this.#queue = []
     this.#waitingRequests.rejectAll(error)
   }
 
-  /** Any call of the log can close the shard, because a disk failure ends the leadership. */
+  /** Check this after calling the log. A disk failure in that call ends the leadership, which closes the shard before the call returns. */
   #isClosed(): boolean {
     return this.#status === 'closed'
   }
@@ -173,6 +173,7 @@ export class Shard<State, Command, Fact, Effect> {
     this.#queue = []
     const nowMs = this.#ports.clock.nowMs()
     const output: Output<Effect> = { replies: [], effects: [] }
+    // This is set if the log currently accepts no records at all, for example with too few in-sync replicas.
     const logError = this.#log.refusal()
     for (const task of queue) {
       if (task.kind === 'query') {
@@ -212,7 +213,7 @@ export class Shard<State, Command, Fact, Effect> {
     return undefined
   }
 
-  /** `logError` is set if the log currently accepts no records at all, for example with too few in-sync replicas. */
+  /** Returns the error that appending these records would give: the log accepts none, one is too large, or its producer is fenced. */
   #predictAppendError(records: readonly PersistedFact[], logError: KafkaErrorName | undefined): KafkaErrorName | undefined {
     if (records.length > 0 && logError !== undefined) return asCoordinatorError(logError)
     if (!records.every(record => this.#batches.fits(record))) return 'UNKNOWN_SERVER_ERROR'
@@ -233,7 +234,8 @@ export class Shard<State, Command, Fact, Effect> {
   }
 
   /**
-   * Returns false if the log rejects a batch unexpectedly. The state then has changes that the log lacks, so it is loaded again.
+   * Appends the collected records. Returns false if the log rejects a batch unexpectedly. The state then has changes that the log lacks,
+   * so the shard reloads it from the log.
    */
   #append(nowMs: number): boolean {
     for (const batch of this.#batches.take(nowMs, this.#ports)) {
@@ -248,6 +250,10 @@ export class Shard<State, Command, Fact, Effect> {
     return true
   }
 
+  /**
+   * Sends the responses once the whole log is committed (`release`), or errors if that times out or the shard closes (`expire`).
+   * The side effects run after the commit (`perform`), even if the responses have timed out.
+   */
   #releaseAfterCommit({ replies, effects }: Output<Effect>): void {
     if (replies.length === 0 && effects.length === 0) return
     this.#commits.push({
@@ -260,7 +266,7 @@ export class Shard<State, Command, Fact, Effect> {
         for (const { ticket } of replies) this.#waitingRequests.reject(ticket, error)
       },
       perform: () => {
-        if (this.#status === 'active') for (const effect of effects) this.#perform(effect)
+        if (this.#status === 'active') for (const effect of effects) this.#performEffect(effect)
       },
     })
   }
@@ -320,12 +326,18 @@ export class Shard<State, Command, Fact, Effect> {
     const output: Output<Effect> = { replies: [], effects: [] }
     const decision = this.#machine.loaded(this.#state, clock.nowMs())
     assert(!decision.facts.some(fact => this.#machine.encode(fact) !== undefined), 'loading writes nothing')
-    // The decision writes no records, so there is no log error to pass.
-    this.#apply(decision, undefined, output)
+    // The decision writes no records, so it does not matter whether the log accepts any.
+    const noLogError = undefined
+    this.#apply(decision, noLogError, output)
     this.#releaseAfterCommit(output)
-    if (this.#log.isJustRestored !== true) return
-    // After the data was restored from a snapshot, the machine may want some timers to fire at once.
-    for (const timer of decision.timers)
-      if ('command' in timer && this.#machine.isDueAfterRestore?.(timer.command) === true) this.#timers.fireNow(timer)
+    if (this.#log.isJustRestored === true) this.#fireTimersDueAfterRestore(decision)
+  }
+
+  /** After the data was restored from a snapshot, the machine may want some timers to fire at once. */
+  #fireTimersDueAfterRestore({ timers: timerChanges }: Decision<Command, Fact, Effect>): void {
+    for (const change of timerChanges) {
+      // A change without a command cancels a timer.
+      if ('command' in change && this.#machine.isDueAfterRestore?.(change.command) === true) this.#timers.fireNow(change)
+    }
   }
 }

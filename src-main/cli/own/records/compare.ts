@@ -44,10 +44,11 @@ export const compare = command({
   errorStatus: exitStatuses.incomplete,
   usageStatus: exitStatuses.incomplete,
   async run(context) {
+    // `given` has the options from the command line.
     const { given, io } = context
     const [topic, toTopic, ...extraTopics] = parseTopics(context)
     if (topic === undefined || toTopic === undefined || extraTopics.length > 0) throw new UsageFailure('name two topics')
-    const usesApp = usesRunningApp(given) && findTargetCluster(given) === undefined && given['to-registry'] === undefined
+    const usesApp = usesRunningApp(given) && !hasOwnTargetSettings(given)
     const input = createInput(given, { topic, toTopic, usesApp })
     const source = usesApp ? { app: await runningCluster(context) } : await openTopics(context, topic, toTopic)
     const printer = createProgressPrinter(context)
@@ -65,6 +66,10 @@ export const compare = command({
 
 type Context = CommandContext<typeof options>
 
+/** Whether the options name another cluster or schema registry for the second topic, which is the "target". */
+const hasOwnTargetSettings = (given: Context['given']): boolean =>
+  findTargetCluster(given) !== undefined || given['to-registry'] !== undefined
+
 function createInput(
   given: Context['given'],
   { topic, toTopic, usesApp }: { readonly topic: string; readonly toTopic: string; readonly usesApp: boolean },
@@ -72,7 +77,8 @@ function createInput(
   // Only the app needs the decoders in the request. If this process reads the topics, `openTopics` sets them up.
   const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
   const appDecoders = usesApp ? (decoders as Pick<CompareInput, keyof typeof decoders>) : {}
-  // Outside the app, connection ids are not looked up. They only say whether both topics are in the same cluster.
+  // `local` is the id of the app's own cluster. If this process reads the topics, the ids are only labels: two different ones mean that
+  // the topics are in different clusters.
   const secondConnection = findTargetCluster(given) === undefined ? 'local' : 'other'
   return {
     connection: 'local',
@@ -111,7 +117,7 @@ async function openTopics(context: Context, topic: string, toTopic: string) {
 type CompareInput = InputOf<'records.compare'>
 type CompareSource = { readonly app: RunningCluster } | Readonly<Record<'first' | 'second', TopicSource>>
 
-/** Runs `records.compare` to its end: in the running app, which knows the local schemas, or else in this process. */
+/** Runs the comparison and returns its result. Depending on `source`, it runs in the app or in this process. */
 export async function readComparison(
   input: CompareInput,
   source: CompareSource,

@@ -10,9 +10,11 @@ import type { CommandIo } from '../../shell/io.ts'
 import { timestampMs } from '../../../contract/calls/common.ts'
 import { CommandFailure } from '../../shell/failure.ts'
 
+/** The version for a copy without masking. */
 export const plainFileVersion = 1
 /**
- * For a copy with masking. Earlier releases, which wrote 2 or 3, must reject the file, because they would continue with other pseudonyms.
+ * The version for a copy with masking. Earlier releases wrote 2 or 3, and compute different pseudonyms. The higher version makes them
+ * reject this file, instead of continuing the copy with their own pseudonyms.
  */
 export const maskedFileVersion = 4
 

@@ -61,6 +61,7 @@ async function readOneFormat(text: string): Promise<SettingsText> {
   return { ...readPropertiesText(text), problem: isNestedYaml ? await findYamlError(text) : undefined }
 }
 
+/** `Endpoint=sb://shop.servicebus.windows.net/;SharedAccessKeyName=…`, optionally in quotes. */
 const eventHubsString = /^\s*["']?(?<connectionString>Endpoint=sb:\/\/(?<host>[^/;\s]+)\/?;[^\s"']+)["']?\s*$/i
 
 /** Event Hubs accepts the connection string of a shared access policy as a PLAIN password. */
@@ -76,11 +77,16 @@ function readEventHubsString(text: string): Setting[] | undefined {
   ]
 }
 
-/** `[protocol://]host[:port]`, where the host may be an IPv6 address in brackets. */
-const address = /^(?:[A-Za-z][\w+-]*:\/\/)?(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/='"[\]{}()]+)(?::\d{1,5})?\/?$/
-const portOrProtocol = /:\d+\/?$|:\/\//
+const protocolPrefix = /[A-Za-z][\w+-]*:\/\//
 const bracketedIpv6 = /\[[0-9A-Fa-f:.]+\]/
 const bracketedIpv6CharactersMax = 42
+const hostName = /[^\s:,/='"[\]{}()]+/
+const portSuffix = /:\d{1,5}/
+/** A host with an optional protocol, port and final slash, such as `SSL://broker:9093` or `[::1]`. */
+const address = new RegExp(
+  `^(?:${protocolPrefix.source})?(?:${bracketedIpv6.source}|${hostName.source})(?:${portSuffix.source})?/?$`,
+)
+const portOrProtocol = /:\d+\/?$|:\/\//
 
 /** Returns the addresses, separated by commas, if the text has nothing else. */
 function readAddressList(text: string): string | undefined {
@@ -104,8 +110,9 @@ function removeClosingBracketOfList(item: string): string {
   return isIpv6 ? item : item.replace(/\]$/, '')
 }
 
-/** A key without a value, followed by an indented key or a list item. */
+/** A key without a value, followed by an indented key or a list item. Blank lines and comments may come between them. */
 const nestedKeys = /^[\w.-]+:[ \t]*\n(?:[ \t]*(?:#.*)?\n)*(?:[ \t]+|[ \t]*- )[\w.-]+:/m
+/** `name:` or `- name: value`. The name may be in quotes. */
 const yamlKeyLine = /^\s*(?:-\s+)?["']?[\w./-]+["']?:(?:\s|$)/
 /** `name=value`, or a line that is continued with a backslash. */
 const propertiesOnlyLine = /^[\w.-]+\s*=|^\S.*\\$/
@@ -113,8 +120,20 @@ const propertiesOnlyLine = /^[\w.-]+\s*=|^\S.*\\$/
 const looksLikeYaml = (lines: readonly string[]): boolean =>
   !lines.some(line => propertiesOnlyLine.test(line)) && lines.some(line => yamlKeyLine.test(line) || line.trim() === '---')
 
-/** A value that only makes sense in YAML: quoted, a block, a list of addresses, an unescaped Windows path, or one with a comment. */
-const yamlValue = /^[^:]*:\s+(?:(?<quote>["']).*\k<quote>\s*$|[|>][+-]?\s*$|\[.*:\d|[A-Za-z]:\\[^\\]|\S.*\s#\s)/
+/** The values that only make sense in YAML. */
+const yamlValues = [
+  // In quotes
+  /(?<quote>["']).*\k<quote>\s*$/,
+  // The start of a block: `|` or `>-`
+  /[|>][+-]?\s*$/,
+  // A list of addresses: `[a:9092, b:9092]`
+  /\[.*:\d/,
+  // A Windows path whose backslashes are not escaped: `C:\certs`
+  /[A-Za-z]:\\[^\\]/,
+  // Followed by a comment: `a:9092 # local`
+  /\S.*\s#\s/,
+]
+const lineWithYamlValue = new RegExp(`^[^:]*:\\s+(?:${yamlValues.map(it => it.source).join('|')})`)
 
 /**
  * True for Java properties that are written with colons, such as `sasl.password: *abc`. They look like YAML, but must not be read
@@ -131,10 +150,13 @@ function hasYamlOnlySyntax(lines: readonly string[]): boolean {
   const hasAlias = lines.some(line => line.includes(': *'))
   const hasAnchor = lines.some(line => line.includes(': &'))
   if (hasAlias && !hasAnchor) return false
-  return lines.some(line => yamlValue.test(line))
+  return lines.some(line => lineWithYamlValue.test(line))
 }
 
-/** The JSON may be a Kubernetes manifest. `readManifest` then extracts its variables and reads its embedded files. */
+/**
+ * Reads source code or JSON. JSON may be a Kubernetes manifest, so the settings pass through `readManifest`. It extracts a manifest's
+ * environment variables, and calls `readSettingsText` for each embedded file.
+ */
 function readProgram(text: string): Promise<readonly Setting[]> {
   const documentNumber = 1
   return readManifest(readProgramSettings(text), documentNumber, readSettingsText)
@@ -146,7 +168,7 @@ async function readYaml(text: string): Promise<readonly Setting[]> {
   const settingsByDocument = await Promise.all(
     documents.map((settings, index) => readManifest(settings, index + 1, readSettingsText)),
   )
-  // YAML has no section titles, but a document may belong to a Spring profile.
+  // `assignSection` tags settings with their Spring profile, or else with the title of their ini section. YAML has no such titles.
   const noTitle = ''
   return settingsByDocument.flatMap(settings => assignSection(settings, noTitle))
 }
@@ -186,6 +208,6 @@ const opensBracket = (line: string): boolean => !commentOrPassword.test(line) &&
 const tableHeader = /^\s*\[\[?[a-z][\w.-]*\]/
 const assignment = /^\s*[\w.-]+\s*=/
 
-/** TOML has brackets too, but must not be read as a program, because its table headers say whose settings follow. */
+/** TOML has brackets too, but must not be read as a program. That would lose table headers such as `[prod]`, which name a cluster. */
 const isToml = (lines: readonly string[]): boolean =>
   lines.some((line, index) => tableHeader.test(line) && assignment.test(lines[index + 1] ?? ''))

@@ -48,7 +48,7 @@ export const globalIdKey = (id: number, subject: string): SchemaKey =>
 export const globalIdIn = (key: SchemaKey): number | undefined =>
   key.startsWith(globalIdStart) ? Number.parseInt(key.slice(globalIdStart.length), 10) : undefined
 
-/** Marks a key whose number may be Apicurio's content id or its global id. The prefix of a value does not say which kind it holds. */
+/** Marks a key whose id is ambiguous. Apicurio has content ids and global ids, and the bytes of a record don't say which kind they are. */
 export const eitherIdKey = (key: SchemaKey): SchemaKey => `${key}#either`
 
 export const isEitherId = (key: SchemaKey): boolean => key.endsWith('#either')
@@ -72,5 +72,8 @@ export const hasContexts = (key: SchemaKey): boolean => key.includes('?subject='
 export const keyInContext = (key: SchemaKey, context: string): SchemaKey =>
   key.replace(/\?subject=.*$/, `?subject=${encodeURIComponent(`:${context}:`)}`)
 
-/** Removes the id or GUID: `/schemas/ids/?subject=orders-value`. The result groups the lookups for one topic's keys, or for its values. */
+/**
+ * Removes the id or GUID, so that all lookups for the same subject give the same result.
+ * Example: `/schemas/ids/5?subject=orders-value` → `/schemas/ids/?subject=orders-value`.
+ */
 export const stripSchemaId = (key: SchemaKey): string => key.replace(/\/(\d+|[0-9a-f-]{36})(?=[?#]|$)/, '/')

@@ -16,7 +16,10 @@ import { decodeInner, decodeWhole, formatAsJson, formatPreview, type Unwrapped }
 
 type CreateInner = (choice: DecodingChoice, format: TopicFormat) => InnerDecoding
 
-/** Removes what Kafka Streams adds to keys and values, and leaves the rest to another decoding. Other bytes pass through. */
+/**
+ * Removes what Kafka Streams adds to keys and values, and leaves the rest to the inner decoding. Other bytes pass through.
+ * `choice` has the decoders that the user chose. `format` has the sample of the topic from which `auto` guesses formats and layouts.
+ */
 export function createStreamsDecoding(choice: DecodingChoice, format: TopicFormat, createInner: CreateInner): PartDecoding {
   const wrapping = new Wrapping(choice, format, createInner)
   const { inner } = wrapping
@@ -61,11 +64,11 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
       const unwrapped = wrapping.unwrap(part, bytes)
       return unwrapped === undefined ? inner.compact(part, bytes, context) : formatAsJson(unwrapped, inner, context)
     },
-    // Spans map each field to its byte range. A string instead says why there are none.
+    // Returns the byte range of each field, for the hex view. For a wrapped part, it returns the reason why the ranges are unknown.
     spans: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) === undefined ? inner.spans(part, bytes, context) : 'it is in a format of Kafka Streams',
     isBinary: (part, bytes, context) => wrapping.unwrap(part, bytes) !== undefined || inner.isBinary(part, bytes, context),
-    // A wrapped part counts as unreadable, so that exports keep its bytes. An import could not restore them from the JSON.
+    // An export writes the raw bytes of an unreadable part. A wrapped part needs that, because an import could not rebuild it from JSON.
     isUnreadable: (part, bytes, context) =>
       wrapping.unwrap(part, bytes) !== undefined || inner.isUnreadable(part, bytes, context),
     // Returns the texts by which a search can match a wrapped key: the inner key alone, and the key as it is shown in a row.
@@ -86,6 +89,7 @@ class Wrapping {
   readonly #topicFormat: TopicFormat
   readonly #createInner: CreateInner
   readonly #chosenKeyWrapping: StreamsChoice | undefined
+  /** Whether the values are wrapped. Only the store of an outer join has such values, each of which is a list of inner values. */
   readonly #hasJoinValues: boolean
 
   constructor(choice: DecodingChoice, format: TopicFormat, createInner: CreateInner) {
@@ -96,15 +100,14 @@ class Wrapping {
     const keyWrapping = parseStreamsChoice(choice.key)
     const valueWrapping = parseStreamsChoice(choice.value)
     this.#chosenKeyWrapping = keyWrapping
-    // The store of an outer join is the only topic in which Streams wraps the values too.
     this.#hasJoinValues = valueWrapping?.layout === 'outer-join' || (choice.value === 'auto' && isOuterJoinStore(choice.topic))
     // `rest` is the choice without its layout, such as `avro` in `windowed>avro`.
     const innerDecoders = {
       key: (keyWrapping?.rest ?? choice.key) as ChosenDecoder,
       value: (valueWrapping?.rest ?? choice.value) as ChosenDecoder,
     }
-    // Formats are guessed from a sample of records, which all views of the topic share. A layout that the user chose applies only to
-    // this view, so its inner bytes get their own sample.
+    // The inner decoding guesses its formats from a sample, which is normally shared by everyone who reads the topic. But a layout that
+    // the user chose applies only to this decoding. The bytes that it unwraps must not get into the shared sample, so they get a new one.
     const innerFormat: TopicFormat = {
       ...format,
       key: keyWrapping === undefined ? format.key : new SampledFormat('key'),
@@ -130,11 +133,12 @@ class Wrapping {
   /** Adds the keys to the sample from which the layout is guessed, unless the user chose a key decoder. */
   async learn(records: readonly RecordToDecode[]): Promise<void> {
     const { topic, key } = this.#choice
-    const { streams, readOldestRecords } = this.#topicFormat
-    if (key === 'auto') await streams.learn(records, { topic, readOldestRecords, listDecodable: it => this.#listDecodable(it) })
+    const { streams: layoutGuesser, readOldestRecords } = this.#topicFormat
+    if (key === 'auto')
+      await layoutGuesser.learn(records, { topic, readOldestRecords, listDecodable: it => this.#listDecodable(it) })
   }
 
-  /** Returns the keys that have a known format without being unwrapped. `hex` is the fallback for all others. */
+  /** Returns the sampled keys that an ordinary decoder can read without unwrapping. A key that none can read gets the decoder `hex`. */
   async #listDecodable(sample: readonly KeyedSample[]): Promise<KeyedSample[]> {
     const plainDecoding = this.#createInner(this.#choice, createTopicFormat())
     await plainDecoding.prepare(sample)
@@ -168,7 +172,10 @@ class Wrapping {
     })
   }
 
-  /** Returns the hint to show for a part, given the inner decoding's hint. A hint tells the user that the format is doubtful. */
+  /**
+   * A hint tells the user that a guessed format is doubtful, and offers other decoders. Returns the hint for a part: the inner decoding's
+   * hint, or the hint about the guessed layout. If there are both, the inner hint wins only if the part is wrapped.
+   */
   adaptHint(part: Part, innerHint: FormatHint | undefined): FormatHint | undefined {
     const layout = this.#findLayout(part)
     if (innerHint !== undefined && layout !== undefined) return prependLayout(layout, innerHint)

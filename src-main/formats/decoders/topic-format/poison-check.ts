@@ -1,8 +1,8 @@
 // Decides whether a key or value (a "part" of a record) is a poison pill: not in the format that its topic usually has, so that
-// consumers probably fail on it. If the user chose a decoder, the part must be readable with it. Otherwise, it is checked against the
-// schema that it names, and compared with the usual format, which comes from a sample of the topic.
-// Example: most sampled values are JSON, so the value `{"id":` is poison, with the problem "is not valid JSON …" and the basis
-// "Most sampled values of this topic are JSON." Rows, the inspector, queries and writes all use this check.
+// consumers probably fail on it. The usual format comes from a sample of the topic. Poison is reported with a `problem` and a `basis`.
+// Example: the value `{"id":` has the problem "is not valid JSON …", on the basis "Most sampled values of this topic are JSON."
+// A part is "framed" if it has a schema id. Such a part is also checked against the schema with that id.
+// If the user chose an exact decoder, such as `int64`, the part only has to be readable with that decoder.
 import type { Poison } from '../../../contract/views/records.ts'
 import { describeJsonError, findJsonError } from '../../json/json-error.ts'
 import type { DecodingChoice, PartDecoding } from '../decoding.ts'
@@ -24,7 +24,7 @@ export interface PoisonCheck {
   classify(part: 'key' | 'value', bytes: Uint8Array, context: RecordContext): PartClass
 }
 
-/** `unknown` says why the part could not be checked. Undefined if nothing is wrong. */
+/** The verdict is undefined if nothing is wrong. `unknown` has the reason why the part could not be checked. */
 export type FormatVerdict = { readonly poison: Poison } | { readonly unknown: string } | undefined
 
 export const toPoison = (verdict: FormatVerdict): Poison | undefined =>
@@ -32,8 +32,8 @@ export const toPoison = (verdict: FormatVerdict): Poison | undefined =>
 
 type CreateDecoding = (choice: DecodingChoice, format: TopicFormat) => PartDecoding
 
-/** With these decoders, the user has not said which exact format the topic has, so records are still compared with its usual format. */
-const decodersKeepingUsualFormat: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
+/** These decoder choices leave the exact format or schema open, so parts are still compared with the topic's usual format. */
+const inexactDecoders: ReadonlySet<string> = new Set(['auto', 'hex', 'avro', 'protobuf'])
 
 /** Creates a topic's decoding (the functions that decode its records with the chosen decoders), and extends it with the check. */
 export function addPoisonCheck(
@@ -46,7 +46,7 @@ export function addPoisonCheck(
   return {
     ...decoding,
     async loadUsualFormats() {
-      usualFormats = await format.usual.load(windows => decideFormats(choice, windows, createDecoding))
+      usualFormats = await format.usual.load(sample => findUsualFormats(choice, sample, createDecoding))
       return usualFormats
     },
     classify: (part, bytes, context) => classifyPart(choice, decoding, { part, bytes, context }),
@@ -55,15 +55,15 @@ export function addPoisonCheck(
 }
 
 /**
- * Finds the usual formats from `windows`, which are runs of records from several positions in the topic. The sample has its own
- * decoding, so that it doesn't change how the records in view are shown.
+ * Finds the usual formats of the keys and the values. `sample` has a list of consecutive records for each of several positions in the
+ * topic. A decoding learns from the records that it sees, so the sample gets a separate one, which cannot affect the rows on screen.
  */
-async function decideFormats(viewChoice: DecodingChoice, windows: SpreadSample['windows'], createDecoding: CreateDecoding) {
-  const choice = { ...viewChoice, key: 'auto', value: 'auto' } as const
+async function findUsualFormats(userChoice: DecodingChoice, sample: SpreadSample['windows'], createDecoding: CreateDecoding) {
+  const choice = { ...userChoice, key: 'auto', value: 'auto' } as const
   const decoding = createDecoding(choice, createTopicFormat())
-  await decoding.prepare(windows.flat())
+  await decoding.prepare(sample.flat())
   const classifyAll = (part: 'key' | 'value') =>
-    windows.map(records =>
+    sample.map(records =>
       records.flatMap(record => {
         const bytes = record[part]
         return bytes === null || bytes.length === 0 ? [] : classifyPart(choice, decoding, { part, bytes, context: record })
@@ -78,15 +78,14 @@ function checkPart(
   usualFormats: UsualFormats,
   checked: CheckedPart,
 ): FormatVerdict {
-  const { part, bytes, context } = checked
+  const { part, bytes } = checked
+  // Internal topics, such as `__consumer_offsets`, have a fixed format and are not checked.
   if (bytes.length === 0 || hasInternalDecoder(choice.topic)) return undefined
   const chosenDecoder = choice[part]
-  if (!decodersKeepingUsualFormat.has(chosenDecoder)) return checkChosenDecoder(choice, decoding, checked)
+  if (!inexactDecoders.has(chosenDecoder)) return checkChosenDecoder(choice, decoding, checked)
   // Kafka Streams adds bytes of its own, such as a window. Such a part is valid, although it fits no other format.
   if (isWrappedByStreams(choice, decoding, checked)) return undefined
-  // If decoding has already recognized the schema id of this part, it knows the decoder.
-  const cachedDecoder = decoding.shortcuts[part].findEnvelope(bytes, context.headers)?.decoder
-  const schemaCheck = checkFramedPart(choice, checked, cachedDecoder)
+  const schemaCheck = checkAgainstOwnSchema(choice, decoding, checked)
   const verdict = checkUsualFormat(usualFormats[part], schemaCheck, checked)
   const hasSchemaId = schemaCheck !== undefined
   if (hasSchemaId || toPoison(verdict) !== undefined) return verdict
@@ -96,9 +95,20 @@ function checkPart(
 }
 
 /**
- * `schemaCheck` is the result of checking the part against the schema that it names. It is undefined if the part has no schema id.
- * In a `framed` topic, most records have a schema id. In a `partly-framed` topic, only some do.
+ * Checks a part against the schema that it names. Returns undefined if it has no schema id. Otherwise the result's `state` is:
+ * - `valid` or `mismatch`: the part does or does not match the schema
+ * - `missing`: the registry has no schema with this id
+ * - `unavailable` or `unchecked`: the schema could not be loaded, or the validation could not be run
+ * The result's `isCertain` is false if the bytes may be other data that starts like a schema id by chance.
  */
+function checkAgainstOwnSchema(choice: DecodingChoice, decoding: PartDecoding, checked: CheckedPart): FramedPart | undefined {
+  const { part, bytes, context } = checked
+  // If an earlier part had the same schema id, its decoder is cached. Reusing it speeds up the check.
+  const cachedDecoder = decoding.shortcuts[part].findEnvelope(bytes, context.headers)?.decoder
+  return checkFramedPart(choice, checked, cachedDecoder)
+}
+
+/** If the usual format is `framed`, most of the topic's records have a schema id. If it is `partly-framed`, only some do. */
 function checkUsualFormat(usualFormat: UsualFormat, schemaCheck: FramedPart | undefined, checked: CheckedPart): FormatVerdict {
   const { part } = checked
   const jsonPoison = usualFormat.kind === 'json' ? findJsonPoison(schemaCheck, checked) : undefined
@@ -126,7 +136,7 @@ function checkPartWithSchemaId(usualFormat: UsualFormat, schemaCheck: FramedPart
   const poison = findSchemaPoison(schemaCheck, isIdExpected)
   if (poison !== undefined) return { poison }
   if (usualFormat.kind === 'unknown') return { unknown: usualFormat.reason }
-  // A mismatch that is not poison means that the bytes start like a schema id only by chance.
+  // This mismatch has an id that is neither expected nor certain, so the bytes probably start like a schema id only by chance.
   if (schemaCheck.state === 'mismatch') return undefined
   // The part could not be validated, which matters only if it really has a schema.
   return isIdExpected || isIdLikely ? { unknown: schemaCheck.problem } : undefined
@@ -136,7 +146,7 @@ function checkPartWithSchemaId(usualFormat: UsualFormat, schemaCheck: FramedPart
 function findSchemaPoison(schemaCheck: FramedPart, isIdExpected: boolean): Poison | undefined {
   if (schemaCheck.state === 'mismatch' && (isIdExpected || schemaCheck.isCertain))
     return { problem: `does not match ${schemaCheck.name}: ${schemaCheck.problem}`, basis: 'The record names this schema.' }
-  // A missing id is poison only if the registry has the ids of other records. Otherwise, it is more likely the wrong registry.
+  // An id is expected only if other sampled records match schemas of this registry. Without those, it may just be the wrong registry.
   if (schemaCheck.state === 'missing' && isIdExpected)
     return {
       problem: `has an unknown schema id: ${schemaCheck.problem}`,

@@ -33,7 +33,10 @@ export interface ClientContext {
   readonly seesAllClients: boolean
   /** What is known about the records at which consumers have stopped. */
   readonly oddRecords: OddRecords
-  /** The activity since the last reset. It is set only if `activity` covers just the recent past, and a check needs older key samples. */
+  /**
+   * The same context for all activity since the last reset. It is set only in the context for the recent activity, and only if a client
+   * joins topics. The check of joins needs older keys too, because a table is often loaded long before the stream arrives.
+   */
   readonly cumulative?: ClientContext | undefined
   clientOf(row: { readonly client: string }): ObservedClient
 }
@@ -41,7 +44,7 @@ export interface ClientContext {
 /** Checks for one kind of mistake. */
 export type Check = (context: ClientContext) => readonly Draft[]
 
-/** Returns a lookup in a table of the activity. The index is built once per table, so that no check takes quadratic time. */
+/** Returns a function that finds a table's rows by one field. It indexes each table only once, so that no check takes quadratic time. */
 function indexBy<Key extends string>(field: Key) {
   const indexes = new WeakMap<object, ReadonlyMap<string | null, readonly object[]>>()
   return <Row extends Readonly<Record<Key, string | null>>>(table: readonly Row[], value: string | null): readonly Row[] => {
@@ -139,7 +142,10 @@ export function clientDraft(clients: readonly ObservedClient[], draft: ClientDra
   }
 }
 
-/** Creates a draft about an application. `sharedCause` keeps it the same finding while the application's producers come and go. */
+/**
+ * Creates a draft about an application. Its `sharedCause` is the application's key, and identifies the finding. So it remains the same
+ * finding while the application's producers come and go.
+ */
 export function applicationDraft({ clients, key }: Application<unknown>, draft: ClientDraft): Draft {
   const namedClients =
     key === combinedApplicationKey
@@ -154,8 +160,8 @@ const noCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
 export function sumCounts<Row>(rows: readonly Row[], selectCount: (row: Row) => Count): Count {
   const counts = rows.map(selectCount).filter(it => it.total > 0)
   const sum = counts.reduce(mergeCounts, noCount)
-  // `seconds` is the number of distinct seconds with activity, and merging can underestimate it. For example, ten clients that
-  // run one after the other for a second each were active in ten seconds, although each counter says one.
+  // `seconds` is the number of distinct seconds with activity, and merging can underestimate it. For example, ten clients that run one
+  // after the other for a second each were active in ten seconds, although each counter says one. Their start times reveal that.
   const distinctStartSeconds = new Set(counts.map(it => Math.floor(it.firstMs / 1000))).size
   return { ...sum, seconds: Math.max(sum.seconds, distinctStartSeconds) }
 }

@@ -1,11 +1,12 @@
-// Generates the keys or values of a run, which produces many records, as random JSON that matches their schema in the registry.
+// Generates random keys or values as JSON that matches a schema in the registry. A "part" is either the key or the value.
+// A "run" is one job that produces many records. Runs with the same seed generate the same parts.
 import { badInput } from '../../../base/failures.ts'
 import { seededRandom } from '../../../base/random.ts'
 import type { PartEncoders, TypedPart } from '../encode-record.ts'
 import { SampleValues } from './sample-values.ts'
 import { createSampleGenerator, type SampleGenerator } from './schema-sample.ts'
 
-/** A run with a seed must not depend on the clock, so its times are relative to this one. */
+/** A run with a seed must not depend on the clock, so the timestamps that it generates are relative to this fixed time. */
 const seededNowMs = Date.UTC(2026, 0, 1)
 
 export interface GeneratedPart {
@@ -17,18 +18,18 @@ export interface GeneratedPart {
 }
 
 /**
- * Returns a function that generates the JSON for the key or value of each next record, from the schema that will encode it. This function
- * and the returned one throw BAD_INPUT with the reason.
+ * Returns a function that generates the next record's key or value on each call. `encoders` supplies the schema.
+ * Both functions throw BAD_INPUT if there is no schema, or if nothing can be generated from it.
  */
 export function startGenerating(part: GeneratedPart, encoders: PartEncoders | undefined): (nowMs: number) => string {
   return createSequence(part, loadGenerator(part, encoders))
 }
 
-/** Returns the first values of a run with the same seed, as they will be shown. */
+/** Returns the first keys or values that a run with this seed will generate. `normalize` gives each the form in which the app shows it. */
 export function previewGenerated(part: GeneratedPart, encoders: PartEncoders, count: number, nowMs: number): string[] {
   const generator = loadGenerator(part, encoders)
   const next = createSequence(part, generator)
-  return Array.from({ length: count }, () => next(nowMs)).map(text => withBadInput(part, () => generator.normalize(text)))
+  return Array.from({ length: count }, () => next(nowMs)).map(text => rethrowAsBadInput(part, () => generator.normalize(text)))
 }
 
 function loadGenerator(part: GeneratedPart, encoders: PartEncoders | undefined): SampleGenerator {
@@ -36,20 +37,21 @@ function loadGenerator(part: GeneratedPart, encoders: PartEncoders | undefined):
   const schema = typed?.encoding === 'registry' ? encoders?.registeredSchema?.(typed) : undefined
   if (schema === undefined)
     throw badInput(`the ${name} cannot be generated without a schema`, 'Choose a subject of the registry.')
-  return withBadInput(part, () => createSampleGenerator(schema, typed?.message))
+  return rethrowAsBadInput(part, () => createSampleGenerator(schema, typed?.message))
 }
 
 function createSequence(part: GeneratedPart, generator: SampleGenerator): (nowMs: number) => string {
   const { name, seed } = part
-  // Keys invert the seed to get random numbers of their own, so that a change to the key's schema does not change the values.
+  // Keys and values have separate generators, so a change to the key's schema does not affect the values. Keys use the inverted
+  // seed, so that they get different random numbers than the values.
   const random = seed === null ? Math.random : seededRandom(name === 'key' ? ~seed : seed)
   return nowMs => {
     const values = new SampleValues({ nowMs: seed === null ? nowMs : seededNowMs, contentRandom: random, shapeRandom: random })
-    return withBadInput(part, () => generator.generate(values))
+    return rethrowAsBadInput(part, () => generator.generate(values))
   }
 }
 
-function withBadInput<T>({ name }: GeneratedPart, work: () => T): T {
+function rethrowAsBadInput<T>({ name }: GeneratedPart, work: () => T): T {
   try {
     return work()
   } catch (error) {

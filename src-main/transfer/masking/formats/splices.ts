@@ -7,22 +7,22 @@ import { firstNonAscii, isVerbatimInJson } from '../ascii.ts'
 export type Piece = Uint8Array | string
 
 /**
- * The slab is a shared buffer into which many results are written, one after the other. Each result reserves some room in it.
+ * The slab is a shared buffer into which many results are written, one after the other. Each result reserves a range of it.
  * Callers keep their results, so a full slab is replaced instead of being overwritten.
  */
 const slabBytes = 262_144
 const slab = { bytes: Buffer.alloc(0), usedBytes: 0 }
-/** A result reserves more room than it needs so far, because replacements may be longer than the originals. */
-const roomFactor = 1.25
-const extraRoomBytes = 64
+/** A result reserves more bytes than it needs so far, because replacements may be longer than the originals. */
+const reserveFactor = 1.25
+const reserveExtraBytes = 64
 /** A UTF-16 code unit takes at most three bytes in UTF-8. */
 const utf8BytesPerUnitMax = 3
 /** Up to this length, copying in a loop is faster than creating a view. */
 const loopCopyBytesMax = 100
 
-/** The ranges must be given in ascending order. */
+/** Collects the replacements for one buffer. Each range (`from`, `to`) refers to the original bytes. The ranges must ascend. */
 export class Splices {
-  readonly #bytes: Buffer
+  readonly #original: Buffer
   /** The buffer that the result is written to, usually the slab. Undefined until the first replacement. */
   #output: Buffer | undefined
   #resultStart = 0
@@ -33,7 +33,7 @@ export class Splices {
   #copiedTo = 0
 
   constructor(bytes: Buffer) {
-    this.#bytes = bytes
+    this.#original = bytes
   }
 
   /** Replaces a range by the pieces. Without pieces, it removes the range. */
@@ -49,7 +49,7 @@ export class Splices {
   /** Replaces a range by a range of `source`, without allocating a view of it. */
   putRange(from: number, to: number, source: Buffer, sourceFrom: number, sourceTo: number): void {
     const output = this.#reserve(from - this.#copiedTo + sourceTo - sourceFrom)
-    const at = copyRange(this.#bytes, this.#copiedTo, from, output, this.#resultEnd)
+    const at = copyRange(this.#original, this.#copiedTo, from, output, this.#resultEnd)
     this.#resultEnd = copyRange(source, sourceFrom, sourceTo, output, at)
     this.#copiedTo = to
   }
@@ -62,7 +62,8 @@ export class Splices {
     output[at++] = quote
     for (let index = 0; index < text.length; index += 1) {
       const code = text.charCodeAt(index)
-      // The text needs escaping after all. `#resultEnd` has not moved yet, so this overwrites what the loop has written.
+      // If the text needs escaping, start over with `JSON.stringify`. The range is already removed, so `put` gets an empty one.
+      // `#resultEnd` has not moved yet, so `put` overwrites what this loop has written.
       if (!isVerbatimInJson(code)) return this.put(to, to, JSON.stringify(text))
       output[at++] = code
     }
@@ -73,20 +74,21 @@ export class Splices {
   /** Undefined if nothing was replaced. */
   result(): Buffer | undefined {
     if (this.#output === undefined) return undefined
-    const output = this.#copyAndSkip(this.#bytes.length, this.#bytes.length)
+    // Copy the original bytes that follow the last replacement.
+    const output = this.#copyAndSkip(this.#original.length, this.#original.length)
     const isLastInSlab = output === slab.bytes && this.#reservedEnd === slab.usedBytes
     if (isLastInSlab) {
-      // The next result can use the room that this one didn't need.
+      // The next result can use the reserved bytes that this one didn't need.
       this.#reservedEnd = this.#resultEnd
       slab.usedBytes = this.#resultEnd
     }
     return output.subarray(this.#resultStart, this.#resultEnd)
   }
 
-  /** Copies the bytes before `from`, and continues after `to`. */
+  /** Copies the original bytes up to `from`, and skips those from there to `to`. Returns the output buffer. */
   #copyAndSkip(from: number, to: number): Buffer {
     const output = this.#reserve(from - this.#copiedTo)
-    this.#resultEnd = copyRange(this.#bytes, this.#copiedTo, from, output, this.#resultEnd)
+    this.#resultEnd = copyRange(this.#original, this.#copiedTo, from, output, this.#resultEnd)
     this.#copiedTo = to
     return output
   }
@@ -96,30 +98,30 @@ export class Splices {
     return this.#output !== undefined && this.#resultEnd + sizeBytes <= this.#reservedEnd ? this.#output : this.#grow(sizeBytes)
   }
 
-  /** Moves the result to a larger room: in the slab if it fits there, and otherwise in a buffer of its own. */
+  /** Moves the result to a larger reservation: in the slab if it fits there, and otherwise in a buffer of its own. */
   #grow(sizeBytes: number): Buffer {
     const length = this.#resultEnd - this.#resultStart
-    const roomBytes = Math.ceil(Math.max(length + sizeBytes, this.#bytes.length) * roomFactor) + extraRoomBytes
-    const fitsInSlab = roomBytes <= slabBytes
-    const start = fitsInSlab ? reserveInSlab(roomBytes) : 0
-    const largerOutput = fitsInSlab ? slab.bytes : Buffer.allocUnsafeSlow(roomBytes)
+    const reservedBytes = Math.ceil(Math.max(length + sizeBytes, this.#original.length) * reserveFactor) + reserveExtraBytes
+    const fitsInSlab = reservedBytes <= slabBytes
+    const start = fitsInSlab ? reserveInSlab(reservedBytes) : 0
+    const largerOutput = fitsInSlab ? slab.bytes : Buffer.allocUnsafeSlow(reservedBytes)
     this.#output?.copy(largerOutput, start, this.#resultStart, this.#resultEnd)
     this.#output = largerOutput
     this.#resultStart = start
     this.#resultEnd = start + length
-    this.#reservedEnd = start + roomBytes
+    this.#reservedEnd = start + reservedBytes
     return largerOutput
   }
 }
 
-/** Returns the position of the room in `slab.bytes`, which may be a new buffer. */
-function reserveInSlab(roomBytes: number): number {
-  if (slab.usedBytes + roomBytes > slab.bytes.length) {
+/** Returns where the reserved range starts in `slab.bytes`. If the slab is too full, it is first replaced by a new buffer. */
+function reserveInSlab(reservedBytes: number): number {
+  if (slab.usedBytes + reservedBytes > slab.bytes.length) {
     slab.bytes = Buffer.allocUnsafeSlow(slabBytes)
     slab.usedBytes = 0
   }
   const start = slab.usedBytes
-  slab.usedBytes += roomBytes
+  slab.usedBytes += reservedBytes
   return start
 }
 

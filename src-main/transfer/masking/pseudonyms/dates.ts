@@ -63,7 +63,7 @@ export function scrambleUnlessZero(value: number, size: number, secretKey: Domai
   return 1 + permute(value - 1)
 }
 
-/** Scrambles the day, the second of the day and each group of three decimals. Undefined for a number that is not a time. */
+/** Scrambles the day and the time of day separately. Undefined for a number that is not a time. */
 export function scrambleTime(text: string, unit: TimeUnit, secretKey: DomainKey): string | undefined {
   if (!/^-?\d{1,19}$/.test(text)) return undefined
   const unitsPerDay = unitsPerDayByUnit[unit]
@@ -84,15 +84,16 @@ const divideRoundingDown = (dividend: bigint, divisor: bigint): bigint => divide
 function scrambleTimeOfDay(sinceMidnight: bigint, unitsPerDay: bigint, secretKey: DomainKey): bigint {
   let scrambled = 0n
   let remainingUnits = sinceMidnight
-  let unitsPerTick = unitsPerDay
-  // A day has 86,400 ticks of a second. From there on, each tick has 1,000 finer ones.
-  let tickCount = secondsPerDay
-  while (unitsPerTick > 1n) {
-    unitsPerTick /= BigInt(tickCount)
-    const tick = Number(remainingUnits / unitsPerTick)
-    scrambled += BigInt(scrambleUnlessZero(tick, tickCount, secretKey)) * unitsPerTick
-    remainingUnits %= unitsPerTick
-    tickCount = 1_000
+  // The time is treated as a number with one digit per pass. The first digit is the second of the day, in base 86,400. The others are
+  // the millisecond, the microsecond and the nanosecond, each in base 1,000. `placeValue` is the number of units that a digit stands for.
+  let placeValue = unitsPerDay
+  let base = secondsPerDay
+  while (placeValue > 1n) {
+    placeValue /= BigInt(base)
+    const digit = Number(remainingUnits / placeValue)
+    scrambled += BigInt(scrambleUnlessZero(digit, base, secretKey)) * placeValue
+    remainingUnits %= placeValue
+    base = 1_000
   }
   return scrambled
 }
@@ -146,15 +147,16 @@ export function findUnitNear(text: string, timestampMs: number): TimeUnit | unde
   return isNearTimestamp(timeMs, timestampMs) ? unit : undefined
 }
 
-/** In seconds since 1970, this is 1973. */
+/** No unit is guessed for a smaller number. In seconds since 1970, this is 1973. */
 const guessedMagnitudeMin = 1e8
 /** In each unit, this is the year 2128. A larger number is taken to be in the next finer unit. */
 const magnitudeMax = { seconds: 5e9, millis: 5e12, micros: 5e15 }
 
-/** Guesses the unit of a number that is known to be a date. Undefined for a small number, which is valid whatever it means. */
+/** Guesses the unit of a number that is known to be a date. Undefined for a small number, which could be in any unit. */
 export function guessUnit(text: string): TimeUnit | undefined {
   const magnitude = Math.abs(Number(text))
   if (Number.isNaN(magnitude) || magnitude < guessedMagnitudeMin) return undefined
+  // A date near 1970 in milliseconds is as small as a current time in seconds. It can be recognized by being a whole number of days.
   const isMidnightInMillis = magnitude % dayMs === 0
   if (magnitude < magnitudeMax.seconds && !isMidnightInMillis) return 'seconds'
   if (magnitude < magnitudeMax.millis) return 'millis'

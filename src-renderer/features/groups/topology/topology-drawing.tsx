@@ -1,10 +1,11 @@
 // Draws the topology of a Kafka Streams application from left to right: a box for each topic, subtopology and store, and arrows
 // for the flow of records. Topics and stores without a known arrow are listed below the drawing.
-// The layout divides each column into slots. A slot holds a box, or is a gap through which a long arrow crosses the column.
+// The boxes are arranged in columns, and each column is a stack of *slots*. A slot holds a box, or is a gap through which a long arrow
+// crosses the column. The *route* of an arrow lists its slots: from column 0 to column 2, these are a box, a gap and another box.
 import { useEffect, useMemo, useState, type CSSProperties } from 'react'
 import { Database, Shuffle } from 'lucide-react'
 import type { StateStore, StreamsTopology, Subtopology } from '../../../../src-main/contract/views/topology.ts'
-import { curve, headPx, nodeMinPx } from '../../../charts/flow/flow-layout.ts'
+import { curve, headPx as arrowheadPx, nodeMinPx as boxHeightPx } from '../../../charts/flow/flow-layout.ts'
 import { FlowArrows, FlowBox } from '../../../charts/flow/flow.tsx'
 import { openPage } from '../../../navigation/tabs.ts'
 import { useWidth } from '../../../widgets/layout/use-width.ts'
@@ -32,8 +33,8 @@ interface DrawingProps {
 
 /** The width of the boxes below the drawing. */
 const unconnectedBoxPx = 220
-/** An arrow that points left runs this far from the middle of its boxes, clear of those that point right. */
-const returnOffsetPx = 13
+/** An arrow that points left starts and ends this far above or below the middle of a box, so that it avoids arrows that point right. */
+const leftArrowOffsetPx = 13
 /** An arrow ends in a straight piece of this length, so that its head is horizontal. */
 const straightEndPx = 2
 
@@ -43,14 +44,18 @@ export function TopologyDrawing(props: DrawingProps) {
   const [frame, framePx] = useWidth()
   const [activeId, setActiveId] = useState<string | undefined>()
   const layout = useMemo(() => layoutTopology(buildGraph(drawn, topology.otherStores)), [drawn, topology.otherStores])
-  // A route is the way of one arrow: its `edge` in the graph, and the `slots` that it passes through.
   const { centers: yBySlot, routes, heightPx } = layout
   const columns = sizeColumns(layout, framePx)
   const findBounds = (column: number) => columns[column] ?? { leftPx: 0, widthPx: 0 }
-  const scrollPx = computeScrollPx(findBounds(findSubtopologyColumn(layout, centerId)), framePx)
-  useEffect(() => void frame.current?.firstElementChild?.scrollTo({ left: scrollPx }), [frame, scrollPx])
-  const listRoutes = (nodeId: string | undefined) => routes.filter(({ edge }) => edge.from.id === nodeId || edge.to.id === nodeId)
-  const activeRoutes = listRoutes(activeId)
+  const centerColumn = findBounds(findSubtopologyColumn(layout, centerId))
+  const scrollPx = computeScrollPx(centerColumn, framePx)
+  useEffect(() => {
+    const scrollArea = frame.current?.firstElementChild
+    scrollArea?.scrollTo({ left: scrollPx })
+  }, [frame, scrollPx])
+  const listRoutesOfNode = (nodeId: string | undefined) =>
+    routes.filter(({ edge }) => edge.from.id === nodeId || edge.to.id === nodeId)
+  const activeRoutes = listRoutesOfNode(activeId)
   const arrows = routes.map(route => ({
     key: `${route.edge.from.id} ${route.edge.to.id}`,
     does: route.edge.from.kind === 'subtopology' ? ('writes' as const) : ('reads' as const),
@@ -62,15 +67,18 @@ export function TopologyDrawing(props: DrawingProps) {
     <FlowBox
       key={node.id}
       {...describeBox(node, props)}
-      description={listRoutes(node.id)
+      description={listRoutesOfNode(node.id)
         .map(({ edge }) => texts.arrow(formatNodeName(edge.from), formatNodeName(edge.to), edge.isGuess))
         .join('. ')}
-      style={{ ...style, height: nodeMinPx }}
+      style={{ ...style, height: boxHeightPx }}
       onActivate={isActive => setActiveId(isActive ? node.id : undefined)}
     />
   )
-  const renderSlot = ([{ node, column }, y]: [Slot, number]) =>
-    node && renderBox(node, { left: findBounds(column).leftPx, width: findBounds(column).widthPx, top: y - nodeMinPx / 2 })
+  const renderSlot = ([{ node, column }, centerY]: [Slot, number]) => {
+    if (node === undefined) return undefined
+    const { leftPx, widthPx } = findBounds(column)
+    return renderBox(node, { left: leftPx, width: widthPx, top: centerY - boxHeightPx / 2 })
+  }
   const lastColumn = findBounds(columns.length - 1)
   return (
     <div ref={frame} data-chart>
@@ -108,27 +116,28 @@ function buildPath(slots: readonly SlotBounds[]): string {
   const crossings = slots.map(({ leftPx, widthPx, y }, index) =>
     pointsRight
       ? { entryX: leftPx, exitX: leftPx + widthPx, y }
-      : { entryX: leftPx + widthPx, exitX: leftPx, y: y + findReturnOffsetPx(slots, index, y) },
+      : { entryX: leftPx + widthPx, exitX: leftPx, y: y + findLeftArrowOffsetPx(slots, index, y) },
   )
+  // In an SVG path, `M` moves to a point, `H` draws a horizontal line to an x position, and `h` draws one of a given length.
   const segments = crossings.map(({ entryX, exitX, y }, index) => {
     const previous = crossings[index - 1]
     if (previous === undefined) return `M${exitX} ${y}`
     const isGap = index < crossings.length - 1
     if (isGap) return `${curve(previous.exitX, previous.y, entryX, y)}H${exitX}`
-    const curveEndX = entryX - direction * (headPx + straightEndPx)
+    const curveEndX = entryX - direction * (arrowheadPx + straightEndPx)
     return `${curve(previous.exitX, previous.y, curveEndX, y)}h${straightEndPx * direction}`
   })
   return segments.join('')
 }
 
-/** For an arrow that points left, returns how far to move it up or down in a slot. Only its two ends move, each towards the next slot. */
-function findReturnOffsetPx(slots: readonly SlotBounds[], index: number, y: number): number {
+/** Returns the vertical offset of a left-pointing arrow in one slot. Only its ends are offset, each towards the adjacent slot's height. */
+function findLeftArrowOffsetPx(slots: readonly SlotBounds[], index: number, y: number): number {
   const isFirst = index === 0
   const isLast = index === slots.length - 1
   if (!isFirst && !isLast) return 0
   const neighbor = isFirst ? slots[index + 1] : slots[index - 1]
   if (neighbor === undefined) return 0
-  return neighbor.y < y ? -returnOffsetPx : returnOffsetPx
+  return neighbor.y < y ? -leftArrowOffsetPx : leftArrowOffsetPx
 }
 
 function formatNodeName(node: GraphNode): string {

@@ -19,20 +19,20 @@ import { hasTruncatedPreview } from './use-matching-rows.ts'
 
 /**
  * Shows banners above the message table, for example that there are no records at the requested time, or that loading more
- * failed. A search, the live view and normal reading each have their own banners. A "gap" is a part of the topic that the rows do
- * not cover, such as an unreachable partition.
+ * failed. A search (a "scan"), the live view and normal reading each have their own banners. A "gap" is a part of the topic that the
+ * rows do not cover, such as an unreachable partition. The "coverage" lists the gaps.
  */
 export function NoteLine({ messages }: { readonly messages: Messages }) {
-  // `scan` is the current search and `live` the live view; each is null unless active. `pager` loads the pages for normal reading.
-  const { pager, scan, live, reading, context } = messages
+  // `pager` loads the pages for normal reading. Its `session` is the main process's state for reading the topic from one start position.
+  const { pager, scan: activeSearch, live: liveView, reading, context } = messages
   const { connection } = context
   const zone = useTimeZone()
-  if (scan !== null) return <ScanNotes scan={scan} />
-  if (live !== null)
+  if (activeSearch !== null) return <ScanNotes scan={activeSearch} />
+  if (liveView !== null)
     return (
       <>
-        {live.buffer.problem !== null && <Banner tone="bad">{live.buffer.problem}</Banner>}
-        <CoverageNotice connection={connection} coverage={toCoverage(live.buffer.coverage.gaps, listPreviewGaps(messages))} />
+        {liveView.buffer.problem !== null && <Banner tone="bad">{liveView.buffer.problem}</Banner>}
+        <CoverageNotice connection={connection} coverage={toCoverage(liveView.buffer.coverage.gaps, listPreviewGaps(messages))} />
       </>
     )
   const hasRows = pager.window.rows.length > 0
@@ -48,17 +48,14 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
   )
 }
 
-/**
- * A session is the main process's state for reading a topic from one start position. This returns its note about that start, for
- * example that there are no records at the requested time, with times in the user's time zone.
- */
+/** Returns the session's note about its start position, such as that there are no records at that time, in the user's time zone. */
 function findSessionNote({ session, coverage }: Pager, zone: string): string | null {
   const note = session?.note ?? null
   const repeatsCoverageNotice = coverage.gaps.some(({ reason }) => reason === 'unreachable' || reason === 'limit')
   return note === null || repeatsCoverageNotice ? null : zonedNote(note, zone)
 }
 
-/** Shows the session's note. If there is no record at the offset that a link or a seek names, offers that offset's history. */
+/** Shows the session's note. If the user asked to start at an offset that has no record, a button opens the history of that offset. */
 function StartNote({ messages, note }: { readonly messages: Messages; readonly note: string | null }) {
   const { context, reading, pager } = messages
   const absentOffset = pager.session && findAbsentOffset(reading.choice, pager.session.partitions, pager.window)
@@ -72,7 +69,10 @@ function StartNote({ messages, note }: { readonly messages: Messages; readonly n
   )
 }
 
-/** Shows hints about the query. While it is being typed, it filters only the loaded rows (`matching`); a banner says if that failed. */
+/**
+ * Shows hints about the search query. Until the query is submitted, it only filters the rows that are already loaded. `matching` is the
+ * result of that filtering. Its state is `unfiltered` if the filtering has failed, which a banner then says.
+ */
 export const QueryNotes = ({ explanation, matching, startAt, searching: { search, submit } }: Messages) => (
   <>
     <QueryHints
@@ -87,7 +87,7 @@ export const QueryNotes = ({ explanation, matching, startAt, searching: { search
   </>
 )
 
-/** A query that has not been submitted only filters the rows' previews. Reports a gap if any preview is truncated. */
+/** A row has only a preview of a long key or value. If the query filters those previews, it may miss matches, which counts as a gap. */
 const listPreviewGaps = ({ matching, loadedRows }: Messages): Gap[] =>
   matching.usesPreviews && loadedRows.some(hasTruncatedPreview) ? [createGap('limit', { detail: texts.live.previewsOnly })] : []
 

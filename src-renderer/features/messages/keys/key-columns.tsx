@@ -35,15 +35,45 @@ export const sortedColumns = ['key', 'time', 'versions', 'partition', 'offset', 
 export type SortedColumn = (typeof sortedColumns)[number]
 
 export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[] {
-  const { isCompared, highlight, fieldsReplaceValue, mayLackEarlierValues } = options
+  const { isCompared, fieldsReplaceValue, layout } = options
+  // The Keys view has no automatic field columns (`firstFields`). `order` is the tooltip of the time column.
   const messageColumnsById = new Map(
     messageColumns({ ...options, firstFields: [], order: words.timeHint }).map(column => [column.id, column]),
   )
-  const adaptMessageColumn = (id: string, overrides: Partial<Column<KeyRow>> = {}): Column<KeyRow>[] => {
+  /** Returns a list, which is empty if the Messages view has no such column. */
+  const adaptMessageColumn = (id: string, overrides: Partial<Column<KeyRow>>): Column<KeyRow>[] => {
     const column = messageColumnsById.get(id)
     return column === undefined ? [] : [{ ...toKeyColumn(column), ...overrides }]
   }
-  const createValueColumn = (id: string, title: string, selectRecord: (row: KeyRow) => RecordRow | null): Column<KeyRow> => ({
+  return [
+    ...adaptMessageColumn('key', { widthPx: 150, render: row => <KeyName row={row} highlight={options.keyHighlight} /> }),
+    ...(layout === null ? [] : [windowColumn(layout, options.timeZone)]),
+    ...(isCompared ? createComparisonColumns(options) : []),
+    ...options.fields.flatMap((path, index) => adaptMessageColumn(`field ${path}`, createFieldOverrides(options, path, index))),
+    createValueColumn(options, 'value', isCompared ? words.now : words.value, row => row.record),
+    versionsColumn(options.onHistory),
+    ...adaptMessageColumn('time', { title: words.time, hint: words.timeHint }),
+    partitionColumn,
+    ...adaptMessageColumn('offset', { hiddenAtFirst: isCompared || fieldsReplaceValue }),
+  ]
+}
+
+/** The columns that only a comparison has: the key's state, what has changed, and the earlier value. */
+function createComparisonColumns(options: KeyColumnOptions): Column<KeyRow>[] {
+  return [
+    stateColumn(options.mayLackEarlierValues),
+    changeColumn(options),
+    createValueColumn(options, 'before', words.before, row => row.before),
+  ]
+}
+
+function createValueColumn(
+  { isCompared, fieldsReplaceValue, highlight }: KeyColumnOptions,
+  id: string,
+  title: string,
+  selectRecord: (row: KeyRow) => RecordRow | null,
+): Column<KeyRow> {
+  return {
     id,
     title,
     hint: words.sortHint,
@@ -53,34 +83,22 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
     hiddenAtFirst: isCompared || fieldsReplaceValue,
     value: row => selectRecord(row)?.value?.text ?? null,
     render: row => <KeyValueCell row={row} record={selectRecord(row)} highlight={highlight} />,
-  })
-  const changeCellColumn = {
-    ...changeColumn,
-    hiddenAtFirst: fieldsReplaceValue,
-    render: (row: KeyRow) => <ChangeCell row={row} highlight={highlight} />,
   }
-  const createFieldOverrides = (path: string, index: number): Partial<Column<KeyRow>> =>
-    isCompared
-      ? {
-          widthPx: 140,
-          render: row => <FieldCell row={row} path={path} index={index} isNew={!mayLackEarlierValues} highlight={highlight} />,
-        }
-      : {}
-  return [
-    ...adaptMessageColumn('key', { widthPx: 150, render: row => <KeyName row={row} highlight={options.keyHighlight} /> }),
-    ...(options.layout === null ? [] : [windowColumn(options.layout, options.timeZone)]),
-    ...(isCompared
-      ? [stateColumn(mayLackEarlierValues), changeCellColumn, createValueColumn('before', words.before, row => row.before)]
-      : []),
-    ...options.fields.flatMap((path, index) =>
-      adaptMessageColumn(`field ${path}`, { hint: words.sortHint, grows: true, ...createFieldOverrides(path, index) }),
-    ),
-    createValueColumn('value', isCompared ? words.now : words.value, row => row.record),
-    versionsColumn(options.onHistory),
-    ...adaptMessageColumn('time', { title: words.time, hint: words.timeHint }),
-    partitionColumn,
-    ...adaptMessageColumn('offset', { hiddenAtFirst: isCompared || fieldsReplaceValue }),
-  ]
+}
+
+/** Returns how a field column differs from the one in the Messages view. In a comparison, its cells also show the earlier value. */
+function createFieldOverrides(
+  { isCompared, mayLackEarlierValues, highlight }: KeyColumnOptions,
+  path: string,
+  index: number,
+): Partial<Column<KeyRow>> {
+  const overrides = { hint: words.sortHint, grows: true }
+  if (!isCompared) return overrides
+  return {
+    ...overrides,
+    widthPx: 140,
+    render: row => <FieldCell row={row} path={path} index={index} marksAddedKeys={!mayLackEarlierValues} highlight={highlight} />,
+  }
 }
 
 /** Adapts a record column to show a key's latest record. */
@@ -124,6 +142,7 @@ function KeyValueCell({ row, record, highlight }: KeyValueCellProps) {
   return <ValueCell row={record} highlight={highlight} />
 }
 
+/** If earlier values may be missing, an `added` key is only known to have been written, so it gets a neutral style. */
 function stateColumn(mayLackEarlierValues: boolean): Column<KeyRow> {
   const names = comparedNames(mayLackEarlierValues)
   return {
@@ -139,36 +158,39 @@ function stateColumn(mayLackEarlierValues: boolean): Column<KeyRow> {
   }
 }
 
-interface FieldCellProps extends ChangeCellProps {
+interface FieldCellProps {
+  readonly row: KeyRow
   readonly path: string
+  /** The position of this field in a record's `fields`. */
   readonly index: number
-  /** Whether a key without an earlier value is known to be new. */
-  readonly isNew: boolean
+  /** Whether the cell of an `added` key is marked as new. */
+  readonly marksAddedKeys: boolean
+  readonly highlight: RegExp | null
 }
 
 /** Shows one field, with its earlier and its latest value if they differ. */
-function FieldCell({ row: { state, record, before, changes }, path, index, isNew, highlight }: FieldCellProps) {
-  const old = before?.fields[index] ?? null
-  const now = record.fields[index] ?? null
-  if (state === 'removed') return <del className={styles.before}>{old}</del>
-  // Cell texts are truncated, so a change in a long field may show up only in `changes`.
+function FieldCell({ row: { state, record, before, changes }, path, index, marksAddedKeys, highlight }: FieldCellProps) {
+  const earlierText = before?.fields[index] ?? null
+  const latestText = record.fields[index] ?? null
+  if (state === 'removed') return <del className={styles.before}>{earlierText}</del>
   const nestedChanges = changes?.filter(change => change.path.startsWith(`${path}.`) || change.path.startsWith(`${path}[`)) ?? []
-  const isChanged =
-    state === 'changed' && before !== null && (old !== now || changes?.some(change => change.path === path) === true)
+  // The texts are truncated, so a change in a long field may show up only in `changes`.
+  const isFieldDifferent = earlierText !== latestText || changes?.some(change => change.path === path) === true
+  const isChanged = state === 'changed' && before !== null && isFieldDifferent
   if (nestedChanges.length > 0 || isChanged)
     return (
       <span data-cell="changed">
-        {nestedChanges.length > 0 ? <Changes changes={nestedChanges} /> : <Change before={old} now={now} />}
+        {nestedChanges.length > 0 ? <Changes changes={nestedChanges} /> : <Change before={earlierText} now={latestText} />}
       </span>
     )
   return (
-    <span data-cell={state === 'added' && isNew ? 'new' : undefined}>
-      <Marked text={now ?? ''} highlight={highlight} />
+    <span data-cell={state === 'added' && marksAddedKeys ? 'new' : undefined}>
+      <Marked text={latestText ?? ''} highlight={highlight} />
     </span>
   )
 }
 
-const changeColumn: Column<KeyRow> = {
+const changeColumn = ({ fieldsReplaceValue, highlight }: KeyColumnOptions): Column<KeyRow> => ({
   id: 'change',
   title: words.change,
   hint: words.sortHint,
@@ -176,7 +198,9 @@ const changeColumn: Column<KeyRow> = {
   grows: true,
   mono: true,
   value: changeText,
-}
+  hiddenAtFirst: fieldsReplaceValue,
+  render: row => <ChangeCell row={row} highlight={highlight} />,
+})
 
 const windowColumn = (layout: StreamsLayout, timeZone: string): Column<KeyRow> => ({
   id: 'window',

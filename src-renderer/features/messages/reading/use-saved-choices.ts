@@ -26,7 +26,10 @@ interface ListState {
   readonly isFollowing: boolean
 }
 
-/** Saves the user's choices twice: in the URL, for links, and in the tab's state, for returning to the tab. */
+/**
+ * Saves what the user has chosen in the Messages view, such as the start position, the partitions and the search. The choices go into
+ * the URL, for links, and into the tab's state, for returning to the tab. `onTopRow` must be called with the topmost visible row.
+ */
 export function useSavedChoices(props: TopicPageState, source: RowSource, { selected, isFollowing }: ListState) {
   // `openView` is the saved view that the user has opened, if any. `choice` says where in the topic reading starts.
   const [openView] = useOpenView()
@@ -36,15 +39,14 @@ export function useSavedChoices(props: TopicPageState, source: RowSource, { sele
   const urlState = viewToUrlState(userChoices, props.at)
   useUrlSync(urlState, searchToUrlState(search), props)
 
-  // The pager has the loaded rows, and the read session in the main process that they come from.
-  const { session: openedSession, window: rowWindow } = source.pager
+  const { session: readSession, window: loadedRows } = source.pager
   const onTopRow = useTabState(props, topRow => {
-    const isScrolled = !isFollowing && topRow !== undefined && openedSession !== null
+    const hasScrollPosition = !isFollowing && topRow !== undefined && readSession !== null
     return {
       ...userChoices,
       isInspecting: props.isInspecting,
       selected: selected === null ? null : { partition: selected.partition, offset: selected.offset },
-      position: isScrolled ? positionOfRow(rowWindow, topRow, openedSession) : null,
+      position: hasScrollPosition ? positionOfRow(loadedRows, topRow, readSession) : null,
     }
   })
   return { urlState, onTopRow }
@@ -56,16 +58,18 @@ const typingPauseMs = 400
 function useUrlSync(urlState: MessagesShown | undefined, search: object, props: TopicPageState): void {
   // `useDebounced` returns null until the value has stopped changing.
   const isTyping = useDebounced(search, typingPauseMs) === null
+  // The state is compared as JSON, because `urlState` is a new object on each render. Null means that nothing should be written yet.
   const stateJson = isTyping ? null : JSON.stringify(urlState ?? null)
-  const onShown = useLatestValue(props.onShown)
-  // A URL may have just the name of a saved view. Starting with null makes the effect replace that name with the view's state at once.
-  // Otherwise, opening the same view again would not change the URL, and so would have no effect.
-  const lastWrittenJson = useRef(props.shown?.view === undefined ? stateJson : null)
+  const writeToUrl = useLatestValue(props.onShown)
+  // The initial state normally comes from the URL, so it counts as written. But a URL that only names a saved view must be replaced by
+  // that view's state. If the name stayed, opening the same view again would not change the URL, and so would have no effect.
+  const urlNamesSavedView = props.shown?.view !== undefined
+  const lastWrittenJson = useRef(urlNamesSavedView ? null : stateJson)
   useEffect(() => {
     if (stateJson === null || lastWrittenJson.current === stateJson) return
     lastWrittenJson.current = stateJson
-    onShown.current((JSON.parse(stateJson) as MessagesShown | null) ?? undefined)
-  }, [stateJson, onShown])
+    writeToUrl.current((JSON.parse(stateJson) as MessagesShown | null) ?? undefined)
+  }, [stateJson, writeToUrl])
 }
 
 /**

@@ -23,7 +23,7 @@ export interface StartChoice {
   /** The start of a time range. */
   readonly timestampMs: number | null
   readonly untilMs: number | null
-  /** Relative times as the user typed them, by their timestamp. A saved view keeps these texts, so that `-6h` stays relative. */
+  /** Maps `timestampMs` and `untilMs` to the relative times that the user typed, such as `-6h`. A saved view stores those texts. */
   readonly typedTimes?: Readonly<Record<number, string>>
   /** The record to jump to, for the kind `record`. */
   readonly record: { readonly partition: number; readonly offset: number } | null
@@ -84,6 +84,7 @@ const shortRangeMs = 10_000
 /** As short as the range allows: dates for whole days, minutes across days, and milliseconds only for a range of a few seconds. */
 export function formatRange(fromMs: number, untilMs: number, zone: string, nowMs: number): string {
   const firstDay = formatDay(fromMs, zone)
+  // The end is exclusive, so a range that ends at midnight does not include the next day.
   const lastDay = formatDay(untilMs - 1, zone)
   const isWholeDays = [fromMs, untilMs].every(ms => formatTime(ms, zone, 'time') === '00:00:00.000')
   if (isWholeDays) return firstDay === lastDay ? firstDay : words.range(firstDay, lastDay)

@@ -1,3 +1,4 @@
+// The sections of the form in the dialog that copies records to another topic.
 import { anonymizeTexts } from '../../../common/masking/anonymize.ts'
 import { KeptFields, TreatmentFields } from '../../../common/masking/kept-fields.tsx'
 import { buildCopyMasking, type CopyOrigin, type CopyForm } from './copy-form.ts'
@@ -11,8 +12,6 @@ import { SuggestField } from '../../../widgets/controls/suggest-field.tsx'
 import { useTopicNames } from '../../../bridge/use-topics.ts'
 import { filterText } from '../scan/filter-draft.ts'
 import { isWholeTopic, rangeText } from '../scan/scan-range.ts'
-
-// The sections of the form in the dialog that copies records to another topic.
 
 const copyTexts = texts.copy
 
@@ -122,7 +121,7 @@ export const CopyMasking = ({
         onChange={keptFields => onChange({ keptFields })}
         keepSafe={form.keepSafe}
         onKeepSafe={keepSafe => onChange({ keepSafe })}
-        // In plain JSON, property names can be private data too, so the user confirms which ones are only names.
+        // In plain JSON, a property name can be private data too, as in `{"ada@example.com": 3}`. The user confirms the harmless names.
         names={{
           masking: buildCopyMasking(sample.topic, form),
           confirmed: form.confirmedNames,

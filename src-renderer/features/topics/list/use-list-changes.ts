@@ -1,13 +1,10 @@
+// Keeps a list up to date from a stream of changes. The changed and removed rows of one poll of the cluster may arrive in several
+// stream items. The list is rendered only after the poll's last item.
 import { useRef, useState } from 'react'
 import type { InputOf, ItemOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { ConsumerRow, ListChanges, TopicLag } from '../../../../src-main/contract/views/topics.ts'
 import { useStream } from '../../../bridge/use-stream.ts'
-
-/**
- * Keeps a list up to date from a stream of changes. The changed and removed rows of one poll of the cluster may arrive in several
- * stream items. The poll's last item has `isWhole` set, and only then is the list rendered.
- */
 
 interface RowsByStream {
   'topics.watchLags': TopicLag
@@ -33,10 +30,10 @@ export function useListChanges<N extends ListStream>(
   const rows = useRef(new Map<string, RowOf<N>>())
   const [cached, setCached] = useState<{ readonly key: string; readonly list: WatchedList<N> }>()
   const applyItem = (item: ItemOf<N>) => {
-    const { changed, removed, isWhole } = item as ListChanges<RowOf<N>>
+    const { changed, removed, isWhole: isLastOfPoll } = item as ListChanges<RowOf<N>>
     for (const row of changed) rows.current.set(getKey(row), row)
     for (const removedKey of removed) rows.current.delete(removedKey)
-    if (isWhole) setCached({ key: inputKey, list: { rows: new Map(rows.current), latestPoll: item } })
+    if (isLastOfPoll) setCached({ key: inputKey, list: { rows: new Map(rows.current), latestPoll: item } })
   }
   // A reopened stream sends all rows again.
   const clearRows = () => rows.current.clear()

@@ -1,7 +1,8 @@
 // Handles ShareGroupHeartbeat (KIP-932) without side effects. The steps record their changes in a *draft*, a working copy of the
-// group. The result is a *decision*: the records to write, the timers to set, and the response, which is addressed to a `ticket`
-// that identifies the waiting request. A partition is assigned only after the share coordinator has initialized its state. Until
-// then, members are told to send heartbeats more often, so that they get it quickly.
+// group: `draft.emit` applies a change to `draft.group`, and queues its record. The result is a *decision*: the records to write, the
+// timers to set, and the response, which is addressed to a `ticket` that identifies the waiting request.
+// A partition is assigned only after the share coordinator has initialized its state. The group's calls for that are its *state work*.
+// Until they have finished, members are told to send heartbeats more often, so that they get their partitions quickly.
 
 import { answer, type Ticket } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
@@ -58,9 +59,8 @@ export function decideShareHeartbeat(
   moveToTarget(draft, memberId)
   draft.sessionTimer(memberId, shareTimeMs(context, groupId, 'session.timeout.ms'))
   const hasUninitializedPartitions = uninitializedPartitions(draft.group, context.metadata).length > 0
-  // "State work" is the group's calls to the share coordinators, which here initialize the state of new partitions.
-  const isInitializationRunning = group.stateWorkSinceMs !== undefined
-  if (hasUninitializedPartitions && !isInitializationRunning) draft.startStateWork(nowMs)
+  const isStateWorkRunning = group.stateWorkSinceMs !== undefined
+  if (hasUninitializedPartitions && !isStateWorkRunning) draft.startStateWork(nowMs)
   const heartbeatIntervalMs = chooseHeartbeatIntervalMs(draft.group, hasUninitializedPartitions, nowMs, context)
   draft.reply(ticket, { ...buildReply(draft.group, command), heartbeatIntervalMs, isIncomplete: hasUninitializedPartitions })
   return draft.decision()

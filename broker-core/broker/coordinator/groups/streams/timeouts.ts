@@ -1,5 +1,5 @@
 // The member timers of a streams group (KIP-1071): what happens when one expires, and how a new coordinator restarts them. Changes are
-// collected in a draft, a working copy of the group. Ids such as CG-06 refer to docs/rules.
+// collected in a draft, a working copy of the group. A member is `unrevoked` while it still has tasks that it was told to give up.
 
 import { nothing as noChange } from '../../runtime/machine.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
@@ -32,8 +32,9 @@ export function resumeStreamsGroup(group: StreamsGroup, nowMs: number, context: 
     draft.sessionTimer(memberId, streamsSetting(context, group.groupId, 'session.timeout.ms'))
     if (state === 'unrevoked') draft.revocationTimer(memberId, rebalanceTimeoutMs)
   }
-  // The endpoint epoch tells members that the endpoints for interactive queries have changed. It is not stored, so it restarts
-  // from the clock. That avoids reusing an epoch that a member has already seen with other endpoints.
-  if (group.endpointEpoch > 0) draft.setInMemory({ endpointEpoch: nowMs % endpointEpochRange })
+  // A new endpoint epoch tells members that the endpoints for interactive queries have changed. The epoch is not stored, so a new
+  // coordinator derives one from the clock. That avoids reusing an epoch that a member has already seen with other endpoints.
+  const hasHadEndpoints = group.endpointEpoch > 0
+  if (hasHadEndpoints) draft.setInMemory({ endpointEpoch: nowMs % endpointEpochRange })
   return draft.decision()
 }
