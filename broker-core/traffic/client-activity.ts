@@ -22,8 +22,8 @@ import type { WrongPort } from './wrong-ports.ts'
 
 /**
  * The observed activity of all clients, as plain data. It covers either the last few seconds or all time, except that `grownTopics`,
- * `topologies` and `access` always cover all time. Rows refer to their client by key. Tables have a size limit and evict rows beyond it,
- * so that client may be missing from `clients`.
+ * `topologies` and `access` always cover all time. A row's `client` is the key of a row in `clients`. That row may be missing, because
+ * each table evicts rows when it reaches its size limit.
  */
 export interface ClientActivity {
   readonly asOfMs: number
@@ -33,7 +33,7 @@ export interface ClientActivity {
   readonly startedMs: number
   /** When a broker last resumed after it was not running, for example because the computer slept. 0 if never. */
   readonly resumedMs: number
-  /** The number of evicted rows, plus 1 for each running broker whose activity could not be read. */
+  /** Above 0 if data is missing. Counts the evicted rows, and the running brokers whose activity could not be read. */
   readonly forgotten: number
   readonly clients: readonly ObservedClient[]
   readonly produced: readonly ProducedTopic[]

@@ -16,7 +16,7 @@ export interface ListedSampledGroup extends SampledGroup {
 }
 
 export interface ClusterSample extends ConsumeRates {
-  /** The time of the last successful poll, or 0 before the first. Until then, at most `cluster` and the names of `groups` are known. */
+  /** The time of the last successful poll. It is 0 before the first, when at most `cluster` and the names of `groups` are known. */
   readonly asOfMs: number
   /** Why the last poll failed, or null. The other fields, except `lag` and the consume rates, are from the last successful poll. */
   readonly failure: Failure | null
@@ -49,19 +49,22 @@ export const emptySample: ClusterSample = {
   progress: null,
 }
 
-/** A group's `lag` is a tracker, whose `now` is the latest sample of that group. */
+/** Returns the latest sample of a group's committed offsets and lag. Its `asOfMs` is null if they have not been read yet. */
+const getLatestLagSample = (group: TrackedGroup) => group.lag.now
+
+/** `areAllListed` is false if the cluster may have more groups than these. */
 export function sumClusterLag(groups: readonly TrackedGroup[], areAllListed: boolean): Lag {
-  const lags = groups.filter(countsTowardsClusterLag).map(group => group.lag.now.lag)
+  const lags = groups.filter(countsTowardsClusterLag).map(group => getLatestLagSample(group).lag)
   // Adding an unknown lag for the groups that could not be listed makes the total a lower bound.
   return sumLags(areAllListed ? lags : [unknownLag, ...lags])
 }
 
 /** Every group counts, except one that is known to have neither committed offsets nor consumers. */
-function countsTowardsClusterLag({ state, protocolType, lag }: TrackedGroup): boolean {
-  const { topics, asOfMs, isStale } = lag.now
+function countsTowardsClusterLag(group: TrackedGroup): boolean {
+  const { topics, asOfMs, isStale } = getLatestLagSample(group)
   const hasCommittedOffsets = topics.length > 0
   const areOffsetsUnknown = asOfMs === null || isStale
-  const hasConsumers = state !== 'Empty' && isConsumerProtocol(protocolType)
+  const hasConsumers = group.state !== 'Empty' && isConsumerProtocol(group.protocolType)
   return hasCommittedOffsets || areOffsetsUnknown || hasConsumers
 }
 
@@ -104,9 +107,10 @@ function listMeanRatePerTopic(groups: readonly GroupRates[]): number[] {
 export function describeProgress(groups: readonly TrackedGroup[], topicsAsOfMs: number): SamplingProgress {
   let unreadGroups = 0
   let oldestMs = Number.POSITIVE_INFINITY
-  for (const { lag } of groups) {
-    if (lag.now.asOfMs === null) unreadGroups += 1
-    else oldestMs = Math.min(oldestMs, lag.now.asOfMs)
+  for (const group of groups) {
+    const { asOfMs } = getLatestLagSample(group)
+    if (asOfMs === null) unreadGroups += 1
+    else oldestMs = Math.min(oldestMs, asOfMs)
   }
   return { groups: groups.length, unreadGroups, lagAsOfMs: Number.isFinite(oldestMs) ? oldestMs : null, topicsAsOfMs }
 }

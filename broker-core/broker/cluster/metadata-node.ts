@@ -1,6 +1,5 @@
 // Assembles the KRaft side of a node: its Raft replica of the metadata log, the loader that turns committed records into a
 // metadata image, the controller, and the node's registrations with the active controller.
-// "Hosted nodes" are those of the app's local cluster, which run in one process. `config.given` has the raw broker properties.
 
 import { assert } from '../../kafka/base/assert.ts'
 import { uuidFromRandom } from '../../kafka/base/bytes/uuid.ts'
@@ -72,11 +71,18 @@ export interface MetadataNode {
   kill(): void
 }
 
+/**
+ * The app runs all nodes of its local cluster in one process, and passes their current addresses to each of them in a broker property.
+ * Returns those addresses, or undefined for a node that runs on its own.
+ */
+const findLocalClusterNodes = ({ given: properties }: BrokerConfig) => readHostedNodes(properties)
+
 export function metadataNode(options: MetadataNodeOptions): MetadataNode {
   const { config, storage } = options
+  // An error in a timer's callback stops this node, instead of crashing the whole thread.
   const env: Env = { ...options.env, timers: guardTimers(options.env.timers, options.bug) }
   const { connect, raft, closeQuorum } = openQuorum(options, env)
-  const incarnationId = createIncarnationId(uuidFromRandom(env.random.bytes(16)), readHostedNodes(config.given))
+  const incarnationId = createIncarnationId(uuidFromRandom(env.random.bytes(16)), findLocalClusterNodes(config))
   const metadata = startMetadataLoader(options, env, raft)
   const controller = startController({
     ...env,
@@ -136,7 +142,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
 /** Builds the metadata image from the committed records of the Raft log, and writes snapshots of it. */
 function startMetadataLoader({ config, storage }: MetadataNodeOptions, env: Env, raft: RaftNode): MetadataLoader {
   // The nodes of the app's local cluster may get other ports at each start, so stored broker registrations are updated as they are read.
-  const localClusterNodes = readHostedNodes(config.given)
+  const localClusterNodes = findLocalClusterNodes(config)
   const metadata = metadataLoader({
     ...env,
     clusterId: storage.clusterId,
@@ -189,7 +195,7 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   if (isLogLost) requireAnotherVoter(options)
   const log = openRaftLog({ directory, disk, clock: env.clock, codecs: env, logger: env.logger })
   const requestTimeoutMs = configNumber(config, 'controller.quorum.request.timeout.ms')
-  // The connector and the peers need the raft node, which is created from them.
+  // The raft node needs `peers`, and `peers` and `connect` need the raft node. So they get it later, through this object.
   const lateBound: { raft?: RaftNode } = {}
   const connect = controllerConnector({ ...options, env }, () => lateBound.raft?.leaderAndEpoch().leaderId)
   const peers = raftPeers({ nodeId, endpointsOf: id => lateBound.raft?.endpointsOf(id) ?? [], requestTimeoutMs, connect })
@@ -200,7 +206,7 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
     voters,
     // A node asks other nodes for the leader, never itself.
     bootstrapServers: config.bootstrapServers.filter(server => !isOwnListener(options, server)),
-    voterAddresses: readHostedNodes(config.given)?.voters,
+    voterAddresses: findLocalClusterNodes(config)?.voters,
     listeners: listControllerListeners(options),
     autoJoins: configBoolean(config, 'controller.quorum.auto.join.enable'),
     // This flag keeps the node out of elections until it has fetched the log again. With only two voters it is not set, because no
@@ -231,7 +237,7 @@ function openQuorum(options: MetadataNodeOptions, env: Env) {
   }
 }
 
-/** A controller with partition logs but an empty metadata log has lost that log, because the partitions were created from it. */
+/** Partitions are only created from metadata records. So if a controller has partitions but no such records, it has lost its log. */
 function hasLostMetadataLog({ config, storage }: MetadataNodeOptions, disk: Disk): boolean {
   const isController = config.controllerListener !== undefined
   const hasPartitions = storage.directories.all.some(directory => [...directory.logs()].length > 0)
@@ -247,6 +253,7 @@ function requireAnotherVoter({ config, storage }: MetadataNodeOptions): void {
   )
 }
 
+/** A static quorum configures its voters. A dynamic one configures bootstrap servers instead, which are taken to be its voters. */
 const countVoters = ({ voters, bootstrapServers }: BrokerConfig): number => Math.max(voters.length, bootstrapServers.length)
 
 function isOnlyVoter({ nodeId, voters, bootstrapServers }: BrokerConfig, controllerPort: number | undefined): boolean {
@@ -275,8 +282,8 @@ const isOwnListener = (options: MetadataNodeOptions, server: Endpoint): boolean 
   listControllerListeners(options).some(listener => isSameEndpoint(listener, server))
 
 /** Returns the id that a listener's security protocol has on the wire. */
-const findSecurityProtocolId = (config: Pick<BrokerConfig, 'given'>, listener: string): number =>
-  securityProtocols.indexOf(protocolOf(config.given, listener))
+const findSecurityProtocolId = ({ given: properties }: Pick<BrokerConfig, 'given'>, listener: string): number =>
+  securityProtocols.indexOf(protocolOf(properties, listener))
 
 /** A listener that is configured with port 0 is advertised with the port that it has bound. */
 function listAdvertisedEndpoints(config: BrokerConfig, listeners: ListenerPair) {
@@ -316,16 +323,13 @@ function buildRegistrationOptions(options: MetadataNodeOptions, channel: Control
   }
 }
 
-/**
- * Wraps timers so that an error in a callback (a bug, a failed disk) is passed to `failed`. It then stops the broker in an
- * orderly way, instead of crashing the whole thread.
- */
-function guardTimers(timers: Timers, failed: (error: unknown) => void): Timers {
+/** Wraps timers so that an error in a callback, such as a bug or a failed disk, is passed to `onError`. */
+function guardTimers(timers: Timers, onError: (error: unknown) => void): Timers {
   const guarded = (callback: () => void) => () => {
     try {
       callback()
     } catch (error) {
-      failed(error)
+      onError(error)
     }
   }
   return {

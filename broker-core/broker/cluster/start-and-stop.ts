@@ -28,7 +28,7 @@ import { maintenanceIntervals, type OpenStorage } from './open-storage.ts'
 /** The parts of one broker. */
 interface BrokerParts {
   readonly config: BrokerConfig
-  /** The mutable map behind `config.given`, whose security properties can change at run time. */
+  /** The raw broker properties. `config.given` is a read-only view of this map, in which security properties can change at run time. */
   readonly given: Map<string, string>
   readonly security: BrokerSecurity
   readonly env: Env
@@ -70,8 +70,8 @@ const controlledShutdownMs = 1_500
 const progressEveryMs = 500
 
 /**
- * Starts the parts of a broker in order, and returns the handle that stops them. When several brokers start together, `clusterReady`
- * resolves to a metadata offset once all are ready, and clients wait until this broker has applied that offset.
+ * Starts the parts of a broker in order, and returns the handle that stops them. `clusterReady` is given if several brokers start
+ * together. Once all of them are ready, it resolves to a metadata offset. Clients must wait until this broker has applied that offset.
  */
 export function runBroker(createdParts: BrokerParts, clusterReady: Promise<number> | undefined): BrokerRun {
   // Requests from clients are delayed until `admitClients`. Other brokers are served earlier.
@@ -89,7 +89,7 @@ export function runBroker(createdParts: BrokerParts, clusterReady: Promise<numbe
   const serving = whenRegistered(node, config.nodeId, registration).then(() => startServing())
   const ready = Promise.all([serving, registration.ready]).then(() => {})
   ready.then(admitClients, (error: unknown) => {
-    // `ready` also rejects if the broker is stopped during its start. That is not a failure, but a rejected registration is.
+    // An error during the start, such as a rejected registration, kills the broker. It is ignored if the broker is already stopping.
     if (termination === undefined) failure.fail(error)
   })
 
@@ -205,7 +205,10 @@ async function closeDirectory({ config, env, node }: BrokerParts, directory: Log
   }
 }
 
-/** Returns the files that a clean shutdown would add to the first log directory; none if it has failed or a file is locked. */
+/**
+ * Returns the files that a clean shutdown would add to the first log directory, so that a copy of the running broker's directory can
+ * include them. Returns none if the directory has failed or a file is locked.
+ */
 function prepareForSnapshot({ node, storage }: BrokerParts): StopFiles {
   try {
     return storage.directories.all[0]?.readyForCopy(node.brokerEpoch()) ?? new Map()

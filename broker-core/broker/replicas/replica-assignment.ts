@@ -13,7 +13,7 @@ import { Partition } from '../replication/partition.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import { effectiveTopicConfig, type BrokerLayers } from '../server/config-layers.ts'
 import { DirectoryTaken } from '../storage/directory/log-directory-port.ts'
-import { StorageFailure } from '../storage/partition-log.ts'
+import { type PartitionLog, StorageFailure } from '../storage/partition-log.ts'
 import { CaseCollisions } from './case-collisions.ts'
 import type { DirectoryChoice } from './directory-choices.ts'
 import type { LogDirectories } from './log-directories.ts'
@@ -101,16 +101,16 @@ export class ReplicaAssignment {
     const { directories, nodeId } = this.#options
     const isAssigned = (topic: TopicImage | undefined, partition: number) =>
       topic?.partitions[partition]?.replicas.includes(nodeId) === true
+    const isAssignedByName = (log: PartitionLog) => isAssigned(image.topicsByName.get(log.topic), log.partition)
+    const isAssignedByIdOrBlocked = (log: PartitionLog) =>
+      isAssigned(image.topicsById.get(log.topicId), log.partition) || this.#caseCollisions.isBlocked(log.topic, log.partition)
     // Compare by topic name first, so that the log of a deleted `orders` does not block the directory of a new `Orders`.
-    // The callback says which logs to keep.
-    directories.removeUnassignedLogs(log => isAssigned(image.topicsByName.get(log.topic), log.partition))
+    directories.removeUnassignedLogs(isAssignedByName)
     this.#noteLostReplicas(image)
     for (const topic of image.topicsById.values()) yield* this.#assignTopic(topic, image)
     // Now that the assigned logs are open and have their topic ids, compare by id.
-    directories.removeUnassignedLogs(
-      log =>
-        isAssigned(image.topicsById.get(log.topicId), log.partition) || this.#caseCollisions.isBlocked(log.topic, log.partition),
-    )
+    directories.removeUnassignedLogs(isAssignedByIdOrBlocked)
+    // Each directory remembers which records its replicas have lost on disk. That no longer matters for a replica that is gone.
     directories.forgetMissingRecordsWithoutLog()
     this.#options.recovery.warnOfMissingRecords()
   }
@@ -175,6 +175,7 @@ export class ReplicaAssignment {
       } else if (replica !== undefined) {
         this.#removeReplica(replica, 'NOT_LEADER_OR_FOLLOWER')
       } else {
+        // The replica may have been assigned here before, and marked because its log could not be opened.
         replicas.clearUnopenable(topic.topicId, partition.partition)
       }
       yield
@@ -185,14 +186,14 @@ export class ReplicaAssignment {
   #applyPartitionState(partition: PartitionImage, replica: Partition): void {
     const { nodeId, followers } = this.#options
     this.#reportDirectory(replica, partition)
-    if (partition.leader === nodeId) followers.unfollow(replica)
+    const isElectedLeader = partition.leader === nodeId
+    if (isElectedLeader) followers.unfollow(replica)
     const hasLeaderEpochChanged = replica.assign(partition)
     this.#options.recovery.update(replica, partition)
     if (!hasLeaderEpochChanged) return
-    if (partition.leader !== nodeId) followers.follow(replica, partition.leader, partition.leaderEpoch)
-    if (!replica.isLeader) return this.#resign(replica)
-    this.#reportedLeaderships.set(replica, partition.leaderEpoch)
-    this.#options.leadershipChanged({ replica, leaderEpoch: partition.leaderEpoch, isLeader: true })
+    if (!isElectedLeader) followers.follow(replica, partition.leader, partition.leaderEpoch)
+    if (replica.isLeader) this.#reportLeadership(replica, partition.leaderEpoch)
+    else this.#resign(replica)
   }
 
   /**
@@ -220,7 +221,8 @@ export class ReplicaAssignment {
     try {
       const spec = { topic: topic.name, partition: partition.partition, topicId: topic.topicId, config }
       const log = directories.createLog(spec, moves.takeRequestedPath(spec.topic, spec.partition))
-      // A new log starts at 0, unless the reset of a test cluster has recreated the topic. It then continues at its old end offset.
+      // A new log starts at offset 0. The exception is a topic that the reset of a test cluster has recreated: its logs start where the
+      // old ones ended.
       const startOffset = replicas.continued.startOfNewLog(spec)
       if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset)
       const replica = new Partition(log, nodeId, partition, partitionPorts)
@@ -263,6 +265,12 @@ export class ReplicaAssignment {
     }
   }
 
+  #reportLeadership(replica: Partition, leaderEpoch: number): void {
+    this.#reportedLeaderships.set(replica, leaderEpoch)
+    this.#options.leadershipChanged({ replica, leaderEpoch, isLeader: true })
+  }
+
+  /** Reports the end of the replica's leadership. Does nothing if it has none. */
   #resign(replica: Partition): void {
     const leaderEpoch = this.#reportedLeaderships.get(replica)
     if (leaderEpoch === undefined) return

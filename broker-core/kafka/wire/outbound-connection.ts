@@ -70,8 +70,16 @@ export interface OutboundConnection {
   readonly closed: Promise<Error | undefined>
 }
 
+/** A connection that can send requests, but does not know the peer's API versions yet. */
+export type Link = Pick<OutboundConnection, 'endpoint' | 'call' | 'send' | 'isOpen' | 'close' | 'closed'> & {
+  /** Pauses all calls that are not urgent. Returns a function that resumes them. */
+  hold(): () => void
+  /** Closes the connection; pending calls reject with ConnectionLost caused by `reason`. */
+  giveUp(reason: Error): void
+}
+
 /**
- * Connects, sends ApiVersions (falling back to version 0, KIP-511) and authenticates, again whenever the broker requires it. Rejects
+ * Connects, sends ApiVersions (falling back to version 0, KIP-511) and authenticates. A SASL session is later renewed as needed. Rejects
  * with NetworkError, ClosedAtFirstRequest, ConnectionLost, RequestTimeout or AuthenticationFailed.
  */
 export async function openConnection(
@@ -98,19 +106,11 @@ export async function openConnection(
   }
 }
 
-/** A connection that can send requests, but does not know the peer's API versions yet. */
-export type Link = Pick<OutboundConnection, 'endpoint' | 'call' | 'send' | 'isOpen' | 'close' | 'closed'> & {
-  /** Pauses all calls that are not urgent. Returns a function that resumes them. */
-  hold(): () => void
-  /** Closes the connection; pending calls reject with ConnectionLost caused by `reason`. */
-  giveUp(reason: Error): void
-}
-
 const inFlightMaxDefault = 5
 const waitingMaxDefault = 10_000
 
 function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptions, env: Pick<Env, 'timers'>): Link {
-  // The splitter cuts the byte stream into response frames. The borrowing one avoids copying them.
+  // The splitter cuts the byte stream into response frames. The borrowing splitter leaves them in the socket's buffer, without a copy.
   const createSplitter = options.lendsBytes === true ? createBorrowingSplitter : createFrameSplitter
   const splitter = createSplitter(options.frameBytesMax ?? frameBytesMaxDefault)
   const address = `${endpoint.host}:${endpoint.port}`
@@ -191,16 +191,19 @@ export async function openSession(
     if (lifetimeMs > 0) cancelRenewal = env.timers.after(delayMs, () => void renew())
   }
   async function renew(): Promise<void> {
-    // If no new token can be obtained, the current session runs until it expires. The next connection then reports the error.
+    // Preparing the SASL exchange fails if no new token can be obtained. The current session then runs until it expires, and the next
+    // connection reports the error.
     const exchange = await exchangeOf(credentials, connection.endpoint, env).catch(() => undefined)
     if (exchange === undefined) return
     try {
-      scheduleRenewal(await authenticate(connection, credentials.mechanism, exchange))
+      const lifetimeMs = await authenticate(connection, credentials.mechanism, exchange)
+      scheduleRenewal(lifetimeMs)
     } catch (error) {
       connection.giveUp(error as Error)
     }
   }
   void connection.closed.then(() => cancelRenewal?.())
   const firstExchange = await exchangeOf(credentials, connection.endpoint, env)
-  scheduleRenewal(await authenticate(connection, credentials.mechanism, firstExchange))
+  const firstLifetimeMs = await authenticate(connection, credentials.mechanism, firstExchange)
+  scheduleRenewal(firstLifetimeMs)
 }

@@ -1,6 +1,8 @@
-// Lists the topics of a cluster, either once or as a stream of changes for the UI. The stream splits each update into parts of a few
-// hundred topics, so that the UI stays responsive. The sampler polls metadata and offsets in the background; configs and sizes come from
-// a cache of topic details, which is refreshed here. A large cluster is one whose polling has a traffic budget (`budget.isLimited`).
+// Lists the topics of a cluster, either once or as a stream of updates for the UI. A topic's row has two sources:
+// - The *sampler* polls metadata and offsets in the background. It publishes a sample after each poll, in `sampler.now`.
+// - The *details*, which are configs and sizes, come from a cache that this file refreshes.
+// The stream splits each update into *parts* of a few hundred topics, so that the UI stays responsive. Only the last part has `isWhole`.
+// In a *large* cluster, the sampler limits its traffic (`budget.isLimited`), so the figures arrive gradually.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { formatDuration, plural } from '../../shared/text/numbers.ts'
@@ -26,8 +28,12 @@ const largeClusterRefreshTimeoutMs = 1_000
 /** After this time, `listTopicSummaries` returns with the details that have arrived so far. */
 const listTimeoutMs = 700
 
+/** `missing` names, for the user, the data that could not be loaded. `removed` has the names of deleted topics. */
 type UpdateFields = Pick<TopicListPart, 'asOfMs' | 'missing' | 'failure' | 'removed'>
 type Monitor = Pick<ConnectionMonitor, 'client' | 'sampler' | 'topicDetails'>
+
+/** The time of a sample is 0 until a poll has succeeded. */
+const hasSuccessfulPoll = (sample: ClusterSample): boolean => sample.asOfMs !== 0
 
 /** Yields the list of topics, then its changes after each poll of the sampler, until the signal aborts. */
 export async function* watchTopics(monitor: Monitor, signal: AbortSignal): AsyncGenerator<TopicListPart, void> {
@@ -36,7 +42,7 @@ export async function* watchTopics(monitor: Monitor, signal: AbortSignal): Async
   for await (const sample of sampler.now.read(signal)) {
     const { topics } = sample.cluster
     const isLongList = topics.size > topicsPerPart
-    const isBeforeFirstPoll = sample.asOfMs === 0 && sample.failure === null
+    const isBeforeFirstPoll = !hasSuccessfulPoll(sample) && sample.failure === null
     if (isBeforeFirstPoll) {
       // The first poll of thousands of topics takes seconds, so their names are sent ahead, marked as an unfinished update.
       if (isLongList) for await (const part of changes.takeParts(sample)) yield { ...part, isWhole: false }
@@ -67,11 +73,11 @@ export async function listTopicSummaries(
   const { client, sampler, topicDetails } = monitor
   const { topics } = await fetchAllTopics(client, { signal, timeoutMs: 10_000 })
   const listedTopics = sortTopics(topics).filter(topic => includeInternal || !isInternal(topic))
-  // The sampler's `asOfMs` is 0 until its first poll, which provides the record counts.
-  const isUnsampled = listedTopics.length > 0 && sampler.now.value.asOfMs === 0
+  // The record counts come from the sampler, so this waits briefly for its first poll.
+  const needsFirstPoll = listedTopics.length > 0 && !hasSuccessfulPoll(sampler.now.value)
   await Promise.all([
     topicDetails.refresh(topics, cacheMaxAgeMs, listTimeoutMs),
-    isUnsampled ? sampler.nextRound(listTimeoutMs) : undefined,
+    needsFirstPoll ? sampler.nextRound(listTimeoutMs) : undefined,
   ])
   const summaries = listedTopics.map(topic => summarizeTopic(topic, { sampler, topicDetails }))
   const isLargeCluster = sampler.budget.isLimited || mayBeLarge(topics)
@@ -97,7 +103,10 @@ const sortTopics = oncePer((topics: Topics) => [...topics.values()].sort((a, b) 
 class TopicListChanges {
   readonly #monitor: Monitor
   readonly #sent = new Map<string, TopicSummary>()
-  /** The revision at which each topic was last summarized. Changed metadata is a new object, so it has no entry and is summarized again. */
+  /**
+   * A topic's revision is a number that grows when its offsets or details change. This has the revision at which each topic was last
+   * summarized. If a topic's metadata changes, it is a new object without an entry here, so that topic is summarized again too.
+   */
   #revisions = new WeakMap<TopicMetadata, number>()
   #previousTopics: Topics | undefined
   #wasLargeCluster = false
@@ -109,6 +118,7 @@ class TopicListChanges {
   /** Yields the parts with the changes since the last call, and remembers them as sent. */
   async *takeParts({ cluster: { topics }, asOfMs, failure }: ClusterSample): AsyncGenerator<TopicListPart, void> {
     const { client, sampler, topicDetails } = this.#monitor
+    // Awaiting this lets other tasks run, if this one has kept the thread busy for too long.
     const pauseIfDue = createTimeSlicer(client.env)
     const isSameMetadata = topics === this.#previousTopics
     const removed = isSameMetadata ? [] : [...this.#sent.keys()].filter(name => !topics.has(name))
@@ -134,8 +144,8 @@ class TopicListChanges {
 }
 
 /**
- * Returns the changes since the last poll and applies them to `sentSummaries`. If nothing has changed, returns one empty part to confirm
- * that the list is up to date.
+ * Returns the parts of one update, with those of `updatedTopics` that differ from `sentSummaries`. Also brings `sentSummaries` up to date.
+ * If nothing has changed, returns one empty part to confirm that the list is still current.
  */
 export function diffTopicList(
   sentSummaries: Map<string, TopicSummary>,

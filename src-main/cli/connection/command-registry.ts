@@ -22,6 +22,7 @@ export async function commandRegistry(
   connectionName: string | undefined,
   configFile = context.given['command-config'],
 ): Promise<HttpAddress | null> {
+  // If the saved connection reaches its brokers through a tunnel, its registry is reached through that too.
   const tunnel = connectionName === undefined ? undefined : await context.route(connectionName)
   const address = url === undefined ? await findSavedRegistry(connectionName, context.io) : addressInUrl(url)
   if (address === null) return null
@@ -37,14 +38,11 @@ type SourceContext = Context &
     readonly given: Readonly<Partial<Record<'registry' | 'connection' | 'bootstrap-server', string | undefined>>>
   }
 
-/**
- * The registry of the cluster that a command reads: from `--registry`, or else that of the saved connection or the running app.
- * `usesLocalCluster` is true if the command line names no cluster.
- */
+/** The registry of the cluster that a command reads: from `--registry`, or else that of the saved connection or the running app. */
 export async function findSourceRegistry(context: SourceContext): Promise<HttpAddress | null> {
-  const { given, usesLocalCluster } = context
-  if (given.registry !== undefined || !usesLocalCluster) return await commandRegistry(context, given.registry, given.connection)
-  return await findLocalRegistry(context)
+  const { given, usesLocalCluster: namesNoCluster } = context
+  if (namesNoCluster && given.registry === undefined) return await findLocalRegistry(context)
+  return await commandRegistry(context, given.registry, given.connection)
 }
 
 /**
@@ -52,17 +50,20 @@ export async function findSourceRegistry(context: SourceContext): Promise<HttpAd
  * `copy` and `slice` don't infer a registry from `-c local`, because for them a registry changes what is written.
  */
 export async function findBrowseRegistry(context: SourceContext): Promise<HttpAddress | null> {
-  const { given, usesLocalCluster } = context
-  if (usesLocalCluster) return await findSourceRegistry(context)
+  const { given, usesLocalCluster: namesNoCluster } = context
+  if (namesNoCluster) return await findSourceRegistry(context)
   const hasOtherAddress = given['bootstrap-server'] !== undefined || given['command-config'] !== undefined
   const namesOnlyLocalConnection = given.connection === 'local' && !hasOtherAddress
-  if (given.registry !== undefined || !namesOnlyLocalConnection) return await findRegistryFromOption(context)
-  return await findLocalRegistry(context).catch((error: unknown) => {
-    // `-c local` needs only the brokers, so it also works if the app doesn't respond.
+  if (namesOnlyLocalConnection && given.registry === undefined) return await findLocalRegistryIfReachable(context)
+  return await findRegistryFromOption(context)
+}
+
+/** Returns null if the app doesn't respond. A command with `-c local` then still works, because it needs only the brokers. */
+const findLocalRegistryIfReachable = (context: Context): Promise<HttpAddress | null> =>
+  findLocalRegistry(context).catch((error: unknown) => {
     if (error instanceof CommandFailure || error instanceof FailureError) return null
     throw error
   })
-}
 
 /** Rejects unless the app is running. Returns null if it has no registry. */
 async function findLocalRegistry(context: Context): Promise<HttpAddress | null> {
@@ -92,17 +93,18 @@ async function findSavedRegistry(name: string | undefined, io: CommandIo): Promi
   return registryAddress(registry, security, noSecrets)
 }
 
-/** The credentials in a properties file go only to the registry that the file itself names. */
+/** Reads the registry's credentials from a properties file. Returns none unless `address` is the registry that the file itself names. */
 async function readLogin(address: HttpAddress, configFile: string, io: CommandIo): Promise<Partial<HttpAddress>> {
   const { readCommandConfig, warnOnce } = await import('./client-settings.ts')
-  const settings = await readCommandConfig({ configFile, properties: {} }, io)
+  const noOverrides = {}
+  const settings = await readCommandConfig({ configFile, properties: noOverrides }, io)
   if (settings === undefined) return {}
   const { registryPassword: password = null, registryToken: token, registryClientSecret: clientSecret } = settings.secrets
   const hasSecret = (password ?? token ?? clientSecret) !== undefined
   if (!hasSecret) return {}
-  const { url = '', username = null, oauth, ...otherRegistrySettings } = settings.registry
-  // Either side may list several URLs. The file must name all of those that the command uses.
-  const isRegistryOfFile = serviceUrls(address.url).every(it => serviceUrls(url).includes(it))
+  const { url: urlInFile = '', username = null, oauth, ...otherRegistrySettings } = settings.registry
+  // Both the file and the command may list several URLs. The file must name all of those that the command uses.
+  const isRegistryOfFile = serviceUrls(address.url).every(it => serviceUrls(urlInFile).includes(it))
   if (isRegistryOfFile) return { ...otherRegistrySettings, username, password, token, oauth, clientSecret }
   warnOnce(
     `${configFile}: its registry credentials are not sent to ${address.url}, because schema.registry.url does not name it.`,

@@ -1,8 +1,10 @@
-// Compiles a Protobuf schema and a query into the plans with which `protobuf-walk.ts` searches a message without decoding it.
-// A query has field paths, whose values it needs, and search words ("needles"), which it looks for in the decoded JSON. For each field,
-// the compiler works out whether a path leads to it, and which needles its name, its values or its default could contain.
-// A set of needles is a bit mask, in which 0 means none. Paths that the walk cannot follow are left to the slower full decoder.
-// Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, field 1 gets a `path` and field 2 is skipped.
+// A query on Protobuf records refers to their decoded JSON, but decoding every record is slow. So the *walk* (`protobuf-walk.ts`) searches
+// the raw bytes instead. This file compiles the schema and the query into the *plans* that tell the walk what to do with each field.
+// The examples are for `message Order { int64 id = 1; string note = 2; }`. A plan says:
+// - Whether a *path* of the query, such as `id`, needs the field's value. A path that the walk cannot follow is left to the full decoder.
+// - Which search words (*needles*) the JSON may contain although the bytes don't. The needle "note" is in the name of field 2, so it is
+//   one of that field's `needlesAlwaysShown`. The needle "42" depends on the varint in field 1, so it is one of its `needlesToCheck`.
+// - How long the field's JSON can be (`textCharsMax`), because the walk must give up on a message that is too long for the full decoder.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import { scalarWireType } from '../decoders/protobuf/proto-source.ts'
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
@@ -10,14 +12,16 @@ import { defaultText, enumText } from '../decoders/protobuf/protobuf-scalars.ts'
 import { isWellKnown } from '../decoders/protobuf/well-known-types.ts'
 import { namesOnlyMembers, type PathTree, selectsEveryElement } from '../json/json-path.ts'
 import { CompiledTypes, memberCharsMax } from './field-scan.ts'
-import type { Needles } from './needles.ts'
+import type { NeedleMask, Needles } from './needles.ts'
 import { FieldPlan, MessagePlan } from './protobuf-plan.ts'
 
-/** The walk marks the fields that it has seen in a bit mask, to detect duplicate and absent ones. The mask has this many bits. */
+/** A set of needles is a bit mask, so `|` is the union of two sets. */
+const noNeedles: NeedleMask = 0
+/** The walk marks the fields that it has seen in another bit mask, to detect duplicate and absent ones. That mask has this many bits. */
 const seenBitsMax = 30
 /** How many numbers a varint of one byte can hold. */
 const oneByteNumbers = 0x80
-const typeUrlsMax = 1_000
+const cachedTypeUrlsMax = 1_000
 /** JSON shows bytes in Base64. Needles are in lower case. */
 const base64Pattern = /^[a-z\d+/]*=*$/
 
@@ -25,7 +29,7 @@ const base64Pattern = /^[a-z\d+/]*=*$/
 export class ProtobufCompiler {
   readonly #needles: Needles
   /** The needles that may start inside a JSON escape. A line break followed by "ote" is shown as `\note`, which contains "note". */
-  readonly #escapeNeedles: number
+  readonly #escapeNeedles: NeedleMask
   readonly #plans = new CompiledTypes<MessageType, MessagePlan>()
 
   constructor(needles: Needles) {
@@ -33,55 +37,67 @@ export class ProtobufCompiler {
     this.#escapeNeedles = needles.selectPossibleInEscapes()
   }
 
-  /** `path` holds the field paths that lead to this message or into it, and is undefined if there are none. */
+  /**
+   * `path` is a tree of the paths that lead to this message or into it, and is undefined if there are none. The plan stays empty until the
+   * walk first uses it, because types may be recursive.
+   */
   compile(type: MessageType, path: PathTree | undefined): MessagePlan {
     const cachedPlan = this.#plans.get(type, path)
     if (cachedPlan !== undefined) return cachedPlan
-    const plan = new MessagePlan(type, emptyPlan => this.#compileMessage(emptyPlan, type, path))
+    const plan = new MessagePlan(type, emptyPlan => this.#fillMessagePlan(emptyPlan, type, path))
     this.#plans.set(type, path, plan)
     return plan
   }
 
-  /** Fills in the empty `plan`. */
-  #compileMessage(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
+  #fillMessagePlan(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
     const pathIntoFields = path !== undefined && canFollowPath(type, path) ? path : undefined
-    const fullDecoderPath: PathTree = { ends: [], children: new Map() }
+    this.#addFieldPlans(plan, type, pathIntoFields)
+    plan.isSupported = areUnique(type.fields.map(it => it.number))
+    // A path that cannot be followed into the fields is resolved on the whole decoded message.
+    plan.wholeMessagePath = pathIntoFields === undefined ? path : undefined
+    // The JSON shows an unknown field as numbers or hex digits, possibly with one of these labels.
+    plan.unknownFieldNeedles = this.#needles.selectPossibleInHex() | this.#needles.findIn('$fixed32 $fixed64')
+    const hasNeedleInDefault = plan.defaults.some(it => it.needlesAlwaysShown !== noNeedles)
+    if (isWellKnown(type)) this.#adjustForWellKnownType(plan, type)
+    else plan.isSkippable = plan.isSupported && path === undefined && !hasNeedleInDefault
+  }
+
+  #addFieldPlans(plan: MessagePlan, type: MessageType, path: PathTree | undefined): void {
+    const pathsForFullDecoder: PathTree['children'] = new Map()
     const assignedBits: AssignedBits = new Map()
-    const isOnPath = (field: FieldType) => pathIntoFields?.children.has(field.name) === true
+    const isOnPath = (field: FieldType) => path?.children.has(field.name) === true
     // The fields on a path come first, so that they get a bit in the mask of seen fields before it is full.
     for (const field of [...type.fields.filter(isOnPath), ...type.fields.filter(it => !isOnPath(it))]) {
-      const fieldPath = pathIntoFields?.children.get(field.name)
+      const fieldPath = path?.children.get(field.name)
       const fieldPlan = this.#compileField(field, fieldPath)
-      if (fieldPath !== undefined && fieldPlan.needsFullDecoder) fullDecoderPath.children.set(field.name, fieldPath)
-      this.#trackOccurrence(plan, fieldPlan, fieldPlan.needsFullDecoder ? undefined : fieldPath, assignedBits)
-      // `implied` is the default that the JSON shows for an absent field, as in proto3.
-      const isShownEvenIfAbsent = field.implied !== undefined
-      if (isShownEvenIfAbsent) {
+      if (fieldPath !== undefined && fieldPlan.needsFullDecoder) pathsForFullDecoder.set(field.name, fieldPath)
+      const pathForWalk = fieldPlan.needsFullDecoder ? undefined : fieldPath
+      this.#trackOccurrence(plan, fieldPlan, pathForWalk, assignedBits)
+      // The JSON shows a plain proto3 field even if it is absent from the bytes, with a default such as 0.
+      const { implied: defaultJson } = field
+      if (defaultJson !== undefined) {
         plan.needlesAlwaysShown |= fieldPlan.needlesAlwaysShown
         plan.textCharsMax += fieldPlan.textCharsMax
       }
       plan.add(fieldPlan)
     }
-    plan.isSupported = areUnique(type.fields.map(it => it.number))
-    // A path that cannot be followed into the fields is resolved on the whole decoded message.
-    plan.wholeMessagePath = pathIntoFields === undefined ? path : undefined
-    plan.fullDecoderPath = fullDecoderPath.children.size === 0 ? undefined : fullDecoderPath
-    // The JSON shows an unknown field as numbers or hex digits, possibly with one of these labels.
-    plan.unknownFieldNeedles = this.#needles.selectPossibleInHex() | this.#needles.findIn('$fixed32 $fixed64')
-    const hasNeedleInDefault = plan.defaults.some(it => it.needlesAlwaysShown !== 0)
-    if (isWellKnown(type)) this.#compileWellKnown(plan, type)
-    else plan.isSkippable = plan.isSupported && path === undefined && !hasNeedleInDefault
+    if (pathsForFullDecoder.size > 0) plan.fullDecoderPath = { ends: [], children: pathsForFullDecoder }
   }
 
-  /** Lets the walk notice that a field is absent or occurs twice, if that would affect a path or a needle. */
+  /**
+   * Gives a field its bit in the mask of seen fields, if it matters whether the field is absent or occurs twice. Also adds its default to
+   * the message's `plan`, so that the walk can use that value if the field is absent.
+   */
   #trackOccurrence(plan: MessagePlan, fieldPlan: FieldPlan, path: PathTree | undefined, assignedBits: AssignedBits): void {
     const { oneof, number, implied: defaultJson } = fieldPlan.field
-    const defaultNeedles = defaultJson === undefined ? 0 : this.#needles.findIn(defaultJson)
+    const defaultNeedles = defaultJson === undefined ? noNeedles : this.#needles.findIn(defaultJson)
     if (!needsTracking(fieldPlan, path, defaultNeedles)) return
+    // The fields of a oneof share one bit, because only one of them may occur.
     const seenBit = assignBit(assignedBits, oneof ?? number)
     if (seenBit === undefined) {
+      // No bit is left. The walk can still rule out a duplicate, as long as the field numbers in the bytes ascend.
       fieldPlan.requiresAscendingNumbers = true
-      // Without a bit, the walk cannot tell whether the field is absent, so it assumes that the default is shown.
+      // It cannot tell whether the field is absent, so it assumes that the default is shown.
       plan.needlesAlwaysShown |= defaultNeedles
       return
     }
@@ -100,42 +116,48 @@ export class ProtobufCompiler {
     const valuePath = plan.needsFullDecoder ? undefined : elementPath
     plan.needlesAlwaysShown = this.#needles.findInName(field.name)
     plan.textCharsMax = estimateTextChars(field)
-    if (isMap) plan.message = this.#compileEntry(field, keyType)
+    if (isMap) plan.message = this.#compileMapEntry(field, keyType)
     else if (typeof type === 'object' && type.kind === 'message') plan.message = this.compile(type, valuePath)
-    else this.#compileScalar(plan, valuePath)
+    else this.#fillScalarPlan(plan, valuePath)
     return plan
   }
 
-  /** Completes the `plan` of a scalar or enum field. */
-  #compileScalar(plan: FieldPlan, path: PathTree | undefined): void {
+  /** An enum counts as a scalar too. */
+  #fillScalarPlan(plan: FieldPlan, path: PathTree | undefined): void {
     const { type } = plan.field
     plan.path = path
     plan.needlesToCheck = this.#selectPossibleInScalars(type)
-    const needsValue = path !== undefined || plan.needlesToCheck !== 0
-    // Packed values must still be validated one by one.
-    plan.isSkipped = !needsValue && plan.needlesAlwaysShown === 0 && !plan.hasUndefinedType && !plan.isPackable
+    const needsValue = path !== undefined || plan.needlesToCheck !== noNeedles
+    const hasNeedleInName = plan.needlesAlwaysShown !== noNeedles
+    // Whatever the query, the walk must validate packed values one by one, and must give up at a type that the schema does not define.
+    const isAlwaysRead = plan.hasUndefinedType || plan.isPackable
+    plan.isSkipped = !(needsValue || hasNeedleInName || isAlwaysRead)
     if (needsValue && typeof type === 'object' && type.kind === 'enum') {
+      // The JSON of the most common enum values is computed ahead, with the needles in it.
       const texts = Array.from({ length: oneByteNumbers }, (_, number) => enumText(type, number))
       plan.symbols = texts.map(text => ({ text, needlesAlwaysShown: this.#needles.findIn(text) }))
     }
   }
 
   /** On the wire, a map entry is a message with the key as field 1 and the value as field 2. */
-  #compileEntry(field: FieldType, keyType: NonNullable<FieldType['keyType']>): MessagePlan {
-    const plan = new MessagePlan(undefined)
+  #compileMapEntry(field: FieldType, keyType: NonNullable<FieldType['keyType']>): MessagePlan {
+    const noDeclaredType = undefined
+    const noPath = undefined
+    const plan = new MessagePlan(noDeclaredType)
     const valueField = { ...field, number: 2, keyType: undefined, isRepeated: false }
     const keyField = { ...valueField, number: 1, type: keyType, wireType: scalarWireType(keyType) }
-    plan.add(this.#compileField(keyField, undefined))
-    plan.add(this.#compileField(valueField, undefined))
+    plan.add(this.#compileField(keyField, noPath))
+    plan.add(this.#compileField(valueField, noPath))
     // An entry may omit its key or value, which is then shown with its default.
     plan.needlesAlwaysShown = this.#needles.findIn(`${defaultText(keyType)} ${defaultText(field.type)}`)
     return plan
   }
 
   /** Returns the needles that could occur in the text of a value of this type, although they are not in its bytes. */
-  #selectPossibleInScalars(type: FieldType['type']): number {
+  #selectPossibleInScalars(type: FieldType['type']): NeedleMask {
     const needles = this.#needles
     if (typeof type === 'object') {
+      // An enum value is shown as its name, or as its number if the schema has no name for it.
       const texts = type.kind === 'enum' ? [...type.names.keys()].map(number => enumText(type, number)) : []
       return needles.selectPossibleInIntegers() | needles.findIn(texts.join(' '))
     }
@@ -146,7 +168,7 @@ export class ProtobufCompiler {
   }
 
   /** Updates the plan of a type that has a JSON form of its own, such as Timestamp, which is shown as an ISO time. */
-  #compileWellKnown(plan: MessagePlan, type: MessageType): void {
+  #adjustForWellKnownType(plan: MessagePlan, type: MessageType): void {
     const needles = this.#needles
     const firstField = type.numbered(1)
     const name = type.fullName.slice(type.fullName.lastIndexOf('.') + 1)
@@ -168,6 +190,7 @@ export class ProtobufCompiler {
     }
   }
 
+  /** An `Any` contains another message, whose type it names by a URL. The returned function finds the plan for that message. */
   #createTypeUrlLookup({ types }: MessageType): MessagePlan['findPlanOfTypeUrl'] {
     const plansByUrl = new Map<string, MessagePlan | undefined>()
     return url => {
@@ -175,29 +198,33 @@ export class ProtobufCompiler {
       // The URL is a JSON string like "type.googleapis.com/shop.Order".
       const typeName = (JSON.parse(url) as string).split('/').at(-1) ?? ''
       const type = types.message(typeName)
-      const plan = type && this.compile(type, undefined)
-      if (plansByUrl.size < typeUrlsMax) plansByUrl.set(url, plan)
+      // Paths are not followed into well-known types, so the contained message is only searched for needles.
+      const noPath = undefined
+      const plan = type && this.compile(type, noPath)
+      if (plansByUrl.size < cachedTypeUrlsMax) plansByUrl.set(url, plan)
       return plan
     }
   }
 }
 
+/** Whether the walk must notice that a field occurs twice, or that it is absent and its default is shown. */
 function needsTracking(
   { field, message, needsFullDecoder }: FieldPlan,
   path: PathTree | undefined,
-  defaultNeedles: number,
+  defaultNeedles: NeedleMask,
 ): boolean {
   const mayRepeat = field.isRepeated || field.keyType !== undefined
   if (mayRepeat) return false
-  // In Protobuf, a second occurrence replaces a scalar or a oneof's value, and is merged into a message. The walk does neither.
+  // In Protobuf, a second occurrence replaces a scalar or a oneof's value, and is merged into a message. The walk does neither, so it
+  // has to detect the duplicate and give up.
   const mustBeUnique = path !== undefined || needsFullDecoder || message !== undefined || field.oneof !== undefined
-  return mustBeUnique || defaultNeedles !== 0
+  return mustBeUnique || defaultNeedles !== noNeedles
 }
 
 /** The bits of one message, by the name of a oneof or the number of a field. */
 type AssignedBits = Map<string | number, number>
 
-/** Returns undefined if no bit is left. */
+/** Returns the bit of a oneof or a field. If it has none yet, adds the next free one to `assignedBits`. Undefined if none is left. */
 function assignBit(assignedBits: AssignedBits, oneofOrNumber: string | number): number | undefined {
   if (!assignedBits.has(oneofOrNumber) && assignedBits.size < seenBitsMax) assignedBits.set(oneofOrNumber, 1 << assignedBits.size)
   return assignedBits.get(oneofOrNumber)
@@ -217,7 +244,9 @@ const isSingularOfType = (field: FieldType | undefined, type: 'string' | 'bytes'
  * or for a numeric name, which is how an unknown field is shown.
  */
 function canFollowPath(type: MessageType, path: PathTree): boolean {
-  if (isWellKnown(type) || !namesOnlyMembers(path) || path.children.size > seenBitsMax) return false
+  if (isWellKnown(type)) return false
+  // The paths must all continue with field names, not end here or have a wildcard. Each of those fields may need a bit of its own.
+  if (!namesOnlyMembers(path) || path.children.size > seenBitsMax) return false
   const hasNumericName = [...path.children.keys()].some(name => typeof name === 'string' && /^\d+$/.test(name))
   return !hasNumericName && areUnique(type.fields.map(it => it.name))
 }

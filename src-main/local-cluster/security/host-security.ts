@@ -14,6 +14,7 @@ import { writeFaultyCertificate, type ClusterSecurity, type SecurityRequest } fr
 import { mergeReports } from './merge-reports.ts'
 import type { HostFault } from './secured-properties.ts'
 
+/** `secure` prepares the ports, certificates and users for a request, and returns the cluster's new security settings. */
 export interface SecurityActions extends Pick<MembersOptions, 'secure' | 'nowMs'> {
   /** Creates users that a secured cluster does not have yet. */
   readonly createUsers: (running: readonly Endpoint[], security: ClusterSecurity) => Promise<void>
@@ -36,8 +37,11 @@ export interface HostSecurity {
   endFault(fault: Fault): Promise<void>
   /** Returns the active security fault, or else the most recent one. */
   injectedFault(): InjectedFault | undefined
-  /** Reports which permissions users have needed, on all running brokers. The users in `learning` may do everything from now on. */
-  permissions(learning?: readonly string[]): Promise<PermissionReport>
+  /**
+   * Reports which permissions users have needed, on all running brokers. The `unrestrictedUsers` may do everything from now on, so that
+   * later reports show all that their applications need.
+   */
+  permissions(unrestrictedUsers?: readonly string[]): Promise<PermissionReport>
   /** Does nothing for a cluster that is not secured. */
   createMissingUsers(): Promise<void>
 }
@@ -63,7 +67,8 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
       const security = await options.secure(members().shape, request)
       members().reshape({ security })
       await updateBrokers()
-      // Only a request to secure the cluster has `names`. Other requests, such as a new password, must not recreate a deleted user.
+      // Only a request to secure the cluster has `names`, the host names for its certificate. Other requests, such as one for a new
+      // password, must not recreate a user that was deleted on purpose.
       const isSecuring = request.names !== undefined
       if (isSecuring) await createMissingUsers()
       return security
@@ -76,6 +81,7 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
       const hasEndedOrBeenReplaced = lastFault !== newFault
       if (hasEndedOrBeenReplaced) return
       members().reshape({ fault: hostFault })
+      // The brokers forget the clients that they have rejected so far, so that their report shows only the effect of this fault.
       await updateBrokers({ forgetsRefusals: true, disconnects: selectDisconnects(fault, members().shape) })
     },
     async endFault(fault) {
@@ -85,8 +91,8 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
       await updateBrokers()
     },
     injectedFault: () => lastFault,
-    async permissions(learning) {
-      const reports = await Promise.all(brokers().map(broker => broker.permissions(learning)))
+    async permissions(unrestrictedUsers) {
+      const reports = await Promise.all(brokers().map(broker => broker.permissions(unrestrictedUsers)))
       return mergeReports(
         reports.filter(report => report !== undefined),
         options.nowMs(),

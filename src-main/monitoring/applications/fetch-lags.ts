@@ -6,16 +6,19 @@ import type { Position } from '../../../broker-core/traffic/positions.ts'
 import { sumLags, toLag } from '../../contract/lag.ts'
 import type { FetchLag } from '../../contract/views/groups.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
-import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
+import { clientName, isOurOwn as isBrokerbenchClient } from '../diagnosis/libraries.ts'
 import { modelApplications } from './application-model.ts'
 import { findGroupInClientId, parseStreamsClientId } from './client-ids.ts'
 
 /** A new member is left out for this long, because it usually makes its first commit within that time. */
 const firstCommitWithinMs = 10_000
 
-/** The offset after the last received record. That is the fetch offset, unless that fetch has already delivered records. */
-const findFetchedEnd = ({ offset, deliveries, deliveredEnd }: Position): number =>
-  Math.max(offset, deliveries > 0 ? deliveredEnd : 0)
+/**
+ * Returns the offset after the last record that a consumer has received. If its latest fetch was for offset 90, that is 90. But once the
+ * broker has responded with the records 90 to 94, it is 95.
+ */
+const findFetchedEnd = ({ offset: fetchOffset, deliveries, deliveredEnd }: Position): number =>
+  Math.max(fetchOffset, deliveries > 0 ? deliveredEnd : 0)
 
 type EndOffsetLookup = (topic: string, partition: number) => number | undefined
 
@@ -41,20 +44,20 @@ function listUncommittedFetches(
   groups: readonly Pick<SampledGroup, 'group' | 'topics'>[],
 ): PartitionFetch[] {
   const committedTopics = new Set(groups.flatMap(({ group, topics }) => topics.map(topic => `${topic} ${group}`)))
-  const clients = new Map(activity.clients.map(it => [it.key, it]))
-  const memberships = groupedBy(activity.members, it => it.client)
-  // The model matches clients to groups, including those clients that commit for a group without being its members.
-  const model = modelApplications(activity)
-  return activity.consumed.flatMap(({ client: key, topic, positions }) => {
-    const client = clients.get(key)
-    // This app's own clients are not listed.
-    if (client === undefined || isOurOwn(client)) return []
+  const clientsByKey = new Map(activity.clients.map(it => [it.key, it]))
+  const membershipsByClientKey = groupedBy(activity.members, it => it.client)
+  const applications = modelApplications(activity)
+  // `consumed` has one entry for each client and topic, with the client's fetch position in each partition.
+  return activity.consumed.flatMap(({ client: clientKey, topic, positions }) => {
+    const client = clientsByKey.get(clientKey)
+    if (client === undefined || isBrokerbenchClient(client)) return []
     // Kafka Streams leaves its restore consumers connected after they have read a changelog, so their lag means nothing.
     if (parseStreamsClientId(client.clientId)?.role === 'restore-consumer') return []
     // A member whose subscription is unknown may consume any topic.
-    const membership = memberships.get(key)?.find(it => it.topics?.includes(topic) ?? true)
+    const membership = membershipsByClientKey.get(clientKey)?.find(it => it.topics?.includes(topic) ?? true)
     const name = membership?.groupId ?? findGroupInClientId(client.clientId) ?? clientName(client)
-    const possibleGroups = [name, ...model.listGroups(key).map(it => it.groupId)]
+    // A client may also commit for a group without being a member. `listGroups` includes such groups.
+    const possibleGroups = [name, ...applications.listGroups(clientKey).map(it => it.groupId)]
     const isCommitted = possibleGroups.some(group => committedTopics.has(`${topic} ${group}`))
     const hasJustJoined = membership !== undefined && activity.asOfMs - membership.firstMs < firstCommitWithinMs
     if (isCommitted || hasJustJoined) return []

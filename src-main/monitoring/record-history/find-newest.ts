@@ -17,7 +17,9 @@ export interface SearchSources {
   readonly scan: (request: ParsedOf<'records.scan'>, signal: AbortSignal) => AsyncIterable<ScanItem>
 }
 
+/** The call that needs the search. It names the topic. */
 type Request = ParsedOf<'records.explain'>
+/** `hitsMax` is the number of matches after which the search stops. */
 export type NewestMatchQuery = Pick<InputOf<'records.scan'>, 'filter' | 'partitions' | 'ranges'> & { readonly hitsMax: number }
 
 interface Matches {
@@ -32,6 +34,9 @@ interface Matches {
 /** Once the newest match is found, the search for older ones continues only this long. */
 const otherMatchesMs = 200
 const requestTimeoutMs = 1_000
+/** With `batchFacts`, each row includes the metadata of its record batch. */
+const scanOptions = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
+const unknownOffset = -1
 const noMatches: Matches = { rows: [], hasMore: false, coverage: fullCoverage, hints: [] }
 
 /** Returns the newest matches, and the offset range that the search was to cover in each partition. */
@@ -40,21 +45,18 @@ export async function findNewest(
   { scan, nowMs, signal }: SearchSources,
   search: NewestMatchQuery,
 ): Promise<Matches & { readonly ranges: readonly OffsetRange[] }> {
-  // `batchFacts` adds the metadata of its batch to each row.
-  const scanOptions = { isolation: 'read-uncommitted', start: { kind: 'newest' }, batchFacts: true }
   const rows: RecordRow[] = []
   let coverage = fullCoverage
   let ranges: readonly OffsetRange[] = []
   let deadlineMs = Number.POSITIVE_INFINITY
   const scanRequest = searchCalls['records.scan'].input.parse({ ...request, ...scanOptions, ...search })
+  // A scan yields items of the kinds `hits` and `progress`, and ends with one of the kind `done`.
   for await (const item of scan(scanRequest, signal)) {
-    // A search that was cancelled must not pass for one that found nothing.
+    // A cancelled search throws, because the caller could otherwise mistake it for one that found nothing.
     signal.throwIfAborted()
     if (item.kind === 'hits') rows.push(...item.rows.filter(it => it.damage === undefined))
     else {
-      // The other items report the progress, or the end of the search.
-      // Once something was found, stopping at a limit does not count as a gap, because the newest match is all that is needed.
-      coverage = { gaps: item.coverage.gaps.filter(it => it.reason !== 'limit' || rows.length === 0) }
+      coverage = { gaps: rows.length > 0 ? omitLimitGaps(item.coverage) : item.coverage.gaps }
       ranges = item.partitions
     }
     if (item.kind === 'done') {
@@ -65,12 +67,17 @@ export async function findNewest(
     if (nowMs() >= deadlineMs) break
   }
   signal.throwIfAborted()
+  // The scan did not get to its end, so there may be older matches.
   return { rows, hasMore: true, coverage, hints: [], ranges }
 }
 
+/** Once a match was found, it does not matter that a limit kept the search from older records, because only the newest match is needed. */
+const omitLimitGaps = ({ gaps }: Coverage) => gaps.filter(it => it.reason !== 'limit')
+
 /**
- * A search stops at the end offsets that the partitions had when it began. Meanwhile, compaction can replace the newest match by a
- * record after them, so a second search reads what has been appended since.
+ * A search stops at the end offsets that the partitions had when it began. While it is running, a newer record with the same key may be
+ * appended, and compaction may then delete the older one. The search would miss both. So in a compacted topic, a second search reads what
+ * has been appended since.
  */
 export async function findMatchesUpToNow(request: Request, sources: SearchSources, search: NewestMatchQuery): Promise<Matches> {
   const { topic } = request
@@ -79,22 +86,26 @@ export async function findMatchesUpToNow(request: Request, sources: SearchSource
   const { ranges: searchedRanges, ...first } = await findNewest(request, sources, search)
   const queries = searchedRanges.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
   const currentEnds = await listOffsets(client, queries, options)
-  const failures = currentEnds
+  const unreachableGaps = currentEnds
     .filter(it => it.error !== 'NONE')
     .map(it => createGap('unreachable', { partitions: [it.partition], detail: it.error }))
   const appendedRanges = searchedRanges
-    .map(({ partition, toOffset }, index) => ({ partition, fromOffset: toOffset, toOffset: currentEnds[index]?.offset ?? -1 }))
+    .map(({ partition, toOffset: oldEnd }, index) => ({
+      partition,
+      fromOffset: oldEnd,
+      toOffset: currentEnds[index]?.offset ?? unknownOffset,
+    }))
     .filter(it => it.fromOffset < it.toOffset)
-  const mayHaveGrown = appendedRanges.length > 0 || failures.length > 0
-  // Without compaction, the first result is still valid for the time at which the search began.
-  if (!mayHaveGrown || !(await mayBeCompacted(client, topic, options))) return first
+  const mayHaveGrown = appendedRanges.length > 0 || unreachableGaps.length > 0
+  const needsSecondSearch = mayHaveGrown && (await mayBeCompacted(client, topic, options))
+  if (!needsSecondSearch) return first
   const second =
     appendedRanges.length === 0 ? noMatches : await findNewest(request, sources, { ...search, ranges: appendedRanges })
   const rows = [...second.rows, ...first.rows]
   return {
     rows: rows.slice(0, search.hitsMax),
     hasMore: first.hasMore || second.hasMore || rows.length > search.hitsMax,
-    coverage: toCoverage(first.coverage.gaps, second.coverage.gaps, failures),
+    coverage: toCoverage(first.coverage.gaps, second.coverage.gaps, unreachableGaps),
     hints: second.rows.length === 0 ? first.hints : [],
   }
 }

@@ -1,5 +1,6 @@
-// What the sources of a timeline hand over to it. Most reports are instant events, such as an election. An event with a duration, such as
-// a broker that is down, is reported twice: once when it begins, with a name (`span`), and again as an `EventEnd` with the same name.
+// The timeline lists what has happened in a cluster. Its sources, such as the metadata log, send it the reports that are defined here.
+// Most events are instant, such as an election, and are reported once. An event with a duration, such as a broker that is down, is
+// reported twice: as a `ReportedEvent` when it begins, and as an `EventEnd` when it is over. Both have the same id, which is called `span`.
 import type { TimelineEvent, TimelineKind } from '../../contract/views/timeline.ts'
 import { bytesText, durationText } from '../../shared/text/amounts.ts'
 import { isSecretName } from '../../log-files/metadata/record-descriptions.ts'
@@ -17,7 +18,7 @@ export interface CombineRule {
   readonly always?: true
 }
 
-/** A placeholder for the report of an ongoing event, which the timeline does not combine with others. */
+/** The rule for events with a duration, which are never combined. The timeline recognizes this object, so its key and text are empty. */
 export const neverCombined: CombineRule = { key: '', text: () => '' }
 
 export type TimelineReport = ReportedEvent | EventEnd
@@ -26,8 +27,9 @@ export const isEventEnd = (report: TimelineReport): report is EventEnd => 'ended
 
 export interface ReportedEvent {
   readonly event: NewEvent
+  /** How to combine this event with similar ones. */
   readonly similar: CombineRule
-  /** Names an ongoing event, which an `EventEnd` with the same name ends. Such events are never combined. */
+  /** Set only for an event with a duration. It is the id by which an `EventEnd` later refers to the event. */
   readonly span?: string
   /** Set for events that every partition goes through when the whole cluster stops and starts again. */
   readonly isRoutineInRestart?: true
@@ -72,7 +74,7 @@ export const newEvent = (
 /** An event lists at most this many of its topics. */
 export const eventTopicsMax = 100
 
-/** Reports that some changes came too fast to be recorded. */
+/** Reports that some changes came too fast to be recorded. `changes` names them, and is the subject of the sentence. */
 export function reportSkipped(changes: string, atMs: number): ReportedEvent {
   const event = newEvent('cluster', `${changes} could not be recorded`, { atMs, reason: 'there were too many at once' })
   return { event, similar: { key: 'skipped', text: count => `Changes could not be recorded ${timesText(count)}` } }
@@ -83,8 +85,9 @@ export const timesText = (count: number): string => (count === 1 ? 'once' : `${c
 
 /** The value of a setting, with its meaning if it is a time or a size: `604800000 (7 d)`. */
 export function settingText(name: string, value: string): string {
-  const amount = /^\d+$/.test(value) ? Number(value) : 0
-  if (amount < 1_000) return value
+  const amount = Number(value)
+  const isLargeInteger = /^\d+$/.test(value) && amount >= 1_000
+  if (!isLargeInteger) return value
   if (name.endsWith('.ms')) return `${value} (${durationText(amount)})`
   return name.endsWith('.bytes') ? `${value} (${bytesText(amount)})` : value
 }
@@ -93,6 +96,8 @@ export function settingText(name: string, value: string): string {
 export function settingChange(name: string, before: string | undefined, value: string | null): string {
   if (isSecretName(name)) return `${name} ${value === null ? 'removed' : 'changed'}`
   if (value === null) return `${name} reset to its default (was ${settingText(name, before ?? '')})`
-  const now = settingText(name, value)
-  return before === undefined ? `${name} set to ${now}` : `${name} changed from ${settingText(name, before)} to ${now}`
+  const valueText = settingText(name, value)
+  return before === undefined
+    ? `${name} set to ${valueText}`
+    : `${name} changed from ${settingText(name, before)} to ${valueText}`
 }

@@ -14,7 +14,7 @@ export const compareText: CompareBytes = (a, aFrom, aTo, b, bFrom, bTo) => {
   const bAt = bFrom + commonLength
   const aDigits = countDigits(a, aAt, aTo)
   const bDigits = countDigits(b, bAt, bTo)
-  // In `a19` and `a1x`, the keys differ within a number that they both started.
+  // The common prefix may end inside a number, as for `a19` and `a1x`. Their numbers are 19 and 1, although `x` is not a digit.
   const isInNumber = commonLength > 0 && isDigit(a[aAt - 1]!)
   const areBothNumbers = isInNumber || (aDigits > 0 && bDigits > 0)
   // Of two numbers, the one with more digits is larger.
@@ -48,22 +48,23 @@ function countDigits(bytes: Uint8Array, from: number, to: number): number {
 }
 
 /** The number of bytes that fit exactly into a JavaScript number. */
-const numberBytes = 6
+const bytesPerNumber = 6
 const numbersPerKey = 2
-const comparedBytes = numberBytes * numbersPerKey
+const comparedBytes = bytesPerNumber * numbersPerKey
 /** The longest common prefix that is skipped. Keys of a topic often start with the same text. */
 const commonBytesMax = 64
 
 /** The part of a table of keys that sorting needs. Each key has an id from 0 to `count` - 1. */
 interface KeyPrefixes {
   readonly count: number
-  /** Fills `out` with the start of a key, encoded so that its byte order is the requested order. See `encodeSortablePrefix`. */
+  /** Fills `out` with the start of a key. Text is encoded so that byte order equals natural order: see `encodeSortablePrefix`. */
   readSortablePrefix(id: number, out: Uint8Array, isText: boolean): void
 }
 
 /**
- * Returns a comparator of key ids, in natural or byte order. It compares only the `comparedBytes` after the prefix that all keys share,
- * and returns 0 if those are equal. They are packed into two numbers, which makes sorting a million keys several times faster.
+ * Returns a comparator of key ids: in natural order if `isText`, and otherwise in byte order. It skips the prefix that all keys share, and
+ * compares only the next 12 bytes, so it returns 0 for keys that differ later. Those bytes are packed into two numbers for each key, which
+ * makes sorting a million keys several times faster.
  */
 export function prefixOrder(table: KeyPrefixes, ids: Uint32Array, isText: boolean): (a: number, b: number) => number {
   const firstNumbers = new Float64Array(table.count)
@@ -73,14 +74,14 @@ export function prefixOrder(table: KeyPrefixes, ids: Uint32Array, isText: boolea
   for (const id of ids) {
     table.readSortablePrefix(id, prefix, isText)
     firstNumbers[id] = readNumber(prefix, commonLength)
-    secondNumbers[id] = readNumber(prefix, commonLength + numberBytes)
+    secondNumbers[id] = readNumber(prefix, commonLength + bytesPerNumber)
   }
   return (a, b) => firstNumbers[a]! - firstNumbers[b]! || secondNumbers[a]! - secondNumbers[b]!
 }
 
 function readNumber(bytes: Uint8Array, from: number): number {
   let number = 0
-  for (let at = from; at < from + numberBytes; at++) number = number * 256 + bytes[at]!
+  for (let at = from; at < from + bytesPerNumber; at++) number = number * 256 + bytes[at]!
   return number
 }
 
@@ -99,8 +100,8 @@ function measurePrefixOfAll(table: KeyPrefixes, ids: Uint32Array, isText: boolea
 }
 
 /**
- * Copies the start of a key to `out`, padded with zeros. In text, each run of digits is preceded by its length, so that byte order equals
- * natural order: `a9` becomes `a19`, which sorts before `a210` for `a10`.
+ * Copies the start of a key to `out`, padded with zeros. In text, the number of digits is inserted before each run of digits, so that byte
+ * order equals natural order. For example, `a9` becomes `a 1 9` and `a10` becomes `a 2 10` (without the spaces), so `a9` sorts first.
  */
 export function encodeSortablePrefix(bytes: Uint8Array, from: number, to: number, out: Uint8Array, isText: boolean): void {
   let outAt = 0

@@ -13,9 +13,15 @@ import type { GroupReader } from './group-reader.ts'
 import { NumberSummary, toNumericValue } from './number-summary.ts'
 import { compareValues, detach } from './value-counts.ts'
 
-/** The limits apply to all groups together: the number of groups, the numbers kept for percentiles, and the distinct values kept. */
-const defaultLimits = { groupsMax: 100_000, sampledMax: 2_000_000, distinctMax: 300_000 }
-/** A group that appears after the others have used up `sampledMax` still needs a sample. */
+/** These limit the memory of all groups together. */
+const defaultLimits = {
+  groupsMax: 100_000,
+  /** Each group keeps a sample of its numbers, from which its percentiles are computed. This is the total size of those samples. */
+  sampledMax: 2_000_000,
+  /** Each group stores its distinct values, in order to count them. This is the total number of those values. */
+  distinctMax: 300_000,
+}
+/** Every group's sample may grow to this size, even if the other groups have used up `sampledMax`. */
 const sampleSizeMin = 100
 
 interface Group {
@@ -39,6 +45,7 @@ interface Group {
 export class StatsGroupSummary {
   /** The name of the grouping field. */
   readonly #by: string
+  /** Reads the grouping field of a record, and passes its values to a callback. */
   readonly #readGroups: GroupReader
   readonly #limits: typeof defaultLimits
   readonly #groups = new Map<CanonicalValue, Group>()
@@ -48,8 +55,9 @@ export class StatsGroupSummary {
   #currentRecordNumber = 0
   #sampledCount = 0
   #distinctCount = 0
-  /** The number of records with a group beyond the limit, and the sequence number of the last such record. */
+  /** The number of records whose group could not be created, because there are already `groupsMax` groups. */
   #ungroupedCount = 0
+  /** The sequence number of the last such record, so that each of them counts once. */
   #lastUngroupedRecordNumber = 0
   #overlaps = false
 
@@ -66,7 +74,10 @@ export class StatsGroupSummary {
     this.#readGroups(partition, record, values, this.#addToGroups)
   }
 
-  /** Lists the `count` largest groups, followed by the group of the records without the field. */
+  /**
+   * Lists the `count` groups with the highest sums, followed by the group of the records without the field. `isFinal` is false for a
+   * progress report, whose percentiles are estimated from fewer numbers to save time.
+   */
   summarize(count: number, isFinal: boolean): Grouping {
     const allGroups = [...this.#groups.values()]
     allGroups.sort(largestFirst)
@@ -86,7 +97,7 @@ export class StatsGroupSummary {
     return [createGap('limit', { records: this.#ungroupedCount, detail })]
   }
 
-  /** Called by the reader with the grouping field's values, and the values of the summarized field that belong to them. */
+  /** The callback of `#readGroups`. For `total` by `country`, `groupValues` has a record's countries, and `values` has its totals. */
   readonly #addToGroups = (groupValues: readonly CanonicalValue[], values: readonly CanonicalValue[]): void => {
     if (groupValues.length === 0) return this.#addValues(this.#missingFieldGroup, values)
     if (groupValues.length === 1) return this.#addToGroup(groupValues[0] as CanonicalValue, values)
@@ -96,13 +107,21 @@ export class StatsGroupSummary {
   }
 
   #addToGroup(groupValue: CanonicalValue, values: readonly CanonicalValue[]): void {
-    let group = this.#groups.get(groupValue)
-    if (group === undefined && this.#groups.size < this.#limits.groupsMax) {
-      // `detach` copies a string, since a substring would keep the text of its whole record in memory.
-      group = this.#createGroup(detach(groupValue))
-      this.#groups.set(group.value as CanonicalValue, group)
-    }
-    if (group !== undefined) return this.#addValues(group, values)
+    const group = this.#groups.get(groupValue) ?? this.#addGroupIfRoom(groupValue)
+    if (group === undefined) this.#countUngroupedRecord()
+    else this.#addValues(group, values)
+  }
+
+  #addGroupIfRoom(groupValue: CanonicalValue): Group | undefined {
+    if (this.#groups.size >= this.#limits.groupsMax) return undefined
+    // A string is copied, because a substring would keep the text of its whole record in memory.
+    const copiedValue = detach(groupValue)
+    const group = this.#createGroup(copiedValue)
+    this.#groups.set(copiedValue, group)
+    return group
+  }
+
+  #countUngroupedRecord(): void {
     if (this.#lastUngroupedRecordNumber !== this.#currentRecordNumber) this.#ungroupedCount += 1
     this.#lastUngroupedRecordNumber = this.#currentRecordNumber
   }
@@ -117,7 +136,10 @@ export class StatsGroupSummary {
       if (numericValue !== undefined) {
         group.numbers.add(numericValue)
         group.roundedSum += Number(numericValue)
-      } else if (getValueType(value) === 'string') group.dates.add(value as string)
+      } else if (getValueType(value) === 'string') {
+        // This ignores a string that is not a date.
+        group.dates.add(value as string)
+      }
       this.#addDistinct(group, value)
     }
   }
@@ -161,6 +183,7 @@ function summarizeGroup(group: Group, isFinal: boolean): GroupStats {
     group: group.value === undefined ? null : toFieldValue(group.value),
     records: group.records,
     values: group.values,
+    // The value that could not be stored counts too.
     distinct: group.distinct.size + (group.hasMoreDistinct ? 1 : 0),
     numbers,
     ...group.dates.summarize(numbers),

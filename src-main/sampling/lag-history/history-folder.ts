@@ -51,8 +51,9 @@ export class HistoryFolder {
   private unsavedSegments: readonly UnsavedSegment[] = []
   /** The sequence number in the name of the newest journal. */
   private lastNumber: number
-  /** Reads wait until the journals of earlier runs and the files of earlier releases are converted. */
+  /** Resolves when the journals of earlier runs and the files of earlier releases have been converted. Reads wait for that. */
   private readonly recovery: Promise<void>
+  /** Resolves when the last of the queued maintenance runs has finished. */
   private maintenance: Promise<void>
   private isMaintenanceQueued = false
   private readonly runningReads = new Set<Promise<unknown>>()
@@ -182,7 +183,10 @@ export class HistoryFolder {
     await this.saveUnsaved()
   }
 
-  /** A legacy file grows if the earlier release runs again. So the number in an imported file's name is the size of its legacy file. */
+  /**
+   * A legacy file grows if the earlier release runs again, and must then be imported again. To detect that, the number in an imported
+   * file's name is the size that the legacy file had at the time.
+   */
   private async convertLegacyDay(day: string, existingFiles: readonly SegmentName[]): Promise<void> {
     const { folder } = this.options
     const legacyBytes = statSync(join(folder, formatLegacyName(day))).size
@@ -232,7 +236,8 @@ export class HistoryFolder {
   private async replaceWithPeaks(hours: readonly SegmentName[]): Promise<void> {
     const lastHour = hours.at(-1) as SegmentName
     const day = toDay(lastHour.period)
-    // Wait until all hours of the day are saved. The peaks file would count as replacing an unsaved hour too, and so lose it.
+    // A peaks file replaces all segments of its day up to its number. That could include an unsaved hour, whose samples would then be lost.
+    // So such a day is left to a later run.
     const hasUnsavedHour = this.unsavedSegments.some(it => toDay(it.period) === day)
     if (hasUnsavedHour) return
     const segments = hours.map(it => this.openFile(it))

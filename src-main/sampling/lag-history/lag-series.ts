@@ -1,7 +1,8 @@
 // Prepares the lag samples of one group, or of the cluster, for a chart, whether they come from memory or from disk.
-// A gap is a period without sampling, for example while the app was closed; the sample after it has `gapSinceMs`. A break is a
-// gap, or a change between a known and an unknown lag. A chart must not draw a line across a break.
-// Example: samples at 0 s, 15 s and 600 s, the last with a gap, become a line with a fourth point of unknown lag just after 15 s.
+// A *gap* is a period without sampling, for example while the app was closed. The first sample after a gap has `gapSinceMs`, the time at
+// which the gap began. A *break* is a gap, or a change between a known and an unknown lag. A chart must not draw a line across a break.
+// Example: there are samples at 0 s, 15 s and 600 s, with a gap before the last one. The line then gets an extra point of unknown lag just
+// after 15 s, which interrupts it.
 import { type Lag, knownRecords, unknownLag } from '../../contract/lag.ts'
 import type { GroupLagLine } from '../../contract/views/groups.ts'
 import type { StoredSample } from './series-codec.ts'
@@ -30,8 +31,9 @@ export function findHighest<T extends Sample>(samples: readonly T[]): T | undefi
 }
 
 /**
- * Whether there is no gap between two samples. That is decided by `previousMs`, the time of the sample that `next` followed without
- * interruption. Their distance does not matter, because a large cluster samples some groups only every few minutes.
+ * Whether there is no gap between two samples. Their distance does not tell, because a large cluster samples some groups only every few
+ * minutes. Instead, each sample stores the time of its predecessor in `previousMs`. That is undefined if sampling was interrupted, and
+ * later than `last` if samples in between are missing.
  */
 export const isContinuedBy = (last: StoredSample, next: StoredSample): boolean =>
   next.previousMs !== undefined && next.previousMs <= last.atMs
@@ -44,7 +46,7 @@ export function markGaps(sorted: readonly StoredSample[]): StoredSample[] {
   return sorted.map((sample, index) => {
     const last = sorted[index - 1]
     if (last === undefined || isContinuedBy(last, sample)) return sample
-    // The sample's own `gapSinceMs` is used, but limited to the time between the two samples.
+    // The sample may already say when the gap began. That time is kept if it lies between the two samples.
     const gapStartMs = Math.max(last.atMs, sample.gapSinceMs ?? 0)
     return { ...sample, gapSinceMs: Math.min(sample.atMs, gapStartMs) }
   })
@@ -69,34 +71,35 @@ function selectBoundarySamples<T extends Sample>(sorted: readonly T[], max: numb
 /** Divides the time into equal intervals, and returns the highest sample of each, at most `max` in total. */
 function selectPeaks<T extends Sample>(sorted: readonly T[], max: number): T[] {
   const spanMs = (sorted.at(-1)?.atMs ?? 0) - (sorted[0]?.atMs ?? 0)
+  // Every sample has the total lag, but only some may also have the lag of each partition.
   const samplesWithPartitions = sorted.filter(it => it.partitions !== undefined)
   const isMixed = samplesWithPartitions.length > 0 && samplesWithPartitions.length < sorted.length
-  if (!isMixed) return findHighestPerStep(sorted, chooseStepMs(spanMs, Math.floor(max)))
-  // The highest sample may lack the lags of the partitions, so each interval also keeps the highest one that has them.
-  const stepMs = chooseStepMs(spanMs, Math.floor(max / 2))
-  return [...findHighestPerStep(sorted, stepMs), ...findHighestPerStep(samplesWithPartitions, stepMs)]
+  if (!isMixed) return findHighestPerInterval(sorted, chooseIntervalMs(spanMs, Math.floor(max)))
+  // Each interval keeps two samples: the highest one, and the highest one that has partitions. So there are half as many intervals.
+  const intervalMs = chooseIntervalMs(spanMs, Math.floor(max / 2))
+  return [...findHighestPerInterval(sorted, intervalMs), ...findHighestPerInterval(samplesWithPartitions, intervalMs)]
 }
 
 /**
  * Returns the length of the intervals. It is in whole seconds, and the intervals are counted from the epoch, so that a live line does not
- * flicker as its period moves. One interval is held in reserve, because the span may start in the middle of one.
+ * flicker as its period moves. The samples may therefore begin in the middle of an interval, so they must fit into `intervalCount - 1`.
  */
-function chooseStepMs(spanMs: number, intervalCount: number): number {
+function chooseIntervalMs(spanMs: number, intervalCount: number): number {
   if (intervalCount < 2) return Number.POSITIVE_INFINITY
-  const exactStepMs = (spanMs + 1) / (intervalCount - 1)
-  return Math.ceil(exactStepMs / 1_000) * 1_000
+  const exactIntervalMs = (spanMs + 1) / (intervalCount - 1)
+  return Math.ceil(exactIntervalMs / 1_000) * 1_000
 }
 
 /** Whether there is a break between two neighboring samples. The start and the end of the list count as breaks. */
 const isBreak = (last: Sample | undefined, next: Sample | undefined): boolean =>
   last === undefined || next === undefined || next.gapSinceMs !== undefined || isKnown(last) !== isKnown(next)
 
-function findHighestPerStep<T extends Sample>(samples: readonly T[], stepMs: number): T[] {
+function findHighestPerInterval<T extends Sample>(samples: readonly T[], intervalMs: number): T[] {
   const highest = new Map<number, T>()
   for (const sample of samples) {
-    const step = Math.floor(sample.atMs / stepMs)
-    const highestSoFar = highest.get(step)
-    if (highestSoFar === undefined || toSortValue(sample) > toSortValue(highestSoFar)) highest.set(step, sample)
+    const interval = Math.floor(sample.atMs / intervalMs)
+    const highestSoFar = highest.get(interval)
+    if (highestSoFar === undefined || toSortValue(sample) > toSortValue(highestSoFar)) highest.set(interval, sample)
   }
   return [...highest.values()]
 }

@@ -3,7 +3,7 @@
  *
  *   group, cluster   a sample of the total lag: a byte of flags, its time, the lag in records, the time lag, and two rates
  *   partitions       the lag of each of a group's partitions in one sample, and the list of those partitions if it has changed
- *   stalls           the periods that have just ended in which a partition had lag but no commit
+ *   stalls           the stalls that have just ended; a stall is a period in which a partition had lag but no commit
  *   restarts         a time at which the app was started
  *
  * Numbers are zig-zag varlongs, in which -1 means unknown.
@@ -18,12 +18,14 @@ import type { Stall } from '../../contract/views/groups.ts'
 export const seriesKinds = ['group', 'partitions', 'stalls', 'cluster', 'restarts'] as const
 export type SeriesKind = (typeof seriesKinds)[number]
 
-/** The key of the series that belong to no group. */
+/** A series is stored under its kind and a key, which is the group id. The kinds `cluster` and `restarts` use this key instead. */
 export const clusterKey = ''
 
 /** The lags of a group's partitions in one sample. They stay encoded until a chart needs them. */
 export interface EncodedPartitions {
+  /** The topic and number of each partition. */
   readonly list: Uint8Array
+  /** The lag of each partition, in the order of `list`. */
   readonly lags: Uint8Array
 }
 
@@ -35,8 +37,8 @@ export interface StoredSample {
   readonly committedPerSecond: number | null
   readonly appendedPerSecond: number | null
   /**
-   * The time of the sample that this one continues; undefined after a restart or a gap. If that sample is missing, for whatever reason,
-   * readers show a gap.
+   * The time of the predecessor: the sample that was taken just before this one. Undefined after a restart or a gap. If the predecessor
+   * is missing from the history, for whatever reason, the chart shows a gap.
    */
   readonly previousMs?: number | undefined
   /** If sampling was interrupted before this sample, the time of the last poll before the interruption. */
@@ -49,9 +51,9 @@ const lagKinds = ['exact', 'at-least', 'unknown'] as const
 const flags = {
   /** A mask for the index in `lagKinds`. */
   lagKind: 0b11,
-  /** The sample continues the previous entry of the series, so its time is stored only as the difference from that one. */
+  /** The predecessor is the previous entry of this series. Only the time since then is stored. */
   isConsecutive: 0b100,
-  /** The sample continues another one, for example in the previous hour. Both its time and the difference are stored. */
+  /** The predecessor is elsewhere, as in the previous hour's file. The full time is stored, then the time since the predecessor. */
   continuesOtherSample: 0b1000,
   hasGap: 0b1_0000,
   /** The group's series of partitions has an entry for this sample. */
@@ -91,18 +93,18 @@ function readAmount(reader: Reader, scale = 1): number | null {
 /** Rates keep two decimals. */
 const rateScale = 100
 
-/** `lastMs` is the time of the previous entry in the series. Most samples continue that one, and store only the difference. */
-export function encodeSample(sample: StoredSample, lastMs: number | undefined): Uint8Array {
-  const { atMs, lag, previousMs, gapSinceMs } = sample
-  const isConsecutive = previousMs !== undefined && previousMs === lastMs
+/** `lastEntryMs` is the time of the last entry in the series that the sample is appended to. */
+export function encodeSample(sample: StoredSample, lastEntryMs: number | undefined): Uint8Array {
+  const { atMs, lag, previousMs: predecessorMs, gapSinceMs } = sample
+  const isConsecutive = predecessorMs !== undefined && predecessorMs === lastEntryMs
   let bits = lagKinds.indexOf(lag.kind)
-  if (previousMs !== undefined) bits |= isConsecutive ? flags.isConsecutive : flags.continuesOtherSample
+  if (predecessorMs !== undefined) bits |= isConsecutive ? flags.isConsecutive : flags.continuesOtherSample
   if (gapSinceMs !== undefined) bits |= flags.hasGap
   if (sample.partitions !== undefined) bits |= flags.hasPartitions
   return encode(writer => {
     writer.int8(bits)
     if (!isConsecutive) writer.varlong(atMs)
-    if (previousMs !== undefined) writer.varlong(atMs - previousMs)
+    if (predecessorMs !== undefined) writer.varlong(atMs - predecessorMs)
     if (gapSinceMs !== undefined) writer.varlong(atMs - Math.round(gapSinceMs))
     if (lag.kind !== 'unknown') writeAmount(writer, lag.records)
     writeAmount(writer, sample.lagMs)
@@ -135,14 +137,14 @@ export function decodeSamples(series: Uint8Array, partitionSeries?: Uint8Array):
   return samples
 }
 
-/** Reads the time of a sample, and that of the sample which it continues. `lastMs` is the time of the previous entry in the series. */
-function readTimes(reader: Reader, bits: number, lastMs: number): Pick<StoredSample, 'atMs' | 'previousMs'> {
-  if (bits & flags.isConsecutive) return { atMs: lastMs + reader.varlong(), previousMs: lastMs }
+/** Reads the time of a sample, and that of its predecessor. */
+function readTimes(reader: Reader, bits: number, lastEntryMs: number): Pick<StoredSample, 'atMs' | 'previousMs'> {
+  if (bits & flags.isConsecutive) return { atMs: lastEntryMs + reader.varlong(), previousMs: lastEntryMs }
   const atMs = reader.varlong()
   return { atMs, previousMs: bits & flags.continuesOtherSample ? atMs - reader.varlong() : undefined }
 }
 
-/** An empty list means that the previous entry's list still applies. */
+/** If the list of partitions is the same as in the previous entry, an empty list is stored instead. */
 export function encodePartitionEntry({ list, lags }: EncodedPartitions, isListUnchanged: boolean): Uint8Array {
   return encode(writer => {
     writeBytes(writer, lags)

@@ -55,24 +55,34 @@ export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
  */
 export function parseTimeAfter(text: string, options: TimeParseOptions, from: string): ParsedTime {
   const { nowMs, timeZone } = options
-  const start = parseTime(from, options)
   const isOnlyTimeOfDay = timeOfDayPattern.exec(text.trim())?.index === 0
-  if (!isOnlyTimeOfDay || nowMs === null) return parseTime(text, options)
-  const isStartRelative = parseRelativeTime(from.trim(), nowMs) !== undefined
-  if (isStartRelative || 'problem' in start) return parseTime(text, options)
-  const fromMs = start.timestampMs
-  // A time of day is parsed as being on the day of `nowMs`, so replacing `nowMs` selects another day.
-  const timeOnStartDay = parseTime(text, { ...options, nowMs: fromMs })
+  const fromMs = findAbsoluteStartMs(from, options)
+  const dependsOnStart = isOnlyTimeOfDay && nowMs !== null && fromMs !== undefined
+  if (!dependsOnStart) return parseTime(text, options)
+  /** A time of day is parsed as being on the day of `nowMs`, so replacing `nowMs` selects another day. */
+  const parseOnDayOf = (timestampMs: number) => parseTime(text, { ...options, nowMs: timestampMs })
+  const timeOnStartDay = parseOnDayOf(fromMs)
   if ('problem' in timeOnStartDay || timeOnStartDay.timestampMs > fromMs) return timeOnStartDay
   const sinceMidnightMs = (fromMs + zoneOffsetMs(fromMs, timeZone)) % dayMs
   const nextMidnightMs = fromMs - sinceMidnightMs + dayMs
   // If the next day is still in the future, the user has probably swapped start and end, so the time stays on the start's day.
   if (nowMs < nextMidnightMs) return timeOnStartDay
-  // Noon is used because it is on the next day even if the clocks change.
-  return parseTime(text, { ...options, nowMs: nextMidnightMs + dayMs / 2 })
+  // Unlike midnight, noon is on the next day even if the clocks change.
+  const nextNoonMs = nextMidnightMs + dayMs / 2
+  return parseOnDayOf(nextNoonMs)
 }
 
-/** Parses the exclusive end of a range. A date without a time includes that day, so the range ends at the following midnight. */
+/** Returns undefined if the start of a range is invalid, or is relative like `-2d`. */
+function findAbsoluteStartMs(from: string, options: TimeParseOptions): number | undefined {
+  const start = parseTime(from, options)
+  const isRelative = parseRelativeTime(from.trim(), options.nowMs) !== undefined
+  return isRelative || 'problem' in start ? undefined : start.timestampMs
+}
+
+/**
+ * Parses the exclusive end of a range. A date without a time includes that day, so the range ends at the following midnight.
+ * `from` is the start of the range as it was typed, and is empty if there is none.
+ */
 export function parseEndTime(text: string, options: TimeParseOptions, from = ''): ParsedTime {
   const parsed = parseTimeAfter(text, options, from)
   const date = parseCalendarDate(resolveDayName(stripRedundantParts(text), options), options.dateOrder ?? null)
@@ -144,8 +154,10 @@ function parseEpochTime(text: string): ParsedTime | undefined {
   return { timestampMs: Math.floor(Number(text) / unit.perMs + roundingToleranceMs), note: unit.note }
 }
 
+/** `9:05`, `14:03:07` or `14:03:07.250`. */
 const clockDigits = /(?<hour>\d{1,2}):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,:](?<fraction>\d{1,9}))?)?/
 const amOrPm = /(?<meridiem>am\b|pm\b|a\.m\.|p\.m\.)/
+/** `CEST`, `+02:00` or `Europe/Berlin`. */
 const zoneName = /(?<zone>[A-Za-z+\-−][\w+\-−:/]*)/
 /** A time of day at the end of a text, with the separator before it. */
 const timeOfDayPattern = new RegExp(`(?:^|[T ,:]+)${clockDigits.source} ?${amOrPm.source}? ?${zoneName.source}?$`, 'i')
@@ -156,10 +168,10 @@ function parseDateTime(typedText: string, options: TimeParseOptions): ParsedTime
   const date = parseCalendarDate(timeOfDay === null ? text : text.slice(0, timeOfDay.index), options.dateOrder ?? null)
   // `parseCalendarDate` has no message for text that does not even resemble a date, so the general one is used.
   if ('problem' in date) return date.problem === '' ? describeInvalidTime(options) : date
-  const asUtc = date.isMissing ? todayAsUtc(timeOfDay, options) : date.asUtc
+  const midnightAsUtc = date.isMissing ? todayAsUtc(timeOfDay, options) : date.asUtc
   const timeMs = timeOfDay === null ? 0 : parseClockMs(timeOfDay)
-  if (asUtc === undefined || timeMs === undefined) return describeInvalidTime(options)
-  return applyZone(asUtc + timeMs, timeOfDay?.groups?.zone, options)
+  if (midnightAsUtc === undefined || timeMs === undefined) return describeInvalidTime(options)
+  return applyZone(midnightAsUtc + timeMs, timeOfDay?.groups?.zone, options)
 }
 
 const describeInvalidTime = ({ nowMs }: TimeParseOptions): ParsedTime => ({
@@ -187,6 +199,7 @@ function todayAsUtc(timeOfDay: RegExpExecArray | null, { nowMs, timeZone }: Time
   return localMs - (localMs % dayMs)
 }
 
+/** Returns the milliseconds since midnight, or undefined for an invalid time such as 25:00. */
 function parseClockMs(timeOfDay: RegExpExecArray): number | undefined {
   const { hour: hourText, minute, second = '0', fraction = '', meridiem } = timeOfDay.groups ?? {}
   const isTwelveHourClock = meridiem !== undefined
@@ -218,9 +231,12 @@ const zoneHours: Readonly<Record<string, number>> = {
   EEST: 3,
 }
 
+/** `+02:00`, `-0500` or `GMT+2`. The sign may also be a typographic minus. */
+const zoneOffsetPattern = /^(?:UTC|GMT)?(?<sign>[+\-−])(?<hours>\d{1,2}):?(?<minutes>\d\d)?$/i
+
 function applyZone(asUtc: number, zone: string | undefined, { timeZone }: TimeParseOptions): ParsedTime {
   if (zone === undefined) return resolveLocalTime(asUtc, timeZone)
-  const offset = /^(?:UTC|GMT)?(?<sign>[+\-−])(?<hours>\d{1,2}):?(?<minutes>\d\d)?$/i.exec(zone)?.groups
+  const offset = zoneOffsetPattern.exec(zone)?.groups
   if (offset !== undefined) {
     const minutes = Number(offset.hours) * 60 + Number(offset.minutes ?? 0)
     return { timestampMs: asUtc - (offset.sign === '+' ? minutes : -minutes) * minuteMs, note: null }

@@ -1,8 +1,10 @@
 // Plans a replay, which produces dead-letter records again: to the topic and partition that they came from (their origin), or
 // to a topic that the user chose.
-// A replayed record loses its error headers, and gets a header that identifies the dead-letter record. That header and the
-// local journal of replays prevent duplicates. Example: of 10 selected records, 2 are in the journal and 1 is found in the
-// target, replayed by a colleague. The plan then has 7 records, and `leftOut` is `{ sent: 2, elsewhere: 1 }`.
+// A replayed record loses its error headers. Two things keep it from being replayed twice:
+// - The local *journal* has a state for each replayed record: `sent`, or `perhaps` if it is not known whether the record arrived.
+// - The replayed record gets a header that identifies the dead-letter record, so a search in the target finds other users' replays too.
+// Example: of 10 selected records, 2 are in the journal as sent, and 1 is found in the target, replayed by a colleague. The plan then has
+// 7 records, and `leftOut` is `{ sent: 2, elsewhere: 1 }`.
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { badInput, notFound } from '../../base/failures.ts'
@@ -21,9 +23,12 @@ import type { WriteWarning } from '../../contract/views/records.ts'
 import { checkedRecordsMax, summarizeWarnings, WriteCheck } from '../../records/produce/write-check/write-check.ts'
 
 /**
- * What the user has chosen: `letters` has the ids of the records in the dead-letter `topic`, and `to` is the target, or null for each
- * record's origin. `again` lists the journal states that may be replayed again, and `edited` replaces the content of a single record.
- * With `encode`, text is encoded in the target's format.
+ * What the user has chosen:
+ * - `topic` is the dead-letter topic, and `letters` has the ids of the selected records in it.
+ * - `to` is the target topic. If it is null, each record goes to its origin.
+ * - `again` lists journal states. Records in these states are replayed again instead of being skipped.
+ * - `edited` is the content that the user has entered for a single record, or null.
+ * - With `encode`, text is encoded in the target's format.
  */
 export interface ReplaySelection
   extends DeadLetterReader,
@@ -52,7 +57,8 @@ export async function planReplay(selection: ReplaySelection): Promise<ReplayPlan
       recordCount += 1
       if (recordCount <= checkedRecordsMax) firstRecords.push(record)
     }
-    warnings.push(...(await check.findWarnings(firstRecords, { locate: () => `of a record for ${topic}` })))
+    const describeRecordInWarning = () => `of a record for ${topic}`
+    warnings.push(...(await check.findWarnings(firstRecords, { locate: describeRecordInWarning })))
     if (recordCount > 0) targets.push({ topic, letters: recordCount })
   }
   const { leftOut, withoutHeaders, unchecked } = planner
@@ -61,13 +67,16 @@ export async function planReplay(selection: ReplaySelection): Promise<ReplayPlan
 
 const emptySearch: TargetSearch = { replayTimesById: new Map(), incompleteReason: undefined }
 
-/** Decides which of the selected records are replayed to which topic. Both the confirmation and the replay itself use it. */
+/**
+ * Decides which of the selected records are replayed to which topic. Both the dry run and the replay itself use it. They call `targets`,
+ * and then `records` for each target. Those calls fill in the three public fields.
+ */
 export class ReplayPlanner {
   /** The number of skipped records, by reason. */
   readonly leftOut: Partial<Record<LeftOut, number>> = {}
   /** Why some targets could not be searched completely for earlier replays. */
   readonly unchecked: string[] = []
-  /** The number of records that are replayed without their headers, because their original no longer exists. */
+  /** The number of records that are replayed without their headers, because those could not be fetched. See `#findRecords`. */
   withoutHeaders = 0
   readonly #selection: ReplaySelection
   /** The content that the user has entered instead of the record's own, encoded for the current target. */
@@ -103,24 +112,26 @@ export class ReplayPlanner {
       targets.set(target, ids)
     }
     this.#skip('letter-gone', missingCount)
-    for (const [target, ids] of targets) targets.set(target, await this.#withoutReplayed(target, ids, sinceMs))
+    for (const [target, ids] of targets) targets.set(target, await this.#omitReplayed(target, ids, sinceMs))
     return new Map([...targets].filter(([, ids]) => ids.length > 0))
   }
 
-  /** Builds the records to produce to the topic of `check`. Throws if one cannot be encoded, or would bypass a rule of the schema. */
+  /** Builds the records to produce to the topic of `check`. Throws if one of them cannot be written there. */
   async *records(ids: readonly string[], check: WriteCheck): AsyncGenerator<ReplayRecord> {
     const { edited, encode } = this.#selection
     this.#editedRecord = edited === null ? undefined : encodeTypedRecord(edited, await check.loadEncoders(edited))
     for await (const { id, record: sourceRecord } of this.#findRecords(ids)) {
       const record = encode === true ? await check.encode(sourceRecord) : sourceRecord
+      // This throws if the target's schema has rules that no serializer has applied to the record.
       await check.admit(record)
       yield { id, record }
     }
   }
 
   /**
-   * Yields the content to replay for each id. That is usually the dead-letter record itself. But a share group's dead-letter record lacks
-   * the headers, so its *original*, the record that failed, is fetched instead. Consecutive ones are fetched together, as a batch.
+   * Yields the content to replay for each id. That is usually the dead-letter record itself. But a share group's dead-letter record
+   * lacks the headers of its *original*, the record that failed, so the original is fetched from its topic instead. The originals of
+   * consecutive dead-letter records are fetched together, as a batch.
    */
   async *#findRecords(ids: readonly string[]): AsyncGenerator<ReplayRecord> {
     const batch = new ShareGroupBatch()
@@ -128,15 +139,15 @@ export class ReplayPlanner {
     for await (const deadLetter of fetchDeadLetters(this.#selection, ids)) {
       foundCount += 1
       // If this record cannot join the pending batch, yield the batch first, to keep the records in order.
-      if (!batch.accepts(deadLetter)) yield* this.#fromOriginals(batch.take())
+      if (!batch.accepts(deadLetter)) yield* this.#createRecordsFromOriginals(batch.take())
       if (isFromShareGroup(deadLetter)) batch.add(deadLetter)
       else yield this.#createRecord(deadLetter, deadLetter.record)
     }
-    yield* this.#fromOriginals(batch.take())
+    yield* this.#createRecordsFromOriginals(batch.take())
     this.#skip('letter-gone', ids.length - foundCount)
   }
 
-  async *#fromOriginals(deadLetters: readonly FoundDeadLetter[]): AsyncGenerator<ReplayRecord> {
+  async *#createRecordsFromOriginals(deadLetters: readonly FoundDeadLetter[]): AsyncGenerator<ReplayRecord> {
     for await (const { deadLetter, original } of withOriginals(this.#selection, deadLetters)) {
       // An edited record has its own content, so it does not depend on the original.
       if (original !== undefined || this.#editedRecord !== undefined) {
@@ -167,7 +178,7 @@ export class ReplayPlanner {
   async #checkChosenTarget(to: string): Promise<void> {
     if (to === this.#selection.topic) throw badInput(`${to} is the dead-letter topic itself`, 'Choose another topic.')
     if (isSystemTopic(to)) throw badInput(`${to} is an internal topic`, 'Choose another topic.')
-    if ((await this.#partitionCount(to)) === 0) throw notFound(`the topic ${to} does not exist: create it first`)
+    if ((await this.#countPartitions(to)) === 0) throw notFound(`the topic ${to} does not exist: create it first`)
   }
 
   /** Returns why a record cannot be replayed to the topic and partition that it came from. */
@@ -175,22 +186,22 @@ export class ReplayPlanner {
     if (topic === null || partition === null) return 'no-origin'
     if (isSystemTopic(topic)) return 'internal'
     if (topic === this.#selection.topic) return 'same-topic'
-    if (mayInheritOrigin && (await this.#belongsToOtherTopic(topic))) return 'no-origin'
-    const count = await this.#partitionCount(topic)
+    if (mayInheritOrigin && (await this.#isInheritedOrigin(topic))) return 'no-origin'
+    const count = await this.#countPartitions(topic)
     if (count === 0) return 'no-topic'
     return partition >= count ? 'no-partition' : undefined
   }
 
   /**
-   * Spring names its retry and dead-letter topics after their main topic. If a record in `payments-dlt` names `orders` as its
-   * origin, and `payments` exists, the headers were inherited from another record and must not be trusted.
+   * Whether the origin in a record's headers was copied from another record, and must not be trusted. Spring names its retry and
+   * dead-letter topics after their main topic. So if `payments` exists, a record in `payments-dlt` cannot have come from `orders`.
    */
-  async #belongsToOtherTopic(origin: string): Promise<boolean> {
+  async #isInheritedOrigin(origin: string): Promise<boolean> {
     const mainTopic = /^(?<main>.+)-(?:dlt|retry(?:-\d+)?)$/.exec(this.#selection.topic)?.groups?.['main']
-    return mainTopic !== undefined && mainTopic !== origin && (await this.#partitionCount(mainTopic)) > 0
+    return mainTopic !== undefined && mainTopic !== origin && (await this.#countPartitions(mainTopic)) > 0
   }
 
-  async #partitionCount(topic: string): Promise<number> {
+  async #countPartitions(topic: string): Promise<number> {
     const { client, signal } = this.#selection
     if (!this.#partitionCounts.has(topic)) {
       const [description] = await describeTopics(client, [topic], { signal })
@@ -201,24 +212,28 @@ export class ReplayPlanner {
   }
 
   /** Skips the records that were already replayed, according to the local journal or to the target topic itself. */
-  async #withoutReplayed(target: string, ids: readonly string[], sinceMs: number): Promise<string[]> {
+  async #omitReplayed(target: string, ids: readonly string[], sinceMs: number): Promise<string[]> {
     const { journal, again: statesToReplayAgain } = this.#selection
     const replayedByOthers = await this.#updateJournalFromTarget(target, ids, sinceMs)
     return ids.filter(id => {
       const state = journal.stateOf(id)
       if (state === undefined || statesToReplayAgain.includes(state)) return true
-      // The journal's state, `sent` or `perhaps` (sent), is also the reason for skipping.
-      this.#skip(replayedByOthers.has(id) ? 'elsewhere' : state)
+      const reason = replayedByOthers.has(id) ? 'elsewhere' : state
+      this.#skip(reason)
       return false
     })
   }
 
-  /** Records the replays that are found in the target as sent. Returns the ids of those that the journal did not know at all. */
+  /**
+   * Searches the target for earlier replays of these records, and adds those that it finds to the journal as sent. Returns the ids that
+   * were new to the journal, which someone else must have replayed.
+   */
   async #updateJournalFromTarget(target: string, ids: readonly string[], sinceMs: number): Promise<ReadonlySet<string>> {
-    const { journal, topic } = this.#selection
+    const { journal, topic: deadLetterTopic } = this.#selection
+    const targetReader = { ...this.#selection, topic: target }
     const unconfirmedIds = ids.filter(id => journal.stateOf(id) !== 'sent')
     const { replayTimesById, incompleteReason } =
-      unconfirmedIds.length === 0 ? emptySearch : await findEarlierReplays({ ...this.#selection, topic: target }, topic, sinceMs)
+      unconfirmedIds.length === 0 ? emptySearch : await findEarlierReplays(targetReader, deadLetterTopic, sinceMs)
     if (incompleteReason !== undefined) this.unchecked.push(incompleteReason)
     const foundIds = unconfirmedIds.filter(id => replayTimesById.has(id))
     const replayedByOthers = new Set(foundIds.filter(id => journal.stateOf(id) === undefined))

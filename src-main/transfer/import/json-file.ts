@@ -1,7 +1,7 @@
 // Reads the records to import from a JSON file. Each JSON value is either an exported record, such as
 // `{"key":"A-1","value":{"total":5}}`, or is itself the whole value of a record, such as `{"total":5}`.
-// Unless the user has said which member holds the key, the value and so on, that is detected from the first values. If the
-// result is ambiguous, the import waits for the user's choice.
+// The *fields* say which JSON member holds each part of a record: its key, its value, its headers and so on. Unless the user has
+// chosen them, they are detected from a sample at the start of the file. If that is ambiguous, the import waits for the user's choice.
 import { isObject } from '../../shared/json/is-object.ts'
 import type { ImportParseOptions } from '../../contract/views/transfer.ts'
 import { FailureError } from '../../contract/failure.ts'
@@ -10,7 +10,7 @@ import type { TextFile, TextLine } from '../../base/files/text-file.ts'
 import type { TimesOfFile } from '../imported-record.ts'
 import { type JsonMembers, parseExportedRecord, parseWholeValue, readMemberText, splitObject } from './json-record.ts'
 import { readJsonValues } from './json-values.ts'
-import { findFields, dropUnusedFields, type KeepOptions, type ImportedFields } from './known-fields.ts'
+import { findFields, dropUnusedFields, type FoundFields, type KeepOptions, type ImportedFields } from './known-fields.ts'
 import { OffsetOrderCheck } from './offset-order.ts'
 import type { RecordFile } from './record-file.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
@@ -22,29 +22,32 @@ const sampleMax = 100
 export async function openJsonRecords(file: TextFile, options: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const sample = await sampleFirstValues(file)
   const names = [...new Set(sample.flatMap(it => it.names))]
-  // `fields` names the JSON member for each part of a record. It is null in the options unless the user has chosen them.
-  const detected = options.fields === null ? detectFields(sample, names) : { fields: options.fields, ambiguity: null }
-  const times: TimesOfFile = { timeZone: options.timeZone ?? 'UTC', dateOrder: options.dateOrder, notes: new Set() }
+  const { fields: chosenFields } = options
+  const detected = chosenFields === null ? detectFields(sample, names) : { fields: chosenFields, ambiguity: null }
+  // While records are parsed, the parser adds a note to this set whenever it has to interpret a timestamp, for example to guess its unit.
+  const timestampNotes = new Set<string>()
+  const timeOptions: TimesOfFile = { timeZone: options.timeZone ?? 'UTC', dateOrder: options.dateOrder, notes: timestampNotes }
   // If the sample has led to a confident guess, later lines must not contradict it.
-  const rejectsUnknownFields = options.fields === null && detected.ambiguity === null
-  const acceptedNames = new Set(names)
+  const isConfidentGuess = chosenFields === null && detected.ambiguity === null
+  const rejectUnknownFields = createUnknownFieldCheck(names)
   const fields = dropUnusedFields(detected.fields, keep)
-  // This notices if exported records are not in the order of their original offsets, for a warning.
+  // The user gets a warning if exported records are not in the order of their original offsets.
   const offsetOrder = new OffsetOrderCheck()
   const checkOffsetOrder = (members: JsonMembers, line: number) => {
+    // The check needs the original partition even if the import does not keep it, so this does not use `fields`.
     const partition = readMemberText(members, detected.fields.partition ?? '')
     offsetOrder.observe(partition, readMemberText(members, 'offset'), line)
   }
-  const toRecord = ({ text, number }: TextLine) => {
+  const toRecord = ({ text, number: line }: TextLine) => {
     try {
-      if (fields.value === 'whole') return parseWholeValue(text, fields, times)
+      if (fields.value === 'whole') return parseWholeValue(text, fields, timeOptions)
       const members = splitObject(text)
-      if (rejectsUnknownFields) rejectUnknownFields(members.keys(), acceptedNames)
-      checkOffsetOrder(members, number)
-      return parseExportedRecord(members, fields, times)
+      if (isConfidentGuess) rejectUnknownFields(members.keys())
+      checkOffsetOrder(members, line)
+      return parseExportedRecord(members, fields, timeOptions)
     } catch (error) {
       const { message } = error as Error
-      throw badInput(`line ${number}: ${error instanceof SyntaxError ? `not JSON: ${message}` : message}`)
+      throw badInput(`line ${line}: ${error instanceof SyntaxError ? `not JSON: ${message}` : message}`)
     }
   }
   return {
@@ -58,7 +61,7 @@ export async function openJsonRecords(file: TextFile, options: ImportParseOption
     },
     unclear: () => detected.ambiguity,
     // Total rows and escaped formulas occur only in CSV files.
-    findings: () => ({ warnings: [...times.notes], totalRowLine: null, apostropheLine: null }),
+    findings: () => ({ warnings: [...timestampNotes], totalRowLine: null, apostropheLine: null }),
   }
 }
 
@@ -93,38 +96,47 @@ interface DetectedFields {
 }
 
 /** Makes each JSON value the value of a record without a key. */
-const wholeValue: ImportedFields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null }
+const wholeValueFields: ImportedFields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null }
 
 function detectFields(sample: readonly SampleValue[], names: readonly string[]): DetectedFields {
-  // `findFields` matches the names against those that known tools use. It returns undefined if none of them names a value.
-  const matched = findFields(names)
+  const [firstValue] = sample
   // A file without values may be the export of an empty topic.
-  if (sample.length === 0) return { fields: wholeValue, ambiguity: null }
-  const firstLine = sample[0]?.line ?? 1
-  // A member with a name such as "message" may just be a field of the value. It only counts as the value if there is a key too.
-  const isValueDoubtful = matched?.isAmbiguous === true && matched.fields.key === null
-  if (matched === undefined || isValueDoubtful) {
+  if (firstValue === undefined) return { fields: wholeValueFields, ambiguity: null }
+  const matched = matchExportNames(names)
+  if (matched === undefined) {
     const problem = names.length === 0 ? 'is not an object' : `has ${formatQuotedList(names)}, but no “value”`
-    return { fields: wholeValue, ambiguity: `line ${firstLine} ${problem}` }
+    return { fields: wholeValueFields, ambiguity: `line ${firstValue.line} ${problem}` }
   }
+  const { unknown: unknownNames } = matched
   // Later lines may have keys and headers, even if the first ones do not.
   const fields = { ...matched.fields, key: matched.fields.key ?? 'key', headers: matched.fields.headers ?? 'headers' }
-  if (matched.unknown.length === 0) return { fields, ambiguity: null }
-  const line = sample.find(it => it.names.some(name => matched.unknown.includes(name)))?.line ?? firstLine
-  const ambiguity = `line ${line} has ${formatQuotedList(matched.unknown)}: records have no such fields`
-  // With unknown fields and no key, the line is more likely a plain object than an exported record.
-  return { fields: matched.fields.key === null ? wholeValue : fields, ambiguity }
+  if (unknownNames.length === 0) return { fields, ambiguity: null }
+  const { line } = sample.find(it => it.names.some(name => unknownNames.includes(name))) ?? firstValue
+  const ambiguity = `line ${line} has ${formatQuotedList(unknownNames)}: records have no such fields`
+  // With unknown names and no key, the line is more likely a plain object than an exported record.
+  return { fields: matched.fields.key === null ? wholeValueFields : fields, ambiguity }
+}
+
+/** Matches the names against those in the exports of known tools, such as kcat. Returns undefined if no member holds a record's value. */
+function matchExportNames(names: readonly string[]): FoundFields | undefined {
+  const matched = findFields(names)
+  // A member with a name such as "message" may just be a field of the value. It only counts as the value if there is a key too.
+  const isValueDoubtful = matched?.isAmbiguous === true && matched.fields.key === null
+  return isValueDoubtful ? undefined : matched
 }
 
 /**
- * Throws for a name that is neither in the sample nor a known field of a record, because the lines may then not be exported records after
- * all. Adds known fields to `acceptedNames`, so that they are checked only once.
+ * Returns a function that checks the member names of one line. It throws for a name that is neither in the sample nor a known field of a
+ * record, because the lines may then not be exported records after all.
  */
-function rejectUnknownFields(names: Iterable<string>, acceptedNames: Set<string>): void {
-  for (const name of names) {
-    if (acceptedNames.has(name)) continue
-    if (!isRecordField(name)) throw new Error(`“${name}” is not a field of a record`)
-    acceptedNames.add(name)
+function createUnknownFieldCheck(sampledNames: readonly string[]): (names: Iterable<string>) => void {
+  const acceptedNames = new Set(sampledNames)
+  return names => {
+    for (const name of names) {
+      if (acceptedNames.has(name)) continue
+      if (!isRecordField(name)) throw new Error(`“${name}” is not a field of a record`)
+      acceptedNames.add(name)
+    }
   }
 }
 

@@ -24,7 +24,10 @@ export interface HexSelectionProps {
   readonly link?: FieldLink | undefined
 }
 
-/** Shows the selected bytes as numbers and text. For a single byte, shows the values that start with it. */
+/**
+ * Shows the bytes that are selected in the hex view as numbers and as text. If only one byte is selected, the numbers also use the bytes
+ * after it, so that a click on the first byte of an int32 shows that int32.
+ */
 export function HexSelection({ selection, totalBytes, at: readByte, link }: HexSelectionProps) {
   const [isLittleEndian, setLittleEndian] = useState(false)
   const start = Math.min(selection.from, selection.to)
@@ -32,7 +35,7 @@ export function HexSelection({ selection, totalBytes, at: readByte, link }: HexS
   const isSingleByte = selectedCount === 1
   const wantedCount = isSingleByte ? numberBytesMax : Math.min(selectedCount, textBytesMax)
   const bytes = readLoadedBytes(readByte, start, Math.min(start + wantedCount, totalBytes))
-  const textBytes = isSingleByte ? 1 : bytes.length
+  const textByteCount = isSingleByte ? 1 : bytes.length
   return (
     <div className={styles.values} role="status" aria-label={texts.bytes.selected}>
       <span className="muted">{texts.bytes.at(start, selectedCount)}</span>
@@ -40,7 +43,7 @@ export function HexSelection({ selection, totalBytes, at: readByte, link }: HexS
       <Button tone="quiet" isPressed={isLittleEndian} onClick={() => setLittleEndian(!isLittleEndian)}>
         {texts.bytes.littleEndian}
       </Button>
-      {selectionValues(bytes, textBytes, isLittleEndian).map(({ name, value }) => (
+      {selectionValues(bytes, textByteCount, isLittleEndian).map(({ name, value }) => (
         <span key={name} className={styles.value}>
           <span className="muted">{name}</span> <span className="mono">{value}</span>
         </span>
@@ -62,16 +65,13 @@ function readLoadedBytes(readByte: HexSelectionProps['at'], start: number, end: 
 
 /** Names the field that the selected bytes belong to, or says why it is unknown. */
 function FieldName({ link }: { readonly link: FieldLink | undefined }) {
-  if (link?.chosen !== undefined) {
-    // `chosen` is the field that contains the selection. An empty path stands for the whole value.
-    const { path } = link.chosen.field
-    return path === '' ? (
-      <span className="muted">{texts.bytes.wholeValue}</span>
-    ) : (
-      <span className={`mono ${styles.fieldName}`}>{path}</span>
-    )
-  }
-  return link?.reason === undefined ? null : <span className="muted">{link.reason}</span>
+  if (link === undefined) return null
+  const { chosen: selectedField, reason: whyUnknown } = link
+  if (selectedField === undefined) return whyUnknown === undefined ? null : <span className="muted">{whyUnknown}</span>
+  const { path } = selectedField.field
+  const isWholeValue = path === ''
+  if (isWholeValue) return <span className="muted">{texts.bytes.wholeValue}</span>
+  return <span className={`mono ${styles.fieldName}`}>{path}</span>
 }
 
 interface SelectionValue {
@@ -83,15 +83,15 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 /** The most characters that are shown of selected text. */
 const textCharsMax = 120
 
-/** Interprets the leading bytes as every numeric type, and the first `textBytes` of them as text. */
-export function selectionValues(bytes: Uint8Array, textBytes: number, isLittleEndian: boolean): SelectionValue[] {
+/** Interprets the leading bytes as every numeric type, and the first `textByteCount` of them as text. */
+export function selectionValues(bytes: Uint8Array, textByteCount: number, isLittleEndian: boolean): SelectionValue[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const values: SelectionValue[] = []
   for (const { name, sizeBytes, read } of numberTypes)
     if (bytes.length >= sizeBytes) values.push({ name, value: read(view, isLittleEndian) })
   const varint = decodeZigzag(bytes)
   if (varint !== undefined) values.push({ name: 'varint', value: varint })
-  values.push({ name: 'UTF-8', value: formatUtf8(bytes.subarray(0, textBytes)) })
+  values.push({ name: 'UTF-8', value: formatUtf8(bytes.subarray(0, textByteCount)) })
   return values
 }
 

@@ -124,7 +124,10 @@ function useViewOptions(highlight: RegExp | null, onStats: ShowStats | undefined
   }
 }
 
-/** Shows the previous record until the next one is loaded, so that moving through rows does not flicker. */
+/**
+ * Returns the previous record until the next one is loaded, so that moving through rows does not flicker. The result is only for display:
+ * actions such as copying use the loaded data itself, so that they never apply to the previous record.
+ */
 function useLastDetail(data: RecordDetail | undefined, hasFailed: boolean): RecordDetail | undefined {
   const [lastDetail, setLastDetail] = useState(data)
   useEffect(() => {
@@ -169,7 +172,10 @@ function Content({ connection, detail, tab, decoders, options, onStats }: Conten
   )
 }
 
-/** A key or value is poison if it breaks its topic's format. Both are reported on both tabs, because the inspector opens on the value. */
+/**
+ * Warns of a poison pill: a key or a value that does not match its topic's format. The key tab and the value tab show the same banners,
+ * because the inspector opens on the value, and the user would otherwise miss a bad key.
+ */
 const PoisonBanners = ({ detail }: { readonly detail: RecordDetail }) =>
   (['key', 'value'] as const).map(part => {
     const poison = detail[part]?.poison

@@ -2,7 +2,7 @@ import { formatCount, formatDuration, plural } from '../../../src-main/shared/te
 
 const namedGroupsMax = 3
 
-/** UI text for the Transactions page. Ids such as TXN-30 name the rules in docs/rules on which a text is based. */
+/** UI text for the Transactions page. Each `Basis` comment names the rules in docs/rules that the texts below it describe. */
 export const texts = {
   page: 'Transactions',
 
@@ -47,8 +47,11 @@ export const texts = {
     morePartitions: (count: number) => `and ${plural(count, 'more partition')}.`,
     more: (count: number) => `${plural(count, 'more transaction')} with fewer waiting records`,
     abort: 'Abort…',
-    // Why a transaction cannot be aborted; undefined if it can. It is `ending` while its markers are being written. If no coordinator
-    // knows it, it is `unclear` while its producer has recently produced, and `hanging` after that.
+    // Why a transaction cannot be aborted, by its state; undefined if it can. The states are:
+    // - `open`: it is in progress.
+    // - `hanging`: no coordinator knows it, and its producer is idle.
+    // - `ending`: its commit or abort markers are being written.
+    // - `unclear`: no coordinator knows it, but its producer has produced recently.
     notAbortable: {
       open: undefined,
       hanging: undefined,

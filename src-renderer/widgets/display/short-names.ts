@@ -1,7 +1,7 @@
 /**
  * Shortens similar names, such as topics in the sidebar, so that they can still be told apart. Each name is split into parts at
- * its separators. The "siblings" of a part are the parts that follow the same prefix in any of the names. Where there are
- * several, the names differ, so those parts are kept first.
+ * its separators. The "siblings" of a part are the parts that follow the same prefix in any of the names. A part with different
+ * siblings tells its name apart from others, so it is the last to be left out.
  * Example: in `shop.orders.eu.v1` and `shop.orders.us.v1`, the siblings after `shop.orders.` are `eu.` and `us.`. With little
  * room, the first name becomes `shop…eu.v1`.
  */
@@ -10,8 +10,8 @@
 export interface NameParts {
   readonly parts: readonly string[]
   /**
-   * The parts to keep, most important first, each with its shortest distinct form. First come the parts where the name differs from
-   * another with the same beginning. Then come both ends, since the cluster may have similar names that are not listed.
+   * The parts to keep, most important first, each with its shortest distinct form. First come the parts that tell the name apart from
+   * the others. Then come its last and its first part, since the cluster may have similar names that are not listed.
    */
   readonly keyParts: readonly { readonly index: number; readonly abbreviation: string }[]
 }
@@ -24,14 +24,14 @@ const afterLeadingZeros = /(?<=000)(?=[1-9]|0\b)/u
 const wordBoundary = new RegExp(`${afterSeparators.source}|${betweenCamelCaseWords.source}|${afterLeadingZeros.source}`, 'u')
 
 const trailingSeparators = /[._:/ -]+$/
-/** Up to 12 characters, with the separators after them. */
-const piece = /.{1,12}[._:/ -]*/gsu
+/** Matches up to 12 characters, with the separators after them. */
+const pieceOfWord = /.{1,12}[._:/ -]*/gsu
 /** Consecutive ellipses, with the separators before them. */
 const ellipsisRun = /[._:/ -]*…+/g
 const abbreviationLengthMin = 3
 
 /** Splits a name into parts. A long word, such as a hash, is split further into pieces. */
-const splitName = (name: string): string[] => name.split(wordBoundary).flatMap(word => word.match(piece) ?? [])
+const splitName = (name: string): string[] => name.split(wordBoundary).flatMap(word => word.match(pieceOfWord) ?? [])
 
 /** One part of a name, compared with the names that begin alike. */
 interface ComparedPart {
@@ -39,7 +39,7 @@ interface ComparedPart {
   readonly index: number
   /** The parts that follow the same prefix in any name, including this part. */
   readonly siblings: ReadonlySet<string>
-  /** Whether the prefix before this part is itself a name. */
+  /** Whether the prefix before this part is itself a name, as for the `dlt` of `orders.dlt` if there is also `orders`. */
   readonly extendsOtherName: boolean
 }
 
@@ -102,7 +102,7 @@ export function shortenToFit({ parts, keyParts }: NameParts, fits: (text: string
   // Every part starts as an ellipsis, and is restored if there is room.
   const displayedParts = parts.map(() => '…')
   const format = () => displayedParts.join('').replaceAll(ellipsisRun, '…')
-  /** Puts the text in place of a part, unless the name would no longer fit. Returns whether the text is shown. */
+  /** Shows a part in full, or as `text` if that is given, unless the name would then no longer fit. Returns whether it is shown. */
   const tryToShow = (index: number, text = parts[index] ?? ''): boolean => {
     const previousText = displayedParts[index] ?? ''
     displayedParts[index] = text
@@ -111,8 +111,10 @@ export function shortenToFit({ parts, keyParts }: NameParts, fits: (text: string
     return false
   }
   // First restore the key parts in abbreviated form, and then in full.
-  for (const { index, abbreviation } of keyParts)
-    tryToShow(index, abbreviation === parts[index] ? abbreviation : `${abbreviation}…`)
+  for (const { index, abbreviation } of keyParts) {
+    const isWholePart = abbreviation === parts[index]
+    tryToShow(index, isWholePart ? abbreviation : `${abbreviation}…`)
+  }
   for (const { index } of keyParts) tryToShow(index)
   // Then restore the other parts, working inwards from both ends.
   let start = 0

@@ -15,7 +15,7 @@ import { rejectHeartbeat } from './streams/response.ts'
 export const checkCommand = (state: GroupsState, command: GroupCommand): GroupDecision | undefined =>
   rejectTooManyGroups(state, command) ?? rejectWrongGroupType(state, command) ?? rejectZombieProducer(state, command)
 
-/** Rejects requests that would create more groups than the limit allows. */
+/** Rejects a request that would create a group, if this partition of __consumer_offsets already has as many groups as it may have. */
 function rejectTooManyGroups(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
   if (state.groups.size < groupsPerPartitionMax) return undefined
   const namesUnknownGroup = 'groupId' in command && !state.groups.has(command.groupId)
@@ -44,25 +44,28 @@ function rejectWrongGroupType(state: GroupsState, command: GroupCommand): GroupD
   if (!('groupId' in command)) return undefined
   const type = state.groups.get(command.groupId)?.type
   if (type !== 'share' && type !== 'streams') return undefined
-  // A classic member may take over the id of an empty streams group.
-  const isTakeover = command.kind === 'join' && streamsGroupIn(state, command.groupId)?.members.size === 0
-  if (isTakeover) return undefined
   switch (command.kind) {
-    case 'join':
-      return respond(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
+    case 'join': {
+      // A classic member may take over the id of an empty streams group.
+      const isEmptyStreamsGroup = streamsGroupIn(state, command.groupId)?.members.size === 0
+      return isEmptyStreamsGroup
+        ? undefined
+        : respond(command.ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
+    }
     case 'consumer-heartbeat': {
       const message = `Group ${command.groupId} is not a consumer group, but a ${type} group.`
       return respond(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND', message))
     }
     case 'commit-offsets':
     case 'delete-offsets':
+      // A streams group has committed offsets, like a consumer group. A share group has none.
       return type === 'share' ? respond(command.ticket, 'GROUP_ID_NOT_FOUND') : undefined
     default:
       return undefined
   }
 }
 
-/** TXN-05: rejects a TxnOffsetCommit if a newer epoch of the same producer has an open transaction in this partition. */
+/** TXN-05: rejects a TxnOffsetCommit if a newer epoch of the same producer has an open transaction in this __consumer_offsets partition. */
 function rejectZombieProducer({ offsets }: GroupsState, command: GroupCommand): GroupDecision | undefined {
   if (command.kind !== 'commit-offsets' || command.producer === undefined) return undefined
   const openEpoch = offsets.pendingEpoch(command.producer.producerId)

@@ -1,8 +1,8 @@
 // Gets the records for one ShareFetch request (KIP-932), in three steps:
 // 1. Attach each partition of the share session to its share partition, which tracks the state of the group's records.
 // 2. Acquire records for the member, and wait up to `max_wait_ms` if there are too few.
-// 3. Write the share state, which confirms that this broker is still the leader. Only then are the records delivered. If the write
-//    fails, they are released again.
+// 3. Write the share state to the share coordinator. That fails if another broker has become the leader, so it confirms the leadership.
+//    Only then are the records delivered. If the write fails, they are released again.
 
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../../kafka/protocol/api.ts'
@@ -61,7 +61,7 @@ export class ShareFetching {
 
   /**
    * Returns the partitions that have records or an error. `acknowledged` resolves when the acknowledgements of the same request are
-   * stored. The response waits for that, so the acquisition locks start only afterwards.
+   * stored. The response has to wait for that, and the lock timeouts of the new records start only afterwards.
    */
   async run(acknowledged: Promise<unknown>): Promise<Fetched[]> {
     for (const entry of this.#entries) this.#attachSharePartition(entry)
@@ -71,7 +71,7 @@ export class ShareFetching {
     for (const [index, { acquisition, deliveries, entry }] of acquired.entries()) {
       const canDeliver = confirmations[index] === true && !deliveries.isEnded && !this.#session.isEnded
       if (canDeliver) {
-        // This starts the acquisition lock.
+        // This starts the timeout of the acquisition lock.
         deliveries.handOver(acquisition, this.#caller)
         results.push({ topicId: entry.topicId, partition: entry.partition, error: 'NONE', acquisition })
       } else {
@@ -104,14 +104,15 @@ export class ShareFetching {
     const startMs = clock.monotonicMs()
     while (!this.#session.isEnded) {
       this.#recordErrors()
-      const isLoading = this.#listUsableShares().some(share => share.isLoading)
+      const isLoading = this.#listUsableSharePartitions().some(share => share.isLoading)
       const waitMsMax = Math.max(this.#request.maxWaitMs, isLoading ? loadWaitMs : 0)
       const remainingMs = startMs + waitMsMax - clock.monotonicMs()
       if (this.#mustRespondNow(remainingMs, isLoading)) return requestConfirmations(this.#acquire())
       if (this.#hasMinBytes()) {
         const acquired = this.#acquire()
         if (acquired.length > 0) return requestConfirmations(acquired)
-        // Nothing was acquired, so only offsets without records were skipped. If more bytes remain, let other work run and then retry.
+        // The available bytes had no records to deliver, as with transaction markers, and `#acquire` has moved past them. If there are
+        // more bytes after them, let other work run and then retry.
         if (this.#hasMinBytes()) {
           await new Promise<void>(resolve => timers.after(emptyAcquisitionPauseMs, resolve))
           continue
@@ -130,7 +131,7 @@ export class ShareFetching {
 
   /** Waits until there are enough bytes, loading has finished, the session or a share partition has closed, or the time is up. */
   #waitForChange(timeoutMs: number, wasLoading: boolean): Promise<void> {
-    const shares = this.#listUsableShares()
+    const shares = this.#listUsableSharePartitions()
     const hasLoaded = () => wasLoading && !shares.some(({ isLoading }) => isLoading)
     const shouldWake = () =>
       this.#session.isEnded || hasLoaded() || shares.some(({ isClosed }) => isClosed) || this.#hasMinBytes()
@@ -150,8 +151,8 @@ export class ShareFetching {
     }
   }
 
-  /** Leaves out the partitions with an error, because waiting for one of them would end at once, again and again. */
-  #listUsableShares(): SharePartition[] {
+  /** Returns the share partitions that have no error. One with an error would wake the waiting fetch at once, and cause a busy loop. */
+  #listUsableSharePartitions(): SharePartition[] {
     return this.#entries.flatMap(entry => (this.#errors.has(entry) ? [] : (entry.share ?? [])))
   }
 

@@ -13,7 +13,10 @@ interface KnownNames {
   readonly groups: readonly { readonly group: string }[]
 }
 
-/** Lists the topics named like this application's changelogs and repartition topics. `shop-v2-…` belongs to `shop-v2`, not `shop`. */
+/**
+ * Lists the topics named like this application's changelogs and repartition topics. For the group `shop`, that includes
+ * `shop-totals-changelog`. It does not include `shop-v2-totals-changelog` if there is also a group `shop-v2`.
+ */
 export function listInternalTopics(group: string, { cluster, groups }: KnownNames): string[] {
   const hasGroupPrefix = (name: string) => name.startsWith(`${group}-`)
   const longerGroupIds = groups.map(it => it.group).filter(hasGroupPrefix)
@@ -40,6 +43,10 @@ export function findStoreName(group: string, changelog: string): string {
   return withoutPrefix.replace(/-changelog$/, '')
 }
 
+/**
+ * What is known about an application. `observed` is what its requests have revealed, such as the topics that each thread produces to. It is
+ * undefined unless the local brokers or this app's proxy have seen those requests.
+ */
 interface ClassicApplication extends Pick<TopologyEvidence, 'group' | 'countPartitions' | 'observed'> {
   readonly members: readonly { readonly memberId: string; readonly memberAssignment: Uint8Array }[]
   readonly committedTopics: readonly string[]
@@ -47,8 +54,9 @@ interface ClassicApplication extends Pick<TopologyEvidence, 'group' | 'countPart
 }
 
 /**
- * Assignments show for certain which subtopology consumes a topic, but not which one produces to it. `attributeTopics` lists the
- * subtopologies that could. A topic becomes a sink or a store of a subtopology only if that is its single candidate.
+ * Assignments show for certain which subtopology consumes a topic, but not which one produces to it. So `attributeTopics` gives
+ * each topic its *candidates*, the subtopologies that could be its producer. A topic with a single candidate becomes a sink or a store of
+ * that subtopology. Any other topic is listed as unattributed.
  */
 export function inferTopology(application: ClassicApplication): Omit<StreamsTopology, 'topics'> {
   const { group, internalTopics } = application
@@ -87,7 +95,7 @@ function collectEvidence({ group, members, committedTopics, countPartitions, obs
   const assignedTasks = members.flatMap(it => readAssignedTasks(it.memberId, it.memberAssignment))
   const inputs = listInputs(assignedTasks, committedTopics)
   const currentThreads = observed?.threads.filter(thread => members.some(it => it.memberId === thread.memberId)) ?? []
-  // A task appears once for each of its input partitions.
+  // `assignedTasks` has a task once for each of its input partitions. The map removes those duplicates.
   const tasksById = new Map(assignedTasks.map(({ task }) => [`${task.memberId} ${task.subtopology}_${task.partition}`, task]))
   return {
     group,

@@ -1,5 +1,6 @@
-// Gives each expectation of a scenario its *verdict*, by passing the *evidence* of the run (its logs and the clients' requests) to the
-// judge for that kind of expectation.
+// A scenario injects faults while an application is running, and then checks *expectations* such as "no record is lost". This file gives
+// each expectation its *verdict*: passed, failed or inconclusive. It passes the *evidence* of the run, which is the logs of the topics and
+// the requests of the clients, to the judge for that kind of expectation.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { judgeBaseline } from '../baseline/judge-baseline.ts'
 import { judgeResult } from '../baseline/judge-result.ts'
@@ -12,19 +13,24 @@ import { linkRecords } from './link-records.ts'
 import { checkGaps, type Evidence, inconclusive, limitToTopics, type ScenarioVerdict, waiting } from './verdict.ts'
 import { requireWork } from './work.ts'
 
-/** What is known about the application's input records. `link` says which field of an output record identifies its input record. */
+/**
+ * What is needed to match the application's output records to its input records. `link` says which field of an output record identifies
+ * its input record.
+ */
 export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
   /** These logs are read later than `evidence.logs`, so that they contain the input record of every output record in the evidence. */
   readonly logs: readonly TopicLog[]
-  /** The offsets of poison records, by `partitionName`. */
+  /** The offsets of the poison records that the scenario has produced on purpose, by partition name, such as `orders-0`. */
   readonly poison: ReadonlyMap<string, readonly number[]>
 }
 
-/** `requireWork` withholds a pass if the application did too little for the faults to have tested it. */
-export const judge = (expectation: Expectation, evidence: Evidence, inputs: Inputs): ScenarioVerdict =>
-  requireWork(findVerdict(expectation, evidence, inputs), expectation, evidence)
+export function judge(expectation: Expectation, evidence: Evidence, inputs: Inputs): ScenarioVerdict {
+  const verdict = findVerdict(expectation, evidence, inputs)
+  // An idle application would pass every check. So a pass becomes inconclusive unless it processed records before and after each fault.
+  return requireWork(verdict, expectation, evidence)
+}
 
-/** The timeout restarts while missing records keep arriving, up to this multiple of its length. */
+/** The timeout restarts whenever a missing record arrives. The total wait is limited to this many timeouts. */
 const timeoutRoundsMax = 10
 
 interface Wait {
@@ -35,11 +41,15 @@ interface Wait {
   readonly timeoutMs: number
 }
 
-/** A verdict that more records could change is final only once they have stopped arriving. Slowness alone is no failure. */
+/**
+ * A slow application may still produce the records that are missing. So a verdict that depends on them is replaced by `waiting`, until
+ * none of them has arrived for `timeoutMs`.
+ */
 export function applyTimeout(verdict: ScenarioVerdict, { waitedMs, idleMs, timeoutMs }: Wait): ScenarioVerdict {
-  // `pendingCount` is the number of records that may still arrive. `verdict.evidence` is the sentence that explains the verdict.
-  if (verdict.pendingCount === undefined || idleMs >= timeoutMs) return verdict
-  if (waitedMs < timeoutRoundsMax * timeoutMs) return waiting(verdict.evidence)
+  const { pendingCount: awaitedRecordCount, evidence: explanation } = verdict
+  const isFinal = awaitedRecordCount === undefined || idleMs >= timeoutMs
+  if (isFinal) return verdict
+  if (waitedMs < timeoutRoundsMax * timeoutMs) return waiting(explanation)
   return inconclusive(
     'The application was still catching up when the time ran out. Lower the feed\'s "rate", or raise "patience".',
   )
@@ -77,7 +87,7 @@ function linkAndJudgeFlow(
     history: evidence.history,
     isPoison,
   })
-  // A filter drops inputs on purpose, so only those with an output are judged.
-  const inputs = linkedRecords.inputs.filter(input => input.hasOutputWithSameId || mayDropInputs !== true)
+  // If the application may drop input records on purpose, as a filter does, only those with an output are judged.
+  const inputs = mayDropInputs === true ? linkedRecords.inputs.filter(input => input.hasOutputWithSameId) : linkedRecords.inputs
   return judgeFlow(expectation, { ...linkedRecords, inputs }, evidence, format)
 }

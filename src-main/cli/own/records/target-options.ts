@@ -12,6 +12,7 @@ export const targetOptions = inGroup('the second cluster', {
   'to-registry': text('URL', "address of the target's schema registry"),
 })
 
+/** A command's context has the parsed options in `given`. */
 type Context = CommandContext<typeof targetOptions>
 type SourceContext = Context & { readonly given: { readonly data?: string | undefined } }
 
@@ -33,9 +34,10 @@ export function findTargetCluster(given: Context['given']): TargetCluster | unde
  * Rejects a `--to-…` option if the command line names no source cluster. The source would default to the running app's cluster, so a user
  * who has forgotten it would write local records to the target by accident.
  */
-export function requireExplicitSource({ given, usesLocalCluster }: SourceContext): void {
+export function requireExplicitSource({ given, usesLocalCluster: hasNoSourceAddress }: SourceContext): void {
   const option = (Object.keys(targetOptions) as (keyof typeof targetOptions)[]).find(name => given[name] !== undefined)
-  const isSourceImplicit = usesLocalCluster && given.data === undefined
+  // `--data` names a source too: the cluster that is running in that data directory.
+  const isSourceImplicit = hasNoSourceAddress && given.data === undefined
   if (option !== undefined && isSourceImplicit)
     throw new UsageFailure(`--${option} needs an explicit source: add -b HOST:PORT, -c NAME, or -c local for the local cluster`)
 }

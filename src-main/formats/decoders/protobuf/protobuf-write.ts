@@ -1,8 +1,9 @@
 // Encodes JSON text as a Protobuf message. Besides the fields of the schema, it accepts what the decoder shows for other fields:
-// - A field that the schema lacks is named by its number and has a "raw" value, whose form tells the wire type: `"7": 150` (varint),
+// - A field that the schema lacks is named by its number and has an *untyped* value, whose form tells the wire type: `"7": 150` (varint),
 //   `"7": "0x0102"` (length-delimited), `"7": {"$fixed32": 5}`, `"7": {"$fixed64": 5}` or `"7": {"$group": "0x0801"}`.
-// - A field whose type no file defines is `{"$missing": "shop.Address", "value": <raw value>}`.
-// The functions append to `out`. Its `sized` writes bytes with a length prefix, `raw` writes them without, and `written` returns them all.
+// - A field whose type no file defines is `{"$missing": "shop.Address", "value": <untyped value>}`.
+// The `write…` functions append to `out`. `out.sized` appends bytes with a length prefix, and `out.raw` appends them without one.
+// In the parsed input (`ExactJson`), an object is a Map, and a number that JavaScript would alter is a `LongNumber` with its text.
 import { parseExactJson, abbreviateJson, type ExactJson, LongNumber } from '../../json/exact-json.ts'
 import { DecodeError, SchemaMismatch } from '../decoder.ts'
 import { expandWellKnown } from './well-known-write.ts'
@@ -57,12 +58,15 @@ function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, {
   for (const [name, value] of sortByFieldNumber(type, fields as ReadonlyMap<string, ExactJson>)) {
     const field = type.named(name)
     const context = { path: joinPath(path, name), depth }
-    if (field === undefined) writeUnknown(out, type, name, value, context.path)
-    else if (value !== null || acceptsNull(field)) {
-      checkOneof(writtenFields, field, context.path)
-      writtenFields.add(field)
-      writeField(out, field, value, context)
+    if (field === undefined) {
+      writeUnknown(out, type, name, value, context.path)
+      continue
     }
+    const isUnset = value === null && !acceptsNull(field)
+    if (isUnset) continue
+    checkOneof(writtenFields, field, context.path)
+    writtenFields.add(field)
+    writeField(out, field, value, context)
   }
   const missingField = type.fields.find(field => field.isRequired && !writtenFields.has(field))
   if (missingField !== undefined) fail(joinPath(path, missingField.name), 'required, but missing')
@@ -104,7 +108,7 @@ function checkOneof(writtenFields: ReadonlySet<FieldType>, field: FieldType, pat
 function writeUnknown(out: ProtobufOutput, type: MessageType, name: string, json: ExactJson, path: string): void {
   const isFieldNumber = /^[1-9]\d{0,8}$/.test(name)
   if (!isFieldNumber) return fail(path, `${type.fullName.split('.').at(-1)} has no such field`)
-  return withFieldPath(path, () => writeRaw(out, Number(name), json))
+  return withFieldPath(path, () => writeUntypedField(out, Number(name), json))
 }
 
 function writeField(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
@@ -166,7 +170,11 @@ function listEntries(json: ExactJson, path: string): Iterable<readonly [key: Exa
   return json.map((entry: ReadonlyMap<string, ExactJson>) => [entry.get('key') ?? null, entry.get('value') ?? null])
 }
 
-const parseBoolKey = (key: ExactJson): ExactJson => (key === 'true' || key === 'false' ? key === 'true' : key)
+/** The keys of a JSON object are always strings, even for a `map<bool, …>`. Any other key is returned as it is. */
+function parseBoolKey(key: ExactJson): ExactJson {
+  if (key === 'true') return true
+  return key === 'false' ? false : key
+}
 
 /** Writes a field with its tag. */
 function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
@@ -180,7 +188,7 @@ function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, cont
 
 function writeUntagged(out: ProtobufOutput, { type, wireType }: FieldType, json: ExactJson, { path, depth }: FieldContext): void {
   if (typeof type === 'string') return withFieldPath(path, () => writeScalar(out, type, json))
-  if (type.kind === 'enum') return withFieldPath(path, () => out.varint(BigInt.asUintN(64, BigInt(parseEnumNumber(type, json)))))
+  if (type.kind === 'enum') return withFieldPath(path, () => writeInteger(out, 'int32', BigInt(parseEnumNumber(type, json))))
   if (type.kind === 'missing') return fail(path, `no file defines its type ${type.name}`)
   const bytes = encodeMessage(type, json, { path, depth: depth + 1 })
   // A group is delimited by its tags, whereas any other message gets a length prefix.
@@ -191,7 +199,7 @@ function writeUntagged(out: ProtobufOutput, { type, wireType }: FieldType, json:
 function writeFieldOfMissingType(out: ProtobufOutput, number: number, name: string, json: ExactJson, path: string): void {
   const value = json instanceof Map && json.has('$missing') ? (json as ReadonlyMap<string, ExactJson>).get('value') : undefined
   if (value === undefined) return fail(path, `no file defines its type ${name}`)
-  return withFieldPath(path, () => writeRaw(out, number, value))
+  return withFieldPath(path, () => writeUntypedField(out, number, value))
 }
 
 /** Writes a value without a tag. Error messages are phrased to follow the field's name. */
@@ -213,6 +221,7 @@ function writeScalar(out: ProtobufOutput, type: ScalarType, json: ExactJson): vo
   }
 }
 
+/** In a plain varint, a negative number is written as its two's complement in 64 bits. */
 function writeInteger(out: ProtobufOutput, type: ScalarType, value: bigint): void {
   if (type.includes('fixed')) out.fixed(value, type.endsWith('32') ? 4 : 8)
   else if (type.startsWith('sint')) out.varint(toZigzag(value))
@@ -231,7 +240,7 @@ function parseInteger(type: ScalarType, json: ExactJson): bigint {
   return number
 }
 
-/** Protobuf's JSON mapping accepts every number in quotes too. */
+/** Returns the text of a number, or undefined for any other value. Protobuf's JSON mapping accepts every number in quotes too. */
 function findNumberText(json: ExactJson): string | undefined {
   if (typeof json === 'string') return /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(json) ? json : undefined
   if (json instanceof LongNumber) return json.text
@@ -273,25 +282,25 @@ function parseEnumNumber({ numbers, fullName }: EnumType, json: ExactJson): numb
 }
 
 /** Splits `{"$fixed32": 5}` into the marker `$fixed32` and the content 5. Only an object with exactly one member has a marker. */
-function unwrapRaw(json: ExactJson): { readonly marker?: string; readonly content: ExactJson } {
+function splitMarker(json: ExactJson): { readonly marker?: string; readonly content: ExactJson } {
   if (!(json instanceof Map) || json.size !== 1) return { content: json }
   const [marker, content] = [...json][0] as [string, ExactJson]
   return { marker, content }
 }
 
 /** Writes a field without a known type. A list stands for a field that occurs several times. */
-function writeRaw(out: ProtobufOutput, number: number, json: ExactJson): void {
+function writeUntypedField(out: ProtobufOutput, number: number, json: ExactJson): void {
   const values = Array.isArray(json) ? (json as readonly ExactJson[]) : [json]
-  for (const value of values) writeRawValue(out, number, value)
+  for (const value of values) writeUntypedValue(out, number, value)
 }
 
 /** Writes one value with its tag. The form of the JSON tells the wire type. */
-function writeRawValue(out: ProtobufOutput, number: number, json: ExactJson): void {
+function writeUntypedValue(out: ProtobufOutput, number: number, json: ExactJson): void {
   const writeAs = (type: ScalarType, value: ExactJson) => {
     out.tag(number, scalarWireType(type))
     writeScalar(out, type, value)
   }
-  const { marker, content } = unwrapRaw(json)
+  const { marker, content } = splitMarker(json)
   if (marker === '$fixed64') return writeAs('fixed64', content)
   if (marker === '$fixed32') return writeAs('fixed32', content)
   if (marker !== '$group') return writeAs(typeof json === 'string' ? 'bytes' : 'uint64', json)

@@ -4,6 +4,7 @@
 /** The result of following an edge that doesn't exist. All its edges lead back to itself, so a lookup need not check after each step. */
 export const noNode = 0
 export const rootNode = 1
+/** An empty trie has just the two nodes above. */
 const initialNodeCount = 2
 
 /** A node has one edge for each value of a byte, which takes 512 bytes of memory. */

@@ -1,7 +1,7 @@
-// Masks Avro data in its binary form: only the bytes of masked values are replaced, and everything else is copied.
-// Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
-// the pseudonym, or undefined to keep the value. A boolean or an enum is masked by resetting it to `false` or to its first symbol.
-// For example, the string "Ada" (06 41 64 61) may become "Lena" (08 4c 65 6e 61).
+// Masks Avro data in its binary form: private values are replaced with pseudonyms, and all other bytes are copied. For example, the string
+// "Ada" (06 41 64 61) may become "Lena" (08 4c 65 6e 61). A boolean or an enum is masked by resetting it to `false` or its first symbol.
+// Each field of a topic, such as `value.customer.name`, has a `node` in a tree. The node decides what happens to the field's values:
+// `node.visitValue` returns the pseudonym, or undefined to keep the value.
 import { dashedUuid } from '../../../base/hex.ts'
 import { AvroCursor, type AvroReader, type AvroStep, type AvroVisitor } from '../../../formats/decoders/avro/avro-cursor.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
@@ -23,11 +23,14 @@ export function maskAvro(type: AvroType, bytes: Buffer, start: number, node: Fie
   return masker.splices.result() ?? bytes
 }
 
+/** Stands for all keys of a map in a field's path, as in `value.visits.*`. */
+const anyMapKey = '*'
+
 /** Adds the fields of a schema to the tree, including those that are null or empty in every record. */
 export function declareAvro(type: AvroType, node: FieldNode, enclosingTypes: ReadonlySet<AvroType> = new Set()): void {
-  // A type may contain itself. It is then only followed as deep as the path of a masking rule goes.
-  const isRecursive = enclosingTypes.has(type) && !node.hasMaskRuleInside
-  if (isRecursive || node.tree.nodeCount > declaredNodesMax) return
+  // A type may contain itself. The recursion is followed only while a masking rule names a deeper field, such as `value.next.next.name`.
+  const endsRecursion = enclosingTypes.has(type) && !node.hasMaskRuleInside
+  if (endsRecursion || node.tree.nodeCount > declaredNodesMax) return
   switch (type.kind) {
     case 'record':
       for (const field of type.fields) declareAvro(field.type, findFieldNode(field, node), new Set(enclosingTypes).add(type))
@@ -38,7 +41,7 @@ export function declareAvro(type: AvroType, node: FieldNode, enclosingTypes: Rea
     case 'array':
       return declareAvro(type.items, node.element(), enclosingTypes)
     case 'map':
-      return declareAvro(type.values, node.mapValue('*'), enclosingTypes)
+      return declareAvro(type.values, node.mapValue(anyMapKey), enclosingTypes)
     case 'null':
       return
     default:
@@ -56,8 +59,11 @@ function findFieldNode({ name, aliases }: AvroField, record: FieldNode): FieldNo
 const falseOrFirstSymbol = Uint8Array.of(0)
 
 class AvroMasker implements AvroVisitor {
+  /** Reads the original bytes. `cursor.at` is its position in them. */
   readonly cursor: AvroCursor
+  /** Builds the masked copy. `splices.put(from, to, …)` replaces a range of the original bytes. */
   readonly splices: Splices
+  /** The node of the record, union, array or map that is being read. */
   #node: FieldNode
   #depth = 0
 
@@ -68,17 +74,17 @@ class AvroMasker implements AvroVisitor {
   }
 
   /**
-   * Called by the decoder for each value. `step` leads from its parent to it, and `keyFrom` is the start of its map key, if it
-   * has one. `read` visits its children. The decoder expects JSON as the result, which is not needed here.
+   * Called by the decoder for each value. `step` is the value's position in its parent: a record's field, an array index or a map key.
+   * For a map key, `keyFrom` is where its bytes begin. The decoder expects the value's JSON as the result, which masking does not need.
    */
-  value(type: AvroType, read: AvroReader, step: AvroStep, keyFrom: number): string {
+  value(type: AvroType, visitChildren: AvroReader, step: AvroStep, keyFrom: number): string {
     checkDepth(this.#depth)
     const parent = this.#node
     const node = this.#enterChild(parent, step, keyFrom)
     if (type.kind === 'record' || type.kind === 'union' || type.kind === 'array' || type.kind === 'map') {
       this.#node = node
       this.#depth += 1
-      read(this.cursor)
+      visitChildren(this.cursor)
       this.#depth -= 1
       this.#node = parent
     } else {
@@ -105,16 +111,16 @@ class AvroMasker implements AvroVisitor {
     if (isRootOrUnionBranch) return parent
     const isArrayIndex = typeof step === 'number'
     if (isArrayIndex) return parent.element()
-    const isMapKey = typeof step === 'string'
-    if (!isMapKey) return findFieldNode(step, parent)
+    const isRecordField = typeof step !== 'string'
+    if (isRecordField) return findFieldNode(step, parent)
     const maskedKey = parent.mapKey().visitValue(step, 'text')
     if (maskedKey !== undefined) this.splices.put(keyFrom, this.cursor.at, ...withLengthPrefix(maskedKey))
     return parent.mapValue(step)
   }
 
   /**
-   * Reads a scalar, and returns the bytes that replace it, or undefined to keep it. `cursor.skip` and `cursor.sized` advance
-   * past the content, and return its start.
+   * Reads a scalar, and returns the bytes that replace it, or undefined to keep it. `cursor.skip` advances by a number of bytes, and
+   * `cursor.sized` advances past content that has a length prefix. Both return the position at which the content starts.
    */
   #maskScalar(type: AvroType, node: FieldNode, depth: number): readonly Piece[] | undefined {
     const { cursor } = this
@@ -122,11 +128,13 @@ class AvroMasker implements AvroVisitor {
     switch (type.kind) {
       case 'boolean': {
         const isTrue = bytes[cursor.skip(1)] !== 0
-        return node.visitEnumOrBoolean(String(isTrue), 'false') ? [falseOrFirstSymbol] : undefined
+        const isMasked = node.visitEnumOrBoolean(String(isTrue), 'false')
+        return isMasked ? [falseOrFirstSymbol] : undefined
       }
       case 'enum': {
         const symbol = type.symbols[cursor.index(type.symbols.length, 'symbol')] as string
-        return node.visitEnumOrBoolean(symbol, type.symbols[0] as string) ? [falseOrFirstSymbol] : undefined
+        const isMasked = node.visitEnumOrBoolean(symbol, type.symbols[0] as string)
+        return isMasked ? [falseOrFirstSymbol] : undefined
       }
       case 'int':
       case 'long': {
@@ -175,9 +183,11 @@ function findTimeUnit({ logical, attributes }: IntegerType): TimeUnit | undefine
 }
 
 function maskInteger(text: string, type: IntegerType, node: FieldNode): Uint8Array | undefined {
-  // Avro has no int8 or int16, so Kafka Connect marks them with `connect.type`. `smallInteger` keeps their pseudonyms from growing.
+  // Avro has no int8 or int16, so Kafka Connect marks them with `connect.type`.
   const isSmallInteger = type.attributes['connect.type'] !== undefined
-  const masked = node.visitValue(text, findTimeUnit(type) ?? 'number', isSmallInteger ? smallInteger : undefined)
+  // A pseudonym may have more digits than the original, which could overflow such a type. The constraint prevents that.
+  const constraint = isSmallInteger ? smallInteger : undefined
+  const masked = node.visitValue(text, findTimeUnit(type) ?? 'number', constraint)
   if (masked === undefined) return undefined
   const bits = type.kind === 'int' ? 32 : 64
   return encodeZigzag(BigInt.asIntN(bits, BigInt(masked)))
@@ -185,9 +195,7 @@ function maskInteger(text: string, type: IntegerType, node: FieldNode): Uint8Arr
 
 type BytesType = AvroType & { kind: 'bytes' | 'fixed' }
 
-/**
- * Whether the type is a decimal, and the bytes are a valid one. `logical.show` converts them to text, and `logical.parse` converts back.
- */
+/** Whether the type is a decimal, and the bytes are a valid one, which can be shown as text. */
 const isDecimal = (type: BytesType, bytes: Buffer): boolean =>
   /^(?:big-)?decimal$/.test(String(type.attributes['logicalType'])) && type.logical?.show(bytes) !== undefined
 
@@ -195,10 +203,10 @@ const isDecimal = (type: BytesType, bytes: Buffer): boolean =>
 function maskDecimal(bytes: Buffer, type: BytesType, node: FieldNode): Buffer | undefined {
   const masked = node.visitValue(type.logical?.show(bytes) as string, 'number')
   if (masked === undefined) return undefined
-  // A `big-decimal` stores its own scale. It becomes 0 if the pseudonym cannot be encoded.
+  // A `big-decimal` includes its scale, so `parse` can encode the text as it is. If that fails, the value is replaced with 0.
   if (type.attributes['logicalType'] === 'big-decimal') return type.logical?.parse(masked) ?? type.logical?.parse(0)
   const precision = BigInt(type.attributes['precision'] as number)
-  // The pseudonym must not have more digits than the schema allows.
+  // A `decimal` is stored without its point, so 12.50 is 1250. Leading digits beyond the schema's precision are dropped.
   const unscaled = BigInt(masked.replace('.', '')) % 10n ** precision
   if (type.kind !== 'fixed') return encodeDecimal(unscaled)
   return encodeDecimal(BigInt.asIntN(type.sizeBytes * 8, unscaled), type.sizeBytes)

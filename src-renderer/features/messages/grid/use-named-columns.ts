@@ -30,6 +30,7 @@ function listNamedColumns(query: string): string[] {
   return conditions.map(({ field }) => findColumnId(field)).filter(id => id !== undefined)
 }
 
+/** A field's `root` is the part of the record that it is in, such as `key`, `value` or `offset`. Its `steps` are its path in that part. */
 function findColumnId(field: RecordField): string | undefined {
   if (field.root === 'headerNames') return 'headers'
   if (field.root !== 'value') return field.root

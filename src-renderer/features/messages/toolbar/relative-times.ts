@@ -1,13 +1,14 @@
 import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
 import type { StartChoice } from './start-choice.ts'
 
-/** Whether the text can only be parsed with the current time. */
-const needsNow = (text: string): boolean => text.trim() !== '' && 'problem' in parseTime(text, { timeZone: 'UTC', nowMs: null })
+/** With these options, only a text with a full date can be parsed. The time zone makes no difference to that. */
+const withoutCurrentTime = { timeZone: 'UTC', nowMs: null }
+const needsNow = (text: string): boolean => text.trim() !== '' && 'problem' in parseTime(text, withoutCurrentTime)
 const isTimeOfDay = (text: string): boolean => /^\s*\d{1,2}:\d\d/.test(text)
 
 /**
  * Finds which of a range's typed times are relative, such as `-6h` or `yesterday`, so that a saved view can keep them as typed.
- * Returns each such text under the timestamp that it was parsed to.
+ * `timestampMs` and `untilMs` are the parsed times of `from` and `until`. The result maps them to the texts: `{ 1763730000000: '-6h' }`.
  */
 export function findRelativeTimes(
   typed: { readonly from: string; readonly until: string },
