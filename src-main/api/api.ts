@@ -47,6 +47,9 @@ type Hook = () => void | Promise<void>
 export function openApi(options: ApiOptions): ControlApi {
   const context = createApiContext(options)
   let testCluster: TestClusterHooks | undefined
+  /** Unlike `context.workbench()`, this never opens the workbench. */
+  const getWorkbenchIfOpened = () => context.workbench.started
+  // The host runs the local cluster. It is undefined if the app was started without one.
   options.host?.onReplaced(event => discardReplacedCluster(context, event))
   return {
     dispatcher: transport =>
@@ -66,16 +69,15 @@ export function openApi(options: ApiOptions): ControlApi {
     },
     async resetFindings(emptiedGroups) {
       context.state.emptiedGroups = new Set(emptiedGroups)
-      // `clusters.forget` discards the connection's findings, but also its charts, so it is skipped while a UI is open.
-      // `started` is undefined if the workbench was never opened. Reading it doesn't open the workbench.
-      const workbench = context.state.hasUi ? undefined : await context.workbench.started
-      await Promise.all([workbench?.clusters.forget('local'), options.host?.traffic.forget()])
+      // `clusters.forget` discards the connection's findings, but also its charts, so it is skipped once a UI has been opened.
+      const workbenchToClear = context.state.hasUi ? undefined : await getWorkbenchIfOpened()
+      await Promise.all([workbenchToClear?.clusters.forget('local'), options.host?.traffic.forget()])
     },
     attachTestCluster(hooks) {
       testCluster = hooks
     },
     get workbench() {
-      return context.workbench.started
+      return getWorkbenchIfOpened()
     },
   }
 }
@@ -103,6 +105,8 @@ async function guardWrite(context: ApiContext, write: WriteOperation, afterWrite
   const workbench = write.connection === 'local' ? undefined : await context.workbench()
   // `writable` throws for a read-only connection.
   const connectionName = workbench?.connections.writable(write.connection).name ?? 'Local'
+  // Worker processes may write to a remote cluster only during an audited operation. This marks its start, and returns a function that
+  // marks its end. For the local cluster, there is nothing to mark.
   const beginOperation = () => workbench?.writeGuards.beginOperation(write.connection) ?? (() => undefined)
   const nowMs = () => context.clock.nowMs()
   const withAudit = (handler: AnyHandler) =>
@@ -112,8 +116,8 @@ async function guardWrite(context: ApiContext, write: WriteOperation, afterWrite
 
 function withHook(handler: AnyHandler, hook: Hook | undefined): AnyHandler {
   if (hook === undefined) return handler
-  return async (input, context) => {
-    const result = await handler(input, context)
+  return async (input, callContext) => {
+    const result = await handler(input, callContext)
     await hook()
     return result
   }
@@ -176,6 +180,7 @@ function withContext<HandlerGroup>(importFactory: () => Promise<(context: ApiCon
 
 async function loadFaultHandlers(context: ApiContext) {
   const { faultHandlers } = await import('./handlers/fault-handlers.ts')
+  // `getProxies` takes a workbench like a handler factory, so it is loaded in the same way.
   const loadProxies = withWorkbench(async () => (await import('./handlers/proxy-handlers.ts')).getProxies)
   return faultHandlers(async connection => {
     // Faults are injected by the local cluster, or by the proxy in front of another cluster.

@@ -45,7 +45,7 @@ function openManualWindow(): BrowserWindow {
   return window
 }
 
-/** Returns the action for a key that the manual handles itself. Otherwise, Ctrl+W would trigger the menu's Close Tab. */
+/** Returns the action for a key that the manual handles itself. Ctrl+W is one, because it would trigger the app menu's Close Tab. */
 function findShortcut(window: BrowserWindow, { type, key, alt, control, meta }: Input): (() => void) | undefined {
   if (type !== 'keyDown') return undefined
   const history = window.webContents.navigationHistory

@@ -1,8 +1,9 @@
 // Runs each long job, such as a scan or an export, in a worker process of its own. Decoding a bad value can crash or hang a worker, which
 // throws `WorkerLost`. A job that only reads then recovers like this:
-// 1. A second worker continues the job, and writes down each value before it decodes it. A `DecodeGuard` tells it to.
-// 2. If that worker crashes too, the last value that it wrote down is the bad one.
-// 3. A third worker continues, with a guard that tells it to skip that value.
+// 1. A second worker continues the job, and notes each value in a file before it decodes it.
+// 2. If that worker crashes too, the last value that it noted is the bad one.
+// 3. A third worker continues, and skips that value.
+// A worker's "guard" has these instructions: whether to note its values, and which ones to skip.
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
@@ -90,15 +91,16 @@ async function* retryAfterCrash<Item>(
 ): AsyncGenerator<Item, void> {
   let hasCrashed = false
   for (;;) {
-    // Writing down each value is slow, so only a worker that follows a crash is told to.
-    const guard = crashingValues.guard(hasCrashed)
+    // Noting each value is slow, so it starts only after a crash.
+    const shouldNoteValues = hasCrashed
+    const guard = crashingValues.guard(shouldNoteValues)
     try {
       yield* runAttempt(guard)
       return
     } catch (error) {
       if (!(error instanceof WorkerLost)) throw error
       const hasFoundBadValue = crashingValues.learn(guard)
-      // The first worker does not write down its values, so the first crash reveals nothing and is always retried.
+      // The first worker does not note its values, so the first crash reveals nothing and is always retried.
       if (hasCrashed && !hasFoundBadValue) throw error
       hasCrashed = true
     } finally {
@@ -160,7 +162,7 @@ async function* withWorker<Item>(
 /** The user's JavaScript may never return, or may leave something running. */
 const runsUserJavaScript = (input: unknown): boolean => listFilters(input).some(({ kind }) => kind === 'javascript')
 
-/** Returns the record filters of a job's input. Any job that has filters has them in the same field as `records.stats`. */
+/** Returns the record filters of a job's input. All jobs have the same `filter` field, if any, so the type of one serves for all. */
 function listFilters(input: unknown) {
   const { filter } = input as Partial<Pick<ParsedOf<'records.stats'>, 'filter'>>
   if (filter === undefined || filter === null) return []

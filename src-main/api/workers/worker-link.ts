@@ -1,6 +1,6 @@
 // The main process's side of the channel to one worker process. It carries the calls of several callers, each on its own named port, and
 // rejects them with `WorkerLost` if the worker exits or stops responding. Workers connect to Kafka themselves, so before each call the link
-// sends the settings of the connections that the call uses (a `RecordSource`).
+// sends the settings of the connections that the call uses. The settings of one connection are called its "source".
 import type { ClusterPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { cancelled } from '../../base/failures.ts'
@@ -42,7 +42,7 @@ export interface LinkOptions {
   readonly guard: DecodeGuard
   /** Returns the current settings of a connection. Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
-  /** Returns the cluster id that a connection is pinned to. The link updates it with what the worker finds when it connects. */
+  /** Returns a connection's "pin": the cluster id that it expects. The link tells the pin which cluster the worker has really reached. */
   readonly pinOf?: ((connection: string) => ClusterPin) | undefined
   readonly onThrottle?: ((connection: string, throttleTimeMs: number) => void) | undefined
   /** The connections that calls have used so far. They are sent to every new worker, because a call may continue an earlier one. */
@@ -66,7 +66,7 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   const post = (message: ToWorker) => worker.post(message)
   const sourceSender = createSourceSender(options, post)
   const pendingCalls = trackPendingCalls(worker)
-  const receive = (port: string, message: ToWindow) => {
+  const deliverToPort = (port: string, message: ToWindow) => {
     // Apart from the greeting and the items of a stream, every message is the final one of a call or stream.
     const endsCall = message.kind !== 'hello' && message.kind !== 'item'
     if (endsCall) pendingCalls.remove()
@@ -78,24 +78,26 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
     for (const client of clientsByPort.values()) client.disconnected(failure)
     pendingCalls.markWorkerLost()
   }
+  const handleMessage = (message: FromWorker) => {
+    if (message.kind === 'port') deliverToPort(message.port, message.message)
+    else if (message.kind === 'json') deliverToPort(message.port, toEncodedResponse(message))
+    else if (message.kind === 'remember') remember(survivingValues, message.name, message.value)
+    else if (message.kind === 'cluster-id' || message.kind === 'mismatch') updatePin(message, options)
+    else if (message.kind === 'throttled') options.onThrottle?.(message.connection, message.throttleTimeMs)
+    // A busy worker is pinged regularly, so each pong is a chance to update its settings during a long call.
+    else if (message.kind === 'pong') sourceSender.refresh()
+  }
+
+  // Listen to the worker, and send it what it needs before its first call.
   const stopListeners = [
-    worker.onMessage(raw => {
-      const message = raw as FromWorker
-      if (message.kind === 'port') receive(message.port, message.message)
-      else if (message.kind === 'json')
-        receive(message.port, { kind: 'ok', id: message.id, value: new EncodedJson(message.text) })
-      else if (message.kind === 'remember') remember(survivingValues, message.name, message.value)
-      else if (message.kind === 'cluster-id' || message.kind === 'mismatch') updatePin(message, options)
-      else if (message.kind === 'throttled') options.onThrottle?.(message.connection, message.throttleTimeMs)
-      // A busy worker is pinged regularly, so each pong is a chance to update its settings during a long call.
-      else if (message.kind === 'pong') sourceSender.refresh()
-    }),
+    worker.onMessage(message => handleMessage(message as FromWorker)),
     watchWorker(worker, fail, { timers: options.timers, limits: options.limits, isBusy: pendingCalls.isBusy }),
   ]
   if (options.cache !== undefined) stopListeners.push(serveCache(worker, options.cache))
   post({ kind: 'guard', guard, hasCache: options.cache !== undefined })
   for (const [name, value] of survivingValues) post({ kind: 'remembered', name, value })
-  // A port's client turns calls into messages. `call` starts a call, and `open` starts a stream.
+
+  // Each port has a client, which turns calls into messages. A `call` message starts a call, and an `open` message starts a stream.
   const createClient = (port: string) =>
     bridgeClient(message => {
       if (message.kind === 'call' || message.kind === 'open') pendingCalls.add()
@@ -121,6 +123,11 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   }
 }
 
+/** A `json` message is the successful response to a call, with the result already serialized. */
+function toEncodedResponse({ id, text }: Extract<FromWorker, { kind: 'json' }>): ToWindow {
+  return { kind: 'ok', id, value: new EncodedJson(text) }
+}
+
 const createPort = (clientFor: (input: unknown) => BridgeClient): WorkerPort => ({
   async call(name, input, signal) {
     if (signal.aborted) throw cancelled(signal)
@@ -132,7 +139,7 @@ const createPort = (clientFor: (input: unknown) => BridgeClient): WorkerPort => 
   },
 })
 
-/** Counts the pending calls and streams. The worker keeps the app alive only while there are any. */
+/** Counts the pending calls and streams. While there are any, `worker.hold` keeps the app from exiting. */
 function trackPendingCalls(worker: WorkerProcess) {
   let count = 0
   let isLost = false
@@ -191,7 +198,7 @@ function createSourceSender(options: LinkOptions, post: (message: ToWorker) => v
       }
       updateConnections([...usedConnections].filter(it => !connectionsOfCall.includes(it)))
     },
-    /** Updates the connections while a call is running. */
+    /** Sends the settings that have changed while a call is running. */
     refresh(): void {
       const connections = [...usedConnections]
       if (connections.some(it => mayChangeDuringCall(it, sourceOf))) updateConnections(connections)
@@ -199,7 +206,7 @@ function createSourceSender(options: LinkOptions, post: (message: ToWorker) => v
   }
 }
 
-/** The local cluster's credentials can change at any time, and so can the state of a connection that has reached a wrong cluster. */
+/** The local cluster's credentials can change at any time. So can a pin's list of clusters that had an unexpected id, if it has any. */
 function mayChangeDuringCall(connection: string, sourceOf: LinkOptions['sourceOf']): boolean {
   if (connection === localConnection) return true
   const wrongClusters = findSource(connection, sourceOf)?.pin.mismatches ?? []
@@ -217,11 +224,11 @@ function updatePin(message: Extract<FromWorker, { kind: 'cluster-id' | 'mismatch
   else pin?.learn(message.clusterId)
 }
 
+/** Returns null if the connection has been removed. */
 function findSource(connection: string, sourceOf: LinkOptions['sourceOf']): RecordSource | null {
   try {
     return sourceOf(connection)
   } catch {
-    // The connection has been removed.
     return null
   }
 }

@@ -53,7 +53,10 @@ async function collectGarbage(): Promise<void> {
   await globalThis.gc?.({ type: 'major', execution: 'async', flavor: 'last-resort' })
 }
 
-/** Worker processes start without `gc`. The flag is reset afterwards, because V8 rejects cached code that was compiled with other flags. */
+/**
+ * Returns V8's `gc` function in a process that was started without `--expose-gc`. After the flag is set, only a new context gets the
+ * function. The flag is then reset, because V8 rejects cached code that was compiled with other flags.
+ */
 function exposeGc(): typeof globalThis.gc {
   setFlagsFromString('--expose-gc')
   const exposed = runInNewContext('gc') as typeof globalThis.gc

@@ -21,15 +21,18 @@ export async function loadSchemas(
   records: readonly RecordToDecode[],
 ): Promise<boolean> {
   const { schemas: registry, glue } = choice
-  // Without a registry, nothing can be loaded. That counts as a failure only if a value seems to have a schema id.
-  if (registry === undefined && glue === undefined) return !records.some(({ value }) => value !== null && hasPlausibleId(value))
+  if (registry === undefined && glue === undefined) {
+    // Without a registry, nothing can be loaded. That counts as a failure only if a value seems to have a schema id.
+    const needsSchema = records.some(({ value }) => value !== null && hasPlausibleId(value))
+    return !needsSchema
+  }
   const { registryKeys, glueKeys, newEnvelopes } = findReferencedSchemas(choice, partStates, records)
   await Promise.all([registry?.load(registryKeys), glue?.load(glueKeys)])
   cacheEnvelopes(choice, newEnvelopes)
   return areLoaded(registry, registryKeys) && areLoaded(glue, glueKeys)
 }
 
-/** The lists of schema keys keep duplicates, because `load` fetches the most frequent schemas first. */
+/** A schema key identifies a schema in its registry. The lists keep duplicates, because `load` fetches the most frequent schemas first. */
 interface ReferencedSchemas {
   readonly registryKeys: SchemaKey[]
   readonly glueKeys: SchemaKey[]
@@ -97,9 +100,13 @@ function addUncachedPart(
   })
 }
 
-/** Whether the keys or values may be decoded by their known envelope, without detecting the format of each. */
-export const hasShortcuts = (choice: DecodingChoice, part: 'key' | 'value'): boolean =>
-  choice.isPlain !== true && !hasInternalDecoder(choice.topic) && ['auto', 'avro', 'protobuf'].includes(choice[part])
+/** Whether the keys or values may take the shortcut of being decoded with the cached decoder of their envelope. */
+export function hasShortcuts(choice: DecodingChoice, part: 'key' | 'value'): boolean {
+  const { isPlain: areShortcutsDisabled, topic, [part]: chosenDecoder } = choice
+  // Kafka's internal topics have decoders of their own.
+  if (areShortcutsDisabled === true || hasInternalDecoder(topic)) return false
+  return ['auto', 'avro', 'protobuf'].includes(chosenDecoder)
+}
 
 function findGlueSchema({ glue, topic }: DecodingChoice, bytes: Uint8Array): SchemaKey | undefined {
   const version = glue === undefined ? undefined : readGlueVersion(bytes)
@@ -140,8 +147,10 @@ function findSharedDecoding(
   const decoding = tryCreateSharedDecoding(schemaDecoder, bytes)
   if (decoding === undefined) return undefined
   const matchesChosenFormat = choice[part] === 'auto' || choice[part] === decoding.layout.format
-  // In Apicurio, an id may mean either of two schemas. Only the uncached decoder tries both, so it is used until the user has been warned.
-  const mustTryBothSchemas = decoding.isIdAmbiguous === true && !registryHints.hasAmbiguity
+  // In the Apicurio registry, an id may mean either of two schemas. The uncached decoder tries both, and warns the user if it had to
+  // guess. A cached decoder would not, so such an id is cached only after that warning.
+  const { hasAmbiguity: wasUserWarned } = registryHints
+  const mustTryBothSchemas = decoding.isIdAmbiguous === true && !wasUserWarned
   return matchesChosenFormat && !mustTryBothSchemas ? decoding : undefined
 }
 

@@ -26,7 +26,7 @@ export interface BrokerFile {
   /** Where the file is on disk. This differs from `path` only if the broker had to postpone a rename, as for a locked file. */
   readonly storedPath: string
   readonly bytes: number
-  /** Whether a hard link is safe: brokers will not write to the file again, or will copy it first. */
+  /** Whether to share the file through a hard link. That is safe, because a broker copies a linked file before it changes it. */
   readonly isLinkable: boolean
 }
 
@@ -44,8 +44,11 @@ export const realVolume: Volume = {
   },
 }
 
-/** An active segment up to this size is copied and stays active. A larger one is linked, and its log rolls a new segment. */
-const copiedBytesMax = 262_144
+/**
+ * An active segment up to this size is copied, so the broker can keep appending to it. A larger one is linked. The broker then notices the
+ * link, and rolls a new segment instead of appending.
+ */
+const copiedActiveSegmentBytesMax = 262_144
 /** Brokers stop when their disk is full, so a snapshot always leaves this much space free. */
 const spareBytes = 8_388_608
 /** Each copied file may take up to one disk block more than its size. */
@@ -60,8 +63,8 @@ const isTemporaryFile = (name: string): boolean =>
 export const brokerFoldersIn = (folder: string): string[] => readdirSync(folder).filter(name => /^broker-\d+$/.test(name))
 
 /**
- * Lists the files that the brokers in `folder` need. `hasFinalizedIndexes` is true for a running broker that has prepared its
- * indexes as on a clean shutdown.
+ * Lists the files that the brokers in `folder` need. Index files are preallocated, and a clean shutdown finalizes them by trimming
+ * them to their used size. `hasFinalizedIndexes` is true for a running broker that has done the same for the snapshot.
  */
 export function brokerFilesIn(folder: string, hasFinalizedIndexes: (broker: string) => boolean = () => false): BrokerFile[] {
   return brokerFoldersIn(folder).flatMap(broker => {
@@ -88,7 +91,8 @@ function listLogFiles(view: SettledView, folder: string, logPath: string, areInd
   const names = view.list(`${folder}/${logPath}`).filter(name => !isTemporaryFile(name))
   const locate = (name: string) => locateFile(view, folder, `${logPath}/${name}`)
   const activeOffset = baseOffsetsIn(names, '.log').at(-1)
-  const isActiveLarge = activeOffset !== undefined && locate(segmentFileName(activeOffset, '.log')).bytes > copiedBytesMax
+  const isActiveLarge =
+    activeOffset !== undefined && locate(segmentFileName(activeOffset, '.log')).bytes > copiedActiveSegmentBytesMax
   const isMetadataLog = logPath.endsWith(`/${metadataDirectoryName}`)
 
   function isActiveIndex(name: string): boolean {
@@ -100,10 +104,11 @@ function listLogFiles(view: SettledView, folder: string, logPath: string, areInd
     // The metadata log is always copied, because it is small and keeps its files open.
     if (isMetadataLog) return false
     const file = parseSegmentFileName(name)
+    // Only the files of segments are linked. Checkpoints and producer snapshots are copied.
     if (file === undefined || file.kind === '.snapshot') return false
     return file.offset !== activeOffset || isActiveLarge
   }
-  // After a crash, the indexes of the active segment are megabytes of zeros. They are left out, and recovery rebuilds them.
+  // Until they are finalized, the indexes of the active segment are mostly megabytes of zeros. They are left out; recovery rebuilds them.
   const neededNames = areIndexesFinal ? names : names.filter(name => !isActiveIndex(name))
   return neededNames.map(name => ({ ...locate(name), isLinkable: isLinkable(name) }))
 }
@@ -137,7 +142,7 @@ export function copyFiles(files: readonly BrokerFile[], from: string, to: string
     filesToCopy.push(file)
   }
   if (hasLinkFailed) requireSpaceForCopies()
-  for (const { path, storedPath } of filesToCopy) copy(join(from, storedPath), join(to, path))
+  for (const { path, storedPath } of filesToCopy) cloneOrCopy(join(from, storedPath), join(to, path))
 }
 
 /** Tests with a temporary file whether the file system supports hard links. */
@@ -161,7 +166,7 @@ function tryLink(from: string, to: string, volume: Volume): boolean {
   }
 }
 
-function copy(from: string, to: string): void {
+function cloneOrCopy(from: string, to: string): void {
   retryWhileLockedSync(() => copyFileSync(from, to, constants.COPYFILE_FICLONE))
   if (!to.endsWith('.log')) return
   // Retention uses the modification time if the records have no timestamp.

@@ -8,7 +8,7 @@ import { perRecentSecond, recentMs } from '../../../broker-core/traffic/tally.ts
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { Application, ApplicationMap, TopicUse } from '../../contract/views/applications.ts'
 import { knownRecords } from '../../contract/lag.ts'
-import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
+import { clientName, isOurOwn as isBrokerbenchClient } from '../diagnosis/libraries.ts'
 import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
 import { ApplicationModel, type GroupLink, toEvidence } from './application-model.ts'
 import { isStreamsThreadClient } from './client-ids.ts'
@@ -63,24 +63,25 @@ interface IndexedTraffic extends ObservedTraffic {
 }
 
 /**
- * Links the clients that are running now to their groups. OffsetFetch requests are ignored, because they don't prove that a client
- * belongs to the group. Commits are ignored if their group has no offsets, because it may have been deleted.
+ * Returns a model of which running clients belong to which groups. It is built from "evidence": the observed requests that connect
+ * a client to a group, such as joining it or committing its offsets.
  */
 export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (group: string) => boolean): ApplicationModel {
   const allEvidence = toEvidence(all)
   const recentEvidence = toEvidence(recent)
-  // Former members count only if they are Streams threads. Their producers stay on the map after a restart has given the
-  // application new client ids, and only the former member links those producers to the group.
   const streamsThreadKeys = new Set(all.clients.filter(it => isStreamsThreadClient(it.clientId)).map(it => it.key))
   const runningMemberKeys = new Set(recentEvidence.members.map(it => it.client))
+  // A restart gives a Kafka Streams application new client ids, but its old producers stay on the map. They can be linked to the group
+  // only through the old stream threads that were its members. So these count too, unlike other former members.
+  const formerStreamsMembers = allEvidence.members.filter(
+    it => streamsThreadKeys.has(it.client) && !runningMemberKeys.has(it.client),
+  )
   return new ApplicationModel({
     clients: [...allEvidence.clients, ...recentEvidence.clients],
-    members: [
-      ...recentEvidence.members,
-      ...allEvidence.members.filter(it => streamsThreadKeys.has(it.client) && !runningMemberKeys.has(it.client)),
-    ],
+    members: [...recentEvidence.members, ...formerStreamsMembers],
+    // A group without offsets may have been deleted since the commit.
     commits: recentEvidence.commits.filter(it => hasOffsets(it.groupId)),
-    // These would be the OffsetFetch requests.
+    // Offset lookups (OffsetFetch requests) are left out, because they don't prove that a client belongs to the group.
     lookups: [],
     fetchers: allEvidence.fetchers,
   })
@@ -88,11 +89,11 @@ export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (grou
 
 /** Returns the groups for which a client may be consuming a topic. */
 function listConsumingGroups({ model, progressByGroup }: IndexedTraffic, client: string, topic: string): string[] {
-  const consumes = ({ groupId, evidence, topics }: GroupLink) => {
-    // The restore and global consumers of Kafka Streams read topics that their group does not subscribe to.
-    const isStreamsHelperClient = evidence === 'sibling'
-    if (isStreamsHelperClient) return true
-    if (topics !== null) return topics.has(topic)
+  const consumes = ({ groupId, evidence, topics: subscribedTopics }: GroupLink) => {
+    // A sibling is a client of a Kafka Streams instance that is not itself a member, such as the restore consumer. It reads topics that
+    // the group does not subscribe to, so every topic counts.
+    if (evidence === 'sibling') return true
+    if (subscribedTopics !== null) return subscribedTopics.has(topic)
     // The subscription is unknown, so the committed offsets decide.
     return progressByGroup.get(groupId)?.some(it => it.topic === topic) ?? false
   }
@@ -109,16 +110,19 @@ function addConsumers(builder: MapBuilder, traffic: IndexedTraffic): void {
   const fetchRates = new Map<Use, number>()
   const ambiguousUses = new Set<Use>()
   for (const { client: key, topic, counts, positions, shareGroup } of recent.consumed) {
-    // A consumer that has stopped consuming the topic may stay connected, so only a recent Fetch request counts.
+    // A consumer that has stopped consuming the topic may stay connected, so only a recent Fetch request counts. `positions` has the
+    // last one for each partition. Share consumers have no positions, so they always count.
     const hasStoppedFetching = positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)
     if (shareGroup === undefined && hasStoppedFetching) continue
     const client = clients.get(key)
-    if (client === undefined || isOurOwn(client)) continue
+    if (client === undefined || isBrokerbenchClient(client)) continue
     const groupIds = shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]
     const groups = groupIds.map(group => builder.getOrAddGroup(group))
-    for (const application of groups.length === 0 ? [builder.getOrAddClient(client)] : groups) {
+    const applications = groups.length === 0 ? [builder.getOrAddClient(client)] : groups
+    const { offsets: fetchedRecords } = counts
+    for (const application of applications) {
       const use = builder.getOrAddUse(application, 'reads', topic)
-      fetchRates.set(use, (fetchRates.get(use) ?? 0) + perRecentSecond(counts.offsets, recent.asOfMs))
+      fetchRates.set(use, (fetchRates.get(use) ?? 0) + perRecentSecond(fetchedRecords, recent.asOfMs))
       if (groups.length > 1) ambiguousUses.add(use)
     }
   }
@@ -149,6 +153,7 @@ function addProducers(
   }
 }
 
+/** A use that is still being filled in. Its lag is in `total`, from which `build` derives the deprecated number `lag`. */
 type Use = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }
 type ApplicationDraft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
 

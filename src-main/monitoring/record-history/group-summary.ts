@@ -1,6 +1,7 @@
 // Writes the one or two sentences that say what a group did with the record, such as "billing received it once, and has committed it."
-// `observation.fetchCount` counts the observed Fetch responses with the record. `observation.deliveries` bounds how often the group really
-// received it: `atMost` is 0 if it certainly never did, and null if deliveries may have gone unobserved.
+// The texts distinguish two things. The group has "fetched" the record if a broker sent it in a Fetch response (`fetchCount`). It has
+// "received" the record only if such a response reached the application. That is not always known, so `deliveries` has a lower and an
+// upper bound: `atMost` is 0 if the group certainly never received the record, and null if there is no known limit.
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { GroupOutcome } from '../../contract/views/record-history.ts'
@@ -12,7 +13,7 @@ import { isInLog } from './record-outcome.ts'
 /** Returns the summary without its subject, which is the group's name. `etaMs` estimates when the group will reach the record. */
 export function summarizeGroupOutcome(outcome: GroupOutcome, context: GroupHistoryContext, etaMs: number | null): string {
   const { record, state, observation } = context
-  const { pastEnd, stall } = state
+  const { pastEnd: commitBeyondLogEnd, stall } = state
   const isUndelivered = observation.deliveries.atMost === 0
   switch (outcome) {
     case 'delivered':
@@ -52,8 +53,8 @@ export function summarizeGroupOutcome(outcome: GroupOutcome, context: GroupHisto
     case 'unknown':
       return joinSentences(
         isUndelivered ? 'never received it.' : 'may or may not have received it.',
-        pastEnd !== undefined &&
-          `Its committed offset is ${formatCount(pastEnd.committedOffset)}, but the partition ends at ${formatCount(pastEnd.endOffset)}.`,
+        commitBeyondLogEnd !== undefined &&
+          `Its committed offset is ${formatCount(commitBeyondLogEnd.committedOffset)}, but the partition ends at ${formatCount(commitBeyondLogEnd.endOffset)}.`,
       )
   }
 }
@@ -64,18 +65,22 @@ const describeReceivers = ({ possibleReceivers }: GroupObservation): string =>
 function summarizeDelivery(context: GroupHistoryContext): string {
   const { observation, isCommittedPast } = context
   const { fetchCount, deliveries } = observation
-  const verb = fetchCount === 1 && deliveries.atLeast === 1 ? 'received' : 'fetched'
+  const hasOneConfirmedFetch = fetchCount === 1 && deliveries.atLeast === 1
+  const verb = hasOneConfirmedFetch ? 'received' : 'fetched'
   const isExact = deliveries.atMost !== null && !observation.mayHaveMoreDeliveries
-  const count = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetchCount)}`
-  if (!canJudgeByCommit(context)) return `${count}.`
+  const deliveryText = `${verb} it ${isExact ? '' : 'at least '}${formatTimes(fetchCount)}`
+  // The committed offset says nothing if it could not be read, or if the record was lost.
+  if (!canJudgeByCommit(context)) return `${deliveryText}.`
   // If the group restarted at the end of the partition, its offset is past the record although no consumer has committed the record.
-  if (observation.interruptions.some(it => it.cause === 'restart-at-end')) return `${count}.`
-  return isCommittedPast ? `${count}, and has committed it.` : `${count}, but has not committed it.`
+  if (observation.interruptions.some(it => it.cause === 'restart-at-end')) return `${deliveryText}.`
+  return isCommittedPast ? `${deliveryText}, and has committed it.` : `${deliveryText}, but has not committed it.`
 }
 
 function summarizeWait({ record, state, observation }: GroupHistoryContext, etaMs: number | null): string {
   const { committedOffset = null, hasMembers } = state
-  const verb = observation.deliveries.atMost === 0 ? 'received' : 'committed'
+  const isUndelivered = observation.deliveries.atMost === 0
+  // If a delivery may have gone unobserved, only the missing commit is certain.
+  const verb = isUndelivered ? 'received' : 'committed'
   return joinSentences(
     `has not ${verb} it${isInLog(record.status.outcome) ? ' yet' : ''}.`,
     committedOffset === null

@@ -39,7 +39,7 @@ export interface SendJob {
   readonly request: ProduceManyRequest
   readonly producer: { send(record: BytesToSend): Promise<RecordMetadata> }
   readonly createRecord: (context: TemplateContext) => BytesToSend
-  /** Rejects records that would skip a schema rule. */
+  /** Its `admit` throws for a record that would bypass a rule of the topic's schema, such as field encryption. */
   readonly check: WriteCheck
   readonly random: () => number
   readonly nowMs: () => number
@@ -57,6 +57,7 @@ export async function sendAll(job: SendJob): Promise<void> {
   signal.addEventListener('abort', stop, { once: true })
   try {
     const lines = path === null ? undefined : await openNonEmptyLines(path)
+    // By default, a run sends a single record, or continues until the end of its file.
     const count = request.count ?? (lines === undefined ? 1 : Number.POSITIVE_INFINITY)
     const startMs = performance.now()
     let lastYieldMs = startMs
@@ -73,7 +74,8 @@ export async function sendAll(job: SendJob): Promise<void> {
       const record = job.createRecord({ index, line, nowMs: job.nowMs(), random: job.random })
       if (job.check.mayReject) await job.check.admit(record)
       const bytes = (record.key?.length ?? 0) + (record.value?.length ?? 0)
-      limiter.add(counts.track(job.producer.send(record), bytes), bytes)
+      const acknowledgement = counts.track(job.producer.send(record), bytes)
+      limiter.add(acknowledgement, bytes)
     }
     await limiter.drain()
   } finally {

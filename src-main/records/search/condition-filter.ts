@@ -1,5 +1,7 @@
-// Compiles one condition of a search query. A condition also matches its own text: `status:PAID` finds the records whose status is PAID,
-// and those that contain "status:PAID". The filter's `screen` is a quick check of the raw bytes, which every possible match must pass.
+// Compiles one condition of a search query into a filter. In the condition `status:PAID`, `status` is the field and `PAID` is the operand.
+// A record matches if its field passes the test, or if it contains the condition literally, as the text "status:PAID".
+// A filter may have a "screen": a quick check of a record's raw bytes. A record that fails it is skipped without being decoded, so
+// a screen must pass every record that could match.
 import { type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
@@ -28,11 +30,12 @@ interface CompiledCondition {
 }
 
 export function compileCondition(condition: Condition, context: ConditionSettings): CompiledCondition {
-  // `literals` has the ways to spell the condition as text.
-  const literalFilter = anyOf(condition.literals.map(words => allOf(compileWords(words, context))))
+  // A spelling is a list of words or phrases that must all occur. `paid = true` has two: `['paid = true']` and `['paid=true']`.
+  const { literals: spellings } = condition
+  const literalFilter = anyOf(spellings.map(words => allOf(compileWords(words, context))))
   const keyMatcher = compileNamedKeys(condition, context)
   const filter = anyOf([compileFieldTest(condition, context, keyMatcher), literalFilter])
-  // `widen` makes the screen also pass the keys that the condition names, when they are in a binary encoding.
+  // A key in a binary encoding may match without containing the operand's text. `widen` lets such keys pass the screen too.
   const operandScreen = keyMatcher.widen(createOperandScreen(condition, context))
   const screen = everyScreen([operandScreen, filter.screen])
   return { filter: { ...filter, screen }, literalFilter }
@@ -46,21 +49,17 @@ function compileNamedKeys({ field, test }: Condition, { decoding, caseSensitive 
   return compileKeyMatcher(namedKeys, decoding, caseSensitive || isExact)
 }
 
-/** A piece between wildcards that is spelled the same in the bytes of a record. */
+// A text is "verbatim" if every matching record has exactly these characters in its raw bytes.
+
+/** A verbatim part of an operand with wildcards, such as `ord` in `ord*`: at least two letters, digits, underscores or hyphens. */
 const verbatimPiece = /^[\w-]{2,}$/
-/** A whole operand that is spelled the same in the bytes of a record: a word, but no number or date. */
+/** A verbatim operand without wildcards. Numbers and dates are excluded, because equal values can be written in different ways. */
 const verbatimWord = /^(?!today|yesterday)[a-z][\w-]+$/i
 
-/**
- * Returns a screen for a word that every match must contain. For `city:Lyon`, that is `Lyon`, whether a record matches by its field or by
- * the literal text. Numbers and dates get no screen, because they have other spellings.
- */
-function createOperandScreen({ field, test, literals }: Condition, { caseSensitive }: ConditionSettings): Screen | undefined {
-  const pieces = listRequiredTexts(test)
-  const hasWildcards = pieces.length > 1
-  const verbatimPattern = hasWildcards ? verbatimPiece : verbatimWord
-  const isInEverySpelling = (piece: string) => literals.every(words => words.length === 1 && words[0]?.includes(piece))
-  const word = pieces.find(piece => verbatimPattern.test(piece) && isInEverySpelling(piece))
+/** Returns a screen that passes the records whose bytes contain the operand, such as `Lyon` for `city:Lyon`. */
+function createOperandScreen(condition: Condition, { caseSensitive }: ConditionSettings): Screen | undefined {
+  const { field } = condition
+  const word = findRequiredWord(condition)
   if (word === undefined) return undefined
   const isInRecordBytes = field.root === 'key' || field.root === 'value' || field.root === 'header'
   // An array's length, and the `null` of a header without a value, do not appear in the record's bytes.
@@ -68,12 +67,22 @@ function createOperandScreen({ field, test, literals }: Condition, { caseSensiti
   return isInRecordBytes && !isComputed ? textScreen(word, { in: 'any', caseSensitive }) : undefined
 }
 
+/** Returns a verbatim part of the operand that every match contains, whether it matches by its field or literally. */
+function findRequiredWord({ test, literals: spellings }: Condition): string | undefined {
+  const pieces = listOperandPieces(test)
+  const hasWildcards = pieces.length > 1
+  const verbatimPattern = hasWildcards ? verbatimPiece : verbatimWord
+  const isInEverySpelling = (piece: string) => spellings.every(words => words.length === 1 && words[0]?.includes(piece))
+  return pieces.find(piece => verbatimPattern.test(piece) && isInEverySpelling(piece))
+}
+
 /** Returns the texts that a matching value must contain: `a` and `b` for `a*b`. */
-function listRequiredTexts(test: Condition['test']): readonly string[] {
+function listOperandPieces(test: Condition['test']): readonly string[] {
   if (test.kind === 'match') return test.pieces
   return test.kind === 'compare' && test.operator === '=' ? [test.operand] : []
 }
 
+/** Returns the filters that a record must all pass in order to contain these words. */
 export function compileWords(
   words: readonly string[],
   context: Pick<ConditionSettings, 'fields' | 'caseSensitive' | 'timeZone'>,
@@ -86,10 +95,11 @@ const isWholeKey = (field: RecordField): boolean => field.root === 'key' && fiel
 
 function compileFieldTest(condition: Condition, context: ConditionSettings, keyMatcher: KeyMatcher): RecordFilter {
   const { field, test } = condition
-  const read = createConditionReader(field, context.fields)
+  const readFieldValues = createConditionReader(field, context.fields)
   const passes = compileValueTest(test, field, context)
   const doValuesPass = combineValueTests(test, passes)
-  // A whole key, value or header is compared in every form in which the user may have seen it. Undefined for other fields.
+  // A whole key, value or header is compared in each form that the user might type. For example, a key that is shown as `"A-1"` also
+  // matches as `A-1`. This is undefined for all other fields.
   const listShownForms = createShownFormsReader(condition, context.decoding)
   const isExclusion = test.kind === 'none'
   return {
@@ -99,8 +109,8 @@ function compileFieldTest(condition: Condition, context: ConditionSettings, keyM
       // `key:42` accepts the key 42 in any encoding, and `key!=42` rejects it.
       const hasNamedKey = keyMatcher.matches(record.key)
       if (hasNamedKey) return !isExclusion
-      const values = read(partition, record)
-      // Plain text has no fields, but broken JSON may hide a match.
+      const values = readFieldValues(partition, record)
+      // Plain text has no fields, so it is no error. Malformed JSON that mentions the field might have matched, so it is reported.
       if (isNotJson(values) && mayHaveFieldInBrokenJson(record, field))
         throw new DecodeError(`the ${field.root} is not valid JSON`)
       return doValuesPass(listShownForms === undefined ? values : listShownForms(values, record))
@@ -110,7 +120,10 @@ function compileFieldTest(condition: Condition, context: ConditionSettings, keyM
 
 type Passes = (value: JsonToken) => boolean
 
-/** A path can select several values. One passing value is enough, except that an absence or an exclusion must hold for all values. */
+/**
+ * A field can have several values in one record, for example inside an array. Usually one passing value is enough. All values must pass
+ * if the test requires the field to be missing (`absent`), or if it is an exclusion such as `status!=PAID` (`none`).
+ */
 function combineValueTests(test: Condition['test'], passes: Passes): (values: readonly JsonToken[]) => boolean {
   if (test.kind === 'absent') return values => values.every(passes)
   if (test.kind === 'none') return values => values.length > 0 && values.every(passes)
@@ -118,14 +131,15 @@ function combineValueTests(test: Condition['test'], passes: Passes): (values: re
 }
 
 function createFieldScreen({ field, test }: Condition, passes: Passes): Screen | undefined {
-  // The screen requires the field, so it would rule out exactly the records that lack it.
+  // A field screen skips the records that lack the field, and those are the ones that an `absent` test looks for.
   if (test.kind === 'absent') return undefined
-  // A screen runs without a timeout, so it must not run a regular expression. It then only checks that the field exists.
+  // A screen runs without a timeout, so it must not run a regular expression. For such a test, it only checks that the field exists.
   const passesScreen = test.kind === 'regex' ? () => true : passes
+  // `needsDigits` says whether the test depends on how a number is written, as `price:*.50` does.
   return fieldScreen(field, passesScreen, { needsDigits: needsDigits(test) })
 }
 
-/** Whether the key or value starts like a JSON object, and contains the last name of the field's path. */
+/** Whether the key or value starts like a JSON object, and contains the field's name with its closing quote: `city"` for `address.city`. */
 function mayHaveFieldInBrokenJson(record: LogRecord, field: RecordField): boolean {
   const bytes = field.root === 'key' ? record.key : record.value
   if (bytes === null) return false

@@ -1,7 +1,8 @@
-// A search may skip a record whose raw bytes lack the search text (the "needle"), provided that the record is "plain": decoding it cannot
-// reveal the needle. This file decides that for the headers. A header passes if it is plain text, or if it only names the schema of the key
-// or value. Such a header is binary, but it is the same in all records with that schema, so it is decoded only once. The bytes and headers
-// with which a key or value names its schema are called its "envelope".
+// A search skips a record whose raw bytes lack the search text (the "needle"). That is safe only if the record is "plain", which means
+// that decoding it cannot reveal the needle. This file checks the headers. Each must be plain text, or else a "harmless" schema header.
+// A schema header names the schema of the key or value. It is binary, but it is the same in all records with that schema. So it is
+// decoded only once, and it is harmless if the decoded text lacks the needle.
+// An "envelope" is how a key or value names its schema: by a prefix, by schema headers, or by both.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { CorruptRecords, VarintReader } from '../../../broker-core/kafka/records/record-varint.ts'
 import { withoutEscapes } from '../../shared/text/text-search.ts'
@@ -13,7 +14,10 @@ import type { Needle } from './needle-search.ts'
 import type { RecordFields } from './record-fields.ts'
 import type { IsPlain } from './plain-records.ts'
 
-/** Returns a function that is called once per batch. Its result tests the headers of the record at the cursor. */
+/**
+ * The test is built in three stages: call this once per search, its result once per batch, and the result of that once per record. The
+ * last function tests the record at the batch's `cursor`. `isPlain` tells whether a byte range of the batch is plain text.
+ */
 export function compilePlainHeadersTest(
   needle: Needle,
   fields: RecordFields,
@@ -48,6 +52,7 @@ function areHeadersPlain(
 
 /** Moves the reader past a header's length-prefixed name or value, and returns the position at which its bytes begin. */
 function skipHeaderPart(varints: VarintReader, end: number): number {
+  // A null value has the length -1, and no bytes.
   const length = Math.max(0, varints.next())
   if (varints.at + length > end) throw new CorruptRecords('header exceeds its record')
   varints.at += length
@@ -64,20 +69,21 @@ interface RawHeader {
 
 const noHeaders: readonly RawHeader[] = []
 
-/** Lists the headers of an envelope that don't show the needle. They are the same in all its records, so they are decoded once. */
+/** Returns a function that lists the harmless schema headers of an envelope, and caches the result. */
 function createHarmlessHeaderLookup(
   { bytes }: Needle,
   decoding: Decoding,
 ): (envelope: KnownEnvelope | undefined) => readonly RawHeader[] {
   const needles = new Needles()
-  // `add` returns 0 for a text that it cannot search for, and `findIn` returns 0 if it finds nothing.
+  // `add` returns 0 for a text that it cannot search for. No header counts as harmless then.
   const canSearchNeedle = needles.add(Buffer.from(bytes).toString()) !== 0
+  const containsNeedle = (text: string) => needles.findIn(text) !== 0
   const headersByEnvelope = new Map<KnownEnvelope, readonly RawHeader[]>()
   const lacksNeedle = (value: Uint8Array) => {
     // The needle must be in neither the full text nor the table's preview, whether or not JSON escapes are resolved.
     const { text, failure } = decoding.whole('header', value)
     const shownText = `${decoding.preview('header', value).text} ${text}`
-    return failure === null && canSearchNeedle && needles.findIn(`${shownText} ${withoutEscapes(shownText)}`) === 0
+    return failure === null && canSearchNeedle && !containsNeedle(`${shownText} ${withoutEscapes(shownText)}`)
   }
   return envelope => {
     if (envelope === undefined) return noHeaders

@@ -23,7 +23,7 @@ const stallFactor = 2
 export interface StallTracker {
   /** Takes the groups that have a new sample and those that no longer exist, and returns the stalls that have just ended. */
   add(groups: ReadonlyMap<string, GroupLagTracker>, removed?: readonly string[]): readonly Stall[]
-  /** The partitions in which a group has lag and is not advancing, however briefly, by `toPartitionKey`. */
+  /** All current waits of a group, however short, by `toPartitionKey`. A wait has the same fields as a stall. */
   now(group: string): ReadonlyMap<string, Stall>
   /** The current waits that are long enough to count as stalls. */
   stalls(group: string): readonly Stall[]
@@ -58,10 +58,11 @@ export function createStallTracker(): StallTracker {
   return {
     add(groups, removed = []) {
       const endedStalls: Stall[] = []
+      const collectEndedStall = (stall: Stall) => endedStalls.push(stall)
       for (const [group, tracker] of groups) {
         const before = waitsByGroup.get(group)
         const hasNewSample = tracker.latest !== undefined && tracker.latest.atMs !== before?.atMs
-        if (hasNewSample) waitsByGroup.set(group, applySample(group, before, tracker, endedStalls))
+        if (hasNewSample) waitsByGroup.set(group, applySample(group, before, tracker, collectEndedStall))
         // To save memory, a group is not tracked if it has little lag and is sampled only rarely, as happens in a large cluster.
         if (isHealthyAndRarelySampled(tracker.now)) waitsByGroup.delete(group)
       }
@@ -73,19 +74,21 @@ export function createStallTracker(): StallTracker {
   }
 }
 
-/** Returns the waits after a group's newest sample, and adds the stalls that this sample ends to `endedStalls`. */
+/** Returns a group's waits after its newest sample. */
 function applySample(
   group: string,
   before: GroupWaits | undefined,
   { latest: latestSample, now: currentTotals }: GroupLagTracker,
-  endedStalls: Stall[],
+  onStallEnded: (stall: Stall) => void,
 ): GroupWaits {
+  const { asOfMs: sampledAtMs, stepMs: sampleIntervalMs } = currentTotals
   const lags = currentTotals.lags.list()
-  // Every wait starts anew at first. The loop then restores the start of those that are continuing.
-  const after = startWaits(currentTotals.asOfMs as number, currentTotals.lags.partitions, lags)
+  // At first, every partition with lag gets a new wait. The loop then carries over the earlier waits that are continuing.
+  const after = startWaits(sampledAtMs as number, currentTotals.lags.partitions, lags)
   if (before === undefined) return after
   const isAfterGap = latestSample?.gapSinceMs !== undefined
   for (const [row, current] of lags.entries()) {
+    // A partition usually keeps its row, so `find` tries that row first.
     const rowBefore = before.rows.find(current, row)
     const isNewPartition = rowBefore === -1
     if (isNewPartition) continue
@@ -94,12 +97,13 @@ function applySample(
 
     const progress = isAfterGap ? 'wait-ended' : classifyProgress(before, rowBefore, current)
     if (progress === 'still-waiting' || progress === 'lag-unknown') {
+      // The wait keeps its start. If the lag is unknown, it also keeps its end, so that it does not get longer.
       after.rows.set(row, column.fromMs, before.rows.get(rowBefore, column.fromMs))
       if (progress === 'lag-unknown') after.rows.set(row, column.untilMs, before.rows.get(rowBefore, column.untilMs))
       continue
     }
-    if (isStalled(before, rowBefore)) endedStalls.push(toStall(group, before, rowBefore))
-    if (progress === 'committed') rememberWait(after, row, measureWaitMs(before, rowBefore), currentTotals.stepMs)
+    if (isStalled(before, rowBefore)) onStallEnded(toStall(group, before, rowBefore))
+    if (progress === 'committed') rememberWait(after, row, measureWaitMs(before, rowBefore), sampleIntervalMs)
   }
   return after
 }
@@ -107,10 +111,10 @@ function applySample(
 /** Returns a table in which each partition with lag has just started to wait. */
 function startWaits(atMs: number, partitions: readonly TopicPartition[], lags: readonly PartitionLag[]): GroupWaits {
   const rows = new PartitionRows<Column>(partitions, columnCount)
-  for (const [row, { offset, isBehind }] of lags.entries()) {
+  for (const [row, { offset, isBehind: hasLag }] of lags.entries()) {
     rows.set(row, column.offset, offset)
-    rows.set(row, column.fromMs, isBehind ? atMs : null)
-    rows.set(row, column.untilMs, isBehind ? atMs : null)
+    rows.set(row, column.fromMs, hasLag ? atMs : null)
+    rows.set(row, column.untilMs, hasLag ? atMs : null)
   }
   return { atMs, rows, recentWaitsMs: [] }
 }
@@ -134,11 +138,13 @@ function classifyProgress(before: GroupWaits, row: number, current: PartitionLag
   return current.isBehind && isWaiting(before, row) ? 'still-waiting' : 'wait-ended'
 }
 
-/** Adds a wait that a commit has ended to the partition's recent ones. */
-function rememberWait({ recentWaitsMs }: GroupWaits, row: number, waitedMs: number, sampleIntervalMs: number): void {
+/** Adds the length of a wait that ended with a commit to `waits.recentWaitsMs`, which keeps only the newest ones. */
+function rememberWait(waits: GroupWaits, row: number, waitedMs: number, sampleIntervalMs: number): void {
   // A wait that only one sample saw has a length of zero. That suggests frequent commits, but only if the samples are close together.
   const isMeaningful = waitedMs > 0 || sampleIntervalMs <= closeSamplesMs
-  if (isMeaningful) recentWaitsMs[row] = (recentWaitsMs[row] ?? []).slice(-(recentWaitsMax - 1)).concat(waitedMs)
+  if (!isMeaningful) return
+  const keptWaitsMs = (waits.recentWaitsMs[row] ?? []).slice(-(recentWaitsMax - 1))
+  waits.recentWaitsMs[row] = keptWaitsMs.concat(waitedMs)
 }
 
 const readOffset = ({ rows }: GroupWaits, row: number): number => rows.get(row, column.offset) as number

@@ -12,7 +12,10 @@ const daysNotDownsampled = 2
 export interface SegmentName {
   /** A day or an hour in UTC: `2026-11-21` or `2026-11-21T12`. */
   readonly period: string
-  /** For an `imported` file, the size of the file from which it was made. Otherwise, the sequence number of a journal. */
+  /**
+   * Journals are numbered in sequence. A `samples` or `peaks` file has the number of the last journal whose data it contains.
+   * For an `imported` file, this is instead the size of the file from which it was made.
+   */
   readonly number: number
   /**
    * - `journal`: an hour that is being written, as in `2026-11-21T12.7.journal`.

@@ -142,7 +142,7 @@ export class TopicDetailsReader {
 
   async readConfigs(entries: readonly TopicEntry[], purpose: Purpose): Promise<boolean> {
     const { clock, hasConfigs } = this.#sources
-    // An opened log directory has no configs that could be requested.
+    // `hasConfigs` is false if the connection only browses a broker's files on disk. No topic is requested then.
     const topics = hasConfigs ? entries.map(it => it.metadata) : []
     const configsByTopic = await this.#recordOutcome('configurations', fetchConfigs(this.#clients[purpose], topics))
     if (configsByTopic === undefined) return false
@@ -161,7 +161,7 @@ export class TopicDetailsReader {
   async readStarts(entries: readonly TopicEntry[], purpose: Purpose): Promise<void> {
     const { clock, sampler } = this.#sources
     const partitions = listPartitionsWithLeader(entries)
-    this.#moveStartsCharge(purpose, entries, partitions.length)
+    this.#chargeStartOffsetsTo(purpose, entries, partitions.length)
     await sampler.readStarts(partitions)
     for (const entry of entries) {
       entry.startsAtMs = clock.nowMs()
@@ -188,10 +188,10 @@ export class TopicDetailsReader {
   }
 
   /**
-   * `sampler.readStarts` does not know who is calling: it charges the partitions to 'topicDetails', and the topic names to
-   * 'backgroundOffsets'. This refunds both estimates in advance, and charges them to `purpose` instead.
+   * Charges the next `sampler.readStarts` to the budget of `purpose`. That method always charges two fixed budgets: 'topicDetails' for the
+   * bytes of the partitions, and the sampler's own 'backgroundOffsets' for the bytes of the topic names. So both get a refund in advance.
    */
-  #moveStartsCharge(purpose: Purpose, entries: readonly TopicEntry[], partitionCount: number): void {
+  #chargeStartOffsetsTo(purpose: Purpose, entries: readonly TopicEntry[], partitionCount: number): void {
     const { budget } = this.#sources.sampler
     const partitionBytes = partitionCount * listOffsetsBytesPerPartition
     const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)

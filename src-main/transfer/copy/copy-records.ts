@@ -1,6 +1,8 @@
 // Copies records from one topic to another, so that an interrupted copy can resume without duplicates.
-// The records are read and written in rounds of up to a few thousand. A `CopyPosition` has everything that is needed to resume: the
-// source offsets that remain, and the records of the current round that are in flight or known to have arrived.
+// The records are read and written in rounds of up to a few thousand. A "position" is the checkpoint from which a copy resumes:
+// - `ranges`: the source offsets that remain to be read. `arrived`: the records within them that are already in the target.
+// - `sending`: the records in flight. `written`: how many records the target has acknowledged in each partition.
+// - `lastRead`: the last offset read from each source partition, by which a resumed copy detects a truncated log.
 // Example: a copy fails while offsets 100 to 199 are in flight. The next run finds that 100 to 149 have arrived, and skips them.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
@@ -57,9 +59,9 @@ export async function copyRecords(context: CopyContext, reports: CopyReports): P
 function describeInterruption(failure: Failure, side: 'source' | 'target', records: number): Failure {
   const summary =
     records === 0 ? 'No records are known to have been copied.' : `${plural(records, 'record was', 'records were')} copied.`
-  // The default hint for a timeout promises retries, which a copy doesn't make.
   const isReplacedCluster = failure.kafkaError === 'INCONSISTENT_CLUSTER_ID'
   const isUnreachable = failure.code === 'UNREACHABLE' && !isReplacedCluster
+  // The default hint for an unreachable cluster promises retries. A copy doesn't retry, so that hint is replaced.
   const hint = isUnreachable ? { hint: `Check that the ${side} is running and can be reached.` } : {}
   const action = side === 'source' ? 'read the source' : 'write to the target'
   const prefix = failure.code === 'REFUSED' ? '' : `cannot ${action}: `
@@ -76,6 +78,7 @@ interface WriteState {
   readonly targetEnds: number[]
 }
 
+/** The progress of the round that is being written. */
 interface RoundCounts {
   /** The source offsets that the round covers, including those whose records are not copied. */
   readonly offsets: number
@@ -90,7 +93,8 @@ class RunningCopy {
   #reportedAtMs = 0
   /** The report with the position to resume from must remain the last one, even if acknowledgements still arrive. */
   #hasReportedInterruption = false
-  #bytes = 0
+  #acknowledgedBytes = 0
+  /** Undefined until a new copy starts writing. A resumed copy has the position of its earlier run from the start. */
   #position: CopyPosition | undefined
   #writeState: WriteState | undefined
   /** Set while a round is being written. It stays set if that write fails. */
@@ -110,14 +114,11 @@ class RunningCopy {
     const check = await checkCopy(this.#context, { readsAll: false })
     const writeState = await this.#prepare(check)
     this.#writeState = writeState
+    // `masker` is set if the copy replaces private data with pseudonyms. The check has already masked the first records, so the masker's
+    // report is reset, or it would count them twice.
     const { masker } = this.#context
-    // The check has already masked the first records, which must not be counted twice in the masking report.
     for (const topic of masker?.topics.values() ?? []) topic.resetReport()
-    const {
-      coverage: readCoverage,
-      explanation,
-      filterNotes,
-    } = await readRounds(this.#context, check.sourceRanges, async round => {
+    const readOutcome = await readRounds(this.#context, check.sourceRanges, async round => {
       this.#activeSide = 'target'
       await this.#write(writeState, round)
       this.#activeSide = 'source'
@@ -125,9 +126,11 @@ class RunningCopy {
       return shouldContinue
     })
     await writeState.writer.close()
+    const { explanation, filterNotes } = readOutcome
     const { warnings, schemas } = check
     const notes = [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.describe()])]
-    const coverage = toCoverage(check.coverage.gaps, readCoverage.gaps)
+    // The coverage tells the user which of the selected records could not be read.
+    const coverage = toCoverage(check.coverage.gaps, readOutcome.coverage.gaps)
     this.#report({ done: true, notes, coverage, explanation, ...(masker && { masking: masker.summarize().reports[0] }) })
   }
 
@@ -140,7 +143,7 @@ class RunningCopy {
     return this.#activeSide
   }
 
-  /** Closes the writer, and reports the position from which the copy can resume. */
+  /** Closes the writer. The final report gets the position from which the copy can resume, as `rest`. */
   async interrupt(): Promise<CopyProgress> {
     if (this.#position === undefined) return this.#report({})
     if (this.#writeState !== undefined) {
@@ -161,24 +164,24 @@ class RunningCopy {
     if (interruptedPosition !== undefined) assertSameTarget(interruptedPosition, check.target, request.to.topic)
     if (check.problem !== undefined) throw check.problem
     if (interruptedPosition !== undefined) await assertSameLogs(context, interruptedPosition)
+    // `resolveInFlight` looks in the target for the records that were in flight when the earlier run ended.
     const resumedPosition = interruptedPosition && (await resolveInFlight(context, interruptedPosition))
     await check.schemas.register()
     const target = check.target.exists ? check.target : await createTarget(context, check.target)
-    const rules = await rulesOfTopic(context.target.client, request.to.topic, check.keepsPartitions, signal)
-    const targetEnds = await readTargetEnds(context, rules.partitionCount)
-    const writer = await createWriter(context, { ...check, target, rules }, resumedPosition)
+    const partitionerRules = await rulesOfTopic(context.target.client, request.to.topic, check.keepsPartitions, signal)
+    const targetEnds = await readTargetEnds(context, partitionerRules.partitionCount)
+    const writer = await createWriter(context, { ...check, target, rules: partitionerRules }, resumedPosition)
     this.#position = {
       ...(resumedPosition ?? createInitialPosition(check.sourceRanges)),
       sourceClusterId: context.source.client.cluster().clusterId,
       // A broker that has no topic ids reports the zero UUID.
       targetId: target.id === zeroUuid ? null : target.id,
-      // `sending` lists the records in flight, and `written` has what the target has acknowledged.
       sending: [],
       written: writer.position(),
       targetEnds,
       ...(context.masker && { masking: context.masker.state() }),
     }
-    return { check, target, writer, choosePartition: newPartitioner(rules), targetEnds }
+    return { check, target, writer, choosePartition: newPartitioner(partitionerRules), targetEnds }
   }
 
   /** Writes one round. The position is stored before its records are sent, and advanced once all of them are acknowledged. */
@@ -186,6 +189,7 @@ class RunningCopy {
     const { check, target, writer, targetEnds } = writeState
     const positionBefore = withLastRead(this.#position as CopyPosition, round)
     const newRecords = withoutArrived(round.records, positionBefore)
+    // `leftOut` counts the records that are skipped, for example because they are damaged. `kept` has all the others.
     const { kept, leftOut, rejectionError } = await checkCopiedRecords(this.#context, { target, codec: check.codec }, newRecords)
     if (rejectionError !== undefined) throw rejectionError
     const items = await createWriteItems(this.#context, writeState, kept)
@@ -198,8 +202,9 @@ class RunningCopy {
     }
     if (items.length > 0) this.#reports.keep?.(this.#position)
 
+    const { ranges: rangesAfterRound } = round
     const counts: RoundCounts = {
-      offsets: countOffsets(positionBefore.ranges) - countOffsets(round.ranges),
+      offsets: countOffsets(positionBefore.ranges) - countOffsets(rangesAfterRound),
       records: items.length,
       acknowledged: 0,
     }
@@ -208,7 +213,7 @@ class RunningCopy {
       onAcknowledged: ({ bytes }, { partition, offset }) => {
         targetEnds[partition] = Math.max(targetEnds[partition] ?? 0, offset + 1)
         counts.acknowledged += 1
-        this.#bytes += bytes
+        this.#acknowledgedBytes += bytes
         this.#reportIfDue()
       },
     })
@@ -234,7 +239,7 @@ class RunningCopy {
       records: this.#writeState?.writer.records ?? countWrittenRecords(position),
       scanned: countScannedOffsets(position, this.#roundCounts),
       recordsTotal: position?.offsetsTotal ?? null,
-      bytes: this.#bytes,
+      bytes: this.#acknowledgedBytes,
       tookMs: performance.now() - this.#startMs,
       leftOut: position?.leftOut ?? [],
       expired: position?.expired ?? 0,
@@ -332,13 +337,14 @@ async function assertSameClusters({ source, target, signal }: CopyContext, posit
 
 /** Rejects resuming if the target or the source has lost records that the earlier run had written or read. */
 async function assertSameLogs({ source, target, request, signal }: CopyContext, position: CopyPosition): Promise<void> {
-  const written = marksOfWritten(position.written)
-  await assertNotRolledBack({ client: target.client, topic: request.to.topic, role: 'target', signal }, written)
+  const lastWritten = marksOfWritten(position.written)
+  await assertNotRolledBack({ client: target.client, topic: request.to.topic, role: 'target', signal }, lastWritten)
   await assertNotRolledBack({ client: source.client, topic: request.topic, role: 'source', signal }, position.lastRead ?? [])
 }
 
 function assertSameTarget({ targetId }: CopyPosition, { id }: CopyTarget, topic: string): void {
-  if (id === null || isOtherTopic({ id: targetId ?? undefined }, id))
+  const isDeleted = id === null
+  if (isDeleted || isOtherTopic({ id: targetId ?? undefined }, id))
     throw refused(`cannot resume: the target topic ${topic} was deleted or recreated`, 'Start again from the beginning.')
 }
 
@@ -351,7 +357,7 @@ function createWriter(
     client,
     topic: request.to.topic,
     check: writeCheck.target,
-    // The position records each target partition before sending, so the copy assigns partitions instead of the writer.
+    // The position must list a record's target partition before it is sent. So the copy chooses the partitions, and the writer keeps them.
     rules: { ...rules, keepPartition: true },
     keepTimestamp: request.keepTimestamp,
     ratePerSecond: request.ratePerSecond,

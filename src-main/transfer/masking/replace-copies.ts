@@ -1,5 +1,6 @@
-// Replaces the masked values that a record repeats in a field that is kept. For example, if `name` is masked from "Ada" to "Kim",
-// the kept field `error`, "no account for Ada", becomes "no account for Kim". Copies are also found in URLs, JSON strings and Base64.
+// Masking replaces the private fields of a record with pseudonyms, and keeps the other fields. A kept field may still repeat a private
+// value, which is called a "copy". This file replaces such copies, also inside URLs, JSON strings and Base64.
+// Example: `name` is masked from "Ada" to "Kim". The kept field `error`, "no account for Ada", then becomes "no account for Kim".
 import { escape as escapeQuery } from 'node:querystring'
 import { looksLikeBase64, listSpellings, type MaskedValue } from './copies.ts'
 import { decodeReadableText } from './formats/mask-json.ts'
@@ -20,6 +21,7 @@ export function replaceCopiesInKeptValue(
   copies: readonly MaskedValue[],
 ): string | undefined {
   if (copies.length === 0 || node.isMasked) return undefined
+  // A field is kept either by default, or because the user has written a rule that says so.
   const isKeptByRule = node.rule !== undefined
   return isKeptByRule ? replacePrivateCopies(node, text, type, copies) : replaceAllCopies(text, type, copies)
 }
@@ -30,10 +32,14 @@ function replaceAllCopies(text: string, type: LeafType, copies: readonly MaskedV
   if (type !== 'number') return undefined
   // A number is replaced only as a whole, and only by another number.
   const pseudonym = findExactCopy(text, type, copies)?.pseudonym
-  return pseudonym !== undefined && /^-?[\d.]+$/.test(pseudonym) ? pseudonym : undefined
+  const isPseudonymNumeric = pseudonym !== undefined && /^-?[\d.]+$/.test(pseudonym)
+  return isPseudonymNumeric ? pseudonym : undefined
 }
 
-/** The user has asked to keep this field. So only copies that look private are replaced, and an exact copy sets a warning on `node`. */
+/**
+ * The user has asked to keep this field, so only the copies that look private are replaced. A copy that is the field's whole value is not
+ * replaced. Instead, a warning for the user is stored in `node`.
+ */
 function replacePrivateCopies(node: FieldNode, text: string, type: LeafType, copies: readonly MaskedValue[]): string | undefined {
   const privateCopies = copies.filter(copy => isPrivateCopy(copy, text))
   if (type === 'hex') checkBinaryHasNoCopy(Buffer.from(text, 'hex').toString(), privateCopies)
@@ -43,15 +49,16 @@ function replacePrivateCopies(node: FieldNode, text: string, type: LeafType, cop
 }
 
 /**
- * Whether a copy is replaced even in a field that the user's rule keeps. That is the case inside a sentence, or if the value or
- * the name of its field looks private. Otherwise it may be an ordinary word that is part of an enum or class name.
+ * Whether a copy is replaced even in a field that the user's rule keeps. In a sentence, it always is. A text without spaces may be an enum
+ * or class name that contains the value by chance. There, the masked value must look private, or the name of the masked field must.
  */
-function isPrivateCopy({ node, original }: MaskedValue, keptText: string): boolean {
-  if (original === keptText) return false
+function isPrivateCopy({ node: maskedField, original }: MaskedValue, keptText: string): boolean {
+  const isExactCopy = original === keptText
+  if (isExactCopy) return false
   const isInSentence = keptText.includes(' ')
   if (isInSentence) return true
   const doesValueLookPrivate = findPrivacySignInValue(original) !== undefined
-  return doesValueLookPrivate || findPrivacySignInName(node.path) !== undefined
+  return doesValueLookPrivate || findPrivacySignInName(maskedField.path) !== undefined
 }
 
 /** A number with fewer digits than this may equal a masked value by chance, so it does not count as a copy. */
@@ -74,6 +81,7 @@ function replaceCopies(text: string, copies: readonly MaskedValue[]): string | u
   // The *spellings* of a value are the value itself, and its escaped forms in a URL, a form and a JSON string.
   for (const { original, pseudonym } of longestFirst)
     for (const spelling of listSpellings(original)) {
+      // URL escaping is valid in all three places, so it serves for every escaped spelling.
       const replacement = spelling === original ? pseudonym : escapeQuery(pseudonym)
       result = result.replaceAll(createSearchPattern(spelling), () => replacement)
     }
@@ -107,7 +115,8 @@ function findForbiddenNeighbors(spelling: string): string | undefined {
 function replaceCopiesInBase64(base64: string, copies: readonly MaskedValue[]): string | undefined {
   const bytes = Buffer.from(base64, 'base64')
   const decoded = decodeReadableText(bytes)
-  const replaced = decoded === undefined ? overwriteCopies(bytes, copies) : replaceCopies(decoded, copies)
+  const isBinary = decoded === undefined
+  const replaced = isBinary ? overwriteCopies(bytes, copies) : replaceCopies(decoded, copies)
   if (replaced === undefined) return undefined
   const encoded = Buffer.from(replaced).toString('base64')
   const isPadded = base64.length % 4 === 0

@@ -39,6 +39,9 @@ const paletteTexts = texts.palette
 /** How many items are shown under each heading. Typing narrows them down. */
 export const itemsPerSectionMax = 40
 
+/** Opens a stream that takes no input. Passing null instead keeps a stream closed, or skips a call. */
+const noInput = undefined
+
 /** A heading of the palette with the items below it. */
 export type PaletteSection = readonly [heading: string, actions: readonly Action[]]
 
@@ -51,7 +54,7 @@ export function usePaletteSections(text: string): readonly PaletteSection[] {
   const topicMarks = useTopicMarks(connection)
   const { topics, groups, subjects } = useNamedPages(connection, topicMarks)
   const connectors = useConnectors(connectionView)
-  const saved = useLatest('saved.watch', undefined).data
+  const saved = useLatest('saved.watch', noInput).data
   // The buttons of the current page are collected once, when the palette opens.
   const [buttons] = useState(pageButtons)
   const cluster = useClusterContext(connection)
@@ -73,6 +76,7 @@ export function usePaletteSections(text: string): readonly PaletteSection[] {
   if (!isSearching) return mainSections
 
   const openTopic = activeRoute?.kind === 'topic' ? activeRoute.topic : undefined
+  // The open topic comes first, so that its actions win among equally good matches.
   const topicNames = preferOpen(topics.names, openTopic, text)
   const buildTopicActions = (topic: string) => topicPaletteActions(cluster, topic, topicMarks.favourites.has(topic))
   const buttonsWithoutAction = buttons.filter(button => !actions.some(({ label }) => label === button.label))
@@ -100,10 +104,12 @@ const linkToConnector = (connection: string, connector: string): Action =>
 
 /** Builds the actions only for the names that match the text best, because building them for thousands of names is too slow. */
 function buildForBestMatches(names: readonly string[], text: string, buildActions: (name: string) => Action[]): Action[] {
-  // A typed word such as `delete` may match an action's label instead of the name. An empty name yields just those labels.
+  // For the text `delete ord`, only `ord` has to occur in the name, because `delete` occurs in the label of an action.
+  // To tell such words apart, `narrowNames` needs the labels alone, so the actions are built once for an empty name.
   const actionsWithoutName = buildActions('')
-  // With one name more than fits, the heading shows that the list is cut off.
-  return narrowNames(names, actionsWithoutName, text, itemsPerSectionMax + 1).flatMap(buildActions)
+  // One name more than a section can show is kept, so that its heading can say that the list is cut off.
+  const bestNames = narrowNames(names, actionsWithoutName, text, itemsPerSectionMax + 1)
+  return bestNames.flatMap(buildActions)
 }
 
 function useConnectors(connectionView: ConnectionView | undefined) {
@@ -119,6 +125,7 @@ interface NamedPages {
 
 /** The cluster's topics, groups and subjects. There may be tens of thousands, so they are not rebuilt at every keystroke. */
 function useNamedPages(currentConnection: string | null, marks: Marks): Record<'topics' | 'groups' | 'subjects', NamedPages> {
+  // Without a connection, the lists are empty, so no link ever gets this empty id.
   const connection = currentConnection ?? ''
   const topics = useTopicSummaries(currentConnection)
   const topicNames = useTopicNames(currentConnection)
@@ -148,22 +155,30 @@ const linkNames = (names: readonly string[], hint: string, toRoute: (name: strin
 /** Loads what decides which actions the cluster offers. Undefined if there is no such connection. */
 function useClusterContext(connection: string | null): ClusterContext | undefined {
   const connectionView = useConnection(connection ?? '')
-  const local = useLocalOf(connection ?? '')
+  const localCluster = useLocalOf(connection ?? '')
   const security = useCall('local.security', connectionView?.kind === 'local' ? {} : null)
-  // `isSecured` is undefined while the response is pending.
+  // `isSecured` is undefined while the response is pending, and for a remote cluster.
   const isSecurityKnown = security.data !== undefined || security.failure !== undefined
   const isSecured = isSecurityKnown ? Boolean(security.data) : undefined
   const isWritable = connectionView?.readOnly === false
   const sampleShop = useLatest('sampleShop.watch', isWritable ? { connection: connectionView.id } : null).data
-  // This stream has no input: undefined opens it, and null keeps it closed.
-  const snapshots = useLatest('snapshots.watch', connectionView?.kind === 'local' ? undefined : null).data ?? []
+  const snapshots = useLatest('snapshots.watch', connectionView?.kind === 'local' ? noInput : null).data ?? []
   if (connectionView === undefined) return undefined
   const hasConnect = Boolean(connectionView.connect)
   const hasRegistry = Boolean(connectionView.registry)
-  return { connection: connectionView.id, isWritable, local, isSecured, hasConnect, hasRegistry, shop: sampleShop, snapshots }
+  return {
+    connection: connectionView.id,
+    isWritable,
+    local: localCluster,
+    isSecured,
+    hasConnect,
+    hasRegistry,
+    shop: sampleShop,
+    snapshots,
+  }
 }
 
-/** Lists favourites first and internal topics last. A topic's note is its hint, which makes the note searchable. */
+/** Lists favourites first and internal topics last. The user's note on a topic is shown as the item's hint, where it can be searched. */
 function topicLinks(connection: string, topics: readonly TopicSummary[], { favourites, notes }: Marks): Action[] {
   const rank = ({ name, internal }: TopicSummary) => {
     if (favourites.has(name)) return 0

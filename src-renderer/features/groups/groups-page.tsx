@@ -36,9 +36,9 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
   const list = useGroups(connection)
   const names = useGroupNames(connection)
   const reload = () => retryGroups(connection)
-  // `asOfMs` is the time of the last successful poll, and 0 before the first.
-  const hasNeverLoaded = list?.failure !== undefined && list.asOfMs === 0
-  const data = hasNeverLoaded ? undefined : list
+  // `asOfMs` is the time of the last successful poll, or 0 if there was none. Such a list is empty, so only its error is shown.
+  const hasEveryPollFailed = list?.failure !== undefined && list.asOfMs === 0
+  const data = hasEveryPollFailed ? undefined : list
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
   const close = () => setDialog(null)
   // A long list is rendered a moment later, so that the rest of the page appears first.
@@ -82,7 +82,7 @@ function GroupsTable({ connection, groups, onDialog }: GroupsTableProps) {
   // An external cluster omits the groups that the user may not describe.
   const mayHideGroups = useMayBeLimited(connection)
   const sparklines = useCall('groups.lagLines', { connection, max: sparklinePointsMax }, { refreshMs: sparklineRefreshMs }).data
-  // Only the groups with the highest lag get a sparkline. The last one says whether others were left out.
+  // Only the groups with the highest lag get a sparkline. If other groups were left out, the last sparkline has `hasMoreGroups` set.
   const hasMoreGroups = sparklines?.at(-1)?.hasMoreGroups === true
   // True if the cluster is too large for all groups to be sampled in each poll.
   const isSampledInTurns = useIsSampledInTurns(connection)

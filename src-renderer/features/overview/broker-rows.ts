@@ -1,3 +1,5 @@
+// Builds the rows of the broker table on the Overview page. A local broker is one that this app runs, so the state of its process is
+// known too. A remote broker is known only from what its cluster reports.
 import type { BrokerRate, BrokerView, ClusterOverview, QuorumView } from '../../../src-main/contract/views/cluster.ts'
 import type { LocalBrokerState, LocalBrokerView, LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
@@ -116,16 +118,17 @@ export function formatBrokerAddress(broker: Pick<BrokerView, 'host' | 'port'> | 
 /** The quorum data may predate the broker's shutdown, so a broker that is down is never shown as the controller. */
 function listRoles(brokerId: number, overview: ClusterOverview | undefined, isDown: boolean): string[] {
   const isController = overview?.controllerId === brokerId && !isDown
-  return [...(isController ? ['controller'] : []), ...quorumRole(brokerId, overview?.quorum ?? null)]
+  return [...(isController ? ['controller'] : []), ...listQuorumRoles(brokerId, overview?.quorum ?? null)]
 }
 
-function quorumRole(brokerId: number, quorum: QuorumView | null): string[] {
+function listQuorumRoles(brokerId: number, quorum: QuorumView | null): string[] {
   if (quorum === null) return []
   if (quorum.voters.some(voter => voter.nodeId === brokerId)) return ['voter']
   return quorum.observers.some(observer => observer.nodeId === brokerId) ? ['observer'] : []
 }
 
-const tonesByLocalState: Readonly<Record<Exclude<LocalBrokerState, 'running'>, Tone>> = {
+const tonesByLocalState: Readonly<Record<LocalBrokerState, Tone>> = {
+  running: 'good',
   stopped: 'bad',
   failed: 'bad',
   starting: 'info',
@@ -134,22 +137,33 @@ const tonesByLocalState: Readonly<Record<Exclude<LocalBrokerState, 'running'>, T
 
 /** The process state takes precedence, because the controller notices changes later. */
 function describeState(broker: BrokerView | undefined, local: LocalBrokerView | undefined): BrokerState {
-  if (local !== undefined && local.state !== 'running') return describeNotRunning(local)
-  if (broker?.up === true && broker.failedDirectories.length > 0)
-    return { word: words.states.diskFailed, tone: 'bad', reason: words.directoriesOffline(broker.failedDirectories.join(', ')) }
-  if (broker?.up === true)
-    return { word: local === undefined ? words.states.up : words.states.running, tone: 'good', reason: null }
-  if (local === undefined) return { word: words.states.down, tone: 'bad', reason: words.notListed }
-  // The local process is running. If the metadata lists the broker but not as up, the controller has fenced it.
-  return broker === undefined
-    ? { word: words.states.running, tone: 'good', reason: null }
-    : { word: words.states.fenced, tone: 'warn', reason: words.isFenced }
+  if (local === undefined) return describeRemoteBroker(broker)
+  return local.state === 'running' ? describeRunningLocalBroker(broker) : describeNotRunning(local)
+}
+
+function describeRemoteBroker(broker: BrokerView | undefined): BrokerState {
+  if (broker?.up !== true) return { word: words.states.down, tone: 'bad', reason: words.notListed }
+  return describeDiskFailure(broker) ?? { word: words.states.up, tone: 'good', reason: null }
+}
+
+/** `broker` is undefined while the cluster has not reported it. If it is reported as down, the controller has fenced it. */
+function describeRunningLocalBroker(broker: BrokerView | undefined): BrokerState {
+  const runningState: BrokerState = { word: words.states.running, tone: 'good', reason: null }
+  if (broker === undefined) return runningState
+  if (!broker.up) return { word: words.states.fenced, tone: 'warn', reason: words.isFenced }
+  return describeDiskFailure(broker) ?? runningState
+}
+
+function describeDiskFailure({ failedDirectories }: BrokerView): BrokerState | undefined {
+  if (failedDirectories.length === 0) return undefined
+  return { word: words.states.diskFailed, tone: 'bad', reason: words.directoriesOffline(failedDirectories.join(', ')) }
 }
 
 function describeNotRunning({ state, failure, recovery, wasKilled }: LocalBrokerView): BrokerState {
-  const tone = state === 'running' ? 'good' : tonesByLocalState[state]
+  const tone = tonesByLocalState[state]
   if (state === 'stopped' && wasKilled === true) return { word: words.states.killed, tone, reason: null }
   if (recovery === null) return { word: state, tone, reason: failure }
+  // The broker is recovering its logs, so the label shows the progress, as in `starting 40%`.
   return { word: `${state} ${recoveryPercent(recovery)}%`, tone, reason: recoveryText(recovery) }
 }
 
@@ -168,6 +182,6 @@ export function rememberAddresses(
 /** The smallest value that would be rounded to 100.0. */
 const roundsTo100Ms = 99.95
 
-/** Shows a decimal place only below 100 ms, because larger values would then not fit the column. */
+/** Shows a decimal place only below 100 ms. With one, larger values would not fit the column. */
 export const formatDelay = (ms: number | null): string =>
   ms === null || ms >= roundsTo100Ms ? formatDuration(ms) : `${ms.toFixed(1)} ms`

@@ -29,8 +29,10 @@ import {
 const topicDeniedCode = errorCode(topicAuthorizationFailed)
 
 /** Like `access.may`, but a denial is not logged. For checks of something that the client has not explicitly requested. */
-const mayQuietly = (access: Access, operation: number, resourceType: number, name: string): boolean =>
-  access.may(operation, resourceType, name, true)
+function mayQuietly(access: Access, operation: number, resourceType: number, name: string): boolean {
+  const isQuiet = true
+  return access.may(operation, resourceType, name, isQuiet)
+}
 
 const mayDescribe = (access: Access, name: string): boolean => access.may(aclOperation.describe, aclResource.topic, name)
 
@@ -118,7 +120,7 @@ const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({
     topicAuthorizedOperations: operationsNotRequested,
   }))
   if (allowed.length === 0) return { throttleTimeMs: 0, topics: errors, nextCursor: null }
-  // A cursor applies only to its own topic. If that topic was denied, the page starts at the beginning of the next one.
+  // The cursor names the topic and partition at which the page starts. If that topic was denied, it starts with the first allowed one.
   const cursor = request.cursor?.topicName === allowed[0] ? request.cursor : null
   return mapResponse(next({ ...request, topics: allowed.map(name => ({ name })), cursor }), response => ({
     ...response,
@@ -157,15 +159,12 @@ const withoutConfigs = <T extends ResponseOf<typeof createTopics>['topics'][numb
 
 const deleteTopicsCheck = permissionCheck(deleteTopics, ({ access, image, next, request }) => {
   if (mayQuietly(access, aclOperation.delete, aclResource.cluster, clusterName)) return next(request)
-  // From v6 on, the request has `topics`, each with a name or an id. Before, it has `topicNames`.
-  const errors: DeletionError[] = []
-  const checkAndCollectError = (topic: NamedTopic): boolean => {
-    const error = findDeletionError(access, image(), topic)
-    if (error !== undefined) errors.push(error)
-    return error === undefined
-  }
-  const topics = request.topics.filter(checkAndCollectError)
-  const topicNames = request.topicNames.filter(name => checkAndCollectError({ name, topicId: zeroUuid }))
+  // From v6 on, the request has `topics`, each with a name or an id. Before, it has `topicNames`. The other list is empty.
+  const topicErrors = request.topics.map(topic => findDeletionError(access, image(), topic))
+  const nameErrors = request.topicNames.map(name => findDeletionError(access, image(), { name, topicId: zeroUuid }))
+  const topics = request.topics.filter((_, index) => topicErrors[index] === undefined)
+  const topicNames = request.topicNames.filter((_, index) => nameErrors[index] === undefined)
+  const errors = [...topicErrors, ...nameErrors].filter(error => error !== undefined)
   if (topics.length + topicNames.length === 0) return { throttleTimeMs: 0, responses: errors }
   return mapResponse(next({ ...request, topics, topicNames }), response => ({
     ...response,
@@ -175,7 +174,7 @@ const deleteTopicsCheck = permissionCheck(deleteTopics, ({ access, image, next, 
 
 type DeletionError = ResponseOf<typeof deleteTopics>['responses'][number]
 
-/** Returns undefined if the topic may be passed on to the controller. */
+/** Returns undefined if the topic may be passed on to the controller. `image` is this broker's copy of the cluster metadata. */
 function findDeletionError(access: Access, image: MetadataImage, { name, topicId }: NamedTopic): DeletionError | undefined {
   const hasId = topicId !== zeroUuid
   if (name === null && hasId) return checkDeletionById(access, image, topicId)
@@ -195,11 +194,12 @@ function checkDeletionById(access: Access, image: MetadataImage, topicId: string
 
 function checkDeletionByName(access: Access, image: MetadataImage, name: string): DeletionError | undefined {
   const toError = (error: KafkaErrorName) => ({ name, topicId: zeroUuid, ...errorFields(error) })
-  // A user who may describe a topic, but not delete it, is still told that it does not exist. The request is not passed on, because
-  // the controller may already know a topic of that name, and would delete it.
-  const mayLearnThatMissing = !image.topicsByName.has(name) && mayDescribeQuietly(access, name)
-  if (mayLearnThatMissing && !mayQuietly(access, aclOperation.delete, aclResource.topic, name))
-    return toError('UNKNOWN_TOPIC_OR_PARTITION')
+  // If the topic does not exist, a user with DESCRIBE but without DELETE gets that error instead of an authorization error.
+  // The error cannot be left to the controller. Its metadata may be newer and have the topic, which it would then delete.
+  const isMissing = !image.topicsByName.has(name)
+  const mayOnlyDescribe = () =>
+    mayDescribeQuietly(access, name) && !mayQuietly(access, aclOperation.delete, aclResource.topic, name)
+  if (isMissing && mayOnlyDescribe()) return toError('UNKNOWN_TOPIC_OR_PARTITION')
   const isAllowed = access.may(aclOperation.delete, aclResource.topic, name) && mayDescribe(access, name)
   return isAllowed ? undefined : toError(topicAuthorizationFailed)
 }

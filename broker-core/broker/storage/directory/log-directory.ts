@@ -54,7 +54,7 @@ import type { TopicPartition } from '../../../kafka/model/ids.ts'
 
 /** The cache of recent batches can be small, because followers and live consumers are only moments behind. */
 const tailBytesMaxDefault = 2 * 1024 * 1024
-/** Room for about four million keys. Allocated only during a pass, and never more than the dirty part needs. */
+/** The log cleaner's offset map holds about four million keys. It exists only during a pass, and is no larger than that pass needs. */
 const cleanerMapBytesMaxDefault = 128 * 1024 * 1024
 const producerIdExpirationMsDefault = 86_400_000
 /** How long a shutdown waits for the file changes that `PostponingDisk` has postponed. The whole shutdown must take less than 5 s. */
@@ -66,6 +66,7 @@ export function openLogDirectory(options: LogDirectoryOptions, env: StorageEnv):
   let disk: PostponingDisk | undefined
   try {
     // While another program, such as a virus scanner, has a file open, this disk postpones changes to that file instead of failing.
+    // The callback reports a postponed change that fails later, when `directory` has been created.
     disk = new PostponingDisk(options.path, env, error => directory.fail(error))
     const directory: OpenLogDirectory = new OpenLogDirectory(options, env, disk, lock)
     return directory
@@ -133,9 +134,10 @@ class OpenLogDirectory implements LogDirectory {
     this.#files.makeDirectory(this.metadataLogPath)
     if (this.ignoresCase) this.#renameSharedDirectoriesToStray()
     this.#loadLogs(wasClean)
-    const isIntact = !this.#hasUnreportedLosses() && this.checkpoints.hadLogEndFilesAtStartup
+    // A loss cannot be ruled out if the checkpoints with the earlier log ends are missing.
+    const isKnownToBeIntact = !this.#hasUnreportedLosses() && this.checkpoints.hadLogEndFilesAtStartup
     // Without a previous epoch, the controller treats the start as unclean, which is right if records may be missing.
-    this.previousBrokerEpoch = isIntact ? cleanShutdownEpoch : undefined
+    this.previousBrokerEpoch = isKnownToBeIntact ? cleanShutdownEpoch : undefined
   }
 
   /** Creates the services that all logs of this directory share. */
@@ -171,6 +173,7 @@ class OpenLogDirectory implements LogDirectory {
       })
       missingRecords.flush()
     } finally {
+      // Cancels any scheduled write, because the directory is unlocked if loading has failed.
       missingRecords.stop()
     }
     if (!wasClean || this.#hasUnreportedLosses()) {
@@ -212,6 +215,7 @@ class OpenLogDirectory implements LogDirectory {
       existingLog.reconfigure(spec.config)
       return existingLog
     }
+    // Any other existing log belongs to an earlier topic with the same name.
     if (existingLog !== undefined) this.renameToStray(spec.topic, spec.partition)
     this.#requireFreeName(spec)
     const name = partitionDirectoryName(spec.topic, spec.partition)
@@ -283,10 +287,14 @@ class OpenLogDirectory implements LogDirectory {
   }
 
   runCompaction(): void {
-    for (const step of this.#cleaner.cleanAll('now')) if (this.#isClosed || step === 'wait') return
+    // The cleaner works in steps. With 'now', it syncs files at once instead of in the background.
+    for (const step of this.#cleaner.cleanAll('now')) {
+      const isAnotherPassRunning = step === 'wait'
+      if (this.#isClosed || isAnotherPassRunning) return
+    }
   }
 
-  /** Prepares a snapshot of the running broker. Returns the files that a clean shutdown would write, for use in the copy. */
+  /** Prepares the running broker's files to be copied into a snapshot. Returns the extra files that a clean shutdown would write. */
   readyForCopy(brokerEpoch: number): StopFiles {
     try {
       this.missingRecords.flush()

@@ -55,7 +55,10 @@ export interface DecodedTopic {
   readonly client: () => KafkaClient
 }
 
-/** Formats a hint about a doubtful format, with the decoders to try. The CLI sets them with a flag, and MCP with an argument. */
+/**
+ * Formats a hint that the keys or values may be shown with the wrong decoder (`current`), and names the ones to try (`choices`). In the
+ * CLI a decoder is set with a flag such as `--value-decoder`, and in MCP with an argument such as `valueDecoder`.
+ */
 export function describeHint({ part, text, current, choices }: FormatHint, style: 'flag' | 'argument'): string {
   if (style === 'argument') return choices.length === 0 ? text : `${text} Try ${part}Decoder ${choices.join(' or ')}`
   if (choices.length > 0) return `${text} Try --${part}-decoder ${choices.map(choice => shellText(choice)).join(' or ')}`
@@ -64,13 +67,13 @@ export function describeHint({ part, text, current, choices }: FormatHint, style
 }
 
 export function commandDecoders(
-  given: SchemaOptionValues,
+  optionValues: SchemaOptionValues,
   io: Pick<CommandIo, 'environment' | 'readFile'>,
   registry: HttpAddress | null = null,
   localSchemas?: ReadSchemas,
 ): CommandDecoders {
   const schemas = registry === null ? undefined : registrySchemas(registry)
-  const glue = openGlueSchemas(given)
+  const glue = openGlueSchemas(optionValues)
   const getDecoderByPath = customDecoders()
   let commandLineFiles: readonly CustomDecoderFile[] = []
   const listFiles = () => [...commandLineFiles, ...readDecoderFilesOfUi(io)]
@@ -121,7 +124,9 @@ function assertValidChoice(choice: string, decoderNames: readonly string[]): voi
 function openGlueSchemas({ 'glue-region': region, 'glue-endpoint': endpoint }: SchemaOptionValues) {
   if (region === undefined && endpoint === undefined) return undefined
   const { data, error } = glueSettings.safeParse({ region: region ?? '', endpoint, credentials: 'default' })
-  if (data !== undefined) return glueSchemas(glueAddress(data, {}))
+  // The default AWS credentials are used, so no credentials are taken from the connection to the brokers.
+  const noBrokerSecurity = {}
+  if (data !== undefined) return glueSchemas(glueAddress(data, noBrokerSecurity))
   throw new UsageFailure(error.issues.map(({ path, message }) => `--glue-${path.join('')} ${message}`).join('; '))
 }
 

@@ -7,17 +7,20 @@ const upperLimits = ['maxLength', 'maxItems', 'maxContains', 'maxProperties', 'm
 const minimumCounts = ['minLength', 'minItems', 'minContains', 'minProperties']
 /** Raising one of these limits excludes values. */
 const lowerLimits = [...minimumCounts, 'minimum', 'exclusiveMinimum']
+const limitingKeywords = [...upperLimits, ...lowerLimits, 'multipleOf', 'pattern', 'uniqueItems']
 
-/** Finds limits, patterns and flags that exclude more than before. */
-export function findLimitProblems(now: JsonMembers, before: JsonMembers, path: string): readonly Problem[] {
-  const names = [...upperLimits, ...lowerLimits, 'multipleOf', 'pattern', 'uniqueItems'].filter(name => now[name] !== undefined)
-  return names.flatMap(name => {
-    const change = classifyChange(name, now[name], before[name])
+/** Finds the keywords with which the new schema excludes values that the old one allowed. */
+export function findLimitProblems(newSchema: JsonMembers, oldSchema: JsonMembers, path: string): readonly Problem[] {
+  const usedKeywords = limitingKeywords.filter(keyword => newSchema[keyword] !== undefined)
+  return usedKeywords.flatMap(keyword => {
+    const newValue = newSchema[keyword]
+    const oldValue = oldSchema[keyword]
+    const change = classifyChange(keyword, newValue, oldValue)
     if (change === undefined) return []
     // Rules are named as in Confluent's registry, for example MAX_LENGTH_DECREASED.
-    const rule = `${toUpperSnakeCase(name)}_${change}`
-    const was = before[name] === undefined ? 'there was none before' : `it was ${JSON.stringify(before[name])}`
-    return [{ rule, path: `${path}/${name}`, text: `${name} is ${JSON.stringify(now[name])}; ${was}` }]
+    const rule = `${toUpperSnakeCase(keyword)}_${change}`
+    const oldValueText = oldValue === undefined ? 'there was none before' : `it was ${JSON.stringify(oldValue)}`
+    return [{ rule, path: `${path}/${keyword}`, text: `${keyword} is ${JSON.stringify(newValue)}; ${oldValueText}` }]
   })
 }
 
@@ -26,17 +29,30 @@ const toUpperSnakeCase = (name: string): string => name.replace(/[A-Z]/g, letter
 type Restriction = 'ADDED' | 'CHANGED' | 'DECREASED' | 'INCREASED'
 
 /** Returns how the keyword has become stricter, or undefined if it has not. */
-function classifyChange(name: string, now: unknown, before: unknown): Restriction | undefined {
+function classifyChange(keyword: string, newValue: unknown, oldValue: unknown): Restriction | undefined {
   // `uniqueItems` is a boolean, and so are `exclusiveMinimum` and `exclusiveMaximum` in draft 4.
-  if (typeof now === 'boolean') return now && before !== true ? 'ADDED' : undefined
-  if (name === 'pattern' && before === undefined) return 'ADDED'
-  if (name === 'pattern') return before === now ? undefined : 'CHANGED'
-  if (typeof now !== 'number') return undefined
-  const excludesNothing = now === 0 && minimumCounts.includes(name)
-  if (typeof before !== 'number') return excludesNothing ? undefined : 'ADDED'
-  if (name === 'multipleOf') return isMultiple(before, now) ? undefined : 'CHANGED'
-  if (upperLimits.includes(name)) return now < before ? 'DECREASED' : undefined
-  return now > before ? 'INCREASED' : undefined
+  if (typeof newValue === 'boolean') return newValue && oldValue !== true ? 'ADDED' : undefined
+  if (keyword === 'pattern') return classifyPatternChange(newValue, oldValue)
+  if (typeof newValue !== 'number') return undefined
+  return typeof oldValue === 'number' ? classifyLimitChange(keyword, newValue, oldValue) : classifyNewLimit(keyword, newValue)
+}
+
+/** Patterns are only compared as text, so any change counts as stricter. */
+function classifyPatternChange(newPattern: unknown, oldPattern: unknown): Restriction | undefined {
+  if (oldPattern === undefined) return 'ADDED'
+  return oldPattern === newPattern ? undefined : 'CHANGED'
+}
+
+function classifyLimitChange(keyword: string, newLimit: number, oldLimit: number): Restriction | undefined {
+  // Changing `multipleOf` from 10 to 5 excludes nothing, because every multiple of 10 is also a multiple of 5.
+  if (keyword === 'multipleOf') return isMultiple(oldLimit, newLimit) ? undefined : 'CHANGED'
+  if (upperLimits.includes(keyword)) return newLimit < oldLimit ? 'DECREASED' : undefined
+  return newLimit > oldLimit ? 'INCREASED' : undefined
+}
+
+function classifyNewLimit(keyword: string, limit: number): Restriction | undefined {
+  const excludesNothing = limit === 0 && minimumCounts.includes(keyword)
+  return excludesNothing ? undefined : 'ADDED'
 }
 
 /** Tolerates rounding errors: 0.3 is a multiple of 0.1. */

@@ -48,7 +48,7 @@ class CollectedFields {
     return this.known.size + (this.unknown?.size ?? 0)
   }
 
-  /** Discards the oneof's previous field, since the last one wins. */
+  /** Only one field of a oneof can be set, and the last one in the message wins. So this discards the one that was read before. */
   selectOneofField(oneof: string, number: number): void {
     this.#selectedByOneof ??= new Map()
     const previousNumber = this.#selectedByOneof.get(oneof)
@@ -99,7 +99,7 @@ export class ProtobufReader extends ProtobufBytes {
     return this.#formatWellKnown(type, fields, depth) ?? this.#formatFields(type, fields)
   }
 
-  /** Serializers write each field once and in the order in which it is shown, so most messages need no state for each field. */
+  /** The fast path. The fields are in the order of their numbers, which is also their order in the JSON, so each is appended at once. */
   #readInOrder(type: MessageType, to: number, depth: number): string {
     let text = ''
     for (const field of type.byNumber) {
@@ -115,7 +115,8 @@ export class ProtobufReader extends ProtobufBytes {
     // `hasFieldsInOrder` has checked that each tag is a single byte.
     while (this.at < to && readShortTagNumber(this.bytes[this.at] as number) === field.number) {
       const tag = this.tag()
-      if (values === undefined) this.#textBudget.claim(field.key.length)
+      const isFirstOccurrence = values === undefined
+      if (isFirstOccurrence) this.#textBudget.claim(field.key.length)
       const element = this.#readValueWithPath(field, tag, depth)
       values = values === undefined ? element : `${values},${element}`
     }
@@ -153,12 +154,11 @@ export class ProtobufReader extends ProtobufBytes {
 
   /** Well-known types, such as Timestamp, have their own JSON form. Undefined for other messages. */
   #formatWellKnown(type: MessageType, fields: CollectedFields, depth: number): string | undefined {
-    return formatWellKnown(
-      type,
-      fields.size,
-      number => fields.known.get(number)?.text,
-      (embeddedType, bytes) => new ProtobufReader(bytes, this.#textBudget).message(embeddedType, bytes.length, depth + 1),
-    )
+    const getFieldJson = (number: number) => fields.known.get(number)?.text
+    // An `Any` contains another message as bytes.
+    const readEmbeddedMessage = (embeddedType: MessageType, bytes: Uint8Array) =>
+      new ProtobufReader(bytes, this.#textBudget).message(embeddedType, bytes.length, depth + 1)
+    return formatWellKnown(type, fields.size, getFieldJson, readEmbeddedMessage)
   }
 
   /** Lists the known fields, then the unknown ones. An unknown field that occurred several times is shown as a list. */

@@ -19,13 +19,13 @@ interface PayloadFormat {
   readonly read: (payload: Uint8Array) => string
   /** Returns the byte range of each field. `bytes` is the whole value, and the payload starts at `from`. */
   readonly spans: (bytes: Uint8Array, from: number) => SpanTree
-  /** Returns the payload's type together with its start, for rewriting the value in place. */
+  /** Returns the payload's Avro or Protobuf type, together with `start`, the payload's position in the value. */
   readonly layout: (bytes: Uint8Array, start: number) => ValueLayout
   /** Returns the name of the payload's schema, under which its encoder is found. */
   readonly findSchemaName: (bytes: Uint8Array) => string
   /** Only an Avro schema has one. */
   readonly fingerprint?: bigint
-  /** Measures Protobuf's message indexes, which are between Confluent's schema id and the payload. */
+  /** Returns the size in bytes of Protobuf's message indexes, which are between Confluent's schema id and the payload. */
   readonly measureIndexes?: (bytes: Uint8Array) => number
   /** Whether decodable bytes are likely to be of this schema. Used only for automatic detection. */
   readonly isLikelyMatch?: (bytes: Uint8Array) => boolean
@@ -39,7 +39,7 @@ interface DecodedValue {
   readonly payloadStart: number
 }
 
-/** Appended to the reason that users see. */
+/** Completes the text that tells users why this decoder was chosen, as in "Avro, schema order.avsc, after a 5-byte header". */
 const formNotes: Readonly<Record<Form, string>> = {
   'single-object': ', after its fingerprint',
   bare: '',
@@ -57,7 +57,8 @@ export function localDecoder(path: string, format: PayloadFormat): Decoder {
     name,
     recognise(bytes) {
       const { text, form, payloadStart } = decode(bytes)
-      if (isLikelyMatch?.(bytes.subarray(payloadStart)) === false) return undefined
+      const isUnlikelyMatch = isLikelyMatch?.(bytes.subarray(payloadStart)) === false
+      if (isUnlikelyMatch) return undefined
       return { reason: `${name === 'avro' ? 'Avro' : 'Protobuf'}, schema ${path}${formNotes[form]}`, text }
     },
     read: bytes => decode(bytes).text,
@@ -66,8 +67,8 @@ export function localDecoder(path: string, format: PayloadFormat): Decoder {
   return {
     ...decoder,
     layout(bytes) {
-      const isWhole = true
-      const isRecognised = decoder.recognise(bytes, isWhole) !== undefined
+      const isUntruncatedValue = true
+      const isRecognised = decoder.recognise(bytes, isUntruncatedValue) !== undefined
       return isRecognised ? layout(bytes, decode(bytes).payloadStart) : undefined
     },
     envelope: bytes => readEnvelope(format, bytes, decode(bytes)),
@@ -77,20 +78,21 @@ export function localDecoder(path: string, format: PayloadFormat): Decoder {
 /** Throws if the bytes match the schema in none of the three forms. */
 function decodeAnyForm(path: string, { read, measureIndexes }: PayloadFormat, bytes: Uint8Array): DecodedValue {
   if (singleObjectFingerprint(bytes) !== undefined) {
+    // A bare payload may start with the marker by chance, so a failure here falls through to the next form.
     const textOrError = readOrCatch(() => read(bytes.subarray(fingerprintBytes)))
     if (typeof textOrError === 'string') return { text: textOrError, form: 'single-object', payloadStart: fingerprintBytes }
   }
   const bareTextOrError = readOrCatch(() => read(bytes))
   if (typeof bareTextOrError === 'string') return { text: bareTextOrError, form: 'bare', payloadStart: 0 }
-  if (framedSchemaId(bytes) === undefined)
-    throw new DecodeError(`does not match the schema in ${path}: ${describeError(bareTextOrError)}`)
+  const hasConfluentPrefix = framedSchemaId(bytes) !== undefined
+  if (!hasConfluentPrefix) throw new DecodeError(`does not match the schema in ${path}: ${describeError(bareTextOrError)}`)
   const payloadStart = prefixBytes + (measureIndexes?.(bytes.subarray(prefixBytes)) ?? 0)
   return { text: read(bytes.subarray(payloadStart)), form: 'confluent', payloadStart }
 }
 
 /**
- * Describes the value's form, so that an edited value can be written in the same form. Undefined if the value has the fingerprint of
- * another schema, because a payload of this schema must not be written with that fingerprint.
+ * Returns the value's "envelope": its form and what its prefix says. With that, an edited value can be written with the same prefix.
+ * Undefined if the prefix has the fingerprint of another schema, because a payload of this schema must not be written with it.
  */
 function readEnvelope(
   { name, findSchemaName, fingerprint }: PayloadFormat,

@@ -3,7 +3,8 @@
 // Example: PRODUCER_FENCED becomes "Two producers have the same transactional id" if another producer has claimed that id, and "A
 // transaction timed out" if none has.
 // `activity` has tables of what the brokers have observed, from which the `rowsOf…` functions select. A result's `settings` are the
-// configs to recommend, for each client library.
+// configs to recommend, for each client library. An error's `count` says how often it occurred (`total`), in how many distinct
+// seconds (`seconds`), and when it last occurred (`lastMs`).
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import type { ClientError } from '../../../../broker-core/traffic/client-errors.ts'
@@ -35,7 +36,7 @@ export interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
   readonly causingClients?: readonly { readonly client: string }[]
   /** Reports a retriable error at its first occurrence. */
   readonly isReportedAtOnce?: boolean
-  /** Keeps the finding a risk however long the error persists, with this harmless explanation. */
+  /** A sentence that says when the user can ignore the error. If it is set, the finding stays a risk and never becomes a problem. */
   readonly harmless?: string
 }
 
@@ -72,9 +73,10 @@ function explainTooLarge(error: ClientError, { clientOf }: ClientContext): Expla
       cause: `One record had ${formatBytes(batch.sizeBytes)}.`,
       fix: `Send smaller records, or raise max.message.bytes of the topic to at least ${batch.sizeBytes}.`,
     }
-  // Only the libraries in `smallerBatches` fail on an oversized batch. The others split it and send the parts.
+  // Most libraries split an oversized batch and send the parts. Those that fail instead have an entry in `smallerBatches`.
   const library = identifyLibrary(clientOf(error))?.library
-  if (library === undefined || settings.smallerBatches[library] === undefined) return 'harmless'
+  const failsWholeBatch = library !== undefined && settings.smallerBatches[library] !== undefined
+  if (!failsWholeBatch) return 'harmless'
   return {
     id: 'batch-too-large',
     sentence: clientNames => `Batches from ${clientNames} are too large for ${topic}.`,
@@ -92,11 +94,11 @@ const isAdminApi = (api: string): boolean => /^(?:Describe|Delete|Create)|Alter/
  */
 function explainUnknownTopic(error: ClientError, context: ClientContext): Explanation {
   const { api, client, topic } = error
-  const { activity, topics } = context
+  const { activity, topics: existingTopics } = context
   if (api !== 'Metadata') return isAdminApi(api) ? 'harmless' : undefined
   const usedTopics = [...rowsOfClient(activity.produced, client), ...rowsOfClient(activity.consumed, client)]
   const hasUsedTopic = usedTopics.some(it => it.topic === topic)
-  if (topic === null || topics.has(topic) || hasUsedTopic) return 'harmless'
+  if (topic === null || existingTopics.has(topic) || hasUsedTopic) return 'harmless'
   const sentence = (clientNames: string) => `Topic ${topic} does not exist, but is requested by ${clientNames}.`
   // The sentence says it all, so the empty `cause` replaces the one from the error table.
   if (!isWaitingConsumer(error, context)) return { id: 'unknown-topic', sentence, cause: '' }
@@ -111,7 +113,8 @@ function explainUnknownTopic(error: ClientError, context: ClientContext): Explan
 function isWaitingConsumer(error: ClientError, { activity, clientOf }: ClientContext): boolean {
   const hasUsed = (api: string) => clientOf(error).apis.some(it => it.api === api)
   const isSubscribed = rowsOfClient(activity.members, error.client).some(it => it.topics?.includes(error.topic ?? ''))
-  return isSubscribed || (hasUsed('FindCoordinator') && rowsOfClient(activity.transactionalIds, error.client).length === 0)
+  const isTransactionalProducer = () => rowsOfClient(activity.transactionalIds, error.client).length > 0
+  return isSubscribed || (hasUsed('FindCoordinator') && !isTransactionalProducer())
 }
 
 /** Detects a client that tries SASL on a listener without SASL. */
@@ -183,20 +186,22 @@ function explainGroupNotFound({ api, groupId, message }: ClientError): Explanati
   return isOtherGroupType ? describeOtherProtocol(groupId) : undefined
 }
 
-function explainInconsistentProtocol({ assignors, count, groupId }: ClientError, { activity }: ClientContext): Explanation {
-  if (assignors.length === 0) return undefined
+/** Detects a consumer that tries to join a streams group, or that offers none of the assignors that all members support. */
+function explainInconsistentProtocol(error: ClientError, { activity }: ClientContext): Explanation {
+  const { assignors: offeredAssignors, count, groupId } = error
+  if (offeredAssignors.length === 0) return undefined
   const membersAtError = rowsOfGroup(activity.members, groupId).filter(
     it => it.firstMs <= count.lastMs && (it.end === null || it.end.atMs >= count.lastMs),
   )
   if (membersAtError.some(it => it.protocol === 'streams')) return describeOtherProtocol(groupId)
-  const members = membersAtError.filter(it => it.assignors.length > 0)
-  const commonAssignors = (members[0]?.assignors ?? []).filter(name => members.every(it => it.assignors.includes(name)))
+  const assignorLists = membersAtError.map(it => it.assignors).filter(list => list.length > 0)
+  const commonAssignors = (assignorLists[0] ?? []).filter(name => assignorLists.every(list => list.includes(name)))
   const membersText = commonAssignors.length === 0 ? '' : `, and the members ${formatList(commonAssignors)}`
-  const missingAssignor = commonAssignors.find(name => !assignors.includes(name))
+  const missingAssignor = commonAssignors.find(name => !offeredAssignors.includes(name))
   return {
     id: 'no-common-assignor',
     sentence: clientNames => `${clientNames} cannot join ${groupId}: there is no common assignor.`,
-    cause: `The consumer offers ${formatList(assignors)}${membersText}.`,
+    cause: `The consumer offers ${formatList(offeredAssignors)}${membersText}.`,
     settings: missingAssignor === undefined ? {} : settings.assignor(missingAssignor),
   }
 }
@@ -211,7 +216,7 @@ function explainFencedInstance({ groupId, instanceId }: ClientError, { activity 
   }
 }
 
-/** An eviction, for a late poll or for missed heartbeats, has its own finding, which also names the reason. */
+/** Whether the client was removed from the group for a late poll or for missed heartbeats. */
 function wasEvicted(activity: ClientContext['activity'], client: string, groupId: string | null): boolean {
   const counts = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
   if (counts === undefined) return false
@@ -220,15 +225,16 @@ function wasEvicted(activity: ClientContext['activity'], client: string, groupId
 }
 
 /** Detects a consumer that uses assign() and commits for a group in which other consumers use subscribe(). */
-function explainUnknownMember({ api, client, count, groupId, isMember }: ClientError, { activity }: ClientContext): Explanation {
+function explainUnknownMember(error: ClientError, { activity }: ClientContext): Explanation {
+  const { api, client, count, groupId, isMember: hasMemberId } = error
+  // An eviction has its own finding, which also names the reason.
   if (wasEvicted(activity, client, groupId)) return 'harmless'
-  if (api !== 'OffsetCommit' || isMember) return undefined
+  if (api !== 'OffsetCommit' || hasMemberId) return undefined
   // An offset reset tool is rejected in the same way, but fetches nothing.
   const isConsumer = rowsOfClient(activity.consumed, client).length > 0
   if (!isConsumer) return 'harmless'
   // A member's last commit after leaving is rejected too, but only briefly.
   const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)
-  // `count.seconds` is the number of distinct seconds in which the error occurred.
   const isBrief = count.total <= 2 || count.seconds < 2
   if (wasMember && isBrief) return undefined
   return {
@@ -241,7 +247,7 @@ function explainUnknownMember({ api, client, count, groupId, isMember }: ClientE
 }
 
 /** Kafka Streams recovers from a transaction timeout, so a timeout is reported only if errors occurred in this many distinct seconds. */
-const streamsTimeoutsMin = 3
+const streamsErrorSecondsMin = 3
 
 /** The coordinator fences a producer only if another one takes its transactional id, or if its transaction times out. */
 function explainFencedProducer(
@@ -250,9 +256,9 @@ function explainFencedProducer(
 ): Explanation {
   // A producer that is only idempotent bumps its epoch and retries.
   if (transactionalId === null) return error === 'INVALID_PRODUCER_EPOCH' ? 'harmless' : undefined
-  const rows = rowsOfTransactionalId(activity.transactionalIds, transactionalId)
+  const usesOfId = rowsOfTransactionalId(activity.transactionalIds, transactionalId)
   // A successor is a producer that took over the id while an earlier instance was still sending requests.
-  const successors = findSuccessors(rows)
+  const successors = findSuccessors(usesOfId)
   if (successors.length > 0)
     return {
       id: 'shared-transactional-id',
@@ -264,8 +270,8 @@ function explainFencedProducer(
       causingClients: successors,
     }
   // A long rebalance outlasts the 10 s transactions of Kafka Streams, which then recovers by design.
-  if (isStreamsThreadClient(identity.clientId) && count.seconds < streamsTimeoutsMin) return 'harmless'
-  const timeoutMs = findExpiredTimeoutMs(rows, count.lastMs)
+  if (isStreamsThreadClient(identity.clientId) && count.seconds < streamsErrorSecondsMin) return 'harmless'
+  const timeoutMs = findExpiredTimeoutMs(usesOfId, count.lastMs)
   if (timeoutMs === undefined) return undefined
   return {
     id: 'transaction-timeout',

@@ -45,7 +45,8 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const absenceByMember = new Map(absences.map(it => [it.consumer, it]))
   const symptoms = baseContext.members.map(member => findSymptoms(baseContext, member, absenceByMember.get(member)))
   const members = symptoms.map(it => diagnoseMember(baseContext, it))
-  // A partition is blocked if an open transaction keeps the group from reading on. It is stalled (`standing`) if its commit is overdue.
+  // A partition is blocked if an open transaction keeps the group from reading on. It is stalled if its commit is overdue.
+  // In the diagnosis, these two lists are called `held` and `standing`.
   const blockedPartitions = findBlockedPartitions(baseContext).map(toPartitionPosition)
   const stalledPartitions = concatenate(members.map(it => it.standing))
 
@@ -57,7 +58,9 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
   const drafts = checkGroup(context, symptoms, absences)
   const findings = toFindings([...(input.clientDrafts ?? []), ...drafts], context.nowMs)
   const [worstFinding] = findings
-  const keepsUp = worstFinding === undefined && isOnSchedule
+  const isWholeGroupKeepingUp = worstFinding === undefined && isOnSchedule
+  // Otherwise, a single partition still keeps up if all its uncommitted records are recent.
+  const partitionsKeepingUp = context.partitions.filter(it => isWholeGroupKeepingUp || isAwaitingCommit(it))
   const diagnosis: GroupDiagnosis = {
     asOfMs: context.nowMs,
     verdict: worstFinding === undefined ? buildDefaultVerdict(context) : toVerdict(worstFinding),
@@ -66,7 +69,7 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
     lag: context.detail.summary.lag,
     topicLags: sumByTopic(context.partitions),
     ...trend,
-    keepingUp: context.partitions.filter(it => keepsUp || isAwaitingCommit(it)).map(it => it.name),
+    keepingUp: partitionsKeepingUp.map(it => it.name),
     held: blockedPartitions,
     standing: stalledPartitions,
     readPerSecond: consumeRate,
@@ -76,8 +79,9 @@ export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiag
 }
 
 function findSymptoms(context: GroupContext, consumer: MemberContext, absence: Absence | undefined): MemberSymptoms {
+  // An absent member cannot commit, so all its partitions with lag are stalled.
   if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waitingRecords > 0) }
-  // A static member that has shut down cleanly keeps its partitions until it returns.
+  // A static member that has shut down cleanly keeps its partitions until it returns. They don't count as stalled.
   const membershipEnd = consumer.activity?.member.end ?? null
   const hasLeft = membershipEnd !== null
   return { consumer, absence, stalled: hasLeft ? [] : findStalledPartitions(context, consumer) }
@@ -88,9 +92,9 @@ function judgePace(context: GroupContext, stoppedCount: number) {
   const { detail, members, produceRate } = context
   const hasNoConsumer = members.length === 0 && !commitsWithoutMembers(context)
   const hasStopped = hasNoConsumer || stoppedCount > 0
-  // Once commits stop, the rate between the last ones is stale.
+  // `context.consumeRate` is measured between the last commits, so it is stale once they stop. The summary's sampled rate is used then.
   const consumeRate = hasStopped ? (detail.summary.committedPerSecond ?? null) : context.consumeRate
-  // A group that commits rarely keeps up although its lag grows most of the time.
+  // A group that commits rarely has a lag that grows between its commits. It is still on schedule if it is keeping up overall.
   const isOnSchedule = !hasStopped && isKeepingUp(context)
   const samples = selectTrendSamples(context, hasNoConsumer, stoppedCount)
   const trend = judgeTrend(detail.summary, samples, { isKeepingUp: isOnSchedule, hasStopped, consumeRate, produceRate })
@@ -99,18 +103,19 @@ function judgePace(context: GroupContext, stoppedCount: number) {
 
 /** If the whole group has stopped, only the samples since then show its trend. Earlier ones would show the lag falling at commits. */
 function selectTrendSamples(context: GroupContext, hasNoConsumer: boolean, stoppedCount: number): readonly LagTotal[] {
-  const { partitions, progress, totals = [] } = context
+  const { partitions, progress, totals: allSamples = [] } = context
   const laggingPartitions = partitions.filter(it => it.waitingRecords > 0)
   const areAllPartitionsStopped = stoppedCount > 0 && stoppedCount >= laggingPartitions.length
-  if (!hasNoConsumer && !areAllPartitionsStopped) return totals
+  const hasWholeGroupStopped = hasNoConsumer || areAllPartitionsStopped
+  if (!hasWholeGroupStopped) return allSamples
   const lastCommitMs = findLastCommitMs(laggingPartitions)
   const emptySinceMs = hasNoConsumer ? progress.inStateSinceMs : 0
   const stoppedSinceMs = Math.max(emptySinceMs, lastCommitMs)
   // 0 means that neither time is known.
-  return stoppedSinceMs === 0 ? totals : totals.filter(it => it.atMs >= stoppedSinceMs)
+  return stoppedSinceMs === 0 ? allSamples : allSamples.filter(it => it.atMs >= stoppedSinceMs)
 }
 
-/** Causes come before their effects, and an effect that a cause explains is left out. */
+/** Runs all checks. Lag and a stopped group are only effects, so they are reported only if no check has found a cause. */
 function checkGroup(context: ContextWithTrend, symptoms: readonly MemberSymptoms[], absences: readonly Absence[]): Draft[] {
   const stuckMembers = symptoms.filter(it => it.absence === undefined && it.stalled.length > 0)
   const shareGroupDrafts = checkShareGroup(context)

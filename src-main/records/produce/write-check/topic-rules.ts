@@ -6,9 +6,9 @@ import type { TopicUsage } from './topic-usage.ts'
 
 /** The schemas whose rules apply to a topic's keys or values. */
 export interface PartRules {
-  /** The latest version of the topic's subject, if it has rules. Every key or value must have been written under them. */
+  /** The latest version of the topic's subject, if it has rules. A serializer must have applied these rules to each new key or value. */
   readonly subjectSchema?: RegisteredSchema | undefined
-  /** A schema with rules that a recent record uses, from another subject. If there is one, data without a schema must not be produced. */
+  /** A schema that has rules, is used by a recent record, and belongs to another subject. If set, data without a schema is rejected. */
   readonly recentSchema?: RegisteredSchema | undefined
   /** Why the rules are unknown, although the topic's records use the registry. */
   readonly lookupProblem?: string | undefined
@@ -17,19 +17,19 @@ export interface PartRules {
 /** `usage` looks up the topic's subjects and its recent records. Never rejects, and reads nothing if there is no registry. */
 export async function readRules(usage: TopicUsage, part: 'key' | 'value'): Promise<PartRules> {
   if (usage.target.registry === null) return {}
-  const [{ name: subjectName, latest, problem: subjectProblem }, { framings, usesRegistry }] = await Promise.all([
-    usage.findSubject(part),
-    usage.listRecentFramings(part),
-  ])
-  const { usedSchemas, schemaProblem } = await loadUsedSchemas(usage.origin.schemas, framings)
-  const usesTopicSubject = usedSchemas.some(it => it.registeredAs?.subject === subjectName)
-  // A rule that the latest version of the topic's subject has dropped no longer applies.
-  const isSuperseded = (schema: RegisteredSchema) => latest !== undefined && schema.registeredAs?.subject === subjectName
+  const [topicSubject, recentRecords] = await Promise.all([usage.findSubject(part), usage.listRecentFramings(part)])
+  const { latest } = topicSubject
+  const { usedSchemas, schemaProblem } = await loadUsedSchemas(usage.origin.schemas, recentRecords.framings)
+  const isInTopicSubject = (schema: RegisteredSchema) => schema.registeredAs?.subject === topicSubject.name
+  // Within the topic's own subject, only the rules of the latest version apply, even if recent records use an older version.
+  const isCoveredByLatest = (schema: RegisteredSchema) => latest !== undefined && isInTopicSubject(schema)
+  // `usesRegistry` judges by the framings alone, so it can miss a topic in which only a few records have a schema id.
+  const dependsOnRegistry = recentRecords.usesRegistry || usedSchemas.some(isInTopicSubject)
   return {
     subjectSchema: latest?.rules === undefined ? undefined : latest,
-    recentSchema: usedSchemas.find(it => it.rules !== undefined && !isSuperseded(it)),
+    recentSchema: usedSchemas.find(it => it.rules !== undefined && !isCoveredByLatest(it)),
     // A registry that cannot be read does not matter to a topic whose records don't use it.
-    lookupProblem: usesRegistry || usesTopicSubject ? (subjectProblem ?? schemaProblem) : undefined,
+    lookupProblem: dependsOnRegistry ? (topicSubject.problem ?? schemaProblem) : undefined,
   }
 }
 

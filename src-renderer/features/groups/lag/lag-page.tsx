@@ -55,7 +55,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
   const { lines, range, groups, colours } = legend
   // Null selects the rebalances of all drawn groups, and not of a single one.
   const rebalanceMarks = useRebalanceMarks(connection, null, range, colours)
-  const charts = useRef<HTMLDivElement>(null)
+  const chartsElement = useRef<HTMLDivElement>(null)
   return (
     <Page label={pageTexts.page}>
       <Bar isOpen>
@@ -64,7 +64,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
         <Segmented label={pageTexts.layout} options={pageTexts.layouts} value={layout} onChange={setLayout} />
         <Segmented label={texts.lag.unit} options={pageTexts.units} value={unit} onChange={setUnit} />
         <RangeTools {...shownRange} />
-        <PictureButton box={charts} zoom={zoom} title={pageTexts.title} lines={series} />
+        <PictureButton box={chartsElement} zoom={zoom} title={pageTexts.title} lines={series} />
       </Bar>
       {zoom === null && (
         <StableHeight>
@@ -81,7 +81,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
             <Scroll>
               <div className={styles.whole}>
                 <div className={styles.page}>
-                  <div ref={charts} className={styles.charts}>
+                  <div ref={chartsElement} className={styles.charts}>
                     <LagCharts
                       series={series}
                       marks={rebalanceMarks}
@@ -117,7 +117,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
 function WorstFinding({ connection, lines }: { readonly connection: string; readonly lines: readonly LagLine[] }) {
   const worstFinding = useFinding(connection, it => needsAttention(it) && listAffectedGroups(it).length > 0)
   const group = worstFinding?.groups[0] ?? ''
-  const otherCount = useGroupsSelector(
+  const otherAffectedCount = useGroupsSelector(
     connection,
     list => list?.groups.filter(it => it.finding !== null && needsAttention(it.finding) && it.group !== group).length ?? 0,
   )
@@ -128,7 +128,7 @@ function WorstFinding({ connection, lines }: { readonly connection: string; read
     <PageHead
       tone={levelTones[level]}
       main={includeGroupId(sentence, group, chartedGroups)}
-      rest={otherCount === 0 ? '' : pageTexts.others(otherCount)}
+      rest={otherAffectedCount === 0 ? '' : pageTexts.others(otherAffectedCount)}
       note={evidence}
       wraps
     >
@@ -145,8 +145,9 @@ function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUni
   const { lines, nowMs, state } = useLagLines(connection, spanMs, zoom)
   const groupList = useGroups(connection)
   const deletedGroups = useMemo(() => findDeletedGroups(lines, groupList), [groupList, lines])
-  const firstMs = Math.min(nowMs, ...lines.map(({ records }) => records[0]?.atMs ?? nowMs))
-  const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
+  // A line's `records` are the points of its lag, measured in records.
+  const oldestPointMs = Math.min(nowMs, ...lines.map(line => line.records[0]?.atMs ?? nowMs))
+  const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, oldestPointMs), [zoom, nowMs, spanMs, oldestPointMs])
   // Until the user toggles a group, those with the highest lag are drawn.
   const [userSelection, setUserSelection] = useState<readonly string[] | null>(null)
   const [isTotalShown, setTotalShown] = useRemembered('lag.total', false, isBoolean)
@@ -155,7 +156,7 @@ function useChart(connection: string, { spanMs, zoom }: ShownRange, unit: LagUni
     [userSelection, lines, range, deletedGroups],
   )
   const colours = useGroupColours(connection, selectedGroups)
-  // A large cluster is sampled in turns, and the groups on the screen come first.
+  // A large cluster has too many groups to sample them all in each poll, so the sampler is told which ones are on screen.
   const reportVisible = useOnScreen(connection)
   useEffect(() => reportVisible({ groups: selectedGroups }), [reportVisible, selectedGroups])
   // Time lags cannot be added up, and the total of one group would only repeat its line.
@@ -213,12 +214,24 @@ interface PeakExplanationProps {
 
 /** Explains the selected range for the group with the highest lag in it. */
 function PeakExplanation({ connection, lines, drawnGroups, range }: PeakExplanationProps) {
-  const findPeak = (line: LagLine | undefined) => greatestValue(line?.records ?? [], range)
-  let worstLine: LagLine | undefined
-  for (const line of lines) if (drawnGroups.has(line.group) && findPeak(line) > findPeak(worstLine)) worstLine = line
+  const drawnLines = lines.filter(line => drawnGroups.has(line.group))
+  const worstLine = findLineWithHighestPeak(drawnLines, range)
   return worstLine === undefined ? null : (
     <LagExplanationPanel connection={connection} range={range} group={worstLine.group} records={worstLine.records} />
   )
+}
+
+/** Returns undefined if no group had any lag in the range. */
+function findLineWithHighestPeak(lines: readonly LagLine[], range: TimeRange): LagLine | undefined {
+  let worstLine: LagLine | undefined
+  let highestPeak = 0
+  for (const line of lines) {
+    const peak = greatestValue(line.records, range)
+    if (peak <= highestPeak) continue
+    worstLine = line
+    highestPeak = peak
+  }
+  return worstLine
 }
 
 interface ChartClick {

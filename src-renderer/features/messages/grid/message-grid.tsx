@@ -32,6 +32,7 @@ import styles from './grid.module.css'
 
 const words = texts.grid
 
+/** The "start" and "end" of the list always refer to `rows`. With `isNewestFirst`, the rows are drawn in reverse, with the end on top. */
 export interface MessageGridProps {
   readonly rows: readonly RecordRow[]
   /** A running number for `rows[0]`: it drops by 50 when 50 rows are prepended. The grid uses it to keep its scroll position. */
@@ -75,13 +76,13 @@ export interface MessageGridProps {
   readonly onTopRow: (row: RecordRow | undefined) => void
   /** New records since the user scrolled away from the end. */
   readonly newCount: number
-  /** Jumps to the newest record. Null to jump to the last loaded row. */
+  /** Called by the button that jumps to the end. If it is null, the button only scrolls to the last loaded row. */
   readonly onJumpToNewest: (() => void) | null
 }
 
 /**
- * The table of messages. It renders only the rows on screen, and they don't move when rows are added before them. With `isNewestFirst`,
- * `rows` is drawn in reverse, so its "end" is at the top. Clicking a row opens its record in the inspector, a pane beside the table.
+ * The table of messages. It renders only the rows on screen, and they don't move when rows are added before them. Clicking a row opens
+ * its record in the inspector, a pane beside the table.
  */
 export function MessageGrid(props: MessageGridProps) {
   const { rows, columns, selectedKey, isNewestFirst } = props
@@ -89,6 +90,7 @@ export function MessageGrid(props: MessageGridProps) {
   const selectedIndex = useMemo(() => findRowIndex(rows, selectedKey), [rows, selectedKey])
   // `view` says which rows are scrolled into view.
   const [scrollElement, view] = useScrollWindow({ ...props, rowHeightPx, selectedIndex, isReversed: isNewestFirst })
+  const { isAtBottom: isAtEnd, toBottom: scrollToEnd } = view
   const [menuTarget, setMenuTarget] = useState<{ row: RecordRow; part: RowPart | null } | null>(null)
   // The callbacks are kept in a ref, and `sorting` keeps its identity, so that the header and the rows don't re-render needlessly.
   const actions = useLatestValue({
@@ -135,8 +137,8 @@ export function MessageGrid(props: MessageGridProps) {
         </div>
       </ContextMenu>
       {rows.length === 0 && <div className={styles.nothing}>{props.empty}</div>}
-      {rows.length > 0 && !view.isAtBottom && !props.staysAtEnd && (
-        <EndButton isAbove={isNewestFirst} newCount={props.newCount} onClick={props.onJumpToNewest ?? view.toBottom} />
+      {rows.length > 0 && !isAtEnd && !props.staysAtEnd && (
+        <EndButton isAbove={isNewestFirst} newCount={props.newCount} onClick={props.onJumpToNewest ?? scrollToEnd} />
       )}
     </div>
   )
@@ -186,13 +188,13 @@ function useRowNavigation(props: MessageGridProps, view: ScrollView, selectedInd
   }
 }
 
-/** Enter opens the row, Shift extends the selection to a run of rows, and any other key selects only the row. */
+/** Enter opens the row, Shift selects a range of rows (`run`), and any other key selects only the row. */
 function chooseSelectHow({ key, shiftKey }: KeyboardEvent): SelectHow {
   if (key === 'Enter') return 'open'
   return shiftKey ? 'run' : 'only'
 }
 
-/** Reports the time range of the visible rows, or null if there are none or they are not sorted by time. */
+/** Tells the surrounding page the time range of the visible rows. It reports null if there are none or they are not sorted by time. */
 function useReportVisibleTimes(
   { rows, isNewestFirst, sorting }: MessageGridProps,
   { firstVisible, rowsVisible }: ScrollView,
@@ -225,6 +227,7 @@ function RowsInView(props: RowsInViewProps) {
       key={rowKey(row)}
       row={row}
       index={isNewestFirst ? rows.length - 1 - index : index}
+      // `px` is the row's distance from the edge that `from` names.
       px={index * rowHeightPx}
       from={isNewestFirst ? 'bottom' : 'top'}
       columns={columns.shown}

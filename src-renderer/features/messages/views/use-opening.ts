@@ -1,3 +1,6 @@
+// Determines the range, query and columns that the Messages page starts with. They come from the tab's remembered state, from the URL,
+// or from a saved view that the URL names. A saved view has a selection (range and query) and a layout (columns, order and decoders).
+// The URL parameter `view` applies both, whereas `layout` applies only the layout.
 import { useEffect, useState } from 'react'
 import type { SavedFileState, SavedView } from '../../../../src-main/contract/calls/saved.ts'
 import { useLatest } from '../../../bridge/use-stream.ts'
@@ -13,12 +16,6 @@ import type { MessagesViewProps } from '../use-messages.ts'
 import { texts } from './texts.ts'
 import { toViewRoute } from './view-route.ts'
 import { applyLayout, applySelection, isRangeEmpty } from './view-state.ts'
-
-/**
- * Determines the range, query and columns that the Messages page starts with. They come from the tab's remembered state, from the
- * URL, or from a saved view that the URL names. The URL parameter `view` applies the whole saved view, whereas `layout` applies
- * only its columns, order and decoders.
- */
 
 const words = texts.opening
 
@@ -46,35 +43,39 @@ const isSameUrlState = (a: MessagesShown = {}, b: MessagesShown = {}): boolean =
  * precedence over the tab's. If they agree, the tab's is used, since it has more detail.
  */
 function findStateWithoutSavedView({ shown: urlState, ...tab }: MessagesViewProps): TabState | undefined {
-  const { connection, topic, at, isRecreated } = tab
+  // A link to the page may point to a record or a time, at which the list then starts.
+  const { connection, topic, at: linkTarget, isRecreated: isTopicRecreated } = tab
   const tabState = findTabState(tab)
-  const agreesWithUrl = (state: TabState) => urlState === undefined || isSameUrlState(viewToUrlState(state, at), urlState)
+  const agreesWithUrl = (state: TabState) => urlState === undefined || isSameUrlState(viewToUrlState(state, linkTarget), urlState)
   if (tabState !== undefined && agreesWithUrl(tabState)) return tabState
   const namesSavedView = urlState?.view !== undefined || urlState?.layout !== undefined
   if (namesSavedView) return undefined
   // If nothing else is requested, the page returns to this topic's last search.
   const earlierScan = useScanRuns.getState().runs.get(scanKey(connection, topic))
-  const hasNoRequestedState = urlState === undefined && at === undefined && !isRecreated
-  return hasNoRequestedState && earlierScan !== undefined ? viewFromScan(earlierScan.request) : viewFromUrlState(urlState, at)
+  const hasNoRequestedState = urlState === undefined && linkTarget === undefined
+  if (hasNoRequestedState && !isTopicRecreated && earlierScan !== undefined) return viewFromScan(earlierScan.request)
+  return viewFromUrlState(urlState, linkTarget)
 }
 
 type SavedFile = SavedFileState | { readonly problem: string }
 
 /** Returns the state for the saved view that the URL names, and shows a toast for each part that cannot be applied. */
 function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: string): TabState {
-  const { shown: urlState, at, topic } = props
-  const view = findView(file, urlState)
-  if (view === undefined) return viewFromUrlState(urlState, at)
+  const { shown: urlState, at: linkTarget, topic } = props
+  const view = findViewOrWarn(file, urlState)
+  if (view === undefined) return viewFromUrlState(urlState, linkTarget)
   const namesOnlyLayout = urlState?.view === undefined
-  if (namesOnlyLayout) return applyLayout(viewFromUrlState(urlState, at), view, props)
-  const defaultState = viewFromUrlState(undefined, at)
+  if (namesOnlyLayout) return applyLayout(viewFromUrlState(urlState, linkTarget), view, props)
+  // A whole saved view replaces the rest of the URL's state, so none is passed here.
+  const defaultState = viewFromUrlState(undefined, linkTarget)
   if (view.topic !== null && view.topic !== topic) {
-    // The view has moved to another topic since the link was made.
+    // The view has moved to another topic since the link was made, so that topic is opened instead.
     openPage(toViewRoute(view, props))
     return defaultState
   }
   const timeContext = { timeZone, nowMs: Date.now() }
   if (isRangeEmpty(view, timeContext)) toast({ level: 'warning', title: words.misread(view.name), detail: words.emptyRange })
+  // A query with code or a regular expression does not run until the user has seen it and pressed Enter.
   if (mustWaitForEnter(view.query)) toast({ level: 'info', title: words.waits, detail: words.waitsDetail })
   // A view without a topic is only a search, so it is applied on top of the tab's current state.
   const baseState = view.topic === null ? (findTabState(props) ?? defaultState) : defaultState
@@ -82,7 +83,7 @@ function openNamedView(props: MessagesViewProps, file: SavedFile, timeZone: stri
 }
 
 /** Finds the view that the URL names, and shows a toast if it is missing or has warnings. */
-function findView(file: SavedFile, urlState: MessagesShown | undefined): SavedView | undefined {
+function findViewOrWarn(file: SavedFile, urlState: MessagesShown | undefined): SavedView | undefined {
   const name = urlState?.view ?? urlState?.layout ?? ''
   if (!('views' in file) || file.problem !== null) {
     toast({ level: 'warning', title: words.unreadable(name), detail: file.problem ?? '' })

@@ -74,7 +74,8 @@ export function updateStreamsTarget(
   context: GroupContext,
 ): string | undefined {
   const { groupId, epoch, targetEpoch, initialDelaySinceMs, members, targets } = draft.group
-  if (epoch <= targetEpoch) return undefined
+  const isTargetCurrent = epoch <= targetEpoch
+  if (isTargetCurrent) return undefined
   const delayingSetting = findDelayingSetting(draft.group, nowMs, context)
   if (delayingSetting !== undefined) return delayingSetting
   // Each member is one stream thread of the application.
@@ -99,7 +100,7 @@ function findDelayingSetting(group: StreamsGroup, nowMs: number, context: GroupC
     setting: 'initial.rebalance.delay.ms' | 'assignment.interval.ms',
     sinceMs: number | undefined,
   ): boolean => {
-    // `targetSinceMs` is 0 until the first target has been computed.
+    // A delay that has not started has no time, or the time 0 in the case of `targetSinceMs`.
     const hasStarted = sinceMs !== undefined && sinceMs > 0
     // A start in the future means that the clock was set back. That must not prolong the wait.
     return hasStarted && sinceMs <= nowMs && nowMs < sinceMs + streamsSetting(context, group.groupId, setting)
@@ -117,7 +118,9 @@ export function reconcileStreamsMember(
 ): void {
   const { group } = draft
   const member = draft.member(memberId)
-  // The reconciliation is that of consumer groups. In place of a topic id it gets a task key: a role plus a subtopology id.
+  // `reconcile` is shared with consumer groups, so it works with topic ids and partitions. Here, a "key" of a role and a subtopology takes
+  // the place of the topic id: the active task 0_2 is partition 2 of the key `activeTasks:0`.
+  // It returns the member's next epoch and tasks (its "progress"), or the member itself if nothing changes.
   const nextProgress = reconcile({
     progress: member,
     target: group.targets.get(memberId) ?? noTarget,
