@@ -1,6 +1,8 @@
 // Observes the client requests and responses of one broker or proxy, for the views of client activity and for findings. The server calls
 // `requested` and `answered` for each request. `Traffic` identifies the client, and passes the request on to a set of trackers. Each
 // tracker follows one subject, such as commits or group members, in a bounded table. The app reads the results through `TrafficQueries`.
+// A `Peer` is the server's handle for a client's connection. For each peer, this file keeps its own `Connection`, with what it has learned.
+// A "fault" is a failure that the user has injected, such as an error or a delay for certain requests.
 
 import type { Clock } from '../kafka/env/clock.ts'
 import type { Compression } from '../kafka/env/codec.ts'
@@ -84,11 +86,12 @@ export const runTrafficQuery = (traffic: TrafficQueries, { name, args }: Traffic
 const rowsPerPage = 1_000
 const unsupportedVersion = errorCode('UNSUPPORTED_VERSION')
 
-/** Marks connections from other nodes, so that their client id is checked only once. */
+/** Is stored in place of a `Connection` for a peer that is another node, so that its client id is checked only once. */
 const nodeConnection = null
 
 /** Tracks client activity in bounded memory. It never modifies a request or a response. */
 export class Traffic implements TrafficQueries {
+  /** Records individual requests while a view lists them (see `recorded`). */
   readonly recording: Recording
   readonly #options: TrafficOptions
   readonly #connections = new WeakMap<Peer, Connection | typeof nodeConnection>()
@@ -97,7 +100,7 @@ export class Traffic implements TrafficQueries {
   readonly signIns = new AuthenticationTracker(this.#clients)
   readonly topologies = new StreamsTopologies()
   readonly wrongPorts = new WrongPortTracker()
-  /** Takes the place of this object on the controller listener. It only notes clients that have connected there by mistake. */
+  /** The controller listener calls these two methods instead of the class's own. They only note clients that connect there by mistake. */
   readonly ofController: Pick<Traffic, 'requested' | 'answered'> = {
     requested: (_, decoded, peer) => {
       const { clock, isNode } = this.#options
@@ -118,6 +121,7 @@ export class Traffic implements TrafficQueries {
   readonly #producers = new ProducerTracker()
   readonly #consumed: FetchTracker
   readonly #produced: ProduceTracker
+  /** The trackers' callbacks for requests and responses, by API key. */
   readonly #observers = new Map<number, ApiObserver[]>()
   #sinceMs: number
 
@@ -132,7 +136,7 @@ export class Traffic implements TrafficQueries {
     this.#consumed = new FetchTracker(options.topicNames)
     this.#offsets = new OffsetTracker(options.topicNames, this.#consumed)
     this.#produced = new ProduceTracker(options.topicNames, options.compression)
-    for (const tracker of [
+    const observingTrackers = [
       this.#produced,
       this.#producers,
       this.#consumed,
@@ -143,18 +147,22 @@ export class Traffic implements TrafficQueries {
       this.#incidents,
       this.#metadata,
       this.#history,
-    ])
+    ]
+    for (const tracker of observingTrackers)
       for (const observer of tracker.observers)
         this.#observers.set(observer.api.key, [...(this.#observers.get(observer.api.key) ?? []), observer])
   }
 
-  /** Call this for every request. It returns an exchange, the request with its client, if `answered` must be called for it later. */
+  /**
+   * Call this for every request. It returns an "exchange": the request together with its client and connection. Pass that to `answered`
+   * later. If it returns undefined, the response is of no interest.
+   */
   requested(frame: Uint8Array, decoded: DecodedRequest, peer: Peer): Exchange | undefined {
     const { apiVersion: version, clientId, correlationId } = decoded.header
     const connection = this.#findOrAddConnection(peer, clientId)
     if (connection === nodeConnection || decoded.kind === 'unknown-api') return undefined
     const { api } = decoded
-    // The library's name is part of a client's identity, so ApiVersions itself is not counted for any client.
+    // ApiVersions names the client library, which is part of a client's identity. It is only read for that, and is not counted.
     if (api === apiVersions) {
       if (decoded.kind === 'request') recordSoftware(connection, decoded.body, clientId)
       return undefined
@@ -164,6 +172,7 @@ export class Traffic implements TrafficQueries {
     client.countRequest(api, version, frame.length, startedMs)
     connection.requests += 1
     connection.lastRequestMs = startedMs
+    // A request may be the first sign that this process has resumed after being suspended (see `tick`).
     this.#pauses.check(startedMs)
     const request = decoded.kind === 'request' ? decoded.body : undefined
     // True if an injected fault will keep the response from reaching the client (see `faultHit`).
@@ -198,8 +207,9 @@ export class Traffic implements TrafficQueries {
   }
 
   /**
-   * Call this when an error or a delay that the user has injected hits a request. For a Fetch, call it after `answered`. For all other
-   * requests, call it before `requested`.
+   * Call this when a fault hits a request, so that the trackers count what the client really receives.
+   * - For a Fetch, call it after `answered`. It takes back the records that were counted as delivered.
+   * - For all other requests, call it before `requested`. It marks the request, so that the trackers know that its response is lost.
    */
   faultHit(peer: Peer, { api, header, body }: HitRequest, fault: Fault): void {
     const connection = this.#findOrAddConnection(peer, header.clientId)
@@ -207,16 +217,18 @@ export class Traffic implements TrafficQueries {
     const nowMs = this.#options.clock.nowMs()
     const client = this.#clients.identify(connection, header.clientId, peer, nowMs)
     this.#faultHits.hit(client, api.name, fault, nowMs)
+    // After a mere delay, for example, the client still receives the broker's own response.
     if (!replacesResponse(fault)) return
     // With `applied`, the request takes effect although the client gets an error, so it is not really rejected.
     const rejectionError = fault.applied === true ? undefined : fault.error
-    if (api === produce && body !== undefined && rejectionError !== undefined) {
+    const isRejected = rejectionError !== undefined
+    if (isRejected && api === produce && body !== undefined) {
       const rejection = { client: client.identity, error: rejectionError, atMs: nowMs }
       this.#history.rejections.add(body as RequestOf<typeof produce>, rejection, fault.topic)
     }
     if (api === fetch) return this.#retractFetch(connection, fault)
     // An error for one topic leaves the response for the other topics intact.
-    const rejectsOneTopic = rejectionError !== undefined && fault.topic !== undefined
+    const rejectsOneTopic = isRejected && fault.topic !== undefined
     if (!rejectsOneTopic) connection.faultedRequest = header.correlationId
   }
 
@@ -236,9 +248,11 @@ export class Traffic implements TrafficQueries {
     const nowMs = this.#options.clock.nowMs()
     return {
       asOfMs: nowMs,
+      // These two times differ only after the activities of several brokers are merged.
       sinceMs: this.#sinceMs,
       startedMs: this.#sinceMs,
       resumedMs: this.#pauses.resumedMs,
+      // The number of rows that full tables have evicted.
       forgotten: this.#listTables().reduce((sum, table) => sum + table.forgotten, 0),
       clients: this.#clients.activity(scope, nowMs),
       produced: this.#produced.activity(scope, nowMs),
@@ -283,16 +297,17 @@ export class Traffic implements TrafficQueries {
   }
 
   activityPage(scope: Scope, page: TablePage): ClientActivity {
+    // While the callback runs, every table returns only the rows of this page.
     const activity = readPage(page, () => this.activity(scope))
-    // Only the first page reports the evicted rows, because merging adds up the pages.
+    // Only the first page reports the number of evicted rows, because merging adds up the pages.
     return page.index === 0 ? activity : { ...activity, forgotten: 0 }
   }
 
   forget(): void {
     this.#history.clear()
     this.#sinceMs = this.#options.clock.nowMs()
-    // Members and transactional producers send their settings only once. So their tables are not cleared, and `resetCounts` below
-    // keeps the rows of those that are still active.
+    // Members and transactional producers send their settings only once. So their tables are not cleared. Only the count of evicted
+    // rows (`forgotten`) is reset here, and `resetCounts` below keeps the rows of the clients that are still active.
     const retainedTables: readonly object[] = [this.#members.table, this.#transactionalIds.table]
     for (const table of this.#listTables())
       if (retainedTables.includes(table)) table.forgotten = 0
@@ -323,6 +338,7 @@ export class Traffic implements TrafficQueries {
 
   /** Undoes the deliveries that were recorded for a Fetch response which a fault has kept from the client. */
   #retractFetch(connection: Connection, { error, topic }: Fault): void {
+    // A fault without an error drops the response, and the error of a fetch session applies to all topics in it.
     const affectsWholeResponse = error === undefined || fetchSessionErrors.some(it => it === error)
     const affectedTopic = affectsWholeResponse ? undefined : topic
     this.#consumed.retract(connection, affectedTopic)
@@ -334,8 +350,10 @@ export class Traffic implements TrafficQueries {
    * that aborts do not count either, because a producer that wanted to abort has lost nothing.
    */
   #shouldCountErrors({ api, request, connection, isFaulted }: Exchange, nowMs: number): boolean {
-    if (isFaulted || connection.closedMs !== null || this.#pauses.isRecovering(nowMs)) return false
-    return api !== endTxn || (request as RequestOf<typeof endTxn>).committed
+    const neverReachesClient = isFaulted || connection.closedMs !== null
+    if (neverReachesClient || this.#pauses.isRecovering(nowMs)) return false
+    const isAbort = api === endTxn && !(request as RequestOf<typeof endTxn>).committed
+    return !isAbort
   }
 
   #listTables() {

@@ -1,8 +1,10 @@
 // Builds the list of consumer groups, with one row per group. `listGroupSummaries` returns all rows once. `watchGroups` streams them
 // to a subscriber, and after the first time sends only the rows that have changed.
 // A small cluster is sampled completely in each poll. In a large one (`budget.isLimited`), the groups are sampled a few at a time.
-// A row combines two sources: the *sampler* polls offsets and members, and the *diagnosis* examines a group for problems ("findings").
-// A group is "checked" once it has been diagnosed.
+// A row combines two sources:
+// - The *sampler* polls offsets and members. `sampler.now` holds its latest sample of the cluster.
+// - A *diagnosis* lists problems ("findings"). `findings.latest` holds that of the whole cluster, and `findings.lastOfGroup` returns
+//   that of one group. A group is "checked" once it has been diagnosed.
 import { summarizeGroup } from '../admin/groups/group-views.ts'
 import { oncePer } from '../base/once.ts'
 import { createTimeSlicer } from '../base/scheduling/time-slicer.ts'
@@ -40,25 +42,29 @@ export async function listGroupSummaries(sources: Sources): Promise<GroupList> {
     if (groups.length % groupsPerPart === 0) await pauseIfDue()
   }
   const unreadCount = groups.filter(it => it.asOfMs === null).length
-  const missing = [...listMissing(sample), ...(unreadCount === 0 ? [] : [`${plural(unreadCount, 'group')} (not read yet)`])]
+  const missing = [
+    ...describeMissingData(sample),
+    ...(unreadCount === 0 ? [] : [`${plural(unreadCount, 'group')} (not read yet)`]),
+  ]
   return { asOfMs: sample.asOfMs, groups, lag: sample.lag, missing }
 }
 
 /** Yields all groups as soon as they are listed, and then the changes after each poll and each diagnosis. Starts no diagnosis. */
 export async function* watchGroups(sources: Sources, signal: AbortSignal): AsyncGenerator<GroupListPart, void> {
   const { client, sampler } = sources.monitor
-  const changes = new GroupChanges(sources)
-  for await (const _ of readChanges([sampler.now, sources.findings.latest], AbortSignal.any([signal, sampler.stopped]))) {
+  const subscriberRows = new SubscriberRows(sources)
+  const updates = readChanges([sampler.now, sources.findings.latest], AbortSignal.any([signal, sampler.stopped]))
+  for await (const _update of updates) {
     const sample = sampler.now.value
     const { asOfMs, lag, groups } = sample
     const isBeforeFirstPoll = asOfMs === 0 && sample.failure === null && groups.length === 0
     if (isBeforeFirstPoll) continue
-    const commonFields = { asOfMs, lag, missing: listMissing(sample, namedErrorsMax) }
+    const commonFields = { asOfMs, lag, missing: describeMissingData(sample, namedErrorsMax) }
     const pauseIfDue = createTimeSlicer(client.env)
-    const removed = changes.replaceGroups(groups)
-    // The changes of one poll are sent in parts. `isWhole` marks the last part.
+    const removed = subscriberRows.replaceGroups(groups)
+    // The changes of one poll are sent in parts. Only the last part has `isWhole` set, and lists the removed groups.
     let changed: GroupChange[] = []
-    for (const change of changes.takeChanged()) {
+    for (const change of subscriberRows.takeChanged()) {
       changed.push(change)
       if (changed.length < groupsPerPart) continue
       yield { ...commonFields, changed, removed: [], isWhole: false }
@@ -78,7 +84,7 @@ function toListedGroup({ monitor: { sampler }, findings }: Sources, group: Liste
 }
 
 /** Describes what the sample lacks: the failure of the poll, and the groups that could not be read. */
-function listMissing({ failure, groupsFailure, groups }: ClusterSample, namedMax = Number.POSITIVE_INFINITY): string[] {
+function describeMissingData({ failure, groupsFailure, groups }: ClusterSample, namedMax = Number.POSITIVE_INFINITY): string[] {
   const message = (failure ?? groupsFailure)?.message
   const failedGroups = groups.filter(it => it.error !== null)
   return [
@@ -96,6 +102,7 @@ interface RowInputs {
   /** Increases with every change of the group, its lag or its members. */
   readonly revision: number
   readonly diagnosis: GroupDiagnosis | undefined
+  /** The group's most severe finding in the diagnosis of the cluster. */
   readonly finding: GroupFinding | null
   /** False until the group has been diagnosed. */
   readonly isChecked: boolean
@@ -106,17 +113,20 @@ interface SentRow {
   readonly group: ListedSampledGroup
   inputs: RowInputs | undefined
   topics: readonly string[] | undefined
-  /** The row as JSON, to detect that it is unchanged. Only set in a small cluster, where each poll samples every group again. */
+  /**
+   * In a small cluster, each poll samples every group again, and most rows come out the same. This is the row as JSON, to detect that.
+   * Undefined in a large cluster.
+   */
   json: string | undefined
 }
 
 /** Remembers what one subscriber has received. */
-class GroupChanges {
+class SubscriberRows {
   readonly #sources: Sources
   #groups: readonly ListedSampledGroup[] = []
   #sentRows: readonly SentRow[] = []
-  /** The diagnosis of the cluster at the time of the last update. */
-  #diagnosis: Sources['findings']['latest']['value']
+  /** The diagnosis at the time of the last update. */
+  #clusterDiagnosis: Sources['findings']['latest']['value']
 
   constructor(sources: Sources) {
     this.#sources = sources
@@ -130,9 +140,10 @@ class GroupChanges {
     this.#sentRows = groups.map(group => {
       const sentRow = previousRows.get(group.group)
       previousRows.delete(group.group)
-      // A row is only kept for the same object. If the sampler has replaced it, the row is sent in full again.
+      // If the sampler has a new object for this group name, what was sent is forgotten, and the row is sent in full again.
       return sentRow?.group === group ? sentRow : { group, inputs: undefined, topics: undefined, json: undefined }
     })
+    // The rows of all current groups were deleted from the map above.
     return [...previousRows.keys()]
   }
 
@@ -146,10 +157,11 @@ class GroupChanges {
 
   /** Returns the rows whose inputs have changed since they were sent, and remembers the current diagnosis for the next call. */
   #listOutdated(): SentRow[] {
-    const isDiagnosisNew = this.#sources.findings.latest.value !== this.#diagnosis
-    this.#diagnosis = this.#sources.findings.latest.value
+    const isDiagnosisNew = this.#sources.findings.latest.value !== this.#clusterDiagnosis
+    this.#clusterDiagnosis = this.#sources.findings.latest.value
     return this.#sentRows.filter(({ group, inputs }) => {
-      if (inputs?.revision !== group.revision) return true
+      const isNewOrChanged = inputs === undefined || inputs.revision !== group.revision
+      if (isNewOrChanged) return true
       return isDiagnosisNew && !haveSameDiagnosis(inputs, this.#readInputs(group))
     })
   }
@@ -161,7 +173,7 @@ class GroupChanges {
       revision: group.revision,
       diagnosis: findings.lastOfGroup(group.group),
       finding: (clusterDiagnosis && getWorstByGroup(clusterDiagnosis).get(group.group)) ?? null,
-      isChecked: countsAsDiagnosed(this.#sources, group),
+      isChecked: isShownAsChecked(this.#sources, group),
     }
   }
 
@@ -178,23 +190,24 @@ class GroupChanges {
     const isUnchanged = hasSameTopics && json !== undefined && json === sentRow.json
     Object.assign(sentRow, { inputs, topics: row.topics, json })
     if (isUnchanged) return undefined
-    if (!hasSameTopics) return row
-    const { topics: _topics, ...change } = row
-    return change
+    return hasSameTopics ? omitTopics(row) : row
   }
 }
+
+const omitTopics = ({ topics: _topics, ...otherFields }: GroupChange): GroupChange => otherFields
 
 /** Leaves out the topics, which are compared separately, and the time of the sample, which alone is no reason to send the row again. */
 function toComparableJson({ topics: _topics, asOfMs, ...otherFields }: ListedGroup): string {
   return JSON.stringify({ ...otherFields, isSampled: asOfMs !== null })
 }
 
-/** Whether the group's row is shown as checked. */
-function countsAsDiagnosed({ monitor, findings }: Sources, group: ListedSampledGroup): boolean {
+function isShownAsChecked({ monitor, findings }: Sources, group: ListedSampledGroup): boolean {
   const clusterDiagnosis = findings.latest.value
   if (clusterDiagnosis === undefined) return false
-  // In a small cluster, a group is diagnosed within a second of being sampled. Showing it as unchecked meanwhile would only flicker.
-  const isDiagnosedPromptly = !monitor.sampler.budget.isLimited && clusterDiagnosis.uncheckedGroups === undefined
+  const hasBacklog = clusterDiagnosis.uncheckedGroups !== undefined
+  // In a small cluster without a backlog, a group is diagnosed within a second of being sampled. It is shown as checked from its first
+  // sample on, because the row would otherwise flicker.
+  const isDiagnosedPromptly = !monitor.sampler.budget.isLimited && !hasBacklog
   return isDiagnosedPromptly ? hasBeenSampled(monitor, group) : findings.isChecked(group)
 }
 

@@ -2,6 +2,8 @@
 // leader replicas (KIP-966): replicas that left the ISR when it fell below min.insync.replicas, and still have all committed records.
 // Example: leader 1, ISR [1, 2], min.insync.replicas 2. Broker 1 is fenced, so the caller requests the ISR [2]. The record then
 // has leader 2, ISR [2] and ELR [1].
+// If no replica is known to have all committed records, "unclean recovery" chooses the leader. It happens elsewhere: the controller waits
+// for the last leader, compares the replicas' logs, and passes the best replica to this file as `recoveredLeader`.
 
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { PartitionImage } from './image.ts'
@@ -31,7 +33,7 @@ export interface WantedChange {
   readonly addingReplicas?: readonly number[]
   readonly removingReplicas?: readonly number[]
   readonly leaderRecoveryState?: 0 | 1
-  /** LEAD-06: replicas that may lack the newest records. */
+  /** LEAD-06: replicas whose broker shut down uncleanly, so that they may lack the newest records. */
   readonly uncleanShutdownReplicas?: readonly number[]
   /** LEAD-07: the replica that unclean recovery has chosen. */
   readonly recoveredLeader?: number
@@ -51,6 +53,7 @@ interface TargetState {
   adding: readonly number[]
   removing: readonly number[]
   elr: readonly number[]
+  /** Holds the last leader once the ISR has become empty, for unclean recovery. */
   lastKnownElr: readonly number[]
   recoveryState: 0 | 1
   leader: number
@@ -77,12 +80,8 @@ export function changeRecordFor(
   }
   completeReassignment(target)
   const uncleanShutdownReplicas = wanted.uncleanShutdownReplicas ?? []
-  if (context.hasElr) {
-    updateElr(partition, context, target, uncleanShutdownReplicas)
-  } else if (target.isr.length === 0 && partition.isr.some(replica => uncleanShutdownReplicas.includes(replica))) {
-    // Without ELR, the last replica stays in the ISR even after an unclean shutdown. RECOVERING shows that its log may be incomplete.
-    target.recoveryState = recovering
-  }
+  if (context.hasElr) updateElr(partition, context, target, uncleanShutdownReplicas)
+  else markIfLastReplicaIsUnclean(partition, target, uncleanShutdownReplicas)
   const electionResult = elect(partition, context, target, wanted.recoveredLeader)
   applyElection(partition, target, electionResult)
   const isIsrEmptied = target.isr.length === 0 && partition.isr.length > 0
@@ -115,14 +114,15 @@ function completeReassignment(target: TargetState): void {
   const isr = target.isr.filter(replica => !target.removing.includes(replica))
   const isShrinking = target.adding.length < target.removing.length
   const mustBeInSync = isShrinking ? replicas : target.adding
-  if (replicas.length === 0 || isr.length === 0 || !mustBeInSync.every(replica => isr.includes(replica))) return
+  const isComplete = replicas.length > 0 && isr.length > 0 && mustBeInSync.every(replica => isr.includes(replica))
+  if (!isComplete) return
   target.replicas = replicas
   target.isr = isr
   target.adding = []
   target.removing = []
 }
 
-/** LEAD-04: a replica that leaves an ISR below its minimum stays eligible, unless it stopped uncleanly. */
+/** LEAD-04: while the ISR is below its minimum, replicas that leave it join the ELR, unless they shut down uncleanly. */
 function updateElr(
   partition: PartitionImage,
   context: ChangeContext,
@@ -138,6 +138,19 @@ function updateElr(
   target.elr = [...candidates].filter(
     replica => !target.isr.includes(replica) && !uncleanShutdownReplicas.includes(replica) && target.replicas.includes(replica),
   )
+}
+
+/**
+ * Without ELR, the last replica is put back into an emptied ISR (see `retainLastIsr`), even after an unclean shutdown. In that case, the
+ * partition is marked as RECOVERING, to show that this replica's log may be incomplete.
+ */
+function markIfLastReplicaIsUnclean(
+  partition: PartitionImage,
+  target: TargetState,
+  uncleanShutdownReplicas: readonly number[],
+): void {
+  if (target.isr.length === 0 && partition.isr.some(replica => uncleanShutdownReplicas.includes(replica)))
+    target.recoveryState = recovering
 }
 
 interface ElectionResult {
@@ -199,7 +212,7 @@ function applyElection(partition: PartitionImage, target: TargetState, elected: 
   if (elected.isUnclean) {
     // LEAD-03: records that only other replicas have are lost. The partition is marked until the new leader has recovered.
     target.isr = [elected.leader]
-    // Replicas that were eligible are not any more, because they lack what the new leader writes.
+    // The ELR is cleared, because its replicas will lack what the new leader writes.
     target.elr = []
     target.lastKnownElr = []
     target.recoveryState = recovering
@@ -243,13 +256,13 @@ function buildRecord(
     eligibleLeaderReplicas: listIfChanged(partition.eligibleLeaderReplicas, target.elr),
     lastKnownElr: listIfChanged(partition.lastKnownElr, target.lastKnownElr),
     leaderRecoveryState: target.recoveryState === partition.leaderRecoveryState ? recoveryStateUnchanged : target.recoveryState,
-    directories: changedDirectories(partition, target.replicas, wanted),
+    directories: listDirectoriesIfChanged(partition, target.replicas, wanted),
   }
   return isNoChange(record) ? undefined : record
 }
 
 /** Each replica keeps its directory; a new one gets the directory from `wanted`. */
-function changedDirectories(
+function listDirectoriesIfChanged(
   partition: PartitionImage,
   replicas: readonly number[],
   wanted: WantedChange,

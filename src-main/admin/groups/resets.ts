@@ -29,7 +29,7 @@ export async function planReset(
   const { signal } = context
   const { blockedReason, isShare } = await fetchGroupState(client, request.group, signal)
   const committed = await fetchGroupOffsets(client, request.group, isShare, signal)
-  const topicPartitions = await partitionsInScope(client, request, committed, signal)
+  const topicPartitions = await listPartitionsInScope(client, request, committed, signal)
   const timestampMs = findTargetTimeMs(request.target, context.nowMs())
   const partitions = await fetchResetPartitions(client, { topicPartitions, committed, timestampMs }, { signal })
   const plannedRows = planResetRows(partitions, request.target)
@@ -44,6 +44,7 @@ export async function planReset(
   }
 }
 
+/** Returns the time to reset to. Undefined if the target is not a time, such as the earliest offset. */
 function findTargetTimeMs(target: ParsedOf<'groups.planReset'>['target'], nowMs: number): number | undefined {
   if (target.kind === 'time') return target.timestampMs
   return target.kind === 'duration' ? Math.max(0, nowMs - target.beforeMs) : undefined
@@ -53,7 +54,7 @@ function findTargetTimeMs(target: ParsedOf<'groups.planReset'>['target'], nowMs:
  * Returns the partitions that the request's scope selects. Without a scope, returns all partitions with a committed offset, and those for
  * which the target lists an explicit offset.
  */
-async function partitionsInScope(
+async function listPartitionsInScope(
   client: KafkaClient,
   request: ParsedOf<'groups.planReset'>,
   committed: readonly TopicPartition[],
@@ -126,7 +127,7 @@ async function addTargetTimestamp(client: KafkaClient, row: ResetRow, signal: Ab
 
 /**
  * Changes the offsets as planned, then reads them again. Throws REFUSED if the group has committed new offsets since the preview,
- * or has members. Calls `announce` when these checks have passed, just before it writes the offsets.
+ * or has members. When these checks have passed, it calls `announce`, which tells monitoring that the offsets are about to jump.
  */
 export async function applyReset(
   client: KafkaClient,
@@ -138,7 +139,10 @@ export async function applyReset(
   if (blockedReason !== null) throw refused(blockedReason)
   const offsetsBefore = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
   // Each move has the committed offset that the preview showed (`from`) and the new offset (`to`).
-  const outdatedMove = moves.find(move => (offsetsBefore.get(toPartitionKey(move.topic, move.partition)) ?? null) !== move.from)
+  const outdatedMove = moves.find(({ topic, partition, from }) => {
+    const currentOffset = offsetsBefore.get(toPartitionKey(topic, partition)) ?? null
+    return currentOffset !== from
+  })
   if (outdatedMove !== undefined)
     throw refused(
       `The group has committed new offsets since the preview (${outdatedMove.topic}-${outdatedMove.partition}).`,

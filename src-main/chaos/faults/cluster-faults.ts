@@ -1,5 +1,7 @@
 // Injects faults into the local cluster. Most faults, such as an error for Produce requests, are applied by the brokers, which all get the
 // list of active faults. Others are carried out here, and undone when they end: a killed broker is then restarted.
+// The fields of a `Fault` give its kind, as in `{ broker: 2, kill: true }`. A "security fault" changes a certificate, a password or a
+// permission. The `FaultList` decides when each fault ends, and counts its "hits", the requests or writes that it has affected.
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { type ActiveFault, countHits, delayByFault, takeHit } from '../../../broker-core/traffic/faults/active-fault.ts'
 import { FaultList, type FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
@@ -40,12 +42,14 @@ class ClusterFaultInjector implements FaultInjector {
   readonly #list: FaultList
   readonly #env = nodeEnv()
   readonly #members: () => Members
+  /** Applies and undoes security faults. */
   readonly #security: FaultTarget['security']
   readonly #runningBrokers = new Map<number, BrokerHandle>()
   /** Each promise resolves with the undo function once the fault has taken effect. */
   readonly #undoByFaultId = new Map<number, Promise<Undo | undefined>>()
-  /** Aborted when the whole cluster stops. */
+  /** Aborted when the whole cluster stops, which keeps the undo functions from restarting anything. */
   #lifetime = new AbortController()
+  /** Becomes true when a schema registry asks for its hook. */
   #hasRegistry = false
   /** The shared memory in which the brokers record client requests during a scenario. */
   #journal: SharedArrayBuffer | undefined
@@ -55,8 +59,9 @@ class ClusterFaultInjector implements FaultInjector {
     this.#security = security
     this.#list = new FaultList({
       ...this.#env,
+      // The counters of a fault are shared with the brokers' threads.
       memory: sizeBytes => new SharedArrayBuffer(sizeBytes),
-      // Returns what the clients are doing right now, bypassing the cached result.
+      // For a fault that selects a client or a group, the list needs the current clients. `expire` discards the cached ones.
       activity() {
         traffic.expire()
         return traffic.activity('all')
@@ -126,7 +131,7 @@ class ClusterFaultInjector implements FaultInjector {
 
   #onBrokerStart(brokerId: number): void {
     const activeFaults = this.#list.active()
-    // Update every broker, because a new broker has ports that the others do not know yet.
+    // Each update includes the ports of all brokers. The others do not know those of a new broker yet, so all of them are updated.
     if (activeFaults.length > 0 || this.#journal !== undefined) void this.#sendFaultsToAll()
     // A fault that has killed or stopped this broker is over now that the broker is running again.
     for (const { id, fault } of activeFaults) if (takesBrokerDown(fault) && fault.broker === brokerId) void this.#list.remove(id)
@@ -134,6 +139,7 @@ class ClusterFaultInjector implements FaultInjector {
 
   async #begin(active: ActiveFault): Promise<void> {
     const pendingUndo = this.#carryOut(active, this.#lifetime.signal)
+    // If the fault fails to take effect, there is nothing to undo. The error reaches the caller through the last line.
     this.#undoByFaultId.set(
       active.id,
       pendingUndo.catch(() => undefined),
@@ -146,26 +152,24 @@ class ClusterFaultInjector implements FaultInjector {
     this.#undoByFaultId.delete(id)
     await this.#sendFaultsToAll()
     if (isSecurityFault(fault)) await resultWithin(nodeTimers, updateTimeoutMs, this.#security.endFault(fault))
-    // Errors are ignored here, because a broker that fails to restart reports that itself.
-    await resultWithin(
-      nodeTimers,
-      undoTimeoutMs,
-      pendingUndo?.then(undo => undo?.()),
-    )
+    const undoing = pendingUndo?.then(undo => undo?.())
+    // `resultWithin` ignores errors. That is fine here, because a broker that fails to restart reports that itself.
+    await resultWithin(nodeTimers, undoTimeoutMs, undoing)
   }
 
-  /** Does what the brokers cannot do by themselves. Returns undefined if there is nothing to undo. */
+  /** Does what the brokers cannot do by themselves. Returns the function that undoes it, if one is needed. */
   async #carryOut(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
     if (isSecurityFault(active.fault)) {
       const injection = this.#security.injectFault(active.fault)
       // A paused broker applies the fault only when it resumes, so the wait is limited. `resultWithin` swallows errors, so the injection
       // itself is in the race too, to make its error reach the caller.
       await Promise.race([injection, resultWithin(nodeTimers, updateTimeoutMs, injection)])
+      // `#end` undoes a security fault.
       return undefined
     }
-    const { coordinator, disk, kill, stop } = active.fault
+    const { coordinator: groupId, disk, kill, stop } = active.fault
     if (kill === true || stop === true || disk === 'full') return await this.#takeBrokerDown(active, signal)
-    return coordinator === undefined ? undefined : await this.#moveCoordinator(coordinator, signal)
+    return groupId === undefined ? undefined : await this.#moveCoordinator(groupId, signal)
   }
 
   /** Kills or stops a broker, or lets it fail on a full disk. The returned function restarts it. */
@@ -180,7 +184,7 @@ class ClusterFaultInjector implements FaultInjector {
     }
     if (kill === true) return await broker.kill().then(() => restart)
     if (stop === true) return await broker.stop(handOverTimeoutMs).then(() => restart)
-    // The broker simulates the full disk itself, and needs a restart only if a write has failed.
+    // What remains is a full disk, which the broker simulates itself. It needs a restart only if a write has failed.
     return async () => {
       const hasFailedWrite = countHits(active) !== 0
       if (!hasFailedWrite || broker.view.state === 'stopped') return
@@ -189,12 +193,12 @@ class ClusterFaultInjector implements FaultInjector {
     }
   }
 
-  async #moveCoordinator(coordinator: NonNullable<Fault['coordinator']>, signal: AbortSignal): Promise<Undo> {
+  /** Makes another broker the group's coordinator. The returned function moves it back. */
+  async #moveCoordinator(groupId: string, signal: AbortSignal): Promise<Undo> {
     const { moveCoordinator } = await import('./move-coordinator.ts')
-    const originalCoordinator = await moveCoordinator(this.#members().shape, coordinator, signal)
+    const originalBrokerId = await moveCoordinator(this.#members().shape, groupId, signal)
     return async () => {
-      // With a target broker as its last argument, this moves the coordinator back.
-      if (!signal.aborted) await moveCoordinator(this.#members().shape, coordinator, signal, originalCoordinator)
+      if (!signal.aborted) await moveCoordinator(this.#members().shape, groupId, signal, originalBrokerId)
     }
   }
 
@@ -209,7 +213,7 @@ class ClusterFaultInjector implements FaultInjector {
   }
 }
 
-/** Creates the log entry for a fault. `sentence` describes it, and `hits` counts the requests or writes that it has affected. */
+/** Creates the log entry for a fault. `sentence` describes the fault to the user. */
 export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus): BrokerEvent => ({
   level: 'info',
   event: 'host.fault',
@@ -219,6 +223,7 @@ export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus):
     broker: fault.broker,
     hits: hits ?? undefined,
     hasEnded: ended !== null,
+    // The timeline lists security faults together with failed authentication and authorization.
     isAccess: isSecurityFault(fault),
   },
 })
@@ -246,12 +251,13 @@ function validateForCluster(fault: Fault, otherFaults: readonly Fault[], members
 
 function validateBrokers(fault: Fault, members: Members): void {
   const brokers = new Map(members.all().map(broker => [broker.view.brokerId, broker]))
-  // A `cut` fault disconnects brokers from each other, and a `follower` fault slows down replication.
+  // A `cut` fault disconnects `fault.broker` from the listed brokers, or from all others.
   const disconnectedIds = fault.cut === 'all' ? [] : (fault.cut ?? [])
   const unknownBrokerId = [fault.broker ?? [], disconnectedIds].flat().find(id => !brokers.has(id))
   if (unknownBrokerId !== undefined)
     throw new FaultRefused(`the cluster has no broker ${unknownBrokerId}, only ${[...brokers.keys()].join(', ')}`)
   const kind = kindOf(fault)
+  // A `follower` fault slows down replication.
   if (['cut', 'follower', 'coordinator'].includes(kind) && brokers.size === 1)
     throw new FaultRefused(`"${kind}" needs a cluster with several brokers`)
   const isRunning = fault.broker !== undefined && brokers.get(fault.broker)?.view.state === 'running'
@@ -274,6 +280,8 @@ export function validateSecurityFault(fault: Fault, security: ClusterShape['secu
   if (fault.certificate !== undefined && security.listener.protocol !== 'SASL_SSL')
     throw new FaultRefused('the secured listener uses SASL_PLAINTEXT, so it has no certificate')
   const { principal } = deniedPermission(fault)
-  if (fault.deny !== undefined && ['User:ANONYMOUS', `User:${security.own.name}`].includes(principal))
+  // A `deny` fault takes a permission away. It must not affect the anonymous user, or Brokerbench's own user.
+  const internalPrincipals = ['User:ANONYMOUS', `User:${security.own.name}`]
+  if (fault.deny !== undefined && internalPrincipals.includes(principal))
     throw new FaultRefused(`the brokers themselves work as ${principal}: choose another user`)
 }

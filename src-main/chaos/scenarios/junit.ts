@@ -1,7 +1,10 @@
 // Formats the results of scenarios as JUnit XML. The outcome `met` means passed, `missed` failed, and `unknown` inconclusive.
 import { markdownOf, type Report, type SuiteReport } from './report.ts'
 
-/** Control characters other than line feeds, lone surrogates and non-characters. XML 1.0 allows hardly any, even as references. */
+/**
+ * XML 1.0 forbids nearly all of these characters, even as references. The first class matches every control character except the line
+ * feed. The second matches lone surrogates, U+FFFE and U+FFFF.
+ */
 const invalidXmlCharacters = /[^\n\P{Cc}]|[\p{Cs}\ufffe\uffff]/gu
 
 const escapeXml = (text: string): string =>
@@ -26,7 +29,9 @@ function formatCase(report: Report): string {
 export function junitOf({ scenarios, notRun, skipped }: SuiteReport): string {
   const count = (outcome: Report['outcome']) => scenarios.filter(it => it.outcome === outcome).length
   const time = formatSeconds(scenarios.reduce((sum, it) => sum + it.elapsedMs, 0))
-  const totals = `tests="${scenarios.length + notRun.length + skipped.length}" failures="${count('missed')}" errors="${count('unknown') + notRun.length}" time="${time}"`
+  const testCount = scenarios.length + notRun.length + skipped.length
+  const errorCount = count('unknown') + notRun.length
+  const totals = `tests="${testCount}" failures="${count('missed')}" errors="${errorCount}" time="${time}"`
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${totals}>`,

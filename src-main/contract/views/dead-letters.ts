@@ -60,7 +60,7 @@ export interface DeadLetterScanEnd {
   /** The number of records without dead-letter headers. */
   readonly others: number
   readonly damaged: DamageSummary | null
-  /** Lists the partitions that are currently unreadable. */
+  /** A sentence that names the partitions that are currently unreadable. Null if there are none. */
   readonly unreadable: string | null
   /** The records that the scan has missed, and why. */
   readonly coverage: Coverage
@@ -80,8 +80,10 @@ export interface DeadLetterDetail {
   /** Further details from the headers, such as a connector's task and stage. */
   readonly facts: readonly (readonly [name: string, text: string])[]
   /**
-   * The state of the record that failed. `same`: it has the same key and value as the dead letter. `there`: it exists, but differs.
-   * `gone`: it was deleted, or its offset now holds another record.
+   * The state of the "original", the record that failed:
+   * - `same`: it has the same key and value as the dead letter.
+   * - `there`: it exists, but differs.
+   * - `gone`: it was deleted, or its offset now holds another record.
    */
   readonly original: 'same' | 'there' | 'gone' | 'unknown'
   /** Whether a replay sends the dead letter or the original. Null if the dead letter lacks the payload and the original is unreadable. */
@@ -104,7 +106,7 @@ export interface ReplayedRecords {
 
 /** Why a dead letter is not replayed. */
 export type LeftOut =
-  /** It was replayed before. */
+  /** It was replayed before, or may have been. */
   | ReplayState
   /** The target already has it, but it was not replayed from this computer. */
   | 'elsewhere'
@@ -129,7 +131,7 @@ export interface ReplayPlan {
   readonly targets: readonly { readonly topic: string; readonly letters: number }[]
   /** The number of dead letters that are skipped, by reason. */
   readonly leftOut: Readonly<Partial<Record<LeftOut, number>>>
-  /** The number of share-group dead letters whose original, and therefore its headers, no longer exists. */
+  /** The number of a share group's dead letters that are replayed without headers. Only the original had those, and it is gone. */
   readonly withoutHeaders: number
   /** For each target that could not be fully checked for duplicates, the reason. */
   readonly unchecked: readonly string[]

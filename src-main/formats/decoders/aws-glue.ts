@@ -1,6 +1,8 @@
 // Decodes values of AWS Glue's serializers: an 18-byte header, then the payload (Avro, JSON or Protobuf), which may be compressed.
 //   03 | 00 (uncompressed) or 05 (zlib) | the UUID of a schema version | payload
 // If Glue has returned that schema, the payload is decoded with it. Otherwise the user's schema folder is tried, or the format is detected.
+// Besides `decode`, a `Decoder` has `compact` (no added whitespace), `preview` (one line for a table), `check` (validation), `envelope`
+// (what the header says), and `recognise`, which returns the reason why the decoder was chosen, to show to the user.
 import { oncePer } from '../../base/once.ts'
 import { dashedUuid } from '../../base/hex.ts'
 import { findDecoderInfo, glueHeaderBytes, hasGlueHeader, type DecoderName } from '../../contract/decoders.ts'
@@ -32,6 +34,8 @@ const versionIdAt = 2
 const previewBytesMax = 1_048_576
 /** Decoders are told whether they get a whole value or only its start. Here they always get the whole payload. */
 const isWholePayload = true
+/** Unlike Confluent's schemas, Glue's cannot refer to other schemas. */
+const noReferences = [] as const
 const utf8 = new TextDecoder('utf-8')
 
 /**
@@ -106,7 +110,10 @@ function createSchemaDecoder(bytes: Uint8Array, schema: RegisteredSchema, versio
 
 /** Decodes a decompressed payload with its schema. */
 interface PayloadDecoder extends Decoder {
-  /** Returns the Avro or Protobuf type of the payload, and the position at which its data starts. Absent for JSON. Throws DecodeError. */
+  /**
+   * Returns the payload's "layout": its Avro or Protobuf type, and the position at which its data starts. Throws DecodeError.
+   * The decoder for JSON lacks this method.
+   */
   readonly findLayout?: (payload: Uint8Array) => SharedLayout
 }
 
@@ -115,12 +122,13 @@ const getPayloadDecoder = oncePer(createPayloadDecoder)
 
 function createPayloadDecoder(registered: RegisteredSchema): PayloadDecoder {
   if (registered.type === 'JSON') {
-    const check = createJsonCheck(registered.schema, [])
+    const check = createJsonCheck(registered.schema, noReferences)
     return { ...json, check: bytes => check(Buffer.from(bytes).toString('utf8')) }
   }
   const name = registered.type === 'AVRO' ? 'avro' : 'protobuf'
   const findLayout = name === 'avro' ? createAvroLayoutFinder(registered) : createProtobufLayoutFinder(registered)
   const read = (payload: Uint8Array) => readByLayout(findLayout(payload), payload)
+  // The Glue header selects this decoder, so it never has to recognize a payload.
   return { ...structuredDecoder({ name, recognise: () => undefined, read }), findLayout }
 }
 
@@ -131,7 +139,7 @@ function createAvroLayoutFinder(registered: RegisteredSchema): () => SharedLayou
 
 /** A Protobuf payload starts with a varint: the index of its message among the sorted full names of all messages in the schema. */
 function createProtobufLayoutFinder({ schema }: RegisteredSchema): (payload: Uint8Array) => SharedLayout {
-  const messages = registeredMessages(schema, [])
+  const messages = registeredMessages(schema, noReferences)
   const names = listGlueMessages(schema)
   return payload => {
     const reader = new ProtobufBytes(payload)
@@ -166,6 +174,7 @@ function readMessageName(bytes: Uint8Array, { type, schema }: RegisteredSchema):
 const isJson = (name: DecoderName): boolean => findDecoderInfo(name)?.isJson === true
 const textFormats: ReadonlySet<DecoderName> = new Set<DecoderName>(['json', 'xml', 'text'])
 
+/** Decodes one value without Glue's schema. `headerDescription` tells the user which schema version is missing, and why. */
 function createSchemalessDecoder(bytes: Uint8Array, localDecoder: Decoder | undefined, headerDescription: string): Decoder {
   const localDecoders = localDecoder === undefined ? [] : [localDecoder]
   const readPayload = (bytesMax?: number): DetectedPayload => detectPayload(extractPayload(bytes, bytesMax), localDecoder)
@@ -195,8 +204,9 @@ function createSchemalessDecoder(bytes: Uint8Array, localDecoder: Decoder | unde
 /** The bytes to decode when Glue's schema is not available, and the decoder to use for them. */
 interface DetectedPayload {
   readonly payload: Uint8Array
+  /** `auto` leaves the choice to the general detection, which tries the local decoder first. */
   readonly choice: DecoderChoice
-  /** Why the format was chosen, shown to the user. Set only if the format was detected here. */
+  /** Why the format was chosen, shown to the user. Not set for `auto`. */
   readonly reason?: string
 }
 

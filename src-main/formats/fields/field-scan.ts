@@ -3,6 +3,7 @@
 // A search needs only two things from most records: the values of a few fields, and whether the decoded JSON may contain the search
 // words (`Needles`). A walk over the encoded bytes finds both without building that JSON, and stores them in a `FieldScan`.
 // If the value is damaged or unusual, the walk gives up, and the record goes to the full decoder in `../decoders`.
+// The wanted fields are given as paths, such as `customer.city`, and merged into a trie (`PathTree`) that the walk descends along.
 import { collectExactValues, type JsonToken, type PathTree } from '../json/json-path.ts'
 import { type NeedleMask, Needles } from './needles.ts'
 import { StringCache } from './string-cache.ts'
@@ -10,10 +11,15 @@ import { StringCache } from './string-cache.ts'
 /** Walks one key or value, and fills in the scan. Returns false if only the full decoder can tell what it contains. */
 export type FieldWalk = (scan: FieldScan, from: number) => boolean
 
-/** The position that a walk returns when it gives up. It is beyond the end of any value, so the check for truncation also catches it. */
+/**
+ * Each step of a walk returns the position after what it has read, or this position to give up. It is beyond the end of any value, so
+ * one comparison with the end detects both a truncated value and a step that gave up.
+ */
 export const giveUpPosition = 0x3000_0000
 /** Deeper values are left to the full decoders, which have limits of their own. */
 export const walkDepthMax = 64
+
+// A walk estimates the length of the decoded text from the next two limits, and gives up if that exceeds `textBudget`.
 
 /** The most characters that a number and its punctuation take in the decoded text. */
 export const memberCharsMax = 40
@@ -27,6 +33,9 @@ const varintBytesMax = 10
 /** Limits the decoded text of a value to a base amount plus an amount per encoded byte, up to a maximum. */
 const textBudget = { baseChars: 500_000, charsPerByte: 500, charsMax: 32_000_000 }
 
+const doubleBackslash = '\\\\'
+
+/** Converts eight bytes to a double. It is shared, so that `readDouble` allocates nothing. */
 const scratch = new DataView(new ArrayBuffer(8))
 
 /** Whether a string has a control character. JSON shows those as escapes such as `\n`, whose letters may complete a needle. */
@@ -60,11 +69,14 @@ export class FieldScan {
   to = 0
   /** Set by `readShortVarint`: the position after the varint that it has read. */
   varintEnd = 0
-  /** The result for the field paths: one list of values per path. */
+  /** The result for the field paths: one list of values per path. Each value is JSON text, such as `"Lyon"`, or a number. */
   readonly values: JsonToken[][] = []
   /** The search words. A `NeedleMask` is a subset of them, with one bit for each. */
   readonly needles = new Needles()
-  /** The needles that the decoded text may contain even though the bytes don't, for example in a field name or the digits of an int. */
+  /**
+   * The result for the search words. A walk only looks where the decoded text differs from the bytes, as in a field name or the digits
+   * of an int. The caller searches the raw bytes itself.
+   */
   foundNeedles: NeedleMask = 0
   /**
    * How much decoded text and how many elements the value may still have before the walk gives up. Both are far below the limits
@@ -88,6 +100,7 @@ export class FieldScan {
     this.to = to
     this.foundNeedles = 0
     this.textCharsLeft = Math.min(textBudget.baseChars + textBudget.charsPerByte * (to - from), textBudget.charsMax)
+    // A walk accepts at most one element per byte.
     this.elementsLeft = to - from
     // Empties the lists with `pop`, because setting their length to 0 would free their memory.
     for (let pathIndex = 0; pathIndex < this.values.length; pathIndex += 1) {
@@ -119,17 +132,18 @@ export class FieldScan {
   }
 
   #addNestedValues(path: PathTree, json: string): void {
-    // A string may itself contain JSON, with escapes like `\\u0041`. Those can spell any needle, so all count as possibly present.
-    if (json.includes('\\\\')) this.foundNeedles = this.needles.all
+    // A path can lead into a string that holds JSON itself. In that inner JSON, an escape such as `\u0041` for "A" can hide any needle.
+    // The outer string doubles its backslash, so two backslashes mean that every needle may be present.
+    if (json.includes(doubleBackslash)) this.foundNeedles = this.needles.all
     collectExactValues(json, path, this.values)
   }
 
-  /** Looks for some of the needles in a part of the decoded text. */
+  /** Looks for these needles in a part of the decoded text, and adds the matches to `foundNeedles`. */
   searchText(token: JsonToken, needles: NeedleMask): void {
     this.foundNeedles |= this.needles.findIn(String(token), needles)
   }
 
-  /** Looks for needles in the escaped form of a string. A string without control characters needs no check: its bytes are its text. */
+  /** Like `searchText`, for a string as JSON shows it. It is skipped without control characters, since the raw bytes then match too. */
   searchEscapes(from: number, to: number, needles: NeedleMask): void {
     if (hasControlCharacters(this.bytes, from, to)) this.searchText(JSON.stringify(this.readText(from, to)), needles)
   }
@@ -143,14 +157,18 @@ export class FieldScan {
     return this.#quotedStringCache.read(this.bytes, from, to)
   }
 
-  /** Returns a range that already is JSON as text. */
+  /** Returns the text of a range whose bytes are JSON already. */
   readJson(from: number, to: number): string {
     return this.#jsonTextCache.read(this.bytes, from, to)
   }
 
-  /** Reads a varint of up to four bytes, and sets `varintEnd`. Returns `giveUpPosition` for a longer one. */
+  /**
+   * Returns the value of a varint of up to four bytes, and sets `varintEnd`. For a longer or truncated one, both become `giveUpPosition`,
+   * which is larger than any value of four bytes.
+   */
   readShortVarint(from: number): number {
     // Most varints have one byte. The longer ones have their own method, so that V8 can inline this one.
+    // If no byte is left, that method is called too, and gives up.
     const first = from < this.to ? (this.bytes[from] as number) : continuationBit
     if (first >= continuationBit) return this.#readLongerVarint(from)
     this.varintEnd = from + 1
@@ -183,7 +201,10 @@ export class FieldScan {
   }
 }
 
-/** Caches what has been compiled for a type at a node of the path trie. That stops recursive types, and compiles shared types only once. */
+/**
+ * Each type of a schema is compiled into steps of a walk, which depend on the paths that lead into the type (`path`, undefined if none do).
+ * This caches the result, so that a type that is used twice is compiled once, and a recursive type does not compile forever.
+ */
 export class CompiledTypes<Type, Compiled> {
   readonly #byPath = new Map<PathTree | undefined, Map<Type, Compiled>>()
 

@@ -7,7 +7,7 @@ import { escapeRegExp } from '../../shared/query/query-text.ts'
 /** A set of needles, with one bit for each. */
 export type NeedleMask = number
 
-/** A mask must fit into a small integer. */
+/** With at most 30 bits, a mask is an integer that V8 stores without allocating. */
 const needlesMax = 30
 
 /** How JSON escapes each control character, without the backslash: `n` for a line break, `u0001` for the character 1. */
@@ -16,13 +16,15 @@ const escapeBodies = Array.from({ length: 0x20 }, (_, code) => JSON.stringify(St
 interface Needle {
   /** In lower case. */
   readonly text: string
-  /** Matches the text in any letter case. Numbers and times have no letters, so they need no pattern. */
+  /** Matches the text in any letter case. Undefined for a text such as `-1.5` or `12:30`, which has no letters. */
   readonly pattern: RegExp | undefined
 }
 
 /**
- * A needle has no white space, quotes, backslashes, commas or brackets, so in decoded JSON it lies within one name or value.
- * Letter case is ignored. For a case-sensitive search, that only lets more records through to the exact check.
+ * The needles of one search. Callers add only texts without white space, quotes, backslashes, commas or brackets. In decoded JSON, a
+ * match therefore lies within one name or value.
+ * Letter case is always ignored. That is safe for a case-sensitive search too, because needles only rule records out: the search
+ * still checks each record that remains.
  */
 export class Needles {
   readonly #needles: Needle[] = []
@@ -108,7 +110,7 @@ function containsNeedle(decodedText: string, { text, pattern }: Needle): boolean
   return pattern.test(decodedText) || decodedText.toLowerCase().includes(text)
 }
 
-/** Whether a match of the needle can begin at some character of the escape. The match may continue after the escape. */
+/** Whether a match can begin inside the escape. In `u0001`, the needle "00" fits entirely, and "01a" continues after the escape. */
 function canStartInside(needleText: string, escapeBody: string): boolean {
   const suffixes = Array.from(escapeBody, (_, at) => escapeBody.slice(at))
   return suffixes.some(suffix => suffix.startsWith(needleText) || needleText.startsWith(suffix))

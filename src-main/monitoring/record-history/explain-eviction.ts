@@ -1,6 +1,7 @@
 // Explains why a group member fetched a record but did not commit it: the member was evicted, because it exceeded max.poll.interval.ms
-// or its session timeout. A "period" lasts from one delivery of the record until the next, or until now. A "departure" is the member
-// leaving the group or being expelled from it. The rule returns undefined if an eviction does not explain the period.
+// or its session timeout. This is one of several rules that try to explain a "period", the time from one delivery of the record until
+// the next, or until now. The rule returns undefined if an eviction does not explain the period.
+// A "departure" is the member leaving the group or being expelled from it. Its `eviction` names the timeout that it exceeded, if any.
 import type { Departure, Eviction } from '../../../broker-core/traffic/members.ts'
 import { formatDuration } from '../../shared/text/numbers.ts'
 import type { ObservedGroupMember } from './partition-traffic.ts'
@@ -17,22 +18,33 @@ export const explainEviction: Rule = period => {
   const { member } = period.delivery
   if (member === null) return undefined
   const departure = findDeparture(period)
-  if (departure === undefined) {
-    // No removal was seen, but a member that is still connected and whose partition went to another must have been evicted.
-    const isUnresponsive = member.disconnectedMs === null && hasLostPartitionUnaware(period, member)
-    return isUnresponsive ? describeEviction(period.name, { eviction: null, atMs: null }) : undefined
-  }
-  // A departure after the period counts too if the member lost the partition unaware, because a blocked member notices only later.
-  const explainsPeriod = isDuring(period, departure.atMs) || hasLostPartitionUnaware(period, member)
+  return departure === undefined ? explainWithoutDeparture(period, member) : explainDeparture(period, member, departure)
+}
+
+/** No departure was observed. But if the member is still connected and has lost the partition, it must have been evicted. */
+function explainWithoutDeparture(period: DeliveryPeriod, member: ObservedGroupMember): InterruptionExplanation | undefined {
+  const isConnected = member.disconnectedMs === null
+  const wasEvicted = isConnected && hasLostPartition(period, member)
+  return wasEvicted ? describeEviction(period.name, { eviction: null, atMs: null }) : undefined
+}
+
+function explainDeparture(
+  period: DeliveryPeriod,
+  member: ObservedGroupMember,
+  departure: Departure,
+): InterruptionExplanation | undefined {
+  // A blocked member can lose the partition during the period, and notice that only afterwards. Its late departure then counts too.
+  const explainsPeriod = isDuring(period, departure.atMs) || hasLostPartition(period, member)
   if (!explainsPeriod) return undefined
   const eviction = confirmEviction(member, departure)
-  if (eviction === null && departure.how !== 'expelled') return undefined
-  return describeEviction(period.name, { eviction, atMs: Math.min(departure.atMs, period.untilMs) })
+  const wasEvicted = eviction !== null || departure.how === 'expelled'
+  return wasEvicted ? describeEviction(period.name, { eviction, atMs: Math.min(departure.atMs, period.untilMs) }) : undefined
 }
 
 /**
- * A member that leaves without a reason after a whole poll interval without commits is presumed to have been evicted (`isInferred`).
- * If it disconnected right afterwards, that was an ordinary exit instead.
+ * Returns the departure's eviction, or null if it has none or it was a wrong guess. An eviction is a guess (`isInferred`) if the member
+ * left without giving a reason, after a whole poll interval without commits. The guess is wrong if the member disconnected right
+ * afterwards, because that is an ordinary exit.
  */
 function confirmEviction({ disconnectedMs }: ObservedGroupMember, { eviction, atMs }: Departure): Eviction | null {
   const hasExited = disconnectedMs !== null && disconnectedMs - atMs < exitWithinMs
@@ -41,10 +53,10 @@ function confirmEviction({ disconnectedMs }: ObservedGroupMember, { eviction, at
 
 /** `eviction` is null if it is unknown which timeout the member has exceeded, and `atMs` if the time is unknown. */
 function describeEviction(
-  name: string,
+  consumerName: string,
   { eviction, atMs }: { readonly eviction: Eviction | null; readonly atMs: number | null },
 ): InterruptionExplanation {
-  const evictedText = `${name} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
+  const evictedText = `${consumerName} was ${eviction?.isInferred === true ? 'probably ' : ''}evicted before it committed`
   const limitText = eviction?.limitMs ? ` of ${formatDuration(eviction.limitMs)}` : ''
   if (eviction?.limit === 'poll-interval')
     return { cause: 'late-poll', atMs, text: `${evictedText}, because it exceeded its max.poll.interval.ms${limitText}.` }
@@ -55,13 +67,14 @@ function describeEviction(
   return { cause: 'evicted', atMs, text: `${evictedText}, because it did not respond in time.` }
 }
 
-/** True if the next delivery went to another member, although this one never gave up the partition. */
-function hasLostPartitionUnaware(period: DeliveryPeriod, member: ObservedGroupMember): boolean {
+/** As in Kafka, a partition is lost if it went to another member without being revoked from this one. */
+function hasLostPartition(period: DeliveryPeriod, member: ObservedGroupMember): boolean {
   const nextMember = period.nextDelivery?.member ?? null
-  return nextMember !== null && nextMember.memberId !== member.memberId && !wasRevoked(period)
+  return nextMember !== null && nextMember.memberId !== member.memberId && !wasRevoked(period, member)
 }
 
 /** True if the member has accepted an assignment without the partition since the delivery. */
-function wasRevoked(period: DeliveryPeriod): boolean {
-  return period.delivery.member?.ownerships.some(it => it.isRevoked && it.untilMs >= period.delivery.time.fromMs) === true
+function wasRevoked({ delivery }: DeliveryPeriod, { ownerships }: ObservedGroupMember): boolean {
+  // An ownership is a stretch of time in which the member had the partition.
+  return ownerships.some(it => it.isRevoked && it.untilMs >= delivery.time.fromMs)
 }

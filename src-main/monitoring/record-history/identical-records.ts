@@ -7,6 +7,7 @@ import type { IdenticalRecord } from './record-evidence.ts'
 /** A retried batch follows soon after the original. The search reads about this much on either side of the record. */
 const recordsMax = 1_000
 const bytesMax = 1_000_000
+/** The search stops after this many matches. */
 const hitsMax = 100
 /** The producer id in the batches of a producer without idempotence. */
 const noProducerId = -1
@@ -17,7 +18,7 @@ interface IdenticalRecords {
   readonly isComplete: boolean
 }
 
-/** Finds the records nearby that a consumer cannot tell from this one. To the user, they are the same record delivered again. */
+/** Finds the records near `row` that a consumer cannot tell from it. To the user, they are the same record delivered again. */
 export async function findIdenticalRecords(
   request: ParsedOf<'records.explain'>,
   sources: SearchSources,
@@ -29,7 +30,7 @@ export async function findIdenticalRecords(
   const recordsWithinBytes = Math.floor(bytesMax / Math.max(1, row.sizeBytes))
   const distance = Math.max(1, Math.min(recordsMax, recordsWithinBytes))
   const ranges = [{ partition, fromOffset: Math.max(0, offset - distance), toOffset: offset + distance + 1 }]
-  // Without a complete key to search for, the search goes by timestamp. Keyless records often have equal values by design anyway.
+  // The search goes by key. If the key is null or truncated, it goes by timestamp instead, which a retry repeats.
   const filter: NewestMatchQuery['filter'] =
     key === null || key.truncated ? { kind: 'query', text: `timestamp=${timestampMs}` } : { kind: 'key', text: key.text }
   const { rows, hasMore } = await findNewest(request, sources, { filter, partitions: [partition], ranges, hitsMax })
@@ -37,7 +38,10 @@ export async function findIdenticalRecords(
   return { records, isComplete: !hasMore }
 }
 
-/** Compares size, key and value. If the key or value is null or truncated, that proves less, so the timestamps must be equal too. */
+/**
+ * Compares size, key and value. A row has only a preview of its key and value, which may be truncated. If either is truncated or null,
+ * equal previews prove little, so the timestamps must be equal too.
+ */
 function isCopy(other: RecordRow, row: RecordRow): boolean {
   if (other.offset === row.offset || other.transaction !== null) return false
   const isAlike = other.sizeBytes === row.sizeBytes && hasSameText(other.key, row.key) && hasSameText(other.value, row.value)

@@ -1,4 +1,5 @@
-// The timeline of one connection: buffers the events that its sources report, stores them, and passes them on to its followers.
+// The timeline lists what has happened in the cluster of one connection. Sources, such as the reader of the metadata log, add "reports".
+// This file buffers the reports, turns them into events, stores those, and passes them on to subscribers. There are two kinds of events:
 // - An instant event, such as an election, has only a time. A burst of similar ones is combined: "1,200 partitions reassigned".
 // - An ongoing event, such as a broker that is down, is a "span". It has a name, and a later `EventEnd` with that name ends it.
 import type { TimelineEvent, TimelineWindow } from '../../contract/views/timeline.ts'
@@ -19,8 +20,8 @@ import { createEventCombiner } from './similar-events.ts'
 const bufferMs = 300
 /** The buffer is processed immediately when it exceeds this size. */
 const bufferedReportsMax = 5_000
-/** The number of updates that are kept for followers. One that falls further behind misses events. */
-const followerBacklogMax = 5_000
+/** The number of updates that are kept for subscribers. One that falls further behind misses events. */
+const subscriberBacklogMax = 5_000
 /** Beyond this many ongoing events, the oldest is ended. */
 const spansMax = 500
 
@@ -28,7 +29,7 @@ const spansMax = 500
 export interface TimelineView {
   /** Returns the stored events of a period. */
   window(request: EventWindowRequest): Promise<TimelineWindow>
-  /** New and changed events, until the signal aborts. */
+  /** Subscribes to new and changed events, until the signal aborts. */
   follow(filter: EventFilter, signal: AbortSignal): AsyncGenerator<readonly TimelineEvent[], void>
   /** Returns sentences that say which events the timeline currently misses, or only sees late. */
   listGaps(): readonly string[]
@@ -37,13 +38,13 @@ export interface TimelineView {
 export interface Timeline extends Omit<TimelineView, 'listGaps'> {
   /** Adds reported events. They are processed within `bufferMs`. */
   add(...reported: readonly TimelineReport[]): void
-  /** Adds what was read from the metadata log up to `position`. Both are stored together, so that nothing is read twice. */
+  /** Adds the reports from the metadata log up to `position`, and stores that position with them, so that nothing is read twice. */
   addLogged(reported: readonly TimelineReport[], position: ReadPosition): void
   /** How far the metadata log has been read; undefined before the first read. */
   readonly position: ReadPosition | undefined
-  /** Whether an event with this span name is ongoing. */
+  /** Whether an event with this span name is ongoing. Reports that are still buffered do not count. */
   isOngoing(span: string): boolean
-  /** The span names of all ongoing events. */
+  /** The span names of all ongoing events, including those whose beginning is still buffered. */
   listOngoingSpans(): string[]
   /** Writes the events that have changed since they were last written. Called regularly. */
   flush(): void
@@ -58,24 +59,22 @@ export interface TimelineOptions {
 }
 
 export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions): Timeline {
-  const changes = feed<readonly TimelineEvent[]>(followerBacklogMax)
+  const changes = feed<readonly TimelineEvent[]>(subscriberBacklogMax)
   const combiner = createEventCombiner(event => ({ id: store.nextId(), ...event }))
   let bufferedReports: TimelineReport[] = []
 
-  /** Combines and stores the buffered reports, and passes the resulting events to the followers. */
+  /** Combines and stores the buffered reports, and passes the resulting events to the subscribers. */
   function processBuffer(): void {
     const reports = bufferedReports
     bufferedReports = []
     if (reports.length === 0) return
     const instantEvents = reports.flatMap(it => findInstantEvent(it, store.ongoingEvents) ?? [])
-    const spanReports = reports.filter(it => isEventEnd(it) || it.span !== undefined)
+    const spanReports = reports.filter(it => isEventEnd(it) || beginsSpan(it))
     // When the store is over its size budget, the combiner merges events more aggressively.
     const combinedEvents = combiner.take(instantEvents, store.isOverBudget)
     for (const event of combinedEvents) store.put(event)
-    const changedEvents = [
-      ...combinedEvents,
-      ...spanReports.flatMap(it => (isEventEnd(it) ? finishSpan(store, it) : beginSpan(store, it, nowMs))),
-    ]
+    const spanEvents = spanReports.flatMap(it => (isEventEnd(it) ? finishSpan(store, it) : beginSpan(store, it, nowMs)))
+    const changedEvents = [...combinedEvents, ...spanEvents]
     store.flush()
     if (changedEvents.length > 0) changes.push(changedEvents)
   }
@@ -88,7 +87,7 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
   return {
     add,
     addLogged(reported, position) {
-      // Empties the buffer first, so that the second call writes exactly these reports together with their position.
+      // Earlier reports are written first. The next write then contains only these reports and their position.
       processBuffer()
       bufferedReports = [...reported]
       store.position = position
@@ -98,10 +97,7 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
       return store.position
     },
     isOngoing: span => store.ongoingEvents.has(span),
-    listOngoingSpans: () => [
-      ...store.ongoingEvents.keys(),
-      ...bufferedReports.flatMap(it => (isEventEnd(it) || it.span === undefined ? [] : [it.span])),
-    ],
+    listOngoingSpans: () => [...store.ongoingEvents.keys(), ...bufferedReports.filter(beginsSpan).map(it => it.span)],
     async window(request) {
       processBuffer()
       const collector = windowCollector(request)
@@ -112,6 +108,7 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
       const matches = createEventPredicate(filter)
       // `pushed` is the number of updates so far, so reading starts with the next one.
       for await (const changedEvents of changes.read(signal, changes.pushed)) {
+        // With a topic filter, an event about several topics is reworded to name only that topic.
         const matching = changedEvents.filter(matches).map(event => rewordForTopic(event, filter.topic))
         if (matching.length > 0) yield matching
       }
@@ -119,10 +116,14 @@ export function openTimeline({ store, nowMs, after: runAfter }: TimelineOptions)
     flush: () => store.flush(),
     close() {
       processBuffer()
+      // A normal flush postpones events that have changed only a little. This one writes them too.
       store.flush('all')
     },
   }
 }
+
+const beginsSpan = (report: TimelineReport): report is ReportedEvent & { readonly span: string } =>
+  !isEventEnd(report) && report.span !== undefined
 
 /** Stores an ongoing event, and returns the events that have changed. */
 function beginSpan(store: EventStore, { event, span }: ReportedEvent, nowMs: () => number): TimelineEvent[] {
@@ -150,8 +151,8 @@ function finishOldestSpan(store: EventStore, atMs: number): TimelineEvent[] {
 }
 
 /**
- * Returns the instant event in a report, or undefined if the report starts or ends a span. The end of a span that is not ongoing
- * becomes its fallback event (`fallbackReport`), if it has one.
+ * Returns the instant event in a report, or undefined if the report begins or ends a span. There is one exception: an end may arrive
+ * for a span that is not ongoing. The source can attach an instant event for that case (`fallbackReport`), which is then returned.
  */
 function findInstantEvent(reported: TimelineReport, spans: ReadonlyMap<string, unknown>): ReportedEvent | undefined {
   if (!isEventEnd(reported)) return reported.span === undefined ? reported : undefined

@@ -1,4 +1,6 @@
-// Reads parts of two compared topics again after the comparison, for the hints that explain its result.
+// After two topics have been compared, parts of them are read again for the hints that explain the result, such as a better field by
+// which to pair their records. A `LinkedTopic` is one of the two topics. Its `selection` says which records the user chose to compare,
+// and `resolved` has their offset ranges, one for each partition.
 import type { OffsetRange } from '../../contract/views/search.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
@@ -38,19 +40,22 @@ export async function sampleRecords(topic: LinkedTopic): Promise<LogRecord[]> {
   return records
 }
 
-/** Reads parts of a topic again, with the schemas of keys and values. Returns false if a record was unreadable. */
+/** Reads these ranges again, and calls `onRecord` for each record that the selection includes. Returns false if any was unreadable. */
 export async function rereadRecords(
   topic: LinkedTopic,
   ranges: readonly OffsetRange[],
   onRecord: (partition: number, record: LogRecord) => void,
 ): Promise<boolean> {
   const { resolved } = topic
+  // The search applies the selection's filter, and loads the schemas of keys and values, so that `onRecord` can decode them.
   const search = createSearch(topic.selection, topic, keyAndValue)
   await readMatches({ ranges, read: resolved.read }, search, { onMatch: onRecord, onProgress: () => undefined })
-  return resolved.coverage(search.damaged.gaps()).gaps.length === 0
+  // A gap stands for records that were missed, because they could not be fetched or were damaged.
+  const { gaps } = resolved.coverage(search.damaged.gaps())
+  return gaps.length === 0
 }
 
-/** Takes an equal share of `offsetsMax` from one end of each range. */
+/** Takes an equal share of `offsetsMax` from one end of each range. Each share is at least one offset, so surplus ranges are dropped. */
 export function takeOffsets(ranges: readonly OffsetRange[], end: 'oldest' | 'newest', offsetsMax: number): OffsetRange[] {
   const nonEmptyRanges = ranges.filter(range => range.fromOffset < range.toOffset).slice(0, offsetsMax)
   const offsetsPerRange = Math.floor(offsetsMax / nonEmptyRanges.length)

@@ -34,9 +34,12 @@ export class RecordFields {
 
 /** A larger value is left to the full decoder, which may reject it as too long. A walk would not notice that. */
 const walkedBytesMax = 4_194_304
-/** The record list shows a larger value in hex instead of decoding it. */
+
+// A search must also find what the user sees in a row of the record list, and the list does not decode every large value.
+
+/** The list shows a larger value in hex. */
 const decodedRowBytesMax = 65_536
-/** The record list detects a format from this many bytes. A larger value whose schema is named in a header may be shown as text. */
+/** The list detects a format from this many bytes. If a larger value has its envelope in a header, it may be mistaken for text. */
 const detectedRowBytesMax = 2_048
 
 /** A needle that could be one byte of a hex dump. */
@@ -46,11 +49,15 @@ const unusableNeedle = 0
 
 const failingWalk: FieldWalk = () => false
 
-/** Reads one part of each record: either its key or its value. A record is given as an object, or as a cursor in its batch. */
+/**
+ * Reads one part of each record: either its key or its value. A record is given as an object, or as a cursor that points at its bytes in
+ * the batch. A `CursorRecord` is such a cursor with the interface of an object.
+ */
 export class PartFields {
   /** The prefix or header that names the Avro or Protobuf schema of the last record. Undefined if it has no known one. */
   envelope: KnownEnvelope | undefined
   readonly #part: PayloadPart
+  /** The topic's decoders and schemas. */
   readonly #decoding: Decoding
   /** Recognizes schemas and text from the raw bytes. */
   readonly #shortcuts: PartShortcuts
@@ -87,7 +94,10 @@ export class PartFields {
     return this.#slotsByPath.get(name) as number
   }
 
-  /** Adds a search text, and returns the bit that stands for it in a set of needles. The text must not depend on JSON formatting. */
+  /**
+   * Adds a search text, and returns the bit that stands for it in a set of needles. The text must have no white space, quotes,
+   * backslashes, commas or brackets, so that a match lies within one name or value.
+   */
   addNeedle(text: string): number {
     const bit = this.#scan.needles.add(text)
     this.#hexByteNeedleBits = this.#scan.needles.select(hexByte)
@@ -129,10 +139,14 @@ export class PartFields {
   canDecodeInPlace(cursor: RecordCursor): boolean {
     const from = this.#getPartStart(cursor)
     const length = this.#getPartLength(cursor)
-    return length < 0 || this.findEnvelope(cursor) !== undefined || this.#shortcuts.isTextInBatch(cursor, from, from + length)
+    const isNull = length < 0
+    return isNull || this.findEnvelope(cursor) !== undefined || this.#shortcuts.isTextInBatch(cursor, from, from + length)
   }
 
-  /** Whether the part that was read is shown as a JSON object. A well-known Protobuf type, such as a timestamp, may not be. */
+  /**
+   * False if the part that was read has a type that need not decode to a JSON object, such as an Avro string or Protobuf's Timestamp.
+   * Always true for a part without a schema.
+   */
   get isObject(): boolean {
     const layout = this.envelope?.layout
     if (layout === undefined) return true
@@ -146,6 +160,7 @@ export class PartFields {
 
   /** Whether decoding the part may reveal the needle. The raw bytes are not covered, so the caller must search those itself. */
   mayContainWhenDecoded(needleBit: number): boolean {
+    // Only the walks for schemas look for needles. In all other cases, a match cannot be ruled out.
     if (needleBit === unusableNeedle || this.envelope === undefined) return true
     const isInField = (this.#scan.foundNeedles & needleBit) !== 0
     return isInField || this.#mayBeInUndecodedRow(needleBit, this.envelope)
@@ -194,6 +209,7 @@ export class PartFields {
     if (to - from > walkedBytesMax) return false
     try {
       const walk = this.#getSchemaWalk(envelope)
+      // `layout` has the schema's type, and the position after the prefix, where the data starts.
       return walk(scan, from + envelope.layout.start)
     } catch {
       // A schema can be too deep to compile. The full decoder reports what is wrong with it.

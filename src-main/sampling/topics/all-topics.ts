@@ -14,6 +14,8 @@ const largeMetadataBytes = 250_000
 const bytesPerSecond = 20_000
 /** As in the protocol, a null list of topics requests all of them. */
 const allTopics = null
+/** A limit of zero for all attempts together allows only the first. */
+const withoutRetries: RetryOptions = { timeoutMs: 0 }
 /** When a broker leaves or joins, leaders move. The interval until the next listing is then multiplied by this. */
 const brokerChangeFactor = 0.05
 
@@ -68,7 +70,7 @@ const chooseIntervalMs = (bytes: number, { haveBrokersChanged }: { readonly have
 /** Starts a listing unless one is running. It is not retried: the next call reports a cluster that cannot be reached, and tries again. */
 function listInBackground(client: KafkaClient, state: ListingState): void {
   if (state.running !== undefined) return
-  state.running = listAll(client, state, { timeoutMs: 0 }).finally(() => (state.running = undefined))
+  state.running = listAll(client, state, withoutRetries).finally(() => (state.running = undefined))
   state.running.catch(() => undefined)
 }
 

@@ -65,14 +65,13 @@ export type ColumnSource = { readonly builtIn: BuiltInName } | { readonly path: 
 
 /** Resolves the name of a column in a saved view. Returns undefined if no column can have that name. */
 export function findColumnSource(column: string): ColumnSource | undefined {
-  // This built-in column is not a field of the query language, so below it would be resolved as a field of the value.
+  // Other names are resolved as in a query. The query language lacks this one, and would take it for `value.producerSequence`.
   if (column === 'producerSequence') return { builtIn: column }
-  const steps = tryParsePath(column)
-  // For an invalid path, the result is the position of the error.
-  const isInvalidPath = typeof steps === 'number'
-  if (isInvalidPath || steps.length === 0) return undefined
-  const field = resolveField(steps)
-  // Metadata and the whole key or value have no path, because they have built-in columns.
+  const stepsOrErrorPosition = tryParsePath(column)
+  const isInvalidPath = typeof stepsOrErrorPosition === 'number'
+  if (isInvalidPath || stepsOrErrorPosition.length === 0) return undefined
+  const field = resolveField(stepsOrErrorPosition)
+  // A field such as `customer.city` has a path. Metadata such as `offset` and the whole key or value have none, but a built-in column.
   const path = toColumnPath(field)
   if (path !== undefined) return { path }
   const builtIn = builtInColumnNames.find(name => name === formatField(field))
@@ -89,7 +88,9 @@ export function toViewColumn(id: string): string {
   const match = /^(?<kind>first|field|query) (?<name>.*)$/s.exec(id)
   if (match === null) return builtInColumnNames.find(builtIn => builtInColumns[builtIn].id === id) ?? id
   const { kind, name } = match.groups as Record<'kind' | 'name', string>
-  const title = formatColumnTitle(kind === 'first' ? formatPath([name]) : name)
-  // A field of the value with this name must not be taken for the built-in column.
+  const path = kind === 'first' ? formatPath([name]) : name
+  // A saved view names a field's column by its title.
+  const title = formatColumnTitle(path)
+  // A field of the value that is called `producerSequence` needs the prefix, or it would be taken for the built-in column.
   return title === 'producerSequence' ? `value.${title}` : title
 }

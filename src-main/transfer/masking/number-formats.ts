@@ -1,5 +1,6 @@
-// Detects topics whose keys or values are binary numbers, as Kafka's serializers write them. A single such number may look like
-// text by chance, so the format is guessed from many, in the same way as the app does when it shows records.
+// Detects topics whose keys or values are binary numbers, as Kafka's serializers write them, so that masking treats them as numbers.
+// A single number may look like text by chance: the bytes 50 41 49 44 are both "PAID" and the integer 1346455876. So the format is
+// guessed from many records, in the same way as the app does when it shows them.
 import { detectDecoder } from '../../formats/decoders/decode.ts'
 import type { Decoder } from '../../formats/decoders/decoder.ts'
 import { guessFixedSize } from '../../formats/decoders/topic-format/guess-fixed-size.ts'
@@ -16,10 +17,11 @@ export const detectIntegerKeySize = (keys: readonly Buffer[], hasNoSchema: (key:
   integerSizes.find(size => areMostlyIntegers(keys, size, hasNoSchema))
 
 function areMostlyIntegers(keys: readonly Buffer[], size: 4 | 8, hasNoSchema: (key: Buffer) => boolean): boolean {
+  const isMajority = (someKeys: readonly Buffer[]) => someKeys.length > keys.length / 2
   const candidates = keys.filter(key => key.length === size && hasNoSchema(key))
-  if (candidates.length <= keys.length / 2) return false
+  if (!isMajority(candidates)) return false
   const binaryKeys = candidates.filter(key => decodeReadableText(key) === undefined)
-  if (binaryKeys.length > keys.length / 2) return true
+  if (isMajority(binaryKeys)) return true
   // Many of the keys are readable as text. The bytes of an integer can be too, so a guess from all of them decides.
   return guessFormat(size, candidates, 'key')?.name.startsWith('int') === true
 }
@@ -39,12 +41,15 @@ export function detectShortsOrFloats(allValues: readonly Buffer[]): Decoder | un
 function guessFormat(size: 2 | 4 | 8, payloads: readonly Buffer[], part: 'key' | 'value'): Decoder | undefined {
   const payloadsOfSize = payloads.filter(bytes => bytes.length === size).slice(0, guessedFromMax)
   const distinctPayloads = new Map(payloadsOfSize.map(bytes => [bytes.toString('hex'), bytes]))
+  // Each distinct payload counts once, and has the format that its own bytes suggest.
   const sample = Array.from(distinctPayloads.values(), bytes => ({
     bytes,
     format: detectDecoder(bytes),
+    // Text in other encodings than UTF-8 is not considered here.
     isEncodedText: false,
     count: 1,
   }))
-  const valuesOfOtherSizes: typeof sample = []
-  return guessFixedSize(size, sample, valuesOfOtherSizes, part).decoder
+  // The guess could take payloads of other sizes into account too, but is given none.
+  const noOtherSizes: typeof sample = []
+  return guessFixedSize(size, sample, noOtherSizes, part).decoder
 }

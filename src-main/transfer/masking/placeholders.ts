@@ -8,7 +8,7 @@ import { DecodeError, type Decoder } from '../../formats/decoders/decoder.ts'
 
 /** This byte is invalid in UTF-8, and no schema registry's wire format starts with it. */
 const invalidByte = 0xff
-/** A gzip header, followed by the start of an uncompressed block of 64 KiB. */
+/** The filler for gzip data starts with a gzip header that announces an uncompressed block of 64 KiB, so that it looks truncated. */
 const truncatedGzip = Buffer.from('1f8b080000000000000001ffff0000', 'hex')
 const gzipSignature = truncatedGzip.subarray(0, 3)
 /** Avro and Protobuf decoders read this varint as a length of a million bytes or more. */
@@ -16,7 +16,7 @@ const excessiveLength = Buffer.of(0xfe, 0xff, 0x7f)
 
 /**
  * Replaces all but the first `prefixBytes` bytes, which name a schema. Given a decoder, it tries fillers until the decoder fails
- * in the same way as on the original. If none does, it uses the first filler on which the decoder fails at all.
+ * in the same way as on the original. Failing that, it uses the first filler on which the decoder fails at all.
  */
 export function createPlaceholder(bytes: Buffer, prefixBytes: number, decoder?: Decoder): Buffer {
   const body = bytes.subarray(prefixBytes)
@@ -34,8 +34,8 @@ export function createPlaceholder(bytes: Buffer, prefixBytes: number, decoder?: 
 }
 
 /**
- * Bytes that a decoder probably accepts, so that it reads on until it reaches a field with a length: Avro's numbers 0 and 1, and
- * the tag of Protobuf's field 15, which a schema probably doesn't have.
+ * A decoder probably accepts these bytes, and so reads on until it reaches the `excessiveLength` in a filler, or the end of the data.
+ * In Avro, 0x00 and 0x02 are the numbers 0 and 1. In Protobuf, 0x7a is the tag of field 15, which is skipped if the schema lacks it.
  */
 const harmlessBytes = [0x00, 0x02, 0x7a]
 
@@ -60,6 +60,7 @@ function describeFailure(decoder: Decoder, bytes: Buffer): string | undefined {
     return undefined
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
+    // The name of the field is at the start of the message, and ends at the last ": ".
     const fieldOrNumber = /^.*: |-?\d+/gs
     return error.message.replace(fieldOrNumber, '')
   }
@@ -67,7 +68,7 @@ function describeFailure(decoder: Decoder, bytes: Buffer): string | undefined {
 
 /** Matches an opening bracket, followed by only printable ASCII up to the first string or the first non-ASCII byte. */
 const jsonStartPattern = /^[ \t\r\n]*[{[][\t\r\n -~]*(?:$|[\x80-\xff"])/
-/** Matches text without the bytes 0 to 8, which only binary data has. */
+/** Only binary data has the bytes 0 to 8. This matches text without them. (In a character class, `\b` is the byte 8.) */
 const plainTextPattern = /^[^\0-\b]*$/
 
 /** Returns filler that looks like the same format as the original: JSON, XML, text, gzip or other binary data. */
@@ -87,15 +88,19 @@ function fillWithoutSchema(bytes: Buffer): Buffer {
 
 /** A string, which may lack its closing quote. */
 const stringToken = /"(?<content>[^"\\]*(?:\\.?[^"\\]*)*)(?<closingQuote>"?)/
+const nonPunctuation = /[^{}[\]:,"]/.source
+const nonPunctuationNonSpace = /[^{}[\]:," \t\r\n]/.source
 /** Any other text between JSON's punctuation, such as `42` or `true`, without the whitespace around it. */
-const bareToken = /[^{}[\]:," \t\r\n](?:[^{}[\]:,"]*[^{}[\]:," \t\r\n])?/
-const tokenPattern = new RegExp(`${stringToken.source}|${bareToken.source}`, 'gs')
+const bareToken = `${nonPunctuationNonSpace}(?:${nonPunctuation}*${nonPunctuationNonSpace})?`
+const tokenPattern = new RegExp(`${stringToken.source}|${bareToken}`, 'gs')
+/** A valid bare token: `true`, `false`, `null` or a number. */
 const literalPattern = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/
 
-/** Keeps the punctuation outside of strings, so that a parser fails at the same position. Names are replaced too. */
+/** Replaces all strings, names and other tokens by filler. The punctuation between them stays, so a parser fails at the same position. */
 function blankJson(text: string, isValidUtf8: boolean): string {
   return text.replace(tokenPattern, (token, content: string | undefined, closingQuote: string) => {
     if (content !== undefined) return `"${blankString(content, isValidUtf8)}${closingQuote}`
+    // A valid token stays valid as a number, and an invalid one stays invalid.
     const filler = literalPattern.test(token) ? '1' : 'x'
     return filler.repeat(token.length)
   })

@@ -1,9 +1,10 @@
-// Masks the records of one topic, after the survey (the first pass) has decided which fields are masked.
-// The decoder of each format walks a record, calls the `visit…` methods below for every value, and writes back their replacements.
-// It passes a `FieldNode`, which is the survey's entry for the value's field. A value that is not masked is "kept".
+// Masks the records of one topic. This is the second of two passes. The first, the "survey", has built a tree with a `FieldNode` for each
+// field. A node says whether its field is masked (`isMasked`), and has the user's explicit `rule` for it, if there is one.
+// `survey.parts` decodes a record's "parts": its key, value and headers. It walks their fields, calls the `visit…` methods below for every
+// value, and writes back the replacements. A value that is not masked is "kept". If a part cannot be masked, the walk throws `Unmaskable`.
 // A record may be walked more than once:
-// - If `name` is masked in `{"name": "Ada", "error": "No account for Ada"}`, a second walk replaces the copy of `Ada` in `error`.
-// - If a key, value or header cannot be decoded, the record is masked again, with a placeholder (filler bytes) for that part.
+// - If `name` is masked in `{"name": "Ada", "error": "No account for Ada"}`, a second walk replaces the "copy" of `Ada` in `error`.
+// - If a part cannot be masked, the record is either skipped, or masked again with a "placeholder" (filler bytes) for that part.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { PreviewedField, SafeValues } from '../../contract/views/masking.ts'
 import { withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
@@ -31,7 +32,7 @@ import { orUnmaskable, Unmaskable } from './unmaskable.ts'
 const generatedTriesMax = 50
 const randomBytesPerTry = 256
 const noTimestamp = -1
-/** A header has no schema id that its placeholder would keep. */
+/** A placeholder can keep the first bytes of its part, if they are a schema id. A header has none. */
 const headerPrefixBytes = 0
 const previewChars = 200
 
@@ -49,14 +50,14 @@ export class TopicMasker implements FieldVisitor {
   readonly #treatment: MaskingTreatment
   /** Zero unless times are shifted. */
   readonly #shiftDays: number
-  /** Set if everything is masked except for the values that look safe, such as `status: "PAID"`. */
+  /** Knows which values look safe, such as `status: "PAID"`. Set only if the user masks everything but those (`keepSafe`). */
   readonly #safeFields: TopicSurvey['safeFields']
   /** A domain is a group of fields in which equal values get equal pseudonyms. */
   readonly #domains: Domains
   readonly #pseudonyms: Pseudonyms
   /** The hash functions with which producers may have chosen the partitions of the keys. */
   readonly #hashes: readonly KeyHash[]
-  /** Set for a preview, which needs the text of every value, including the kept ones. */
+  /** The caller sets this for a preview, which needs the text of every value, including the kept ones. */
   isPreview = false
   /** What has happened to each value of the current record. */
   #outcomes: MaskingOutcome[] = []
@@ -66,6 +67,7 @@ export class TopicMasker implements FieldVisitor {
   #removedFields = 0
   /** Whether the current record's value was masked as one text, although it may have a structure. */
   #hasPlainText = false
+  /** The current record's timestamp. A number near it is masked as a time. */
   #timestampMs = noTimestamp
   /** Set for the second attempt at a record that has a part which cannot be decoded. */
   #usesPlaceholders = false
@@ -87,7 +89,7 @@ export class TopicMasker implements FieldVisitor {
   /** Moves the timestamp of a record along with the event times in it. */
   readonly moveTimestamp = (timestampMs: number): number => shiftTimestamp(timestampMs, this.#shiftDays)
 
-  /** Returns the masked record, or the reason why it is skipped. Await `survey.parts.decoding.prepare` first. */
+  /** Returns the masked record, or the reason why it is skipped. Its schemas must have been loaded with `survey.parts.decoding.prepare`. */
   mask(record: RecordParts, partition: number): RecordParts | Unmaskable {
     this.#timestampMs = record.timestampMs ?? noTimestamp
     this.#usesPlaceholders = false
@@ -108,7 +110,7 @@ export class TopicMasker implements FieldVisitor {
     return masked
   }
 
-  /** The fields of the record that was masked last. Needs `isPreview`. */
+  /** The readable fields of the record that was masked last, without binary data and schema ids. Needs `isPreview`. */
   lastFields(): PreviewedField[] {
     return this.#outcomes
       .filter(outcome => outcome.isDecoded)
@@ -168,13 +170,14 @@ export class TopicMasker implements FieldVisitor {
     return isHandled
   }
 
-  /** A kept value must be decoded if it may look private, or if it may contain a copy of a masked value. */
+  /** A kept value must be decoded if it may look private, or if it may contain a copy of a masked value, even in Base64 or URL encoding. */
   #canKeepUnchecked(bytes: Buffer, from: number, to: number, type: AsciiType): boolean {
     if (this.#copiedValues.length > 0 || mayHoldPrivate(bytes, from, to)) return false
-    return type !== 'text' || !mayBeEncoded(bytes, from, to)
+    const mayHideCopy = type === 'text' && mayBeEncoded(bytes, from, to)
+    return !mayHideCopy
   }
 
-  /** Handles bytes that would be written unchanged. Throws Unmaskable if they may reveal something that was masked. */
+  /** Handles bytes that cannot be decoded, and would be written unchanged. Throws Unmaskable if they may reveal a masked value. */
   visitOpaque(node: FieldNode, bytes: Uint8Array): void {
     if (this.#usesPlaceholders) throw new Unmaskable('is binary, and may repeat a part that cannot be decoded')
     const before = Buffer.from(bytes).toString()
@@ -197,8 +200,10 @@ export class TopicMasker implements FieldVisitor {
   #mustMask(node: FieldNode, text: string, type: LeafType): boolean {
     // A kept field is masked after all if it may quote a part that had to be replaced by a placeholder.
     if (!node.isMasked) return this.#usesPlaceholders && mayRevealUndecodedPart(node, text, type)
+    // In a masked field, a value is kept after all if no rule applies, it looks safe, and it contains no private copy.
     const looksSafe = isMaskedByDefault(node) && this.#safeFields?.isSafeValue(node, text) === true
-    return !looksSafe || this.#containsPrivateCopy(text)
+    const canKeep = looksSafe && !this.#containsPrivateCopy(text)
+    return !canKeep
   }
 
   /** Whether a text contains a masked value from a field with a private name, such as `email`. */
@@ -218,6 +223,7 @@ export class TopicMasker implements FieldVisitor {
     return this.#copiedValues.length > 0 ? this.#walk(record) : masked
   }
 
+  /** Walks the record once. `tree.visit(this, …)` directs the walk's calls to the `visit…` and `note…` methods of this object. */
   #walk(record: RecordParts): RecordParts | Unmaskable {
     this.#outcomes = []
     this.#removedFields = 0
@@ -232,6 +238,7 @@ export class TopicMasker implements FieldVisitor {
     this.#placeholderReasons = []
     const key = this.#maskOrReplace(
       () => parts.walkKey(record, root, this.#shiftDays),
+      // Only a key with a schema gets filler bytes. Any other key gets random ones.
       () => parts.createPlaceholder('key', record) ?? this.#createRandomKey(Buffer.from(record.key ?? [])),
     )
     const value = this.#maskOrReplace(
@@ -265,11 +272,13 @@ export class TopicMasker implements FieldVisitor {
   /** Returns a pseudonym that the field's schema accepts, or undefined to keep the value. */
   #findValidPseudonym(node: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): string | undefined {
     const pseudonym = this.#getPseudonym(node, text, type)
+    // A text such as "--" has no pseudonym, and reveals nothing.
     if (pseudonym === text && hasOnlyPunctuation(text)) return undefined
     if (constraint === undefined || constraint.accepts(pseudonym)) return pseudonym
     return this.#generateFromSchema(node, text, constraint)
   }
 
+  /** Generates a value that the schema accepts. The random bytes depend on the text, so equal texts get equal results. */
   #generateFromSchema(node: FieldNode, text: string, constraint: Constraint): string | undefined {
     let isOriginalAllowed = false
     for (let attempt = 0; attempt < generatedTriesMax; attempt += 1) {
@@ -306,8 +315,10 @@ export class TopicMasker implements FieldVisitor {
   }
 
   #addFieldTally(node: FieldNode): FieldTally {
-    // The fast path replaces values without examining them. That rules out a record's whole value, and fields that may have safe values.
-    const canUseFastPath = node.isMasked && node.path !== 'value' && this.#safeFields?.mayHaveSafeValues(node) !== true
+    // The fast path replaces values without examining them. A record's whole value must be examined, because it may have fields inside,
+    // as CSV does. So must the values of a field in which some look safe.
+    const mustExamineValues = () => node.path === 'value' || this.#safeFields?.mayHaveSafeValues(node) === true
+    const canUseFastPath = node.isMasked && !mustExamineValues()
     const fastPathPseudonyms = canUseFastPath ? this.#pseudonyms.forDomain(this.#domains.get(node)) : undefined
     node.tally = { masked: 0, kept: 0, stats: new SurveyedFieldStats(), fastPathPseudonyms }
     this.#tally.fields.set(node, node.tally)
@@ -317,9 +328,10 @@ export class TopicMasker implements FieldVisitor {
   /** Whether the key hashed to its partition before it was masked, and no longer does. */
   #changesPartition(before: Uint8Array | null, after: Uint8Array | null, partition: number): boolean {
     const { partitionCount } = this.survey
-    if (partitionCount <= 1 || before === after || !before || !after) return false
-    // Kafka Streams partitions a windowed key without its window.
+    if (!before || !after) return false
+    if (before === after || partitionCount <= 1) return false
     for (const hash of this.#hashes) {
+      // Kafka Streams partitions a windowed key without its window.
       const partitionAfter = keyHashes[hash](withoutWindow(after)) % partitionCount
       if (partitionAfter === partition) continue
       const partitionBefore = keyHashes[hash](withoutWindow(before)) % partitionCount
@@ -329,7 +341,7 @@ export class TopicMasker implements FieldVisitor {
   }
 }
 
-/** Replaces a range of bytes by their pseudonym. Returns false if that is not in the cache. */
+/** Adds an edit to `splices` that replaces a range of bytes by their pseudonym. Returns false if that is not in the cache. */
 function putCachedPseudonym(
   tally: FieldTally,
   bytes: Buffer,
@@ -341,19 +353,20 @@ function putCachedPseudonym(
   const caches = tally.fastPathPseudonyms?.caches
   const cache = type === 'text' ? caches?.text : caches?.number
   if (cache === undefined) return false
+  // The cache stores all its pseudonyms in one buffer, `cache.bytes`, and returns a position in it.
   const pseudonymAt = cache.find(bytes, from, to)
   if (pseudonymAt === notCached) return false
   splices.putRange(from, to, cache.bytes, pseudonymAt, cache.findEnd(pseudonymAt))
   return true
 }
 
-/** `rule` is the user's explicit rule for the field, if there is one. */
 const isMaskedByDefault = ({ isMasked, rule }: FieldNode): boolean => isMasked && rule === undefined
 const isKeptByRule = ({ isMasked, rule }: FieldNode): boolean => !isMasked && rule !== undefined
 
 /**
- * Kept fields often quote other parts of their record, as the exception in a dead-letter header does. If such a part cannot be
- * decoded, there is nothing to search for. So a value then stays unmasked only if a rule keeps it and it looks harmless.
+ * Kept fields often quote other parts of their record, as the exception in a dead-letter header does. If such a part cannot be decoded,
+ * its values are unknown, so their copies cannot be found. A value then stays unmasked only if a rule keeps it and it looks harmless.
+ * Bytes (the type `hex`) never count as harmless.
  */
 function mayRevealUndecodedPart(node: FieldNode, text: string, type: LeafType): boolean {
   if (!isKeptByRule(node) || type === 'hex') return true

@@ -17,11 +17,12 @@ export function FactsPane({ detail, connection }: { readonly detail: RecordDetai
   const { topic, partition, offset, batch } = detail
   const record = { connection, topic, partition, offset, leaderEpoch: batch.leaderEpoch }
   const clients = useCall('applications.ofRecord', record, { refreshMs: clientsRefreshMs }).data
-  // Keep the previous rows as blanks while the next record's clients are loading, so that the layout does not jump.
+  const isLoading = clients === undefined
+  // While the next record's clients are loading, the previous record's rows stay with empty values, so that the layout does not jump.
   const [lastClients, setLastClients] = useState(clients)
-  if (clients !== undefined && clients !== lastClients) setLastClients(clients)
+  if (!isLoading && clients !== lastClients) setLastClients(clients)
   const lastClientRows = lastClients === undefined ? [] : clientFacts(lastClients, detail, connection)
-  const clientRows = clients === undefined ? lastClientRows.map(({ name }) => ({ name, value: '' })) : lastClientRows
+  const clientRows = isLoading ? lastClientRows.map(({ name }) => ({ name, value: '' })) : lastClientRows
   return (
     <div className={styles.facts} role="group" aria-label={texts.facts.name} tabIndex={0}>
       <FactsList facts={[...recordFacts(detail, timeZone, connection), ...clientRows]} />
@@ -29,22 +30,25 @@ export function FactsPane({ detail, connection }: { readonly detail: RecordDetai
   )
 }
 
-/** Lists names and values, one pair per line. A value may have a tooltip, a link to a page, and a button that resets a group's offset. */
+/** Lists facts, one per line. A fact is a name with a value, such as the size of a record. */
 export const FactsList = ({ facts }: { readonly facts: readonly Fact[] }) => (
-  <Facts
-    facts={facts.map(fact => [
-      fact.name,
-      <span key={fact.name} className={fact.reset === undefined ? fact.tone : styles.withReset} title={fact.hint}>
-        {fact.route === undefined ? (
-          // Next to a button, the value is truncated (`cut`), and its tooltip has the full text.
-          <span className={fact.reset && 'cut'} title={fact.reset && fact.value}>
-            {fact.value}
-          </span>
-        ) : (
-          <PageLink route={fact.route}>{fact.value}</PageLink>
-        )}
-        {fact.reset !== undefined && <RecordResetButton {...fact.reset} tone="quiet" className={styles.reset} isShort />}
-      </span>,
-    ])}
-  />
+  <Facts facts={facts.map(fact => [fact.name, <FactValue key={fact.name} fact={fact} />])} />
 )
+
+/** A value may have a colour (`tone`), a tooltip (`hint`), a link to a page (`route`), and a button that resets a group's offset. */
+function FactValue({ fact }: { readonly fact: Fact }) {
+  const { value, tone, hint, route, reset } = fact
+  const hasResetButton = reset !== undefined
+  // Next to the button, the class `cut` truncates the text, and a tooltip has all of it.
+  const text = (
+    <span className={hasResetButton ? 'cut' : undefined} title={hasResetButton ? value : undefined}>
+      {value}
+    </span>
+  )
+  return (
+    <span className={hasResetButton ? styles.withReset : tone} title={hint}>
+      {route === undefined ? text : <PageLink route={route}>{value}</PageLink>}
+      {hasResetButton && <RecordResetButton {...reset} tone="quiet" className={styles.reset} isShort />}
+    </span>
+  )
+}

@@ -7,25 +7,30 @@ import { hasPlaceholders, type ProduceForm, recordInput } from './produce-form.t
 export const formToSaved = (form: ProduceForm, name: string, topic: string): SavedRecord => ({
   ...recordInput({
     ...form,
+    // A record that is resent stays in the partition that it was copied from. A saved record does not.
     copiedFrom: undefined,
     key: toSavablePart(form.key, `${topic}-key`),
     value: toSavablePart(form.value, `${topic}-value`),
   }),
   name,
   topic,
-  // Filling in placeholders is on by default. It is saved as off only if the record contains placeholders.
+  // Whether placeholders such as `{{uuid}}` are filled in. In a record without any, that makes no difference, so the default is saved.
   fillPlaceholders: form.fillPlaceholders || !hasPlaceholders(form),
 })
 
 /**
- * A part that was copied from an existing record has that record's bytes (`original`) and its reference to a schema (`envelope`). Both may
- * contain a schema id that is valid only in this cluster. So a part with a schema is saved as the JSON that the form shows.
+ * A part that was copied from an existing record remembers that record's bytes (`original`) and its reference to a schema (`envelope`).
+ * The envelope may contain a schema id that is valid only in this cluster, so it is never saved. If the part has a registered or local
+ * schema, the original bytes may contain that id too. They are then dropped, and the JSON that the form shows is saved instead.
  */
 function toSavablePart(part: PartField, defaultSubject: string): PartField {
   const { original: _original, envelope, ...partAsShown } = part
-  if (part.encoding === 'registry')
+  const hasRegisteredSchema = part.encoding === 'registry'
+  // Subject and version identify the schema in place of its id.
+  if (hasRegisteredSchema)
     return { ...partAsShown, subject: part.subject || defaultSubject, version: part.version ?? envelope?.version }
-  return part.encoding === 'schema' ? partAsShown : { ...part, envelope: undefined }
+  const hasLocalSchema = part.encoding === 'schema'
+  return hasLocalSchema ? partAsShown : { ...part, envelope: undefined }
 }
 
 export const formFromSaved = (record: SavedRecord): ProduceForm => ({
@@ -41,9 +46,10 @@ export const formFromSaved = (record: SavedRecord): ProduceForm => ({
 
 function savedToPart(part: SavedRecord['key']): PartField {
   if (part === null) return { ...emptyPart, isNull: true }
-  const { encoding, text, subject = '', message, version } = part
-  // The form has one field for the name of a custom decoder or of a local schema. The saved record has the latter with a prefix.
-  const schema = part.decoder ?? part.schema?.slice(schemaPrefix.length) ?? ''
+  const { encoding, text, subject = '', message: protobufMessage, version } = part
+  const localSchemaName = part.schema?.slice(schemaPrefix.length)
+  // The form's field `schema` holds either the name of a custom decoder or that of a local schema.
+  const schema = part.decoder ?? localSchemaName ?? ''
   return {
     ...emptyPart,
     encoding,
@@ -51,6 +57,6 @@ function savedToPart(part: SavedRecord['key']): PartField {
     subject,
     schema,
     ...(version && { version }),
-    message: message === undefined ? null : { name: message.name },
+    message: protobufMessage === undefined ? null : { name: protobufMessage.name },
   }
 }

@@ -1,6 +1,7 @@
 // The group coordinator's API for request handlers. Each partition of `__consumer_offsets` that this broker leads is a shard with its
 // own state machine, as in Kafka. This file turns each request into a command for the shard of its group, or into a read-only query.
 // `shards.ask` runs a command and `shards.query` a query. Their last argument turns an error of the shard into a response.
+// A response may come much later, as for JoinGroup. So each command gets a `ticket`, the id by which the state machine responds to it.
 
 import { uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -39,12 +40,13 @@ import { consumerGroupIn } from './state.ts'
 import { type StreamsRequests, streamsRequests } from './streams/requests.ts'
 
 /**
- * A command without the fields that the coordinator adds. The `ticket` ties a response to its waiting request, and `freshId` is a
- * random id for a member that needs a new member id.
+ * A command without the fields that the coordinator adds. `freshId` is a random id, which the state machine uses if the member needs a
+ * new member id.
  */
 type RequestFor<Command> = Omit<Command, 'kind' | 'ticket' | 'freshId'>
 
 interface TransactionEnd {
+  /** The producer's id and epoch. */
   readonly producer: FactProducer
   readonly coordinatorEpoch: number
   readonly committed: boolean
@@ -56,6 +58,7 @@ interface TransactionEnd {
  * NOT_COORDINATOR. A response is sent only when the records that it depends on are committed.
  */
 export interface GroupCoordinator extends ShareRequests, StreamsRequests {
+  /** The broker reports here when it starts or stops leading a partition of `__consumer_offsets`. */
   readonly leadership: PartitionLeadership
   /** The group's partition of `__consumer_offsets` (INT-02); undefined while that topic does not exist. */
   partitionOf(groupId: string): number | undefined
@@ -96,11 +99,13 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     machine: () => machine,
     ports,
     partitionOf,
-    // The only side effect of a command: initializing or deleting a share group's state in the share coordinators.
-    perform: ({ groupId }) => share.work.catchUp(groupId),
+    // Carries out a command's side effect. There is only one: a share group's state in the share coordinators needs updating.
+    perform: ({ groupId }) => stateWork.catchUp(groupId),
     limits: { ...defaultShardLimits, commitTimeoutMs: settings.commitTimeoutMs },
   })
-  const share: ShareParts = { shards, ports, work: new StateWork(shards, ports) }
+  // Initializes and deletes the state that share groups have in the share coordinators, such as their start offsets.
+  const stateWork: StateWork = new StateWork(shards, ports)
+  const share: ShareParts = { shards, ports, work: stateWork }
   const unwatch = ports.metadata.watchTopics(({ deleted }) => {
     metadataVersion++
     if (deleted.length === 0) return
@@ -195,6 +200,7 @@ async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErr
     )
   const firstResult = await tryDelete()
   if (firstResult !== 'has-share-state') return firstResult
+  // The share coordinators delete the group's state. If some is still left afterwards, the client has to retry.
   await share.work.change(groupId, { kind: 'delete-group' })
   const secondResult = await tryDelete()
   return secondResult === 'has-share-state' ? 'COORDINATOR_NOT_AVAILABLE' : secondResult

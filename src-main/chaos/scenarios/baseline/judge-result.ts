@@ -1,7 +1,8 @@
 // Judges a run with faults by how its result differs from the baseline, which is the result of runs without faults. Each output topic, or
 // the output of the user's --result command, is one part of the result, and its records or lines are the entries.
-// Missing entries always fail. Repeated or new ones fail only under exactly-once. A `provisional` verdict may still change, because more
-// records may arrive; its `pendingCount` says how many are awaited.
+// Missing entries always fail. Repeated or new ones fail only under exactly-once.
+// The judge is called repeatedly, with the `Evidence` that has been observed so far. A `provisional` verdict may still change, because more
+// records may arrive. Its `pendingCount` says how many are awaited.
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { type ExpectationOf, formatFullList } from '../scenario.ts'
 import {
@@ -28,7 +29,15 @@ const stableMinMs = 500
 const changingMaxMs = 5_000
 
 interface Comparison {
+  /** One part of the baseline. It is an "aggregate" if a later entry replaces the earlier ones of its key, as with a running total. */
   readonly part: ExpectedPart
+  /**
+   * The entries in which the run differs from it:
+   * - `missing`: they are absent, or their numbers are too low.
+   * - `duplicated`: they are repeated, or their numbers are too high.
+   * - `unclear`: they have other values, and either a duplicate or a loss may be the cause.
+   * - `unexpected`: they are new.
+   */
   readonly difference: Difference
 }
 
@@ -53,15 +62,16 @@ function mergeIntoWorst(verdicts: readonly ScenarioVerdict[]): ScenarioVerdict |
   return worstVerdict && provisional(worstVerdict, pendingCount)
 }
 
-const isStillChanging = ({ result, nowMs, endMs }: Evidence): boolean =>
-  nowMs - (result?.changedMs ?? 0) < stableMinMs && nowMs - endMs < changingMaxMs
+function isStillChanging({ result, nowMs, endMs: inputEndMs }: Evidence): boolean {
+  const hasJustChanged = nowMs - (result?.changedMs ?? 0) < stableMinMs
+  return hasJustChanged && nowMs - inputEndMs < changingMaxMs
+}
 
 const compare = (part: ExpectedPart, { result }: Evidence): Comparison => ({
   part,
   difference: comparePart(part, listEntries(result, part.name)),
 })
 
-/** An aggregate is a part in which a later entry replaces the earlier ones of its key, such as a running total. */
 function describePart(part: ExpectedPart): string {
   const lastValues = part.isAggregate ? 'the last values of ' : ''
   const ignored = part.ignoredFields.length === 0 ? '' : ` (without ${formatFullList(part.ignoredFields)})`
@@ -99,8 +109,8 @@ function judgeTotalsOrEvents(
   const { name } = asTotals.part
   const { missing: missingEvents, unexpected: unexpectedEvents } = asEvents.difference
   const hasSameEvents = missingEvents.length === 0 && unexpectedEvents.length === 0
-  // `unclear` lists the entries whose values differ from the baseline for an unknown reason.
   const wrongTotalCount = asTotals.difference.missing.length + asTotals.difference.unclear.length
+  // If all records have arrived in another order, as in 1, 3, 2, that is fine for events, but leaves the wrong total.
   if (hasSameEvents && wrongTotalCount > 0)
     return dependsOnInterpretation(
       `${name} has every record, but an earlier one comes last for ${plural(wrongTotalCount, 'key')}. That is wrong only for totals.`,
@@ -110,7 +120,9 @@ function judgeTotalsOrEvents(
   const totalsVerdict = judgeDifference(asTotals, expectation, evidence)
   if (totalsVerdict !== undefined) return totalsVerdict
 
-  // A total that adds its inputs in another order has other intermediate values. Each of those makes up for one missing value.
+  // From here on, the totals are acceptable. If earlier records are missing, as in 1, 3, that is fine for totals, but a loss of events.
+  // A missing record that a new one has replaced is not counted, because a total that adds its inputs in another order has other
+  // intermediate values.
   const lostEventCount = missingEvents.length - unexpectedEvents.length
   if (lostEventCount > 0)
     return dependsOnInterpretation(
@@ -118,7 +130,7 @@ function judgeTotalsOrEvents(
       lostEventCount,
     )
 
-  // Only repeated records are left to be found, which exactly-once forbids for totals and events alike.
+  // A repeated record, as in 1, 2, 2, 3, shows only in the comparison as events. Exactly-once forbids it in both interpretations.
   return hasSameEvents && expectation.isExactlyOnce ? judgeDifference(asEvents, expectation, evidence) : undefined
 }
 
@@ -139,8 +151,15 @@ function judgeDifference(
   if (isExactlyOnce && duplicated.length > 0)
     return failForEntries({ problem: 'duplicated', part, entries: keepDistinct(duplicated, part.fields) }, input, evidence)
   if (unclear.length > 0) return judgeUnclear(unclear, part, isExactlyOnce)
-  // An application may write one extra entry for each poison record that it skips.
-  if (!isExactlyOnce || unexpected.length <= countPoisonRecords(evidence)) return undefined
+  return isExactlyOnce ? judgeUnexpected(unexpected, part, evidence) : undefined
+}
+
+/**
+ * Under exactly-once, new entries are a failure. However, a scenario can send poison records, which are inputs that are malformed on
+ * purpose. The application may write one new entry for each of those.
+ */
+function judgeUnexpected(unexpected: Entries, part: ExpectedPart, evidence: Evidence): ScenarioVerdict | undefined {
+  if (unexpected.length <= countPoisonRecords(evidence)) return undefined
   const sentence = `The baseline lacks ${formatEntryCount(unexpected.length, part)} in ${part.name}.`
   return provisional(failed(sentence), unexpected.length)
 }
@@ -154,7 +173,7 @@ function judgeUnclear(entries: Entries, part: ExpectedPart, isExactlyOnce: boole
   return provisional(verdict, entries.length)
 }
 
-/** Each disruption of a run is either a planned fault or a poison record, which is an input that was malformed on purpose. */
+/** Each disruption of a run is either a fault, which is in its field `planned`, or a poison record. */
 const countPoisonRecords = ({ disruptions }: Evidence): number => disruptions.filter(it => it.planned === undefined).length
 
 /** An entry that was repeated several times counts once. */

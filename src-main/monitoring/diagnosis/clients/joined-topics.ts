@@ -2,6 +2,8 @@
 // each group joins, or may join, and then compares the keys that the brokers have sampled in them.
 // Example: a group consumes orders and customers. The key "42" is in partition 1 of orders (Java, murmur2) and in partition 4 of
 // customers (librdkafka, CRC32), so the join misses that key.
+// The input is `context.activity`, the client requests that the brokers have observed. Its table `produced` has a row for each producer
+// and topic, with a sample of the keys. The output is a `Draft` of a finding for each affected join.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
@@ -18,8 +20,9 @@ interface Join {
   readonly groupId: string
   readonly topics: readonly string[]
   readonly partitions: number
-  /** Only the streams protocol tells the brokers what is joined. For the others, it is a guess from the subscription. */
+  /** True if the group's topology names the join. Only the streams protocol sends one. Other joins are guessed from the subscription. */
   readonly isInTopology: boolean
+  /** True for a Kafka Streams application, whichever protocol it uses. */
   readonly isStreams: boolean
 }
 
@@ -27,6 +30,7 @@ interface Join {
 interface Side {
   readonly topic: string
   readonly client: KeyedProducer['client']
+  /** Undefined if the sampled keys do not identify one. */
   readonly partitioner: KeyedProducer['partitioner'] | undefined
 }
 
@@ -40,17 +44,18 @@ interface Mismatch {
 }
 
 export const joinedTopics: Check = context => {
-  // The table of a join is often loaded long before the stream arrives, so all key samples are used, not only recent ones.
-  const sampleContext = context.cumulative ?? context
+  // In a stream-table join, the table's topic is often produced long before the stream's, so old key samples are needed too.
+  // If `context` covers only the recent past, its `cumulative` field has the activity of all time.
+  const allTimeContext = context.cumulative ?? context
   const keysByTopic = new Map<string, ProducedKey[]>()
   const listKeys = (topic: string): ProducedKey[] => {
-    if (!keysByTopic.has(topic)) keysByTopic.set(topic, listProducedKeys(sampleContext, topic))
+    if (!keysByTopic.has(topic)) keysByTopic.set(topic, listProducedKeys(allTimeContext, topic))
     return keysByTopic.get(topic) ?? []
   }
   return listJoins(context).flatMap(join => {
     const mismatch = join.isInTopology
-      ? checkTopologyJoin(sampleContext, join, listKeys)
-      : checkGuessedJoin(sampleContext, join, listKeys)
+      ? checkTopologyJoin(allTimeContext, join, listKeys)
+      : checkGuessedJoin(allTimeContext, join, listKeys)
     return mismatch === undefined ? [] : describeMismatch(join, mismatch)
   })
 }
@@ -79,19 +84,25 @@ export function listJoins({ activity, topics }: ClientContext): Join[] {
 /** Returns the sets of at least two topics with the same partition count. With a single partition, no key can be misplaced. */
 function splitByPartitionCount(
   topicNames: readonly string[],
-  shapes: ClientContext['topics'],
+  knownTopics: ClientContext['topics'],
 ): Pick<Join, 'partitions' | 'topics'>[] {
-  const byPartitionCount = groupedBy(topicNames, topic => shapes.get(topic)?.partitions ?? 1)
+  // An unknown topic counts as having one partition, so that it is left out too.
+  const byPartitionCount = groupedBy(topicNames, topic => knownTopics.get(topic)?.partitions ?? 1)
   return [...byPartitionCount]
     .filter(([partitions, names]) => partitions > 1 && names.length > 1)
     .map(([partitions, names]) => ({ partitions, topics: distinct(names) }))
 }
 
-/** Returns the subscribed topics that the member could be joining. Without an assignor of its own, it gets the broker's default. */
-function guessJoinedTopics({ protocol, assignors, topics }: ObservedMember): string[] {
-  const assignor = assignors[0] ?? 'uniform'
-  const mayJoin = protocol === 'streams' || (protocol !== 'share' && !scatteringAssignor.test(assignor))
-  return mayJoin ? (topics ?? []).filter(topic => !retryTopic.test(topic)) : []
+/** Returns the subscribed topics that the member could be joining. */
+function guessJoinedTopics(member: ObservedMember): string[] {
+  return canJoinByPartition(member) ? (member.topics ?? []).filter(topic => !retryTopic.test(topic)) : []
+}
+
+function canJoinByPartition({ protocol, assignors }: ObservedMember): boolean {
+  if (protocol === 'streams') return true
+  if (protocol === 'share') return false
+  const brokerDefaultAssignor = 'uniform'
+  return !scatteringAssignor.test(assignors[0] ?? brokerDefaultAssignor)
 }
 
 /** Identifies a key by two of its hashes, because its sampled text may be truncated. */
@@ -101,7 +112,7 @@ const toKeyId = ({ hashes }: SampledKey): string => `${hashes.murmur2} ${hashes.
 function listProducedKeys(context: ClientContext, topic: string): ProducedKey[] {
   const keys = rowsOfTopic(context.activity.produced, topic).flatMap(row => {
     const partitioner = identifyPartitioner(row, context)?.partitioner
-    // Keys that match no partitioner may date from before the topic grew.
+    // If partitions were added to the topic, keys that match no partitioner may have been hashed with the old partition count.
     if (partitioner === undefined && context.activity.grownTopics.includes(topic)) return []
     // Empty keys are left out, because libraries disagree on whether they are keys.
     return row.sample.keys
@@ -153,9 +164,10 @@ function checkGuessedJoin(context: ClientContext, { groupId, topics }: Join, lis
   const mismatch = findKeyInTwoPartitions(keys.filter(key => key.partitioner !== undefined && !isProducedByGroup(key)))
   if (mismatch === undefined) return undefined
 
-  // If the group itself produces the keys of a mismatched topic again, it is repartitioning that topic, which solves the problem.
-  const reproducedKeyIds = new Set(keys.filter(isProducedByGroup).map(toKeyId))
-  const isRepartitioned = ({ topic }: Side) => listKeys(topic).some(key => reproducedKeyIds.has(toKeyId(key)))
+  // The group may repartition a mismatched topic itself, by copying its records to another topic that it consumes. That solves the
+  // problem, and shows in the group producing the same keys as that topic has.
+  const keyIdsFromGroup = new Set(keys.filter(isProducedByGroup).map(toKeyId))
+  const isRepartitioned = ({ topic }: Side) => listKeys(topic).some(key => keyIdsFromGroup.has(toKeyId(key)))
   return mismatch.sides.some(isRepartitioned) ? undefined : mismatch
 }
 
@@ -168,9 +180,10 @@ function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join
   const sidesToChange = listSidesWithoutMurmur2(mismatch, partitions)
   return clientDraft([one.client, other.client], {
     id: 'join-partitioners-differ',
+    // Drafts with the same text here are merged into one finding.
     sharedCause: `${groupId} ${bothTopics}`,
     level: 'hint',
-    // Most plain consumers of several topics join nothing, so the guess must not become the headline of their group.
+    // Most plain consumers of several topics join nothing. They get the role `advice`, which never becomes the headline of a page.
     role: isStreams ? 'other' : 'advice',
     harmless: isInTopology
       ? ''

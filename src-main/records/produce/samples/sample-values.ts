@@ -13,7 +13,7 @@ export interface SampleOptions {
   readonly contentRandom?: NextFraction
   /** The random numbers for branches, optional fields and lengths. Without them, a sample shows as much of the schema as it can. */
   readonly shapeRandom?: NextFraction
-  /** Returns the number to use for a field that must identify its record. */
+  /** Returns the number to use for a field that must identify its record. Undefined for all other fields. */
   readonly findId?: (name: string) => number | undefined
 }
 
@@ -46,7 +46,7 @@ export class SampleValues {
     return items[this.exampleOrRandom(0, 0, items.length - 1)]
   }
 
-  /** Returns alternatives in the order in which to try them. */
+  /** Returns alternatives, such as the branches of a union, in the order in which to try them. A varied sample starts at a random one. */
   chooseOrder<T>(items: readonly T[]): readonly T[] {
     const { shapeRandom } = this.options
     const first = shapeRandom === undefined ? 0 : randomWholeNumber(shapeRandom, 0, items.length - 1)
@@ -65,7 +65,7 @@ export class SampleValues {
     return shapeRandom === undefined ? 1 : randomWholeNumber(shapeRandom, 0, 4)
   }
 
-  /** Fills in the placeholders of `template`, unless this is an example. */
+  /** Returns `example` in an example, and otherwise fills in `template`. These templates use neither `{{index}}` nor `{{line}}`. */
   exampleOrTemplate(example: string, template: string): string {
     return this.exampleOr(example, random => compileOnce(template)({ index: 0, line: '', nowMs: this.options.nowMs, random }))
   }
@@ -78,6 +78,7 @@ export class SampleValues {
     return this.exampleOrTemplate(exampleUuid, '{{uuid}}')
   }
 
+  /** Returns a single word, as for the key of a map. */
   key(): string {
     return this.exampleOrTemplate('key', '{{word}}')
   }
@@ -98,18 +99,18 @@ export class SampleValues {
     return new Date(this.timeMs()).toISOString()
   }
 
+  /** `words` is the field's name in lower case with spaces, such as `first name`. `rule` is its entry in `textRules`, if any. */
   text(name: string): string {
     const { words, textRule: rule, isTimestamp, isId } = describeName(name)
     const id = this.options.findId?.(name)
-    // A field that must identify its record gets its number, unless it has to be a UUID.
-    const usesRule = rule !== undefined && (id === undefined || rule.example === exampleUuid)
-    if (usesRule) return this.exampleOrTemplate(rule.example, rule.template)
+    const mustIdentifyRecord = id !== undefined
+    // A rule's values, such as cities, repeat. Only its UUIDs can identify a record.
+    const ruleApplies = rule !== undefined && (rule.example === exampleUuid || !mustIdentifyRecord)
+    if (ruleApplies) return this.exampleOrTemplate(rule.example, rule.template)
     if (isTimestamp) return this.instant()
     if (/\b(date|day)$/.test(words)) return this.instant().slice(0, 'YYYY-MM-DD'.length)
-    if (!isId && id === undefined) return this.exampleOrTemplate(words || 'text', '{{word}} {{word}}')
-    // For example, `customer-1` for `customerId`.
-    const prefix = words.replace(/ ?\bid$/, '').replaceAll(' ', '-') || 'id'
-    return `${prefix}-${id ?? this.exampleOrRandom(1, 1, idMax)}`
+    if (isId || mustIdentifyRecord) return formatId(words, id ?? this.exampleOrRandom(1, 1, idMax))
+    return this.exampleOrTemplate(words || 'text', '{{word}} {{word}}')
   }
 
   integer(name: string): number {
@@ -130,6 +131,12 @@ export class SampleValues {
     const hundredths = isMoney ? this.exampleOrRandom(1_299, 100, 50_000) : this.exampleOrRandom(150, 1, 8_999)
     return hundredths / 100
   }
+}
+
+/** For the words `customer id` and the number 1, returns `customer-1`. */
+function formatId(words: string, number: number): string {
+  const prefix = words.replace(/ ?\bid$/, '').replaceAll(' ', '-') || 'id'
+  return `${prefix}-${number}`
 }
 
 /** Pads or cuts hex digits at the front. */

@@ -2,14 +2,17 @@
 // `<order id="7"><name>Ada</name></order>`, the text "Ada" is at `value.name`, and "7" at `value.id`. Each field has a `node`
 // in the topic's tree of fields, which decides whether its text is replaced by a pseudonym.
 // A name can be private too, as in `<phones><Ada_Smith>…`. The tree decides whether a name is a field name, which stays, or
-// data, like the key of a map, which is masked. It decides from statistics, so every name is also counted.
+// data, like the key of a map, which is masked. It decides from statistics of a first pass over the records. Both passes run this code,
+// so it also counts every name.
 import { openBrace, quote } from '../../../formats/json/json-bytes.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 import { checkDepth } from '../unmaskable.ts'
 import { maskText } from './mask-json.ts'
 
+/** A name with an optional namespace prefix of up to ten characters, such as `soap:Body`. */
 const xmlName = String.raw`(?:[A-Za-z][\w-]{0,9}:)?[\p{L}_][\p{L}\p{M}\d_.-]*`
 const quotedPattern = `(?:"[^<"]*"|'[^<']*')`
+/** Matches a start tag, an end tag, a comment, a CDATA section, or the text between them. */
 const tokenPattern = new RegExp(
   [
     String.raw`<(?<startName>${xmlName})(?<attributes>(?:\s+${xmlName}\s*=\s*${quotedPattern})*)(?<tagEnd>\s*/?>)`,
@@ -24,11 +27,13 @@ const attributePattern = new RegExp(
   String.raw`(?<writtenName>${xmlName})(?<equals>\s*=\s*)(?<quotedValue>${quotedPattern})`,
   'gu',
 )
-/** A byte order mark and `<?xml … ?>`, which stay. Only known values are accepted, so that nothing private can stay with them. */
-const declarationPattern =
-  /^\uFEFF?(?:<\?xml(?:\s+(?:version|encoding|standalone)=["'](?:1\.\d|(?:utf|iso|windows)-[\d-]{1,7}|us-ascii|yes|no)["'])+\s*\?>)?/i
+/** The declaration is not masked, so only these values are accepted in it. Any other might be private. */
+const declarationValue = String.raw`1\.\d|(?:utf|iso|windows)-[\d-]{1,7}|us-ascii|yes|no`
+const declarationAttribute = `(?:version|encoding|standalone)=["'](?:${declarationValue})["']`
+/** Matches a byte order mark and a declaration such as `<?xml version="1.0"?>`. Both are optional. */
+const declarationPattern = new RegExp(String.raw`^\uFEFF?(?:<\?xml(?:\s+${declarationAttribute})+\s*\?>)?`, 'i')
 
-/** `maskText` also masks JSON within a text, and limits its nesting. This is the depth at which such JSON starts. */
+/** `maskText` also masks JSON within a text, and limits how deeply it is nested. It counts the levels from this one. */
 const fieldDepth = 1
 
 const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'" }
@@ -44,13 +49,14 @@ const decodeCharacterCode = (code: string): string =>
 
 const hasUnknownEntity = (text: string): boolean => text.replace(entityPattern, '').includes('&')
 
+/** Escapes XML's special characters, and control characters other than tabs and line breaks. */
 const escapeXml = (text: string): string =>
   text.replace(/[<>&"']|[^\t\r\n -\uFFFF]/g, character => `&#${character.charCodeAt(0)};`)
 
 /** The groups of `tokenPattern`. A start tag has `startName`, `attributes` and `tagEnd`. Every other token has one group. */
 type Token = Partial<Record<'startName' | 'attributes' | 'tagEnd' | 'endName' | 'comment' | 'cdata' | 'text', string>>
 
-/** Returns undefined unless the tags match. A DOCTYPE, a processing instruction or an unknown entity is not understood either. */
+/** Returns undefined if the tags do not match, or if the XML has a DOCTYPE, a processing instruction or an unknown entity. */
 function readTokens(body: string): Token[] | undefined {
   const tokens: Token[] = []
   const openElements: string[] = []
@@ -90,15 +96,17 @@ export function maskXml(xml: string, node: FieldNode): string | undefined {
   const declaration = declarationPattern.exec(xml)?.[0] ?? ''
   const tokens = readTokens(xml.slice(declaration.length))
   if (tokens === undefined) return undefined
-  const root: XmlField = { node, name: '', childCount: 0 }
-  const parents = [root]
+  // The document is the parent of the root element. It has no tag, and therefore no name.
+  const documentField: XmlField = { node, name: '', childCount: 0 }
+  const parents = [documentField]
   let result = declaration
   for (const token of tokens) {
     const parent = parents.at(-1) as XmlField
     if (token.startName !== undefined) {
       const child = enterField(parent, token.startName, 'element')
-      // The root element's name is handled like any other, but its content belongs to `node` itself.
-      const element = parent === root ? { ...root, name: child.name } : child
+      // The root element's name is counted and masked like any other. But it adds no step to a path: `value.id`, not `value.order.id`.
+      const isRootElement = parent === documentField
+      const element = isRootElement ? { ...documentField, name: child.name } : child
       result += `<${element.name}${maskAttributes(token.attributes ?? '', element)}${token.tagEnd}`
       if (!isSelfClosing(token)) parents.push(element)
     } else if (token.endName !== undefined) {
@@ -112,6 +120,7 @@ export function maskXml(xml: string, node: FieldNode): string | undefined {
 /** Masks a text, a CDATA section or a comment. `maskText` returns undefined for text that is to stay. */
 function maskContent({ text, cdata, comment }: Token, node: FieldNode, depth: number): string {
   if (cdata !== undefined) return `<![CDATA[${maskText(cdata, node, depth) ?? cdata}]]>`
+  // The comments in an element are a field of their own, named `#comment`.
   if (comment !== undefined) return `<!--${maskEscapedText(comment, node.member('#comment'))}-->`
   return maskEscapedText(text ?? '', node)
 }
@@ -142,7 +151,8 @@ function enterField(parent: XmlField, writtenName: string, kind: FieldKind): Xml
   const localName = writtenName.slice(colonAt + 1)
   const { node, isNameData } = findChildNode(parent.node, localName)
   countField(parent, node, kind)
-  // Collect the names that no rule or user has confirmed as field names. One that equals a masked value of the record would reveal it.
+  // A name is "reviewed" if a masking rule or the user has confirmed it as a field name. The first pass collects the other names of each
+  // record, to find those that would reveal a masked value, as in `<user>ada</user><ada>…</ada>`.
   if (!node.isReviewed) node.tree.unreviewedNamesInRecord?.add(localName)
 
   const outputName = isNameData ? maskName(localName, parent.node) : localName
@@ -182,6 +192,7 @@ const usualPrefix = /^(?:[a-z]{1,2}\d{0,2}|xml|xmlns|xs[id]|tns|env|soap(?:-?env
 /** Any other prefix may be data. It must get the same pseudonym throughout the document, so all prefixes are masked as one field. */
 function maskPrefix(prefix: string, { tree }: FieldNode): string {
   if (usualPrefix.test(prefix)) return prefix
+  // This node exists once per topic. It treats the prefixes as the keys of a map at `value.xmlns`.
   const allPrefixes = tree.root.member('value').member('xmlns').mapKey()
   return allPrefixes.visitValue(prefix, 'text') ?? prefix
 }

@@ -2,11 +2,11 @@
 // many ordinary ids, such as E1041, consist of hexadecimal digits by chance.
 import { dashedUuidPattern } from './same-shape.ts'
 
-/** A hash or an ObjectId, with at least one letter. */
+/** A hash or an ObjectId: 24 to 128 digits in any case, with at least one letter. */
 const hashPattern = /^(?=.*[a-fA-F])[\da-fA-F]{24,128}$/
-/** At least 16 digits, like a span id in tracing, with at least one letter. */
+/** At least 16 digits in lower case, with at least one letter, like a span id in tracing. */
 const lowercaseIdPattern = /^(?=.*[a-f])[\da-f]{16,}$/
-/** In upper case, a letter must follow a digit, because an IBAN can consist of hexadecimal digits too. */
+/** The same in upper case, but some letter must follow a digit. That excludes an IBAN such as DE89370400440532013000. */
 const uppercaseIdPattern = /^(?=.*\d[A-F])[\dA-F]{16,}$/
 const hexIdPattern = new RegExp([hashPattern, lowercaseIdPattern, uppercaseIdPattern].map(pattern => pattern.source).join('|'))
 const hexIdCharsMin = 16
@@ -15,8 +15,10 @@ const hexIdCharsMin = 16
 export const isHexId = (text: string): boolean =>
   text.length >= hexIdCharsMin && (dashedUuidPattern.test(text) || hexIdPattern.test(text))
 
-/** Matches a UUID anywhere, or at least 16 hexadecimal digits that form a word of their own or follow `0x`. */
-const embeddedIdPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<=^|[^\da-z]|\b0x)[\da-f]{16,}(?![\da-z])/gi
+const embeddedUuidPattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/
+/** At least 16 hexadecimal digits that form a word of their own, or follow `0x`. */
+const hexWordPattern = /(?<=^|[^\da-z]|\b0x)[\da-f]{16,}(?![\da-z])/
+const embeddedIdPattern = new RegExp(`${embeddedUuidPattern.source}|${hexWordPattern.source}`, 'gi')
 
 interface TextPiece {
   readonly text: string

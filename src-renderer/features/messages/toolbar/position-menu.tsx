@@ -20,7 +20,7 @@ const words = texts.toolbar
 
 interface PositionProps {
   readonly choice: StartChoice
-  /** Reads again, even if the choice is the same. */
+  /** Reads the topic from the chosen position, even if the choice has not changed. */
   readonly onChoose: (choice: StartChoice) => void
 }
 
@@ -43,6 +43,7 @@ export const PositionMenu = memo(function PositionMenu({ choice, onChoose, sorti
     onChoose(next)
   }
   const choosePreset = (kind: (typeof presets)[number]) => {
+    // `Newest first` and `Oldest first` promise an order, so they reset the user's sorting.
     if (impliesOrder(kind)) onSort(null)
     choose({ ...choice, kind })
   }
@@ -100,11 +101,13 @@ function TimeRangeFields({ choice, onChoose }: PositionProps) {
   const [editedTexts, setEditedTexts] = useState<{ readonly from?: string; readonly until?: string }>({})
   const [problem, setProblem] = useState<string | null>(null)
   const times = { ...formatChosenTimes(choice, zone), ...editedTexts }
-  const apply = (nextTimes: typeof times) => {
+  const apply = (nextTimes: typeof times): void => {
     const result = choiceOfTimes(nextTimes, zone, Date.now())
     setEditedTexts(nextTimes)
-    if ('problem' in result) setProblem(result.problem)
-    else onChoose({ ...choice, ...result, typedTimes: findRelativeTimes(nextTimes, result) })
+    if ('problem' in result) return setProblem(result.problem)
+    // Relative times such as `-6h` are also kept as they were typed, so that a saved view can store them that way.
+    const typedTimes = findRelativeTimes(nextTimes, result)
+    onChoose({ ...choice, ...result, typedTimes })
   }
   return (
     <>
@@ -114,7 +117,9 @@ function TimeRangeFields({ choice, onChoose }: PositionProps) {
           <TimeInput
             label={words[field]}
             text={times[field]}
+            // Shows beside the field how its text was parsed.
             explains={times[field] !== ''}
+            // The end is parsed relative to the start, as in `yesterday 13:00` to `14:05`.
             from={field === 'until' ? times.from : undefined}
             onText={text => {
               setProblem(null)
@@ -140,7 +145,7 @@ function TimeRangeFields({ choice, onChoose }: PositionProps) {
   )
 }
 
-/** A choice keeps the times of earlier choices, so only those that its kind uses are shown. */
+/** A choice such as `newest` still holds the times of an earlier choice. A time is only shown if the current kind uses it. */
 function formatChosenTimes({ kind, timestampMs, untilMs }: StartChoice, zone: string) {
   const hasStart = (kind === 'time' || kind === 'between') && timestampMs !== null
   const hasEnd = kind === 'between' && untilMs !== null

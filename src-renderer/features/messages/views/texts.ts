@@ -1,8 +1,9 @@
-/** The texts of saved views, in the order in which users see them. */
+/** The texts of saved views. A saved view gives a name to a state of the Messages tab: its query, range, columns, order and decoders. */
 export const texts = {
+  /** The menu that lists the views. `nameWith` and `openHint` are its label and its tooltip while a view is open. */
   menu: {
     name: 'Saved views',
-    nameWith: (open: string) => `Saved views: ${open}`,
+    nameWith: (openViewName: string) => `Saved views: ${openViewName}`,
     openHint: (name: string) => `The columns and decoders are those of ${name}. Your own stay as they are.`,
     others: 'Views of other topics',
     unreadable: 'Saved views cannot be read…',
@@ -14,17 +15,22 @@ export const texts = {
     anyTopic: 'any topic',
   },
 
+  /** The notifications when a view is opened. Each title is followed by its detail texts. */
   opening: {
     missing: (name: string) => `There is no saved view named ${name}`,
     missingDetail: (path: string) => `It is not in ${path}. Choose your team's file under Settings.`,
+    /** The detail if a link has its own query and range, and takes only the columns, order and decoders from the view. */
     missingLayout: 'The rest of the link applies, with your own columns and decoders.',
     unreadable: (name: string) => `The view ${name} cannot be read`,
+    /** For a view that opens, but with a warning. */
     misread: (name: string) => `Check the view ${name}`,
     emptyRange: 'Its range ends before it begins, so it shows no records at the moment.',
+    /** For a view whose query does not run until the user confirms it. */
     waits: 'Check the query, then press Enter',
     waitsDetail: 'Code and regular expressions in a saved view don’t run on their own.',
   },
 
+  /** The dialog that saves a view, with a summary of what is saved. */
   save: {
     title: 'Save view',
     replace: 'Replace view',
@@ -42,10 +48,12 @@ export const texts = {
     orderBy: (column: string, isDescending: boolean) => `${column}, ${isDescending ? 'descending' : 'ascending'}`,
     decoders: 'Decoders',
     leftOut: (filters: string) => `The filters above the rows are not saved: ${filters}. Add them to the query to keep them.`,
+    /** Shown if the view needs a newer format of the file in which a team shares its views. */
     newFormat: 'Teammates with Brokerbench 0.3.0 cannot open a file that has such a view.',
     saved: (name: string) => `Saved the view ${name}`,
   },
 
+  /** The dialog that lists all views. */
   manage: {
     none: 'No saved views.',
     copyLink: (name: string) => `Copy a link to ${name}`,

@@ -20,6 +20,10 @@ import { ComparisonView } from './comparison-view.tsx'
 import { texts } from '../texts.ts'
 
 const compareTexts = texts.compare
+const noStartCallback = undefined
+const keepRunningWhileHidden = { whileHidden: true }
+/** How many records of each kind, such as missing ones, the result lists. */
+const listMax = 100
 
 /** The dialog's input. `connection` and `topic` name the second topic. */
 interface Form {
@@ -29,11 +33,11 @@ interface Form {
   readonly link: string
   /** The corresponding field of the second topic. Empty if it is the same as `link`. */
   readonly toLink: string
+  /** Pairs records by their key, value and headers instead of by `link`, as for a mirrored topic. */
+  readonly comparesContent: boolean
   /** Selects the records of the first topic. */
   readonly query: typeof emptyDraft
-  /** Pairs records by their key, value and headers instead, as for a mirrored topic. */
-  readonly comparesContent: boolean
-  /** Whether no records are in flight, so that every absent record counts as missing. */
+  /** The user states that no records are still on their way between the topics, so that every absent record counts as missing. */
   readonly isSettled: boolean
 }
 
@@ -66,10 +70,10 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
   const latestItem = run?.latestItem
   const progress = latestItem?.state === 'running' ? latestItem.progress : null
   const result = latestItem?.state === 'running' ? undefined : latestItem
-  // A finished stream stays closed. Otherwise it would read both topics again after each reconnection.
+  // A null request closes the stream. That is needed once there is a result, or each reconnection would read both topics again.
   const activeRequest = run !== null && result === undefined ? run.request : null
   const onItem = (next: ComparisonItem) => setRun(before => before && { ...before, latestItem: next })
-  const { failure } = useStream('records.compare', activeRequest, onItem, undefined, { whileHidden: true })
+  const { failure } = useStream('records.compare', activeRequest, onItem, noStartCallback, keepRunningWhileHidden)
   const isRunning = activeRequest !== null && failure === undefined
   const isQueryInvalid = filter === null && form.query.text.trim() !== ''
   const queryProblem = isQueryInvalid ? compareTexts.badQuery : undefined
@@ -83,7 +87,7 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
       secondDecoders,
     )
     // The main process ignores `startedMs`. It makes each request distinct, so that the same comparison can be run again.
-    const request = { ...first, to: second, filter, comparesContent, isSettled, listMax: 100, startedMs: Date.now() }
+    const request = { ...first, to: second, filter, comparesContent, isSettled, listMax, startedMs: Date.now() }
     setRun({ request })
   }
   /** Compares again, by the fields that the result has suggested. */
@@ -92,7 +96,7 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
     setForm(next)
     start(next)
   }
-  function change(fields: Partial<Form>): void {
+  function editForm(fields: Partial<Form>): void {
     setForm({ ...form, ...fields })
     setRun(null)
   }
@@ -113,7 +117,7 @@ export function CompareDialog({ connection, topic, isOpen, onClose }: CompareDia
       onSubmit={() => start(form)}
       actions={actions}
     >
-      <CompareFields topic={topic} form={form} onChange={change} />
+      <CompareFields topic={topic} form={form} onChange={editForm} />
       {activeRequest !== null && failure !== undefined && <FailureText failure={failure} />}
       {isRunning && <ProgressBar name={compareTexts.progress} share={progress} />}
       {result !== undefined && (

@@ -21,6 +21,7 @@ const fnvPrime = 0x01000193
 /** A multiplier from MurmurHash3, so that the two halves of the hash differ. */
 const murmurMultiplier = 0x85ebca6b
 const highSeed = 0x9dc5811c
+const lowSeed = 0x01000193
 
 /**
  * Returns a 53-bit hash. It runs two 32-bit hashes in the style of FNV-1a (XOR a character, then multiply), and joins them. The
@@ -28,10 +29,11 @@ const highSeed = 0x9dc5811c
  */
 export function hashLines(lines: readonly string[]): bigint {
   let high = highSeed
-  let low = fnvPrime
+  let low = lowSeed
   for (const line of lines) {
     for (let i = 0; i < line.length; i++) {
       low = Math.imul(low ^ line.charCodeAt(i), fnvPrime)
+      // Unlike in FNV-1a, the upper bits of the low half are mixed into the high half.
       high = Math.imul(high ^ line.charCodeAt(i), murmurMultiplier) ^ (low >>> 13)
     }
   }
