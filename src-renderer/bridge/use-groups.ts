@@ -1,3 +1,4 @@
+// React hooks for the live list of a cluster's groups. With a null `connection`, a hook loads nothing.
 import { useMemo } from 'react'
 import type { WatchedGroup } from '../../src-main/contract/views/groups.ts'
 import { useIsActiveTab } from './active.ts'
@@ -11,8 +12,10 @@ const sharedGroups = new SharedList({
 })
 
 /** Selects a value from the groups of a connection. All components share one stream; those in a hidden tab keep their last value. */
-export const useGroupsSelector = <T>(connection: string | null, select: (list: WatchedGroups | undefined) => T): T =>
-  useSharedList(sharedGroups, connection, select, !useIsActiveTab())
+export const useGroupsSelector = <T>(connection: string | null, select: (list: WatchedGroups | undefined) => T): T => {
+  const isPaused = !useIsActiveTab()
+  return useSharedList(sharedGroups, connection, select, isPaused)
+}
 
 /** Undefined before the first response. The component renders again after every poll, so prefer one of the narrower hooks. */
 export const useGroups = (connection: string | null): WatchedGroups | undefined => useGroupsSelector(connection, list => list)

@@ -97,8 +97,8 @@ function* allPartitions(partitionCounts: ReadonlyMap<string, number>): Generator
 const toPartitionKey = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`
 
 /**
- * Decides which member keeps a partition that it claims to own. The newest generation wins. If two claims are equal, neither
- * member keeps it.
+ * Decides which member keeps a partition that it claims to own. The claim from the newest generation wins. If two members claim it in that
+ * generation, neither keeps it. Returns the member id for each partition key.
  */
 function resolveOwners(
   members: readonly MemberSubscription[],

@@ -17,6 +17,8 @@ const cacheMaxAgeMs = 5_000
 /** How long the overview waits for that read before it uses the cached values. */
 const detailsTimeoutMs = 1_000
 const unknownControllerId = -1
+const unknownPort = -1
+const unknownLag = -1
 
 export interface OverviewSources {
   readonly connection: ConnectionView
@@ -44,12 +46,13 @@ export async function fetchClusterOverview(sources: OverviewSources): Promise<Cl
     clusterId: clusterDescription.clusterId,
     controllerId,
     bootstrap: sources.connection.bootstrap.join(','),
-    brokers: brokerViews(clusterDescription, { controllerId, replicas, directories: topicDetails.directories() ?? [] }),
-    quorum: quorumResult.kind === 'described' ? quorumView(quorumResult.quorum) : null,
+    brokers: buildBrokerViews(clusterDescription, { controllerId, replicas, directories: topicDetails.directories() ?? [] }),
+    quorum: quorumResult.kind === 'described' ? buildQuorumView(quorumResult.quorum) : null,
     health: computeClusterHealth(topics, topicDetails),
     topicCount,
     internalTopicCount,
     partitionCount,
+    // Describes each piece of data that could not be fetched.
     missing: [...(quorumResult.kind === 'failed' ? [`quorum (${quorumResult.reason})`] : []), ...topicDetails.missing],
   }
 }
@@ -82,7 +85,7 @@ interface BrokerViewContext {
 }
 
 /** The brokers of the cluster, and those that are down but still listed as replicas. */
-function brokerViews(clusterDescription: ClusterDescription, context: BrokerViewContext): BrokerView[] {
+function buildBrokerViews(clusterDescription: ClusterDescription, context: BrokerViewContext): BrokerView[] {
   const brokersById = new Map(clusterDescription.brokers.map(broker => [broker.nodeId, broker]))
   const ids = [...new Set([...brokersById.keys(), ...context.replicas.keys()])].sort((a, b) => a - b)
   return ids.map(brokerId => {
@@ -90,7 +93,7 @@ function brokerViews(clusterDescription: ClusterDescription, context: BrokerView
     return {
       brokerId,
       host: broker?.host ?? '',
-      port: broker?.port ?? -1,
+      port: broker?.port ?? unknownPort,
       rack: broker?.rack ?? null,
       up: broker !== undefined && !broker.isFenced,
       isController: brokerId === context.controllerId,
@@ -124,12 +127,12 @@ function summarizeDiskUsage(directories: readonly SampledLogDirectory[]): DiskUs
   }
 }
 
-function quorumView(quorum: QuorumDescription): QuorumView {
+function buildQuorumView(quorum: QuorumDescription): QuorumView {
   const highestEndOffset = Math.max(0, ...quorum.voters.map(voter => voter.logEndOffset))
   const toMemberView = ({ nodeId, logEndOffset, lastCaughtUpTimestampMs }: QuorumDescription['voters'][number]) => ({
     nodeId,
     logEndOffset,
-    lag: logEndOffset < 0 ? -1 : Math.max(0, highestEndOffset - logEndOffset),
+    lag: logEndOffset < 0 ? unknownLag : Math.max(0, highestEndOffset - logEndOffset),
     lastCaughtUpAtMs: lastCaughtUpTimestampMs < 0 ? null : lastCaughtUpTimestampMs,
   })
   const { leaderId, leaderEpoch, highWatermark } = quorum

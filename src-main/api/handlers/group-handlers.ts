@@ -1,3 +1,7 @@
+// The API's handlers for groups. Each connection has a *monitor*, whose *sampler* polls the cluster in the background and tracks each
+// group's lag. `monitors.of` starts the monitor if necessary, and `monitors.find` returns it only if it is already running.
+// `sampler.show` marks a group as being on screen, which makes the next poll include it.
+// A very large group can be *abridged*: it then lists only the partitions with the highest lag.
 import { applyReset, deleteGroup, deleteOffsets, planReset } from '../../admin/groups/resets.ts'
 import { withConnection } from '../../base/with-send.ts'
 import { fetchGroupDetail, changeGroupSetting, fetchGroupSettings, type GroupSources } from '../../admin/groups/group-views.ts'
@@ -28,7 +32,6 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
   })
   const pollGroupSoon = (connection: string, group: string) => {
     const sampler = monitors.find(connection)?.sampler
-    // `show` marks the group as being on screen, which makes the next poll include it.
     sampler?.show({ groups: [group] })
     sampler?.sampleNow()
   }
@@ -38,7 +41,8 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
     async 'groups.detail'(request, { signal }) {
       const monitor = monitors.of(request.connection)
       const detail = await readDetail(monitor, request, { nowMs, signal })
-      return isStreamsApplication(detail, monitor.sampler.now.value) ? { ...detail, hasTopology: true } : detail
+      const latestPoll = monitor.sampler.now.value
+      return isStreamsApplication(detail, latestPoll) ? { ...detail, hasTopology: true } : detail
     },
     'groups.topology'({ connection, group }, { signal }) {
       return loadTopology(workbench, connection, group, signal)
@@ -49,7 +53,7 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
     async 'groups.applyReset'(request, { signal }) {
       const client = clusters.client(request.connection)
       const sampler = monitors.find(request.connection)?.sampler
-      // Tells the group's lag tracker that the coming jump of the offsets is a reset.
+      // `applyReset` calls this just before it writes the offsets. Otherwise, the lag tracker would take their jump for consumption.
       const announce = () => sampler?.group(request.group)?.expectReset(request.moves.map(it => ({ ...it, offset: it.to })))
       const result = await applyReset(client, request, { signal, announce })
       pollGroupSoon(request.connection, request.group)
@@ -71,6 +75,9 @@ export function groupHandlers(workbench: Workbench): HandlersOf<'groups'> {
   }
 }
 
+/** A topology's rates are averaged over a period that depends on the commit interval. This value selects the default period. */
+const unknownCommitInterval = 0
+
 /** Returns the topology of a Kafka Streams application. */
 function loadTopology(workbench: Workbench, connection: string, group: string, signal: AbortSignal): Promise<StreamsTopology> {
   const monitor = workbench.monitors.of(connection)
@@ -79,19 +86,19 @@ function loadTopology(workbench: Workbench, connection: string, group: string, s
   const brokersOrProxy = workbench.hostOf(connection) ?? getProxies(workbench).of(connection)
   const traffic = brokersOrProxy?.traffic
   const lastDiagnosis = getDiagnoses(workbench)(connection).lastOfGroup(group)
-  const commitIntervalsMs = lastDiagnosis?.members.map(it => it.commitsEveryMs ?? 0) ?? []
+  const commitIntervalsMs = lastDiagnosis?.members.map(it => it.commitsEveryMs ?? unknownCommitInterval) ?? []
   return fetchTopology(group, {
     monitor,
     observe: async () => traffic && observeStreamsApplication(await traffic.activity('all'), group),
-    commitIntervalMs: Math.max(0, ...commitIntervalsMs),
+    commitIntervalMs: Math.max(unknownCommitInterval, ...commitIntervalsMs),
     signal,
   })
 }
 
-/**
- * Returns a group's members and partitions. With `isAbridged`, a very large group only lists the partitions with the highest lag, and is
- * described from the sampler's last poll if possible.
- */
+/** The name of the separate broker connections for the requests of the UI's pages. */
+const uiConnectionName = 'pages'
+
+/** Returns a group's members and partitions. With `isAbridged`, a very large group is described from the last poll if possible. */
 async function readDetail(
   monitor: ConnectionMonitor,
   { group, isAbridged = false }: ParsedOf<'groups.detail'>,
@@ -100,7 +107,7 @@ async function readDetail(
   const { sampler, lagStore } = monitor
   const isLargeCluster = sampler.budget.isLimited
   // In a large cluster, the UI's requests use a separate broker connection, so that they don't queue behind others.
-  const client = isLargeCluster ? withConnection(monitor.client, 'pages') : monitor.client
+  const client = isLargeCluster ? withConnection(monitor.client, uiConnectionName) : monitor.client
   sampler.show({ groups: [group] })
   if (isAbridged) {
     await waitForFirstSample(monitor, group)

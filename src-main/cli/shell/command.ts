@@ -1,3 +1,5 @@
+// The types and helpers with which the CLI's commands are defined. Some commands reproduce one of Kafka's tools, such as
+// `kafka-topics.sh`, including its error texts and exit statuses. The others, such as `browse`, are our own.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { WriteGuard } from '../../../broker-core/client/write-guard.ts'
 import type { ClientTunnel } from '../../connections/tunnels/client-tunnel.ts'
@@ -21,7 +23,7 @@ export interface Command<O extends Options = Options> {
   readonly takesRawArguments?: boolean
   /** True if the command serves requests, so that a rejected write fails only one request and does not end the command. */
   readonly isServer?: boolean
-  /** The text that Kafka prints before an error of this command. */
+  /** The text that Kafka's tool prints before an error. */
   readonly errorPrefix?: string
   /** The exit status for errors, if Kafka's tool does not use 1. */
   readonly errorStatus?: number
@@ -40,8 +42,8 @@ export interface CommandContext<O extends Options> extends ParsedArguments<O & t
   /** The arguments, unparsed. */
   readonly words: readonly string[]
   /**
-   * Returns a connected client that has the metadata of these topics (null: all, default: none). It is closed when the command
-   * ends. Throws CommandFailure if no broker responds within 10 s.
+   * Returns a connected client, which is closed when the command ends. It has the metadata of `choice.topics`: by default of no topic,
+   * and with null of all topics. Throws CommandFailure if no broker responds within 10 s.
    */
   connect(choice?: Partial<ConnectionChoice>): Promise<KafkaClient>
   /**

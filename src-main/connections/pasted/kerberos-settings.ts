@@ -1,18 +1,22 @@
-// Handlers for the Kerberos settings of Java, librdkafka, Spring Boot and Flink. Each handler stores one pasted value in
-// `draft.kerberos`, or returns an error message. `resolveKerberos` then decides between the keytab and the ticket cache.
+// Reads the Kerberos settings of Java, librdkafka, Spring Boot and Flink from a client configuration that the user has pasted.
+// The `draft` is the connection that is being built from it. Each handler stores one value in `draft.kerberos`, or returns an error
+// message. `resolveKerberos` then decides between the keytab and the ticket cache.
 // Example: `Krb5LoginModule required useKeyTab=true keyTab="a.keytab" principal="alice"` results in GSSAPI with that keytab.
 import type { LoginModule } from '../../../broker-core/kafka/model/jaas.ts'
 import { defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
 import { type ConnectionDraft, type SettingHandler, createSetter } from './connection-draft.ts'
 
+/** Matches `kafka`, but not a whole principal such as `kafka/host@REALM`. */
+const serviceNamePattern = /^[^\s/@]{1,200}$/
+
 const applyServiceName: SettingHandler = (value, { kerberos }) => {
-  if (!/^[^\s/@]{1,200}$/.test(value))
+  if (!serviceNamePattern.test(value))
     return `The Kerberos service name ${value} is invalid: use only the first part of the brokers' principal, such as kafka.`
   kerberos.serviceName = value
   return undefined
 }
 
-/** Templates and dumps of settings have empty values for what is not used. */
+/** Empty values are ignored, because templates and dumps of settings have them for whatever is not used. */
 const storeUnlessEmpty = (field: 'principal' | 'keytabPrincipal' | 'keytab' | 'ticketCache' | 'configFile'): SettingHandler =>
   createSetter(({ kerberos }, value) => {
     if (value !== '') kerberos[field] = value
@@ -42,8 +46,13 @@ export function applyKerberosModule({ options }: LoginModule, draft: ConnectionD
   return problems.find(problem => problem !== undefined)
 }
 
-/** Matches `kinit -kt KEYTAB PRINCIPAL`, but not librdkafka's default with its `%{…}` references. */
-const kinitArguments = /\s-k?t\s+["']?(?<keytab>[^\s"'%]+)["']?(?:\s+-[kRV])*\s+["']?(?<principal>[^\s"'%|;-][^\s"';]*)/
+/** `-kt` or `-t`, and a path that may be quoted. */
+const keytabOption = /\s-k?t\s+["']?(?<keytab>[^\s"'%]+)["']?/
+const flagsWithoutValue = /(?:\s+-[kRV])*/
+/** A word that may be quoted, and is neither a flag nor a shell operator. */
+const principalArgument = /\s+["']?(?<principal>[^\s"'%|;-][^\s"';]*)/
+/** Matches `kinit -kt KEYTAB PRINCIPAL`. `%` is excluded above, so that librdkafka's default with its `%{…}` references does not match. */
+const kinitArguments = new RegExp(keytabOption.source + flagsWithoutValue.source + principalArgument.source)
 
 /** The kinit command is never run, but it may be the only setting that names the keytab and the principal. */
 const applyKinitCommand = createSetter(({ kerberos }, command) => {
@@ -60,6 +69,7 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.kerberos.principal': storeUnlessEmpty('keytabPrincipal'),
   'sasl.kerberos.keytab': storeUnlessEmpty('keytab'),
   'sasl.kerberos.kinit.cmd': applyKinitCommand,
+  // With `resolve_canonical_bootstrap_servers_only`, a host alias is resolved to its canonical name for the broker's principal.
   'client.dns.lookup': createSetter((draft, value) => (draft.resolvesAliases = /canonical/i.test(value))),
   'java.security.krb5.conf': storeUnlessEmpty('configFile'),
   // The environment variables of MIT Kerberos.
@@ -106,11 +116,11 @@ function warnIfAliasesAffectTls({ security, resolvesAliases = false, warnings }:
 function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: ConnectionDraft): KerberosSettings {
   const { usesKeytab, keytabPrincipal, prefersTicketCache = false, ...explicitSettings } = kerberos
   const keytab = chooseKeytab(kerberos)
-  // librdkafka's principal only applies together with a keytab.
-  const defaultPrincipal = keytab === null ? null : keytabPrincipal
-  const principal = explicitSettings.principal ?? defaultPrincipal ?? null
-  if (usesKeytab === true && keytab === null && !prefersTicketCache)
-    problems.push('useKeyTab is true, but there is no keyTab: add the path of the keytab.')
+  // `keytabPrincipal` is from librdkafka's settings or a kinit command, and only applies together with a keytab.
+  const fallbackPrincipal = keytab === null ? null : keytabPrincipal
+  const principal = explicitSettings.principal ?? fallbackPrincipal ?? null
+  const requiresKeytab = usesKeytab === true && !prefersTicketCache
+  if (requiresKeytab && keytab === null) problems.push('useKeyTab is true, but there is no keyTab: add the path of the keytab.')
   if (keytab !== null && principal === null) problems.push(`There is no principal for the keytab ${keytab}: add it.`)
   return {
     ...defaultKerberosSettings,
@@ -125,7 +135,7 @@ function buildKerberosSettings({ kerberos, problems, resolvesAliases = false }: 
 /** Returns null if only the ticket cache is used. */
 function chooseKeytab({ keytab, usesKeytab, prefersTicketCache, principal }: ConnectionDraft['kerberos']): string | null {
   if (usesKeytab === false) return null
-  // Java tries the ticket cache first, and can only fall back on a keytab if it has a principal.
+  // With `useTicketCache`, Java tries the cache first, and can only fall back on the keytab if a principal is set.
   if (prefersTicketCache === true && principal === undefined) return null
   return keytab ?? null
 }

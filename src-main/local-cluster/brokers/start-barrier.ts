@@ -7,12 +7,15 @@ import type { BrokerHandle, RunBroker } from './broker-runner.ts'
 interface StartBarrier {
   /** Starts a broker behind the barrier. */
   readonly run: RunBroker
-  /** Keeps the barrier closed until `work` has ended, for brokers that start meanwhile. */
+  /** Keeps the barrier closed until `work` has ended. Brokers that become ready meanwhile serve their clients only after that. */
   during(work: () => Promise<void>): Promise<void>
 }
 
 export function startBarrier(run: RunBroker): StartBarrier {
-  /** The brokers that are ready but still delay client requests, each with the metadata offset at which it became ready. */
+  /**
+   * A starting broker delays client requests until its `admitClients` is called. These brokers are ready and are waiting for that call.
+   * The value is the offset in the metadata log at which the broker became ready.
+   */
   const readyBrokers = new Map<BrokerHandle, number>()
   /** The number of running calls of `during`. The barrier opens when the last one ends. */
   let pendingCount = 0
@@ -31,16 +34,16 @@ export function startBarrier(run: RunBroker): StartBarrier {
     readyBrokers.set(handle, offset)
   }
   function admitClients(): void {
-    // At the highest of these offsets, the metadata lists all of these brokers.
-    const offset = Math.max(...readyBrokers.values())
-    for (const handle of readyBrokers.keys()) handle.admitClients(offset)
+    // Each broker first reads the metadata log up to the highest offset, so that it knows all the others.
+    const highestOffset = Math.max(...readyBrokers.values())
+    for (const handle of readyBrokers.keys()) handle.admitClients(highestOffset)
     readyBrokers.clear()
   }
   return {
     during,
     run(...args) {
       const handle = run(...args)
-      // Whoever started the broker reports its failure.
+      // A failed start is ignored here, because the caller sees it too, in `handle.ready`.
       during(() => recordWhenReady(handle)).catch(() => undefined)
       return handle
     },

@@ -2,6 +2,7 @@
 
 /** Matches the 3 in `producer-3`. Java, kafka-python and aiokafka end their default client ids with such a counter. */
 const producerNumber = /(?<=^(?:kafka-python-|aiokafka-)?producer-)\d+$/
+/** The client ids that libraries, and this app, use if none is configured. */
 const libraryDefaults = [
   /^$/,
   /^(?:rdkafka|kafkajs|sarama|kgo)$/,
@@ -40,7 +41,10 @@ const threadClient =
 /** Matches ids like `shop-global-consumer`. */
 const instanceClient = /^(?<instance>.+)-(?<role>global-consumer|admin)$/
 
-/** Any application may end an id with `-admin`, so a result without a thread means little unless its instance also has threads. */
+/**
+ * Parses the id of a Kafka Streams client. Any application may end an id with `-admin`, so a result without a thread does not prove that
+ * it is Kafka Streams. Callers should check that the same instance also has threads.
+ */
 export function parseStreamsClientId(clientId: string): StreamsClientId | undefined {
   const match = threadClient.exec(clientId) ?? instanceClient.exec(clientId)
   const { instance, thread, role } = match?.groups ?? {}

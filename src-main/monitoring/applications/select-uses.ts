@@ -1,4 +1,5 @@
 // Limits the application map of a large cluster. A use is one edge of the map: an application that produces to or consumes a topic.
+// The map has two sources: the traffic that the local brokers observe, and each group's *progress* (its offsets and lag in a topic).
 // Example: with 1,000 groups that consume one topic each and `usesMax` 100, the map shows the 100 groups with the highest lag,
 // and `whole` has the totals, including the 900 omitted uses.
 import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
@@ -69,6 +70,7 @@ function listChosenProgress(
   const topicsByGroup = new Map(chosenGroups.map(it => [it.group, new Set(it.topics)]))
   const progress = sources.listProgress(new Set([...groupsWithTraffic, ...topicsByGroup.keys()]))
   return progress.filter(({ group, topic }) => {
+    // Undefined for a group with observed traffic.
     const chosenTopics = topicsByGroup.get(group)
     return chosenTopics === undefined || chosenTopics.has(topic)
   })
@@ -87,9 +89,10 @@ function filterMap(map: MapContent, matches: (name: string) => boolean): MapCont
 
 function listGroupsWithTraffic(traffic: ObservedTraffic | undefined): ReadonlySet<string> {
   if (traffic === undefined) return new Set()
-  // The offsets have not been read yet, so every group that a client has committed to counts.
-  const hasOffsets = () => true
-  return modelClients(traffic, hasOffsets).groups
+  // `modelClients` links clients to groups, and ignores the commits of a group that has no offsets. The offsets have not been read yet,
+  // so no group is ruled out.
+  const mayHaveOffsets = () => true
+  return modelClients(traffic, mayHaveOffsets).groups
 }
 
 const countUses = (groups: readonly GroupTopics[]): number => groups.reduce((sum, it) => sum + it.topics.length, 0)
@@ -115,6 +118,8 @@ function countAll({ applications, uses }: MapContent, consumerGroups: readonly G
   const groups = new Set(consumerGroups.map(it => it.group))
   const topics = new Set(uses.map(it => it.topic))
   for (const consumer of consumerGroups) for (const topic of consumer.topics) topics.add(topic)
-  const otherApplications = applications.filter(it => !it.isGroup || !groups.has(it.name))
+  const isCountedAsGroup = (application: MapContent['applications'][number]) =>
+    application.isGroup && groups.has(application.name)
+  const otherApplications = applications.filter(it => !isCountedAsGroup(it))
   return { applications: groups.size + otherApplications.length, usedTopics: topics.size }
 }

@@ -22,7 +22,7 @@ export interface LatestValuesOptions {
 
 /** What both topics hold for one key. Values are hashes. */
 interface KeyState {
-  /** The position of its latest record in the first topic. */
+  /** `partition` and `offset` locate the key's latest record in the first topic. */
   readonly partition: number
   offset: number
   /** Its values in the first topic, oldest first. Null is a tombstone. */
@@ -33,6 +33,11 @@ interface KeyState {
   spansPartitions: boolean
 }
 
+type KeysByHash = Map<string | null, KeyState>
+/** Returns null for a null key or value. */
+type HashPart = (side: keyof LinkedTopics, part: PayloadPart, record: LogRecord) => string | null
+
+/** At most this many offsets of the first topic are read. */
 const offsetsMax = 100_000
 
 /**
@@ -47,24 +52,20 @@ export async function checkLatestValues(topics: LinkedTopics, options: LatestVal
   const hashPart = createPartHasher(topics)
   const keys: KeysByHash = new Map()
 
-  const isFirstIntact = await rereadRecords(first, ranges, collectFirstValues(keys, hashPart))
-  if (!isFirstIntact || keys.size === 0) return []
-  const isSecondIntact = await rereadRecords(second, second.resolved.ranges, collectSecondValues(keys, hashPart))
+  const isFirstReadable = await rereadRecords(first, ranges, collectFirstValues(keys, hashPart))
+  if (!isFirstReadable || keys.size === 0) return []
+  const isSecondReadable = await rereadRecords(second, second.resolved.ranges, collectSecondValues(keys, hashPart))
 
   const states = [...keys.values()]
   const checkedStates = states.filter(
     ({ spansPartitions, partition, offset }) => !spansPartitions && options.isSelected(partition, offset),
   )
   const hasCommonKey = states.some(({ latestInSecond }) => latestInSecond !== undefined)
-  if (!isSecondIntact || checkedStates.length === 0 || !hasCommonKey) return []
+  if (!isSecondReadable || checkedStates.length === 0 || !hasCommonKey) return []
   const scopeText = isFirstTooLarge ? ` from the newest ${plural(countOffsets(ranges), 'offset')}` : ''
   const isTruncated = second.resolved.ranges.some(({ fromOffset }) => fromOffset > 0)
   return [describeKeys(checkedStates, { scopeText, isTruncated, isSettled: options.isSettled })]
 }
-
-type KeysByHash = Map<string | null, KeyState>
-/** Returns null for a null key or value. */
-type HashPart = (side: keyof LinkedTopics, part: PayloadPart, record: LogRecord) => string | null
 
 /** Returns a record handler that adds each key of the first topic to `keys`, with all its values. */
 const collectFirstValues = (keys: KeysByHash, hashPart: HashPart) => (partition: number, record: LogRecord) => {
@@ -86,8 +87,9 @@ const collectSecondValues = (keys: KeysByHash, hashPart: HashPart) => (partition
 }
 
 /**
- * Returns a function that hashes a key or value. One with a schema id is decoded first, because the id may differ between the topics.
- * It is not decoded if the comparison matches records by these very bytes (`linksBy`).
+ * Returns a function that hashes a key or value. One with a schema id is decoded to JSON first, because the id may differ between the
+ * topics. The exception depends on `linksBy`, which says how the comparison pairs records: by their raw key, by their whole raw content,
+ * or by a decoded field. A part that is paired by its raw bytes is also hashed as raw bytes.
  */
 function createPartHasher(topics: LinkedTopics): HashPart {
   const hash = new LinkHash()
@@ -98,8 +100,8 @@ function createPartHasher(topics: LinkedTopics): HashPart {
     const isComparedByBytes = linksBy === 'content' || linksBy === part
     const shouldDecode = !isComparedByBytes && hasPlausibleId(bytes)
     const text = shouldDecode ? tryDecoding(() => decoding.compact(part, bytes, record)) : undefined
-    const { low, high } = text === undefined ? hash.reset().addBytes(bytes) : hash.reset().addText(text)
-    return `${low} ${high}`
+    const { low: lowBits, high: highBits } = text === undefined ? hash.reset().addBytes(bytes) : hash.reset().addText(text)
+    return `${lowBits} ${highBits}`
   }
 }
 

@@ -8,12 +8,18 @@ export interface ParsedNumber<Value = number> {
   readonly ambiguity?: string
 }
 
-/** In commands and queries a point always starts a fraction, because scripts rely on that. In a form, `3.650` may be 3650. */
+/**
+ * What a point means in a text such as `3.650`. With `may-group`, which forms use, the text is ambiguous: it may be 3650.
+ * With `decimal`, it is 3.65. Commands and queries use that rule, because scripts rely on it.
+ */
 export type PointRule = 'may-group' | 'decimal'
 
-/** `1,234.5` or `1.234,5`: groups of three digits with one separator, and optionally a fraction after another. */
-const groupedNumber =
-  /^(?<whole>[1-9]\d{0,2}(?<separator>[,._'’\s])\d{3}(?:\k<separator>\d{3})*)(?:(?!\k<separator>)[.,](?<fraction>\d+))?$/
+/** `1,234,567`: one to three digits, and then groups of three. All groups have the same separator. */
+const groupedDigits = String.raw`[1-9]\d{0,2}(?<separator>[,._'’\s])\d{3}(?:\k<separator>\d{3})*`
+/** `.5` or `,5`, but not with the character that separates the groups. */
+const fractionAfterGroups = String.raw`(?!\k<separator>)[.,](?<fraction>\d+)`
+/** `1,234`, `1,234.5` or `1.234,5`. */
+const groupedNumber = new RegExp(`^(?<whole>${groupedDigits})(?:${fractionAfterGroups})?$`)
 /** `1234`, `1.5`, `1,5` or `.5`. The lookahead rejects empty text. */
 const ungroupedNumber = /^(?=.)(?<whole>\d*)(?:[.,](?<fraction>\d+))?$/
 
@@ -53,7 +59,11 @@ export function splitSign(text: string): { readonly isNegative: boolean; readonl
 export function parseBigInteger(text: string): ParsedNumber<bigint> {
   const { isNegative, unsigned } = splitSign(text)
   // `2.000` is ambiguous, because both 2 and 2000 are integers.
-  if (/^[1-9]\d{0,2}\.000$/.test(unsigned)) return { ambiguity: describeAmbiguity(unsigned, unsigned.replace('.', ''), unsigned) }
+  if (/^[1-9]\d{0,2}\.000$/.test(unsigned)) {
+    const groupedReading = unsigned.replace('.', '')
+    const decimalReading = unsigned
+    return { ambiguity: describeAmbiguity(unsigned, groupedReading, decimalReading) }
+  }
   const digits = readWith(groupedNumber, unsigned) ?? unsigned
   if (!/^\d+$/.test(digits)) return {}
   return { value: isNegative ? -BigInt(digits) : BigInt(digits) }
@@ -84,7 +94,7 @@ export function parseCount(text: string): ParsedNumber {
   if (factor === undefined) return parseWholeNumber(trimmedText)
   const { value, ...failure } = parseDisplayedNumber(trimmedText.slice(0, -1))
   if (value === undefined) return failure
-  // Removes the error of binary fractions, as in 1.1 * 1e3.
+  // Rounding to 15 digits removes floating-point errors, which would make a whole number look like a fraction.
   const count = Number((value * factor).toPrecision(15))
   return Number.isSafeInteger(count) ? { value: count } : {}
 }

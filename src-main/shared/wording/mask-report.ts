@@ -1,5 +1,7 @@
 // The text of a masking report, for the CLI and the UI. Masking replaces personal data in copied records, and the report lists which
-// fields were masked or kept, and what the user should check. That includes field names, since JSON keys can be personal data too.
+// fields were masked or kept, and what the user should check.
+// In JSON without a schema, a property name can be personal data too, such as `ada` in `{"visits": {"ada": 3}}`. Masking guesses which
+// names are data, and replaces them. The others stay, and count as *unreviewed* until the user has confirmed that they are field names.
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { NameGroup, SafeValues } from '../../contract/views/masking.ts'
 import { plural } from '../text/numbers.ts'
@@ -32,7 +34,10 @@ const createWarning = (label: string, text: string, tree: readonly string[] = []
   isWarning: true,
 })
 
-/** Lists a few fields in one line, and draws more as a tree. */
+/**
+ * Lists a few field paths in one line, and draws more as a tree. The tree splits each path at its dots, except within the `dottedNames`,
+ * such as `trace.id`.
+ */
 function describeFields(label: string, fields: readonly string[], { dottedNames = [] }: MaskReport): ReportLine[] {
   if (fields.length === 0) return []
   const list = fields.join(', ')
@@ -57,6 +62,7 @@ function describeUnreviewedNames({ unreviewedNames = 0 }: MaskReport, howToRevie
   return [createWarning('unreviewed', `${namesStay}, and may be data, also in this report. ${howToReview}`)]
 }
 
+/** Warns about names that look like data, but were not replaced because most records have them. */
 function describeSharedNames({ sharedNames = [] }: MaskReport): ReportLine[] {
   if (sharedNames.length === 0) return []
   const names = formatList(sharedNames, sharedNamesMax)
@@ -83,7 +89,9 @@ export const howToMaskInCli = 'If one is private, add --mask FIELD.'
 /** Describes what masking did to a topic. The warnings, which the user should check, come first. */
 export function describeMasking(report: MaskReport, { howToReview, howToMask }: MaskingAdvice): ReportLine[] {
   const { masked, partlyMasked, kept, looksPrivate, warnings, namesReplacedIn = [] } = report
+  // `kept` lists every field with at least one original value, so it includes those that are partly masked.
   const whollyKept = kept.filter(field => !partlyMasked.includes(field))
+  const keptFieldsOrNotice = kept.length === 0 ? ['no values'] : whollyKept
   return [
     ...looksPrivate.map(({ field, reason }) => createWarning('looks private', `${field}, because ${reason}`)),
     ...describeSafeValues(report, howToMask),
@@ -92,7 +100,7 @@ export function describeMasking(report: MaskReport, { howToReview, howToMask }: 
     ...warnings.map(warning => createWarning('warning', warning)),
     ...describeFields('names replaced in', namesReplacedIn, report),
     ...describeFields('partly kept', partlyMasked, report),
-    ...describeFields('kept', kept.length === 0 ? ['no values'] : whollyKept, report),
+    ...describeFields('kept', keptFieldsOrNotice, report),
     ...describeFields('masked', masked, report),
     ...describeOptions(report),
   ]

@@ -1,5 +1,5 @@
 // Loads the data of the Dead letters view. It scans one page of the topic, loads the history of earlier replays, and groups the
-// records by cause.
+// records by cause. A replay sends dead-letter records back for processing.
 import { useEffect, useMemo, useState } from 'react'
 import type { DeadLetterChunk, DeadLetterScanEnd } from '../../../src-main/contract/views/dead-letters.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -9,9 +9,18 @@ import { useNarrowingQuery } from '../../common/query-box/narrowing-query.tsx'
 import { groupByCause, indexReplays, narrowGroups } from './cause-groups.ts'
 import { useReplayRun } from './replay-runs.ts'
 
-/** The offsets before which a page ends, or null for the page with the newest records. */
+/** A page has the records before these offsets, one per partition. Null is the page with the newest records. */
 type PageEnd = DeadLetterScanEnd['older'] | null
 
+interface PageRequest {
+  readonly before: PageEnd
+  /** Increases with each request, so that requesting the same page again also reopens the stream. The main process ignores it. */
+  readonly round: number
+}
+
+const newestPageRequest: PageRequest = { before: null, round: 0 }
+
+/** A scan arrives in chunks. `letters` are the dead-letter records, and the two counts of offsets are the scan's progress. */
 const emptyChunk: DeadLetterChunk = { causes: [], letters: [], offsetsDone: 0, offsetsTotal: 0 }
 
 const appendChunk = (earlierChunks: DeadLetterChunk, chunk: DeadLetterChunk): DeadLetterChunk => ({
@@ -20,29 +29,26 @@ const appendChunk = (earlierChunks: DeadLetterChunk, chunk: DeadLetterChunk): De
   letters: [...earlierChunks.letters, ...chunk.letters],
 })
 
-/** `scan` has the records that have arrived so far, and gets an `end` once the page is complete. */
+/** In the result, `scan` has the records that have arrived so far. Its field `end` is set once the page is complete. */
 export function useDeadLetters(connection: string, topic: string) {
   const [scan, setScan] = useState(emptyChunk)
-  const [request, setRequest] = useState<{ readonly before: PageEnd; readonly round: number }>({
-    before: null,
-    round: 0,
-  })
+  const [pageRequest, setPageRequest] = useState(newestPageRequest)
   const [{ key: keyDecoder, value: valueDecoder }] = useDecoderChoices(connection, topic)
   // A submitted query filters the scan (`query.filter`). Text typed after it only narrows the loaded records (`query.narrowing`).
   const query = useNarrowingQuery()
-  // The main process ignores `round`. It only changes the input, which reopens the stream.
-  const input = { connection, topic, keyDecoder, valueDecoder, filter: query.filter, ...request }
+  const input = { connection, topic, keyDecoder, valueDecoder, filter: query.filter, ...pageRequest }
   const onChunk = (chunk: DeadLetterChunk) => setScan(earlierChunks => appendChunk(earlierChunks, chunk))
-  const { failure } = useStream('deadLetters.read', input, onChunk, () => setScan(emptyChunk), { whileHidden: true })
+  const onStreamOpened = () => setScan(emptyChunk)
+  const { failure } = useStream('deadLetters.read', input, onChunk, onStreamOpened, { whileHidden: true })
 
-  // A replay sends dead-letter records back for processing. `replayRun` is undefined while no replay is running.
+  // Undefined while no replay is running.
   const replayRun = useReplayRun(connection, topic)
   const replayHistory = useCall('deadLetters.sent', { connection, topic })
-  const { reload } = replayHistory
+  const { reload: reloadHistory } = replayHistory
   // The history is loaded again after each replay, and with each page.
   useEffect(() => {
-    if (replayRun === undefined) void reload()
-  }, [replayRun, request, reload])
+    if (replayRun === undefined) void reloadHistory()
+  }, [replayRun, pageRequest, reloadHistory])
   const replaysById = useMemo(() => indexReplays(replayHistory.data ?? []), [replayHistory.data])
   const allCauses = useMemo(() => groupByCause(scan.causes, scan.letters, replaysById), [scan, replaysById])
   const { text, caseSensitive } = query.narrowing
@@ -50,7 +56,7 @@ export function useDeadLetters(connection: string, topic: string) {
     () => narrowGroups(allCauses, { text, caseSensitive }, replaysById),
     [allCauses, text, caseSensitive, replaysById],
   )
-  const loadPage = (before: PageEnd) => setRequest({ before, round: request.round + 1 })
+  const loadPage = (before: PageEnd) => setPageRequest({ before, round: pageRequest.round + 1 })
   return {
     scan,
     allCauses,
@@ -60,7 +66,7 @@ export function useDeadLetters(connection: string, topic: string) {
     replayHistory,
     replayRun,
     loadPage,
-    pageBefore: request.before,
+    pageBefore: pageRequest.before,
     query,
   }
 }

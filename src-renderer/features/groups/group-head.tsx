@@ -1,3 +1,5 @@
+// The headline of a group's page. A *finding* is one result of the group's diagnosis, such as "billing is stuck on 5 partitions". It has a
+// `sentence`, its `evidence` and a fix (`cure`). `about.records` lists the records that the group is stuck at, if any.
 import type { ReactNode } from 'react'
 import type { Finding, PartitionPosition, Verdict } from '../../../src-main/contract/views/findings.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
@@ -27,7 +29,7 @@ interface GroupHeadProps {
   readonly group: string
   /** The summary of the group's health: a headline (`main`), the details (`rest`), and the finding that it is based on, if any. */
   readonly verdict: Verdict
-  /** The verdict is based on the first finding. */
+  /** Worst first. The verdict already shows the first one. */
   readonly findings: readonly Finding[]
   /** The record to link to if no finding names one. */
   readonly nextRecord: PartitionPosition | undefined
@@ -49,17 +51,21 @@ export function GroupHead({
 }: GroupHeadProps) {
   const stuckRecords = findings.flatMap(({ about }) => ('records' in about ? (about.records ?? []) : []))
   const needsAttention = verdict.tone !== 'good' && verdict.tone !== 'muted'
-  const linkedRecord = needsAttention && stuckRecords.length === 0 ? nextRecord : undefined
-  const stoppedAtText = isStopped && linkedRecord !== undefined ? describeStoppedAt(linkedRecord) : ''
-  const shareRecord = isShareGroup ? stuckRecords[0] : undefined
+  const fallbackRecord = needsAttention && stuckRecords.length === 0 ? nextRecord : undefined
+  const stoppedAtText = isStopped && fallbackRecord !== undefined ? describeStoppedAt(fallbackRecord) : ''
+  const shareGroupStuckRecord = isShareGroup ? stuckRecords[0] : undefined
   const otherFindings = findings.slice(1)
   const poisonFinding = findings.find(it => it.id === 'poison-record')
   return (
     <>
       <PageHead tone={verdict.tone} main={verdict.main} {...arrangeDetails(verdict, stoppedAtText)}>
-        <MainAction connection={connection} finding={verdict.finding} nextRecord={linkedRecord} />
-        {shareRecord !== undefined && (
-          <Button tone="primary" title={formatRecordLabel(shareRecord)} onClick={() => openRecord(connection, shareRecord)}>
+        <MainAction connection={connection} finding={verdict.finding} nextRecord={fallbackRecord} />
+        {shareGroupStuckRecord !== undefined && (
+          <Button
+            tone="primary"
+            title={formatRecordLabel(shareGroupStuckRecord)}
+            onClick={() => openRecord(connection, shareGroupStuckRecord)}
+          >
             {shareTexts.table.open}
           </Button>
         )}
@@ -148,10 +154,15 @@ interface RecordButtonsProps {
 }
 
 function RecordButtons({ connection, records, children }: RecordButtonsProps) {
+  // Several findings may name the same record, so this removes duplicates.
   const recordsByLabel = new Map(records.map(record => [formatRecordLabel(record), record]))
   // Sort by name, so that buttons don't move under the pointer.
   const sortedRecords = [...recordsByLabel.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
   const overflowRecords = sortedRecords.slice(buttonsMax)
+  const openByLabel = (label: string) => {
+    const record = overflowRecords.find(it => formatRecordLabel(it) === label)
+    if (record !== undefined) openRecord(connection, record)
+  }
   return (
     <div className={styles.records} role="group" aria-label={lagTexts.stuckRecords}>
       {sortedRecords.slice(0, buttonsMax).map(record => (
@@ -169,11 +180,7 @@ function RecordButtons({ connection, records, children }: RecordButtonsProps) {
           placeholder={texts.members.more(overflowRecords.length)}
           value={null}
           options={overflowRecords.map(record => toOption(formatRecordLabel(record)))}
-          onChange={label =>
-            overflowRecords
-              .filter(record => formatRecordLabel(record) === label)
-              .forEach(record => openRecord(connection, record))
-          }
+          onChange={openByLabel}
         />
       )}
       {children}

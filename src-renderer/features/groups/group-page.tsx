@@ -1,6 +1,6 @@
 // The page of one consumer group or share group.
-// For a group with very many partitions, the polled detail is abridged: it has the totals, but only the partitions with the
-// highest lag. Views that need all partitions load them with `WholeDetail`.
+// The group's *detail* has its members and partitions, and is polled. For a group with very many partitions, it is *abridged*: it has the
+// totals, but only the partitions with the highest lag. Views that need all partitions load them with `WholeDetail`.
 import { useState } from 'react'
 import { Ellipsis, RefreshCw } from 'lucide-react'
 import type { GroupDetail, PastEnd } from '../../../src-main/contract/views/groups.ts'
@@ -28,12 +28,12 @@ import { MembersView } from './members-view.tsx'
 import { OffsetsView } from './offsets-view.tsx'
 import { RebalancesView, useRebalances } from './rebalances-view.tsx'
 import { ResetDialog } from './reset/reset-dialog.tsx'
-import { FlightView } from './share/flight-view.tsx'
+import { FlightView as InFlightRecordsView } from './share/flight-view.tsx'
 import { SettingsView } from './share/settings-view.tsx'
 import { texts as shareTexts } from './share/texts.ts'
 import { texts as topologyTexts } from './topology/texts.ts'
 import { TopologyView } from './topology/topology-view.tsx'
-import { PausedShopBanner } from './shop-consumers.tsx'
+import { PausedShopBanner as PausedSampleAppBanner } from './shop-consumers.tsx'
 import { AbridgedBanner, WholeDetail } from './whole-detail.tsx'
 import styles from './groups.module.css'
 import { texts } from './texts.ts'
@@ -45,6 +45,8 @@ import { noFeed, applyLagItem, type LagFeed } from './lag-feed.ts'
 const groupTexts = texts.group
 const refreshMs = 2_000
 const diagnosisRefreshMs = 1_000
+/** The height of the placeholder that is shown while the group is loading. */
+const skeletonLines = 10
 
 type View = 'in-flight' | 'lag' | 'topology' | 'members' | 'rebalances' | 'offsets' | 'settings'
 
@@ -67,7 +69,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   const detailCall = useCall('groups.detail', { connection, group, isAbridged: true }, { refreshMs })
   const needsAllPartitions = chosenView === 'topology' && detailCall.data?.abridged !== undefined
   const diagnosis = useGroupDiagnosis(connection, group, needsAllPartitions)
-  const feed = useLagFeed(connection, group)
+  const lagFeed = useLagFeed(connection, group)
   const rebalances = useRebalances(connection, group)
   const committedTopics = useCommittedTopics(connection, group, detailCall.data)
   const isShare = detailCall.data !== undefined && isShareGroup(detailCall.data.summary)
@@ -78,11 +80,13 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   const hasHeadline = viewsWithHeadline.includes(view)
   const tabs = buildTabs(detailCall.data, rebalances.events.length, view)
   const route = { kind: 'group', connection, group } as const
+  // Other parts of the app can request these actions. With an undefined handler, the request waits: here, until the detail has loaded.
   usePageAction(route, 'reset-offsets', () => setDialog('reset'))
   usePageAction(route, 'delete-offsets', detailCall.data && (() => setDialog('delete-offsets')))
   usePageAction(route, 'delete-group', () => setDialog('delete'))
   return (
     <Page label={formatGroupName(group)}>
+      {/* An open bar has no bottom border, so that it merges with the headline. */}
       <Bar isOpen={hasHeadline}>
         <Title>{formatGroupName(group)}</Title>
         <SubTabs
@@ -103,19 +107,19 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
         />
       </Bar>
       {!hasHeadline && <RecentStrip connection={connection} filter={{ group }} />}
-      <Loaded state={detailCall} lines={10} hasChart>
+      <Loaded state={detailCall} lines={skeletonLines} hasChart>
         {detail => (
           <>
             <StableHeight>
               <MissingBanner missing={detail.missing} onRetry={() => void detailCall.reload()} />
               {abridgedViews.includes(view) && !isAwaitingFirstSample(detail) && <AbridgedBanner detail={detail} />}
               <PastEndBanner pastEnd={detail.summary.pastEnd} />
-              <PausedShopBanner connection={connection} group={group} />
+              <PausedSampleAppBanner connection={connection} group={group} />
             </StableHeight>
             {view === 'lag' && isShare && !isLocal && <Banner tone="info">{shareTexts.onlyLocal}</Banner>}
             {view === 'settings' && <SettingsView connection={connection} group={group} />}
             {view === 'rebalances' && <RebalancesView connection={connection} group={group} {...rebalances} atMs={rebalanceMs} />}
-            <DetailView connection={connection} view={view} detail={detail} feed={feed} diagnosis={diagnosis} />
+            <DetailView connection={connection} view={view} detail={detail} feed={lagFeed} diagnosis={diagnosis} />
           </>
         )}
       </Loaded>
@@ -148,7 +152,7 @@ function DetailView({ view, feed, ...props }: DetailViewProps) {
       <WholeDetail connection={connection} detail={detail}>
         {wholeDetail => (
           <>
-            {view === 'in-flight' && <FlightView {...props} detail={wholeDetail} />}
+            {view === 'in-flight' && <InFlightRecordsView {...props} detail={wholeDetail} />}
             {view === 'topology' && <TopologyView {...props} detail={wholeDetail} />}
             {view === 'offsets' && <OffsetsView detail={wholeDetail} />}
           </>
@@ -161,8 +165,11 @@ function DetailView({ view, feed, ...props }: DetailViewProps) {
   return <MembersView detail={detail} diagnosis={diagnosis} />
 }
 
-/** Whether the sampler has yet to read a large group for the first time. */
-const isAwaitingFirstSample = ({ abridged, asOfMs }: GroupDetail): boolean => abridged !== undefined && asOfMs === 0
+/** The `asOfMs` of a detail for which the group has not been polled yet. */
+const neverPolledMs = 0
+
+/** A large group's detail comes from the background poll of the cluster. Until that has reached the group, the detail is empty. */
+const isAwaitingFirstSample = ({ abridged, asOfMs }: GroupDetail): boolean => abridged !== undefined && asOfMs === neverPolledMs
 
 const areMembersKnown = ({ summary }: GroupDetail): boolean => summary.memberCount !== null
 
@@ -204,7 +211,9 @@ const formatGroupName = (group: string): string => (group === '' ? texts.groups.
 
 /** An abridged detail lacks most partitions, so its topics come from the group list. */
 function useCommittedTopics(connection: string, group: string, detail: GroupDetail | undefined): readonly string[] {
-  const listedTopics = useGroupsSelector(detail?.abridged === undefined ? null : connection, list => list?.find(group)?.topics)
+  const isAbridged = detail?.abridged !== undefined
+  // A null connection loads nothing, so `listedTopics` is undefined for a complete detail.
+  const listedTopics = useGroupsSelector(isAbridged ? connection : null, list => list?.find(group)?.topics)
   if (listedTopics !== undefined) return listedTopics
   const committedPartitions = detail?.partitions.filter(partition => partition.committed !== null) ?? []
   return [...new Set(committedPartitions.map(({ topic }) => topic))]

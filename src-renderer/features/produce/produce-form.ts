@@ -1,3 +1,7 @@
+// The state of the Produce form: a record's key, value and headers, and its delivery options. The functions here edit the form,
+// fill it from an existing record (a "draft"), and convert it to the produce request. A "part" is the key, the value or a header's
+// value. Its text may have placeholders such as `{{uuid}}`, which are filled in when the record is sent. `partInput` converts a part
+// from the form (`PartField`) to the request (`PartData`).
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { hasPlaceholder } from '../../../src-main/shared/placeholders.ts'
 import type { TopicSchemas } from '../../../src-main/contract/views/registry.ts'
@@ -5,12 +9,6 @@ import type { ProduceDraft } from '../../common/records/produce-draft.ts'
 import { parseTime, type ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
 import { findEnvelopePart } from '../../../src-main/contract/envelope.ts'
 import { draftToPart, emptyPart, type PartData, type PartField, partInput, withText } from './part-field.ts'
-
-/**
- * The state of the Produce form: a record's key, value and headers, and its delivery options. The functions here edit the form,
- * fill it from an existing record (a "draft"), and convert it to the produce request. A "part" is the key, the value or a header's
- * value. Its text may have placeholders such as `{{uuid}}`, which are filled in when the record is sent.
- */
 
 type ProduceInput = InputOf<'records.produce'>
 export type Acks = NonNullable<ProduceInput['acks']>
@@ -104,8 +102,9 @@ export function withSubjects(form: ProduceForm, subjects: Pick<TopicSchemas, 'ke
   for (const partName of ['key', 'value'] as const) {
     const subject = subjects[partName]?.subject
     if (subject === undefined || form[partName].encoding === 'registry') continue
-    // Deserializers prefer a schema id in a header to the one in the payload, so drop the headers that described the old part.
-    const headers = nextForm.headers.filter(header => findEnvelopePart(header.name) !== partName)
+    // Some serializers put the schema id in a header, which deserializers prefer to the id in the payload. So such headers must go.
+    const namesSchemaOfPart = (header: HeaderField) => findEnvelopePart(header.name) === partName
+    const headers = nextForm.headers.filter(header => !namesSchemaOfPart(header))
     nextForm = { ...nextForm, [partName]: { ...emptyPart, encoding: 'registry', subject }, headers }
   }
   return nextForm

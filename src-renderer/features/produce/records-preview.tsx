@@ -1,6 +1,6 @@
 import { useDeferredValue } from 'react'
 import { Section } from '../../widgets/layout/layout.tsx'
-import { generatedInput, type KeyOrValue } from './many-options.ts'
+import { generatedInput as toSchemaChoice, type KeyOrValue } from './many-options.ts'
 import type { ProduceForm } from './produce-form.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
@@ -23,22 +23,21 @@ interface RecordsPreviewProps {
 
 /**
  * Previews one part (the key or the value) of the first records. The part is either generated from its schema, or its text is expanded
- * as a template. Returns undefined if it is null or empty. Only one of the two calls is made, because `useCall` skips a null input.
+ * as a template. Returns undefined for a template that is null or empty.
  */
 function usePartPreview(partName: KeyOrValue, { connection, topic, form, generate, seed }: RecordsPreviewProps) {
   const part = form[partName]
   const isGenerated = generate.includes(partName)
   const text = useDeferredValue(part.isNull ? '' : part.text)
-  const templatePreview = useCall(
-    'records.previewTemplate',
-    isGenerated || text === '' ? null : { text, count: sampleCount, seed },
-  )
+  const isTemplate = !isGenerated && text !== ''
+  // At most one of the two calls is made, because `useCall` skips a null input.
+  const templatePreview = useCall('records.previewTemplate', isTemplate ? { text, count: sampleCount, seed } : null)
   const generatedPreview = useCall(
     'records.previewGenerated',
-    isGenerated ? { connection, topic, name: partName, typed: generatedInput(part), count: sampleCount, seed } : null,
+    isGenerated ? { connection, topic, name: partName, typed: toSchemaChoice(part), count: sampleCount, seed } : null,
   )
   if (isGenerated) return generatedPreview
-  return text === '' ? undefined : templatePreview
+  return isTemplate ? templatePreview : undefined
 }
 
 function formatSample(preview: ReturnType<typeof usePartPreview>, index: number): string {

@@ -39,8 +39,8 @@ export const noSearchResults: SearchResults = {
 }
 
 /**
- * Merges a topic's query hints into those so far. A `shadowed` hint says that a name such as `size` is both built in and a field
- * of the value. Those are dropped, because some topic nearly always has such a field.
+ * Merges the query hints of a finished topic into those so far. A `shadowed` hint warns that a name in the query, such as `size`, is
+ * built in, but is also a field of the topic's values. Such hints are dropped, because nearly every cluster has a topic like that.
  */
 function addExplanation(state: SearchResults, { records, explanation }: Extract<TraceItem, { kind: 'read' }>): QueryExplanation {
   const hints = explanation.hints.filter(hint => hint.kind !== 'shadowed')
@@ -93,6 +93,7 @@ export interface AllTopicsSearch {
 
 /** Converts a search for a text in one part of the record to a query. Keys must match as a whole, so that `A-1` does not find `A-10`. */
 export function searchToQuery({ text, in: searchedPart }: TraceSearch): QueryDraft {
+  // `header.*` stands for any header, and `*TEXT*` for a value that contains the text.
   if (searchedPart === 'headers') return { text: `header.*:*${formatOperand(text)}*`, caseSensitive: true }
   return (
     filterToQuery({ kind: 'text', text, in: searchedPart, caseSensitive: true, isWhole: searchedPart === 'key' }) ?? emptyDraft
@@ -129,7 +130,8 @@ export function parsePosition(text: string): HistoryTarget | undefined {
 /** Returns `A-1` for the query `key:A-1` or `key=A-1`, and undefined for any query that is not a search for one exact key. */
 export function findQueryKey(text: string): string | undefined {
   const { root, script } = parseQuery(text)
-  if (script !== null || root?.kind !== 'condition') return undefined
+  const isSingleCondition = script === null && root?.kind === 'condition'
+  if (!isSingleCondition) return undefined
   // `steps` is the path within the key, as in `key.id`.
   const testsWholeKey = root.field.root === 'key' && root.field.steps.length === 0
   if (!testsWholeKey) return undefined

@@ -1,3 +1,4 @@
+// The dialogs that save, rename, remove and restore a snapshot, which is a saved state of the local cluster.
 import { useState } from 'react'
 import { snapshotNameMax } from '../../../src-main/contract/limits.ts'
 import type { ListedSnapshot } from '../../../src-main/contract/views/snapshots.ts'
@@ -114,8 +115,9 @@ export function RestoreDialog({ snapshot: { name, savedAtMs, since: changesSince
   const words = texts.restore
   const savedAtText = savedText(savedAtMs, useNow(minuteMs), useTimeZone())
   const restore = async () => {
-    const { replaced } = await bridge.call('snapshots.restore', { name })
-    toast({ level: 'info', title: words.done(name), detail: words.replaced(replaced.name) })
+    // Restoring first saves the current state as another snapshot.
+    const { replaced: snapshotOfPreviousState } = await bridge.call('snapshots.restore', { name })
+    toast({ level: 'info', title: words.done(name), detail: words.replaced(snapshotOfPreviousState.name) })
   }
   return (
     <ConfirmDialog title={words.title(name)} action={words.action} isOpen onClose={onClose} run={restore}>

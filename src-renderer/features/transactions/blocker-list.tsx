@@ -1,5 +1,10 @@
 // Shows the *blockers*: open transactions that hold back the last stable offset of partitions, so that read_committed consumers wait.
-// `held` lists those partitions, and `row` is what the transaction coordinator knows about the transaction, if anything.
+// `held` lists those partitions. It is empty if the transaction blocks only a group's committed offsets (`holdsOffsets`).
+// A blocker has one of four kinds:
+// - `open`: its producer or its coordinator will end it.
+// - `ending`: it is committed or aborted, but some markers are still missing.
+// - `unclear`: no coordinator knows it, but its producer has written recently.
+// - `hanging`: nothing will ever end it.
 import { partitionName } from '../../common/topics/partition-name.ts'
 import type { HeldPartition } from '../../../src-main/contract/views/transactions.ts'
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
@@ -18,25 +23,46 @@ import { formatDuration } from '../../../src-main/shared/text/numbers.ts'
 const blockingTexts = texts.blocking
 const endTexts = blockingTexts.expectedEnd
 
-/** A transaction that no coordinator knows is `unclear` at first. After this long without a record, it is `hanging`: it will never end. */
+/** An `unclear` transaction counts as `hanging` once its producer has written nothing for this long. */
 const hangingAfterMs = 900_000
 
 /** Describes how a transaction will end, and what to know before aborting it. */
 export function describeExpectedEnd(blocker: BlockingTransaction, asOfMs: number): string {
-  const { kind, row, idOfProducer: producerTransactionalId, lastWrittenAtMs } = blocker
-  if (kind === 'ending') return endTexts.ending
-  if (kind === 'hanging')
-    return `${endTexts.hanging} ${producerTransactionalId === null ? endTexts.unknownProducer : endTexts.knownProducer(producerTransactionalId)}`
-  if (kind === 'unclear') return endTexts.unclear(formatDuration(Math.max(0, lastWrittenAtMs + hangingAfterMs - asOfMs)))
-  if (row === undefined || row.startedAtMs === null || row.timeoutMs === null) return endTexts.open
-  const leftMs = row.startedAtMs + row.timeoutMs - asOfMs
+  const { kind, row: coordinatorState, idOfProducer: producerTransactionalId, lastWrittenAtMs } = blocker
+  switch (kind) {
+    case 'open':
+      return describeTimeout(coordinatorState, asOfMs)
+    case 'ending':
+      return endTexts.ending
+    case 'unclear': {
+      const untilHangingMs = Math.max(0, lastWrittenAtMs + hangingAfterMs - asOfMs)
+      return endTexts.unclear(formatDuration(untilHangingMs))
+    }
+    case 'hanging': {
+      const producerText =
+        producerTransactionalId === null ? endTexts.unknownProducer : endTexts.knownProducer(producerTransactionalId)
+      return `${endTexts.hanging} ${producerText}`
+    }
+  }
+}
+
+/** Says when an open transaction will time out, if its coordinator has reported its start and its timeout. */
+function describeTimeout(coordinatorState: BlockingTransaction['row'], asOfMs: number): string {
+  const startedAtMs = coordinatorState?.startedAtMs ?? null
+  const timeoutMs = coordinatorState?.timeoutMs ?? null
+  if (startedAtMs === null || timeoutMs === null) return endTexts.open
+  const leftMs = startedAtMs + timeoutMs - asOfMs
   return leftMs > 0 ? endTexts.openUntil(formatDuration(leftMs)) : endTexts.overdue
 }
 
-/** A transaction that no coordinator knows has no id. It is named after its producer, by that one's transactional id or producer id. */
-function formatBlockerName({ kind, transactionalId, idOfProducer, producerId }: BlockingTransaction): string {
+/**
+ * A transaction is named by its transactional id. If no coordinator knows the transaction, it is named after its producer instead: by
+ * the transactional id that the producer is known to use, or else by the numeric producer id.
+ */
+function formatBlockerName(blocker: BlockingTransaction): string {
+  const { kind, transactionalId, idOfProducer: producerTransactionalId, producerId } = blocker
   if (transactionalId !== null) return transactionalId
-  const producerName = idOfProducer ?? blockingTexts.producer(producerId)
+  const producerName = producerTransactionalId ?? blockingTexts.producer(producerId)
   return kind === 'hanging' ? blockingTexts.withoutId.hanging(producerName) : blockingTexts.withoutId.unknown(producerName)
 }
 
@@ -54,8 +80,8 @@ export function describeBlocker(blocker: BlockingTransaction): Sentence {
   }
 }
 
-function describeAge({ row, lastWrittenAtMs }: BlockingTransaction, asOfMs: number): string {
-  const sinceMs = row?.startedAtMs ?? null
+function describeAge({ row: coordinatorState, lastWrittenAtMs }: BlockingTransaction, asOfMs: number): string {
+  const sinceMs = coordinatorState?.startedAtMs ?? null
   return sinceMs === null
     ? blockingTexts.lastWrote(formatDuration(asOfMs - lastWrittenAtMs))
     : blockingTexts.isOpenFor(formatDuration(asOfMs - sinceMs))

@@ -1,6 +1,7 @@
 // The controller's handling of BrokerHeartbeat (KIP-631). It returns the response and the metadata records to write, and changes
 // nothing itself. A broker normally goes from fenced to unfenced when it has caught up with the metadata, to controlled-shutdown
 // when it asks to stop, and to shutdown-now when it leads no partition any more.
+// `state.image` is the current cluster metadata. A function named `…Records` returns the metadata records for one change.
 
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -82,13 +83,14 @@ export function decideBrokerHeartbeat(state: ControllerState, request: Request):
   const elections = shouldTryUncleanRecovery(logEndReports, isUnfencing)
     ? uncleanRecoveryRecords(applyRecords(stateAfterDirectoryChanges, transitionChanges), broker.brokerId, logEndReports)
     : []
+  const staysFenced = previousState === 'fenced' && nextState === 'shutdown-now'
   return {
     records: [...directoryChanges, ...transitionChanges, ...elections],
     reply: {
       throttleTimeMs: 0,
       errorCode: 0,
       isCaughtUp: isCaughtUp(broker, request),
-      isFenced: nextState === 'fenced' || (nextState === 'shutdown-now' && previousState === 'fenced'),
+      isFenced: nextState === 'fenced' || staysFenced,
       shouldShutDown: nextState === 'shutdown-now',
     },
   }
@@ -96,16 +98,21 @@ export function decideBrokerHeartbeat(state: ControllerState, request: Request):
 
 /**
  * LEAD-07: unclean recovery elects a leader for partitions that have no replica which is known to be complete. Our brokers trigger it
- * by reporting the log ends of such partitions. Apache Kafka brokers never send reports, so being unfenced triggers it for them.
+ * by adding the log ends of such partitions to their heartbeats. For Apache Kafka brokers, which never do that, it is tried when they
+ * are unfenced.
  */
 function shouldTryUncleanRecovery(reports: readonly LogEndReport[] | undefined, isUnfencing: boolean): boolean {
   const supportsReports = reports !== undefined
   return supportsReports ? reports.length > 0 : isUnfencing
 }
 
-/** Returns the state as it will be once `records` are applied. The last argument of `evolveImage` keeps the image's offset and epoch. */
-const applyRecords = (state: ControllerState, records: readonly MetadataRecord[]): ControllerState =>
-  records.length === 0 ? state : { ...state, image: evolveImage(state.image, records, state.image) }
+/** Returns the state as it will be once `records` are applied. */
+function applyRecords(state: ControllerState, records: readonly MetadataRecord[]): ControllerState {
+  if (records.length === 0) return state
+  // The records have not been written yet, so the image stays at its position in the metadata log.
+  const logPosition = { offset: state.image.offset, epoch: state.image.epoch }
+  return { ...state, image: evolveImage(state.image, records, logPosition) }
+}
 
 function transitionRecords(
   state: ControllerState,
@@ -126,7 +133,9 @@ function directoryRecords(state: ControllerState, broker: BrokerRegistration, re
   const records: MetadataRecord[] = []
   const onlineIds = broker.logDirectoryIds.filter(id => !request.offlineLogDirs.includes(id))
   const hasNewFailure = onlineIds.length < broker.logDirectoryIds.length
-  if (hasNewFailure && onlineIds.length > 0) {
+  // A broker whose last directory has failed stops by itself, so no records are written for that case.
+  const hasOnlineDirectory = onlineIds.length > 0
+  if (hasNewFailure && hasOnlineDirectory) {
     records.push(registrationChange(broker, { logDirs: onlineIds }))
     records.push(...offlineDirectoryRecords(state, broker.brokerId, new Set(request.offlineLogDirs)))
   }

@@ -8,7 +8,7 @@ import { describeShareGroupOffsets } from '../../../kafka/protocol/messages/90-d
 import { alterShareGroupOffsets } from '../../../kafka/protocol/messages/91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from '../../../kafka/protocol/messages/92-delete-share-group-offsets.ts'
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
-import { hiddenTopicsMessage, toDeniedGroupDescription, withOperations } from './groups.ts'
+import { hiddenTopicsMessage, toDeniedGroupDescription, withOperations as withAuthorizedOperations } from './groups.ts'
 import {
   mapResponse,
   groupAuthorizationFailed,
@@ -33,10 +33,11 @@ type DescribedGroup = ResponseOf<typeof shareGroupDescribe>['groups'][number]
 
 const describeCheck = permissionCheck(shareGroupDescribe, ({ access, next, request }) => {
   const { allowed, refused } = splitByPermission(request.groupIds, groupId => access.may(describe, groupResource, groupId))
-  // A group is described only if the user may describe all its assigned topics. `withOperations` adds the authorized operations.
+  // A group is described only if the user may describe all its assigned topics.
   const hideIfTopicsDenied = (group: DescribedGroup): DescribedGroup => {
     const topics = group.members.flatMap(member => member.assignment.topicPartitions)
-    if (topics.every(({ topicName }) => access.may(describe, topicResource, topicName))) return withOperations(access, group)
+    if (topics.every(({ topicName }) => access.may(describe, topicResource, topicName)))
+      return withAuthorizedOperations(access, group)
     return {
       ...toDeniedGroupDescription(group.groupId),
       ...errorFields(topicAuthorizationFailed),
@@ -49,34 +50,35 @@ const describeCheck = permissionCheck(shareGroupDescribe, ({ access, next, reque
   }))
 })
 
-/** A topic that the user may not describe gets an error. A request for all offsets leaves such topics out instead. */
+const deniedPartitionFields = { startOffset: -1, leaderEpoch: 0, lag: -1, ...errorFields(topicAuthorizationFailed) }
+
+/**
+ * A request either names topics for a group, or asks for all its offsets with `topics: null`. A named topic that the user may not
+ * describe gets an error. In the response for all offsets, such topics are silently left out.
+ */
 const describeOffsetsCheck = permissionCheck(describeShareGroupOffsets, ({ access, next, request }) => {
   const { allowed, refused } = splitByPermission(request.groups, ({ groupId }) => access.may(describe, groupResource, groupId))
-  const topicsByGroup = allowed.map(group =>
+  const namedTopicsByGroupIndex = allowed.map(group =>
     splitByPermission(group.topics ?? [], ({ topicName }) => access.may(describe, topicResource, topicName)),
   )
-  // `topics` is null in a request for all offsets of a group, and stays null.
-  const groups = allowed.map((group, groupIndex) => ({
+  const groupsToForward = allowed.map((group, groupIndex) => ({
     ...group,
-    topics: group.topics && (topicsByGroup[groupIndex]?.allowed ?? []),
+    topics: group.topics && (namedTopicsByGroupIndex[groupIndex]?.allowed ?? []),
   }))
-  const deniedPartitionFields = { startOffset: -1, leaderEpoch: 0, lag: -1, ...errorFields(topicAuthorizationFailed) }
   const listDeniedTopics = (groupIndex: number) =>
-    (topicsByGroup[groupIndex]?.refused ?? []).map(({ topicName, partitions }) => ({
+    (namedTopicsByGroupIndex[groupIndex]?.refused ?? []).map(({ topicName, partitions }) => ({
       topicName,
       topicId: zeroUuid,
       partitions: partitions.map(partitionIndex => ({ partitionIndex, ...deniedPartitionFields })),
     }))
   // Leaving out a topic that the request did not name is not a denial, so it is not logged as one.
-  const isQuiet = true
-  return mapResponse(next({ groups }), response => {
+  const skipsDenialLog = true
+  const isVisible = (topicName: string) => access.may(describe, topicResource, topicName, skipsDenialLog)
+  return mapResponse(next({ groups: groupsToForward }), response => {
     // The response lists the groups in the order of the request, so their indexes match.
     const allowedGroups = response.groups.map((group, groupIndex) => ({
       ...group,
-      topics: [
-        ...group.topics.filter(({ topicName }) => access.may(describe, topicResource, topicName, isQuiet)),
-        ...listDeniedTopics(groupIndex),
-      ],
+      topics: [...group.topics.filter(({ topicName }) => isVisible(topicName)), ...listDeniedTopics(groupIndex)],
     }))
     const errors = refused.map(({ groupId }) => ({ groupId, topics: [], ...errorFields(groupAuthorizationFailed) }))
     return { ...response, groups: [...allowedGroups, ...errors] }

@@ -67,7 +67,7 @@ export class MissingRecords {
     this.#hasUnwrittenChanges = false
   }
 
-  /** Cancels the scheduled write. This is required before the directory is unlocked, because another process may then own it. */
+  /** Cancels the scheduled write. Call this before the directory's lock is released, because another process may then own the file. */
   stop(): void {
     this.#cancelWrite?.()
     this.#cancelWrite = undefined
@@ -82,7 +82,7 @@ export class MissingRecords {
     try {
       this.flush()
     } catch (error) {
-      // The directory has reported its failure.
+      // After a StorageFailure, the directory has already gone offline and reported why, so nothing is left to do.
       if (!(error instanceof StorageFailure)) throw error
     }
   }

@@ -1,4 +1,5 @@
-// A baseline is what one or two runs without faults show about an application: what it consumes and produces, and its correct result.
+// A scenario runs the user's application while it injects faults, and then checks the result. To know the correct result, the application
+// first runs once or twice without faults. What those runs show is the *baseline*: what it consumes and produces, and its result.
 // This file has the baseline's types, and plans those runs.
 // Example: a filter turns 400 orders into the same 120 alerts in both runs. A run with faults is then expected to produce those 120 alerts.
 import type { Scenario, SteadyFeed } from '../scenario.ts'
@@ -8,7 +9,7 @@ import type { ExpectedPart } from './expected-result.ts'
 /** The number of input records in each baseline run. */
 export const inputSize = 400
 
-/** A feed is a source of input records. These are the times over which it produces them in the first and in the second run. */
+/** A feed is a source of input records. The first run's feed produces them within `fastFeedMs`, and the second's within `slowFeedMs`. */
 const fastFeedMs = 500
 const slowFeedMs = 3_000
 
@@ -29,8 +30,8 @@ export interface ScenarioBaseline {
   /** How long the result kept changing after the input had ended. */
   readonly settleMs: number
   /**
-   * What a run with faults must produce. For most applications, this is the expected content of each output topic, or of the output of the
-   * user's --result command, which prints a result from outside Kafka. Two kinds of application need no such content:
+   * What a run with faults must produce. For most applications, this is the expected content of each output topic. If the result is outside
+   * Kafka, the user names a *result command* that prints it (--result), and its lines are expected. Two kinds of application are special:
    * - `one-to-one` produces exactly one output record for each input record, so its output is compared with its input;
    * - `endless-producer` consumes nothing and never stops producing, so it has no final result.
    */
@@ -48,7 +49,7 @@ export interface BaselineRun {
   readonly lines: { readonly before: readonly string[]; readonly after: readonly string[] } | undefined
 }
 
-/** Returns the scenario's sources of regular input, without poison records and aborted transactions. */
+/** Returns the feeds of regular input: those that have a `rate` (a poison feed has none), and whose records are not aborted. */
 export const findSteadyFeeds = ({ feeds }: Scenario): SteadyFeed[] =>
   feeds.filter((it): it is SteadyFeed => 'rate' in it && !it.isAborted)
 
@@ -66,15 +67,15 @@ export function planBaseline(
   const [feed] = findSteadyFeeds(scenario)
   const lengthMs = round === 1 ? fastFeedMs : slowFeedMs
   const variedTopic = round === 2 && variesPartitions ? feed?.topic : undefined
-  const varyPartitions = (partitions: number): number => (partitions === 1 ? 3 : 1)
+  const pickOtherCount = (partitions: number): number => (partitions === 1 ? 3 : 1)
   return {
     ...scenario,
     title: `Baseline ${round}, without faults`,
     about: 'The application gets a fixed input without faults. Its result is what the scenarios expect.',
-    // There are no faults, so there is no correct reaction to describe.
+    // `correct` describes how a correct application reacts to the faults. Here there are none.
     correct: '',
     restarts: false,
-    topics: scenario.topics.map(it => (it.name === variedTopic ? { ...it, partitions: varyPartitions(it.partitions) } : it)),
+    topics: scenario.topics.map(it => (it.name === variedTopic ? { ...it, partitions: pickOtherCount(it.partitions) } : it)),
     // Without a `backlog` limit, the feed does not slow down for an application that is lagging.
     feeds: feed === undefined ? [] : [{ ...feed, atMs: 0, forMs: lengthMs, backlog: undefined }],
     faults: [],

@@ -1,6 +1,8 @@
 // Pairs an application's input records with its output records, so that a scenario can tell which were lost or duplicated. A link names the
 // input field that serves as the id, and the output field that repeats it.
 // Example: for the input {"id": 17} and the output {"orderId": 17}, the link is `value.id` → `value.orderId`.
+// A `LocatedRecord` is a `record` together with the `log` of its partition. Its key and content are stored only as checksums. If the key is
+// not enough to pair it, it also has its decoded `fields`, by path. It is `visible` if a read_committed consumer would receive it.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatPath, type PathStep } from '../../../shared/fields/field-path.ts'
 import type { ScenarioLink } from '../link-field.ts'
@@ -31,9 +33,11 @@ export interface LinkedRecords {
 }
 
 interface Sources {
-  /** The input topic and the output topic. */
+  /** The input topic. */
   readonly from: string
+  /** The output topic. */
   readonly to: string
+  /** The link that the user has specified, if any. */
   readonly link: ScenarioLink | undefined
   /** Read after `outputLogs`, so that they contain the input of every output. */
   readonly inputLogs: readonly TopicLog[]
@@ -63,16 +67,21 @@ export function linkRecords({ from, to, link, inputLogs, outputLogs, history, is
 }
 
 /**
- * Removes the copies that a `duplicate` fault or a lost response left in the log, which are not new inputs. If the producer saw n attempts
- * with the same content succeed, the first n records with that content are originals. The first one always is.
+ * Removes the extra copies of an input, which a `duplicate` fault or a retry after a lost response has left in the log. Equal records may
+ * also be intended, so the producer's successful attempts decide. Example: a partition has three equal records, and the producer saw two
+ * attempts with that content succeed. The first two records are then originals, and the third is a copy. At least one record is kept.
  */
 function withoutCopies(records: readonly LocatedRecord[], { produced }: RequestHistory): LocatedRecord[] {
   const attemptsByContent = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
-  const partitionKeys = new Map([...new Set(records.map(it => it.log))].map(log => [log, partitionKey(log)]))
+  const logs = new Set(records.map(it => it.log))
+  const partitionKeys = new Map([...logs].map(log => [log, partitionKey(log)]))
   const recordsByContent = groupedBy(records, ({ log, record }) => `${partitionKeys.get(log)} ${record.checksum}`)
   const copies = [...recordsByContent].flatMap(([content, equalRecords]) => {
-    const originalCount = attemptsByContent.get(content)?.filter(wasSuccessful).length
-    return originalCount === undefined ? [] : equalRecords.slice(Math.max(1, originalCount))
+    const attempts = attemptsByContent.get(content)
+    // If no attempt was observed, nothing shows that a record is a copy.
+    if (attempts === undefined) return []
+    const originalCount = Math.max(1, attempts.filter(wasSuccessful).length)
+    return equalRecords.slice(originalCount)
   })
   const copySet = new Set(copies)
   return records.filter(it => !copySet.has(it))
@@ -92,7 +101,7 @@ interface IdReaders {
   readonly readOutputId: ReadId
 }
 
-/** Uses the user's link, or else the key. Only if keys repeat, a better link is searched for. */
+/** Uses the user's link, or else the key. If some keys are repeated or null, first tries to detect a field that works better. */
 function chooseIdReaders(
   userLink: ScenarioLink | undefined,
   inputs: readonly LocatedRecord[],
@@ -111,7 +120,7 @@ function chooseIdReaders(
 function createIdReaders({ input, output }: ScenarioLink): IdReaders {
   const createReader = (path: readonly PathStep[]): ReadId => {
     const field = formatPath(path)
-    // Fields are not decoded if the key is the link. `record.key` is a checksum of the key.
+    // A record has no decoded fields if the key is the link.
     return ({ record }) => (record.fields === undefined ? (record.key ?? undefined) : record.fields.get(field))
   }
   return { inputField: formatPath(input), readInputId: createReader(input), readOutputId: createReader(output) }
@@ -124,28 +133,37 @@ function hasUniqueKeys(records: readonly LocatedRecord[]): boolean {
 
 const detectionSampleSize = 200
 
-/** Finds a field that is unique among the inputs, and that most outputs repeat under the same key. */
+/** Finds a field whose value is unique among the inputs, and an output field that repeats it. */
 function detectLink(
   inputs: readonly LocatedRecord[],
   outputs: readonly LocatedRecord[],
 ): { input: string; output: string } | undefined {
   const sampledOutputs = outputs.slice(0, detectionSampleSize)
-  for (const inputField of inputs[0]?.record.fields?.keys() ?? []) {
+  for (const inputField of listFieldPaths(inputs)) {
     const inputsById = new Map(inputs.map(({ record }) => [record.fields?.get(inputField), record]))
     inputsById.delete(undefined)
     const isUniqueId = inputsById.size === inputs.length
     if (!isUniqueId) continue
-    const listMatchingOutputs = (outputField: string) =>
-      sampledOutputs.filter(({ record }) => {
-        const inputRecord = inputsById.get(record.fields?.get(outputField))
-        return inputRecord !== undefined && (inputRecord.key === null || inputRecord.key === record.key)
-      })
-    const outputField = [...(sampledOutputs[0]?.record.fields?.keys() ?? [])].find(
-      it => listMatchingOutputs(it).length > sampledOutputs.length / 2,
-    )
+    const outputField = listFieldPaths(sampledOutputs).find(it => mostOutputsRepeatId(sampledOutputs, it, inputsById))
     if (outputField !== undefined) return { input: inputField, output: outputField }
   }
   return undefined
+}
+
+/** The fields of the first record stand for those of all records. */
+const listFieldPaths = (records: readonly LocatedRecord[]): string[] => [...(records[0]?.record.fields?.keys() ?? [])]
+
+/** Whether most outputs have the id of an input in this field. If that input has a key, the output must have the same key. */
+function mostOutputsRepeatId(
+  outputs: readonly LocatedRecord[],
+  outputField: string,
+  inputsById: ReadonlyMap<unknown, LocatedRecord['record']>,
+): boolean {
+  const matchingOutputs = outputs.filter(({ record }) => {
+    const inputRecord = inputsById.get(record.fields?.get(outputField))
+    return inputRecord !== undefined && (inputRecord.key === null || inputRecord.key === record.key)
+  })
+  return matchingOutputs.length > outputs.length / 2
 }
 
 /** Gives one output to each of the inputs that share an id. The last input also gets the surplus, which shows as its duplicates. */

@@ -46,12 +46,12 @@ const settingsFile = z.object({ window: z.record(z.string(), z.string()), schema
 export async function openView(name: string, given: SelectionFlags, io: CommandIo): Promise<BrowsedView> {
   const folder = defaultFolder(io)
   const settings = settingsFile.safeParse(tryReadJson(join(folder, 'settings.json'))).data
-  const file = loadSavedFile(folder, settings?.window ?? {})
-  const view = findView(name, file)
-  const warningsOfView = file.warnings.filter(it => it.list === 'views' && it.name === view.name)
-  for (const { message } of warningsOfView) io.printError(`Note: ${withoutControls(`${file.path}: ${message}`)}`)
+  const viewsFile = loadSavedFile(folder, settings?.window ?? {})
+  const view = findView(name, viewsFile)
+  const warningsOfView = viewsFile.warnings.filter(it => it.list === 'views' && it.name === view.name)
+  for (const { message } of warningsOfView) io.printError(`Note: ${withoutControls(`${viewsFile.path}: ${message}`)}`)
   // `isChosen` is true if the user has replaced the app's own file of views with another, which a team may share.
-  const mayBeShared = file.isChosen
+  const mayBeShared = viewsFile.isChosen
   const runsSavedQuery = given.query === undefined
   if (mayBeShared && runsSavedQuery) assertNoCodeOrRegex(view)
   const schemaFolder = settings?.schemaFolder ?? undefined
@@ -87,13 +87,13 @@ function suggestViews(typedName: string, names: readonly string[]): string {
   const namesByDistance = names
     .map(name => ({ name, distance: measureDistance(name.toLowerCase()) }))
     .sort((a, b) => a.distance - b.distance)
-  const quoteFirst = (candidates: typeof namesByDistance) =>
+  const quoteClosest = (candidates: typeof namesByDistance) =>
     candidates.slice(0, suggestedNamesMax).map(it => JSON.stringify(it.name))
   // A name is similar if at most a third of the typed characters differ.
   const similarNames = namesByDistance.filter(({ distance }) => distance <= Math.max(1, typedName.length / 3))
-  if (similarNames.length > 0) return `did you mean ${quoteFirst(similarNames).join(' or ')}?`
+  if (similarNames.length > 0) return `did you mean ${quoteClosest(similarNames).join(' or ')}?`
   const moreText = namesByDistance.length > suggestedNamesMax ? ` and ${namesByDistance.length - suggestedNamesMax} more` : ''
-  return `it has ${quoteFirst(namesByDistance).join(', ')}${moreText}`
+  return `it has ${quoteClosest(namesByDistance).join(', ')}${moreText}`
 }
 
 /** Anyone can edit a shared file, so its JavaScript or regular expression only runs if the user repeats it with `--query`. */
@@ -146,7 +146,10 @@ export function createTable(columns: readonly string[], decoding: Decoding): Vie
 
 interface SortOptions {
   readonly order: ViewOrder
-  /** True if the records are selected by a filter or by `--newest`, so that they may not arrive in offset order. */
+  /**
+   * True if a filter or `--newest` selects the records. Sorting by time is then strict. Otherwise each partition stays in offset
+   * order, even if its timestamps are out of order. The app's Messages table does the same.
+   */
   readonly hasQuery: boolean
   readonly decoding: Decoding
   readonly io: CommandIo
@@ -159,7 +162,10 @@ interface SortedOutput {
   close(): Promise<void>
 }
 
-/** Holds the lines back until all records have been read. Those that don't fit into memory wait in a temporary file. */
+/**
+ * Collects a line for each record, and prints them in order when all records have been read. Lines that don't fit into memory wait in a
+ * temporary file. A record for which `format` returns undefined is left out.
+ */
 export function createSortedOutput(
   { io, ...options }: SortOptions,
   format: (record: BrowsedRecord) => string | undefined,
@@ -183,7 +189,8 @@ export function createSortedOutput(
       try {
         for await (const lines of sorter.lines()) await io.write(Buffer.concat(lines))
       } catch (error) {
-        throw io.signal.aborted && error === io.signal.reason ? new CommandFailure('interrupted while sorting') : error
+        const isInterruption = io.signal.aborted && error === io.signal.reason
+        throw isInterruption ? new CommandFailure('interrupted while sorting') : error
       }
     },
     close: () => sorter.close(),

@@ -10,12 +10,21 @@ import { flag, text } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { createProgressPrinter } from '../../shell/progress.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import { parseSelection, parseTopic, parseTopics, selectDecoding, selectionOptions } from './selection-options.ts'
+import {
+  parseSelection,
+  parseTopic,
+  parseTopics,
+  selectDecoding,
+  type SelectionFlags,
+  selectionOptions,
+} from './selection-options.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
 import { UncommittedRecords } from '../../../records/reading/uncommitted-records.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 
 const newestDefault = 20
+/** Hints suggest a command-line flag, and not the argument of an MCP tool. */
+const hintStyle = 'flag'
 
 const options = {
   ...selectionOptions,
@@ -48,8 +57,7 @@ export const browse = command({
     const registry = await findBrowseRegistry(context)
     const decoders = commandDecoders(given, io, registry, savedView?.schemas)
     // This runs before connecting, so that an invalid decoder fails early. `client` is only read later, when records are decoded.
-    // A view's `flags` are the given options, with the view's settings in place of the missing ones.
-    const decoding = selectDecoding(savedView?.flags ?? given, decoders, { topic, client: () => client })
+    const decoding = selectDecoding(getEffectiveOptions(context, savedView), decoders, { topic, client: () => client })
     const decodeFailures = createDecodeFailureCounter()
     const client = await context.connect({ topics: [topic] })
     const format = (record: BrowsedRecord) =>
@@ -73,15 +81,15 @@ export const browse = command({
         recordCount += records.length
         for (const { partition, record } of records) uncommittedRecords.add(partition, record)
         await output.add(records)
-        // Printed records already show that the command is working. A view sorts its records, and prints none before the end.
+        // No progress line is needed while records are being printed. A view does need it, because it prints only after sorting.
         if (savedView === undefined) progressPrinter.postpone()
-        // Continue with the next records.
-        return true
+        const wantsMoreRecords = true
+        return wantsMoreRecords
       })
       await output.finish?.()
-      for (const hint of decoding.hints()) io.printError(`Note: ${describeHint(hint, 'flag')}`)
+      for (const hint of decoding.hints()) io.printError(`Note: ${describeHint(hint, hintStyle)}`)
       for (const note of [...notes, ...decodeFailures.notes()]) io.printError(`Note: ${withoutControls(note)}`)
-      // The parts that could not be searched go to standard error, because standard output must have nothing but records.
+      // `coverage.gaps` are the parts that could not be searched. They go to standard error, since standard output is only for records.
       if (given.json && coverage.gaps.length > 0) io.printError(JSON.stringify({ coverage }))
     } finally {
       await output.close?.()
@@ -99,15 +107,19 @@ async function openRequestedView({ given, io }: Context): Promise<BrowsedView | 
   return await openView(given.view, given, io)
 }
 
+/** The given options, with the view's settings in place of the missing ones. */
+const getEffectiveOptions = ({ given }: Context, savedView: BrowsedView | undefined): SelectionFlags => savedView?.flags ?? given
+
 function selectRecords(context: Context, savedView: BrowsedView | undefined) {
   const { given } = context
-  const viewTopic = parseTopics(context).length === 0 ? savedView?.view.topic : undefined
+  const hasTopicArgument = parseTopics(context).length > 0
+  const viewTopic = hasTopicArgument ? undefined : savedView?.view.topic
   const topic = viewTopic ?? parseTopic(context)
   if (given.values && given.json) throw new UsageFailure('give --values or --json, not both')
   // Without a count or a start, only the newest records are printed.
   const usesDefaultLimit = given.newest === undefined && !hasStart(context, savedView)
   const parsedSelection = parseSelection(
-    { ...(savedView?.flags ?? given), newest: usesDefaultLimit ? newestDefault : given.newest },
+    { ...getEffectiveOptions(context, savedView), newest: usesDefaultLimit ? newestDefault : given.newest },
     { newestMin: 0 },
   )
   const viewSelection = savedView === undefined ? {} : { ...savedView.range, isolation: savedView.view.isolation }
@@ -124,6 +136,7 @@ interface Output {
   close?(): Promise<void>
 }
 
+/** Returns a record's line, or undefined to leave the record out. */
 type Format = (record: BrowsedRecord) => string | undefined
 
 function openOutput({ io }: Context, format: Format): Output {
@@ -150,11 +163,13 @@ async function openViewOutput(context: Context, { savedView, selection, decoding
   const { createSortedOutput, createTable } = await import('./browse-view.ts')
   const { given, io } = context
   const { view } = savedView
-  const table = view.columns === null || given.json || given.values ? undefined : createTable(view.columns, decoding)
+  const columns = given.json || given.values ? null : view.columns
+  const table = columns === null ? undefined : createTable(columns, decoding)
   // By default, the newest records come first, unless reading begins at a given start.
   const order = view.order ?? { by: 'timestamp', descending: !hasStart(context, savedView) }
   const hasQuery = selection.filter !== null || selection.newest !== null
   const formatLine = (browsed: BrowsedRecord) => {
+    // A damaged record has no fields to put into columns.
     const isDamaged = browsed.record.damage !== undefined
     return table === undefined || isDamaged ? format(browsed) : table.format(browsed)
   }

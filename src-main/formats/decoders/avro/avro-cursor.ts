@@ -44,7 +44,7 @@ export class TextBudget {
     if (this.#claimedChars > this.#charsLimit) throw new DecodeError('the decoded text would be too long')
   }
 
-  /** Like `claim`, for text that can be left out. Instead of throwing, returns false if the total would exceed half of the limit. */
+  /** Like `claim`, for text that can be left out. Returns false if the total would exceed half the limit, to leave room for the rest. */
   claimOptional(chars: number): boolean {
     if (this.#claimedChars + chars > this.#charsLimit / 2) return false
     this.#claimedChars += chars
@@ -77,12 +77,13 @@ export class AvroCursor {
   /** The position of the next byte to read. */
   at: number
   /**
-   * The key of the last record or map that was read, if it has exactly one. The union reader needs it, because a map such as `{"long": 5}`
-   * could be mistaken for a value that is wrapped in the name of its branch.
+   * The readers of records and maps set this to the key of the value that they have just read, if it has exactly one. The union reader
+   * needs it: Avro's JSON wraps a union value in the name of its branch, so the map `{"long": 5}` could be mistaken for the long 5.
    */
   onlyKey: string | undefined
   visitor: AvroVisitor | undefined
   readonly text: TextBudget
+  /** Limits the total number of elements in arrays and maps. */
   readonly #elementBudget: DecodeBudget
   #depth = 0
   #quoter: StringQuoter | undefined
@@ -91,6 +92,7 @@ export class AvroCursor {
   constructor(bytes: Uint8Array, from = 0, text = new TextBudget()) {
     this.bytes = toBuffer(bytes)
     this.at = from
+    // Some elements, such as nulls, take no bytes, so there can be more elements than bytes.
     this.#elementBudget = decodeBudget(bytes.length, { hasEmptyElements: true })
     this.text = text
     text.allow(bytes.length)

@@ -11,24 +11,33 @@ const likelyFieldNumberMax = 200
 const firstFieldNumberMax = 15
 /** The lowest bits of a tag are the wire type, and the others are the field number. */
 const wireTypeBits = 3
+/** Shorter values are never detected as Protobuf. */
 const recognisedBytesMin = 4
+const fieldsInReasonMax = 5
 
 export const protobufTree = structuredDecoder({
   name: 'protobuf',
+  // Returns why the bytes look like Protobuf, and their JSON. Returns undefined if they do not.
   recognise(bytes) {
     if (bytes.length < recognisedBytesMin) return undefined
     const firstFieldNumber = (bytes[0] as number) >> wireTypeBits
     if (firstFieldNumber > firstFieldNumberMax) return undefined
     const { text, numbers: fieldNumbers, hasText: hasTopLevelText } = guessMessage(bytes)
     if (!hasTopLevelText || fieldNumbers.some(number => number > likelyFieldNumberMax)) return undefined
-    return { reason: `looks like Protobuf with the fields ${fieldNumbers.slice(0, 5).join(', ')} (no schema)`, text }
+    return {
+      reason: `looks like Protobuf with the fields ${fieldNumbers.slice(0, fieldsInReasonMax).join(', ')} (no schema)`,
+      text,
+    }
   },
   read: bytes => guessMessage(bytes).text,
   // Spans are the byte ranges of the fields, so that the UI can highlight them.
   spans: bytes => locateProtobufFields(bytes),
 })
 
-/** Matches a JSON string of three or more characters that is a value, as in `:"abc",`. Strings that start with `0x` are bytes. */
+/**
+ * Finds text in the guessed JSON: a string of three or more characters, as in `:"abc",` or `["abc"]`. The surrounding punctuation rules
+ * out property names. A string that starts with `0x` does not count, because that is how binary fields are shown.
+ */
 const textValue = /[:[,]"(?!0x)[^"]{3,}"[,\]}]/
 
 /**

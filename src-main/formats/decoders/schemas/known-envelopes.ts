@@ -22,12 +22,14 @@ import { glueUncompressed, glueVersionByte, glueZlib } from './write-envelope.ts
 export interface KnownEnvelope {
   /** The type of the payload, and the position at which it starts. */
   readonly layout: SharedLayout
-  /** Only produces text. It has no `envelope` or `check` method. */
+  /** A reduced decoder that only turns the payload into text. It neither validates it nor describes its envelope. */
   readonly decoder: Decoder
   /** Which registry has the schema. */
   readonly registry: 'schema-registry' | 'glue'
   readonly schema: SchemaKey
+  /** Whether a header names the schema, instead of the prefix. */
   readonly isInHeaders: boolean
+  /** The envelope headers, without the record's other headers. */
   readonly headers: readonly LogHeader[]
 }
 
@@ -42,7 +44,7 @@ export class KnownEnvelopes {
   readonly #codesByName: ReadonlyMap<string, number>
   /** The same codes with the names as bytes, for records that are still in their batch. */
   readonly #encodedNames: readonly { readonly name: Uint8Array; readonly code: number }[]
-  /** Reused for all records of a batch. */
+  /** Reads the lengths in record headers. It starts out empty, is replaced for each batch, and is reused for all its records. */
   #varints = new VarintReader(new Uint8Array(0), 0, 0)
 
   constructor(part: 'key' | 'value') {
@@ -87,7 +89,7 @@ export class KnownEnvelopes {
 
   /** Whether the record at the cursor has a header that may name a schema. Throws CorruptRecords. */
   hasSchemaHeader(cursor: RecordCursor): boolean {
-    // Any envelope header leads away from the root, even if it is not in the trie.
+    // An envelope header leads to another node, or to `noNode` if it is not in the trie. Other headers leave the path at the root.
     return cursor.headerCount > 0 && this.#followBatchHeaders(cursor) !== rootNode
   }
 
@@ -143,7 +145,8 @@ export class KnownEnvelopes {
       if (envelope !== undefined) {
         // An envelope that consists only of headers does not apply to a value that has a prefix as well.
         const isOnlyHeaders = at === from
-        if (!isOnlyHeaders || !mayHavePrefix(envelope, bytes, from)) return envelope
+        const mayOverlookPrefix = isOnlyHeaders && mayHavePrefix(envelope, bytes, from)
+        if (!mayOverlookPrefix) return envelope
       }
       node = this.#trie.follow(node, bytes[at] as number)
     }
@@ -157,9 +160,9 @@ function mayHavePrefix({ layout }: KnownEnvelope, bytes: Uint8Array, from: numbe
   const secondByte = bytes[from + 1]
   const mayBeGlueHeader = firstByte === glueVersionByte && (secondByte === glueUncompressed || secondByte === glueZlib)
   if (layout.format === 'avro') return mayBeGlueHeader
-  // Message indexes start with a small count, which is below the tag of any field.
+  // Confluent's message indexes start with their count. That is usually below the lowest tag with which a Protobuf field can start.
   const mayBeMessageIndexes = firstByte < protobufTagMin
-  // Apicurio's message name starts with its total length, a tag, and the length of the name.
+  // Apicurio writes three bytes before the message name: the length of the tagged name, a tag, and the length of the name itself.
   const mayBeMessageName = secondByte === messageNameTag && bytes[from + 2] === firstByte - tagAndLengthBytes
   return mayBeMessageIndexes || mayBeMessageName
 }

@@ -82,7 +82,8 @@ export function framedDecoder(
   if (!isSchema(lookup)) return findFallbackDecoder(framing, lookup, bytes)
   const cache = decodersBySchema.get(lookup) ?? new Map<string, Decoder>()
   decodersBySchema.set(lookup, cache)
-  const cacheKey = `${framing.kind} ${framing.id.sizeBytes} ${framing.messageName ?? framing.messageIndexes?.join(' ')}`
+  const protobufMessageKey = framing.messageName ?? framing.messageIndexes?.join(' ')
+  const cacheKey = `${framing.kind} ${framing.id.sizeBytes} ${protobufMessageKey}`
   const decoder =
     cache.get(cacheKey) ?? withAmbiguityWarning(newFramedDecoder(framing, lookup, findExternalMessage), framing, lookup)
   if (cache.size < decodersPerSchemaMax) cache.set(cacheKey, decoder)
@@ -117,13 +118,14 @@ function tryDecode(decode: () => string): string | undefined {
   }
 }
 
-/** Describes all that is needed to write a value in the same way again: its framing, format, subject and Protobuf message. */
+/** A value's *envelope* is all that is needed to serialize it in the same way again: its framing, format, subject and Protobuf message. */
 function toEnvelope({ kind, id }: Framing, registered: RegisteredSchema, message: MessageInEnvelope = {}): Envelope {
   const { type: format, registeredAs, idKind } = registered
   // Apicurio's 4-byte prefix looks like Confluent's. It counts as Apicurio's only if the id is a global id, or if a message name follows.
-  const isApicurio = idKind === 'global-id' || message.messageNaming === 'name' || message.messageNaming === 'full-name'
+  const hasMessageName = message.messageNaming === 'name' || message.messageNaming === 'full-name'
+  const showsSignsOfApicurio = idKind === 'global-id' || hasMessageName
   const schemaFields = { format, ...registeredAs, ...message }
-  if (kind === 'apicurio' || (kind === 'confluent' && isApicurio))
+  if (kind === 'apicurio' || (kind === 'confluent' && showsSignsOfApicurio))
     return {
       framing: 'apicurio',
       id: { kind: idKind ?? 'content-id', value: id.value, sizeBytes: id.sizeBytes ?? 4 },
@@ -150,9 +152,11 @@ const newFramedDecoder = (framing: Framing, registered: RegisteredSchema, findEx
 
 function createJsonDecoder(framing: Framing, registered: RegisteredSchema): Decoder {
   const { start } = framing
-  const reason = `JSON ${describeFraming(framing, registered)}`
+  // The UI shows this as the reason why the decoder was chosen.
+  const choiceReason = `JSON ${describeFraming(framing, registered)}`
   const payload = (bytes: Uint8Array) => bytes.subarray(start)
   const check = createJsonCheck(registered.schema, registered.references)
+  // Resolving the schema's references is put off until a caller needs them.
   let resolution: ReturnType<typeof tryResolve> | undefined
   const resolveOnce = () => {
     resolution ??= tryResolve(registered)
@@ -163,7 +167,7 @@ function createJsonDecoder(framing: Framing, registered: RegisteredSchema): Deco
     schema: registered.registeredAs,
     envelope: () => toEnvelope(framing, registered),
     check: bytes => check(Buffer.from(payload(bytes)).toString('utf8')),
-    recognise: () => reason,
+    recognise: () => choiceReason,
     layout: () => ({ format: 'json', start, schema: resolveOnce }),
     decode: bytes => json.decode(payload(bytes)),
     decodeStart: (bytes, charsMax) => json.decodeStart?.(payload(bytes), charsMax) ?? json.decode(payload(bytes)),
@@ -181,11 +185,11 @@ function createBinaryDecoder(framing: Framing, registered: RegisteredSchema, fin
   const { read, spans, findSharedLayout, ...otherDecoderMethods } = isAvro
     ? createAvroReader(registered, framing.start)
     : createProtobufReader(registered, framing, findExternalMessage)
-  const reason = `${isAvro ? 'Avro' : 'Protobuf'} ${describeFraming(framing, registered)}`
+  const choiceReason = `${isAvro ? 'Avro' : 'Protobuf'} ${describeFraming(framing, registered)}`
   const createDecoder = (readValue: FramedReader['read']) =>
     structuredDecoder({
       name: isAvro ? 'avro' : 'protobuf',
-      recognise: bytes => (isNumberInsteadOfId(framing, readValue, bytes) ? undefined : reason),
+      recognise: bytes => (isNumberInsteadOfId(framing, readValue, bytes) ? undefined : choiceReason),
       read: readValue,
       spans,
     })
@@ -291,44 +295,48 @@ export function parseRegisteredAvro({ schema, references }: RegisteredSchema): A
   return parseAvroType(parseSchemaJson(schema), names)
 }
 
+/**
+ * A Protobuf schema can have several message types, so a value must also say which one it is. Confluent writes a list of indexes after the
+ * schema id, and Apicurio writes the type's name. `identifyMessage` reads either, and returns the `type`, the remaining `messageBytes`,
+ * and the indexes (`path`) if there are any. Indexes are *ambiguous* if they can mean more than one type.
+ */
 function createProtobufReader(registered: RegisteredSchema, framing: Framing, findExternalMessage?: FindMessage): FramedReader {
   const messages = registeredMessages(registered.schema, registered.references, findExternalMessage)
-  const readMessage = (bytes: Uint8Array) => identifyMessage(messages, framing, bytes.subarray(framing.start))
+  const identify = (bytes: Uint8Array) => identifyMessage(messages, framing, bytes.subarray(framing.start))
   const describeGuess = (bytes: Uint8Array) => {
-    // `path` has Confluent's message indexes, which select one message type of the schema. It is absent if a name selects the type.
-    const { path, messageBytes } = readMessage(bytes)
-    return path && messages.describeAmbiguity(path, messageBytes)
+    const { path: indexes, messageBytes } = identify(bytes)
+    return indexes && messages.describeAmbiguity(indexes, messageBytes)
   }
   return {
     ...(messages.hasAmbiguousIndexes && { describeGuess }),
     read(bytes) {
-      const { type, messageBytes } = readMessage(bytes)
+      const { type, messageBytes } = identify(bytes)
       return readProtobuf(type, messageBytes)
     },
     spans(bytes) {
-      const { type, messageBytes } = readMessage(bytes)
+      const { type, messageBytes } = identify(bytes)
       return locateProtobufFields(bytes, type, bytes.length - messageBytes.length)
     },
     layout(bytes) {
-      const { type, messageBytes } = readMessage(bytes)
+      const { type, messageBytes } = identify(bytes)
       return { format: 'protobuf', type, start: bytes.length - messageBytes.length }
     },
     findSharedLayout(bytes) {
-      const { type, messageBytes, path } = readMessage(bytes)
+      const { type, messageBytes, path: indexes } = identify(bytes)
       const start = bytes.length - messageBytes.length
-      // Two values with the same message indexes can be different messages if the indexes are ambiguous, or are the start of a name.
+      // Values with the same indexes can have different types if the indexes are ambiguous, or if those bytes may be the start of a name.
       const mayDifferPerValue =
-        path !== undefined && (indexesResembleName(bytes, framing.start, start) || messages.isAmbiguous(path))
+        indexes !== undefined && (indexesResembleName(bytes, framing.start, start) || messages.isAmbiguous(indexes))
       return mayDifferPerValue ? undefined : { format: 'protobuf', type, start }
     },
     check(bytes) {
-      const { type, messageBytes } = readMessage(bytes)
+      const { type, messageBytes } = identify(bytes)
       const misfit = findWireTypeMismatch(type, messageBytes)
       return misfit === undefined ? undefined : { misfit }
     },
-    message: bytes => describeMessage(readMessage(bytes)),
+    message: bytes => describeMessage(identify(bytes)),
     envelope(bytes) {
-      const identifiedMessage = readMessage(bytes)
+      const identifiedMessage = identify(bytes)
       return toEnvelope(framing, registered, {
         message: describeMessage(identifiedMessage),
         messageNaming: identifiedMessage.naming,

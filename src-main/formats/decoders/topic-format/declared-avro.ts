@@ -20,9 +20,11 @@ const isBinaryAvroType = (contentType: Uint8Array): boolean => /avro(?!.*json)/i
  */
 export const declaredAvro: Decoder = {
   ...hex,
+  // Returns the reason for using this decoder, or undefined to leave the value to another one.
   recognise: bytes => (isSelfDescribing(detectDecoder(bytes)) ? undefined : 'Avro according to its header, without a schema'),
 }
 
+/** A hint normally offers other decoders (`choices`) in place of the `current` one. Here, only the user's schema file can help. */
 export const declaredAvroHint: FormatHint = {
   part: 'value',
   text: 'The values are Avro according to their content-type header, and need their .avsc file as the decoder.',

@@ -1,5 +1,6 @@
-// Caches the formats that most keys and values of one topic have, against which malformed records are recognised. Finding them means
-// reading a sample from the broker, so the record pages and the inspector share one result.
+// Caches a topic's *usual formats*: the format that most of its keys have, and the one that most of its values have, such as JSON.
+// A record that deviates from them is recognised as malformed. Finding them means reading a sample from the broker, so the record
+// list and the record inspector share one result.
 import type { RecordToDecode } from './guess.ts'
 import type { UsualFormat } from './usual-format.ts'
 
@@ -34,6 +35,7 @@ export class UsualFormatCache {
   #formats: Promise<UsualFormats> | undefined
   #expiresAtMs = Number.POSITIVE_INFINITY
 
+  /** Without a source, nothing is sampled, and the formats stay unknown. */
   constructor(source?: SampleSource) {
     this.#source = source
   }

@@ -1,7 +1,11 @@
 // Hints about consumers that work correctly but wastefully: eager rebalances, a commit per record, and fetching in a busy loop.
-// Each check turns the client activity that the brokers have observed into drafts of findings. In a draft, `cure` is the fix, `settings`
-// are the client settings for it, and `cost` compares a rate `now` with the rate after the fix (`cured`). An activity counter has a
-// `total`, the number of `seconds` in which it increased, and the times of its first and last increase.
+//
+// The input is the client activity that the brokers have observed: tables with one row per client and group or topic. A row's `counts`
+// are counters. Each has a `total`, the number of `seconds` in which it increased, and the times of its first and last increase.
+//
+// Each check returns drafts of findings. In a draft, `cure` is the fix, and `settings` are the client settings for it. `cost` compares a
+// rate `now` with the rate after the fix (`cured`). Drafts with the same `sharedCause` are merged into one finding, and `of` keeps apart
+// several findings about one client.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
@@ -48,12 +52,18 @@ export const eagerRebalances: Check = ({ clientOf, activity }) =>
     })
   })
 
-/** Whether another member has restarted (it left, and a new one joined), and this client had to rejoin the group meanwhile. */
-function wasInterruptedByRestart({ client, counts }: GroupIncidents, members: readonly ObservedMember[]): boolean {
+/**
+ * Whether another member has restarted (it left, and a new one joined), and this client had to rejoin the group meanwhile. A member's
+ * `firstMs` and `lastMs` are when it was first and last seen.
+ */
+function wasInterruptedByRestart(
+  { client, counts: { stops: eagerRevocations } }: GroupIncidents,
+  members: readonly ObservedMember[],
+): boolean {
   const leaveTimesMs = members.flatMap(it => (it.end?.how === 'left' ? it.end.atMs : []))
   if (leaveTimesMs.length === 0) return false
   const firstLeaveMs = Math.min(...leaveTimesMs)
-  const lastRevocationMs = counts.stops.lastMs
+  const lastRevocationMs = eagerRevocations.lastMs
   const hasJoinedInBetween = (member: ObservedMember) => member.firstMs > firstLeaveMs && member.firstMs <= lastRevocationMs
   const hasStayedThroughout = (member: ObservedMember) => member.firstMs < firstLeaveMs && member.lastMs >= lastRevocationMs
   const hasRejoined = (member: ObservedMember) => member.counts.joins.total > 1
@@ -64,29 +74,31 @@ function wasInterruptedByRestart({ client, counts }: GroupIncidents, members: re
 const singleCommitsMin = 50
 const singleCommitsPerSecondMin = 10
 const singleCommitsShareMin = 0.8
+const commitsPerFetchMin = 3
 /** The rate of automatic commits at their default interval of 5 s. */
 const autoCommitsPerSecond = 0.2
 
 export const commitPerRecord: Check = context =>
-  context.activity.offsets.flatMap(row => {
+  context.activity.offsets.flatMap(offsets => {
     const { clientOf } = context
-    const { steps: commits, stepsOfOne: singleRecordCommits } = row.counts
+    const { steps: commits, stepsOfOne: singleRecordCommits } = offsets.counts
     const commitsPerSecond = perActiveSecond(commits)
     const commitsOften = commitsPerSecond >= singleCommitsPerSecondMin && commits.seconds >= activeSecondsMin
     const isMostlySingle = singleRecordCommits.total >= Math.max(singleCommitsMin, commits.total * singleCommitsShareMin)
     if (!commitsOften || !isMostlySingle) return []
-    const consumed = findConsumedTopic(context, row)
-    if (consumed === undefined || !commitsSeveralTimesPerFetch(row, consumed)) return []
-    const oneCommitPerFetchRate = consumed.counts.deliveries.total / commits.seconds
-    return clientDraft([clientOf(row)], {
+    const consumed = findConsumedTopic(context, offsets)
+    if (consumed === undefined || !commitsSeveralTimesPerFetch(offsets, consumed)) return []
+    const { deliveries: nonEmptyFetches } = consumed.counts
+    const oneCommitPerFetchRate = nonEmptyFetches.total / commits.seconds
+    return clientDraft([clientOf(offsets)], {
       id: 'commit-per-record',
-      of: `${row.topic} ${row.groupId}`,
-      groups: [row.groupId],
-      topics: [row.topic],
+      of: `${offsets.topic} ${offsets.groupId}`,
+      groups: [offsets.groupId],
+      topics: [offsets.topic],
       role: 'advice',
       level: 'hint',
-      sentence: `${clientName(clientOf(row))} commits after each record of ${row.topic}.`,
-      evidence: `${formatCount(singleRecordCommits.total)} of ${plural(commits.total, 'commit')} for ${row.groupId} advanced by one record, although it had fetched more. The cluster writes each of them to disk.`,
+      sentence: `${clientName(clientOf(offsets))} commits after each record of ${offsets.topic}.`,
+      evidence: `${formatCount(singleRecordCommits.total)} of ${plural(commits.total, 'commit')} for ${offsets.groupId} advanced by one record, although it had fetched more. The cluster writes each of them to disk.`,
       cure: 'Commit once per poll, or every few seconds. After a crash, more records are then processed again.',
       cost: {
         unit: 'commits/s',
@@ -102,7 +114,7 @@ export const commitPerRecord: Check = context =>
 function commitsSeveralTimesPerFetch(offsets: OffsetActivity, consumed: ConsumedTopic): boolean {
   const commitCount = offsets.counts.steps.total
   const nonEmptyFetchCount = consumed.counts.deliveries.total
-  return commitCount >= 3 * nonEmptyFetchCount
+  return commitCount >= commitsPerFetchMin * nonEmptyFetchCount
 }
 
 const emptyFetchesPerSecondMin = 20
@@ -136,7 +148,10 @@ export const busyFetches: Check = context =>
 const hasShortFetchWait = ({ shareGroup, maxWaitMs, minBytes }: ConsumedTopic): boolean =>
   shareGroup === undefined && (maxWaitMs <= shortFetchWaitMs || minBytes <= 0)
 
-/** The limit applies per connection, because a consumer fetches from each broker separately. */
+/**
+ * The limit applies per connection, because a consumer fetches from each broker separately. So the fetches are compared with the
+ * connection-seconds: each connection adds one for every second in which it had an empty fetch.
+ */
 function getsManyEmptyFetches({ counts }: ObservedClient): boolean {
   const { emptyFetches, emptyFetchSeconds: connectionSeconds } = counts
   return emptyFetches.seconds >= activeSecondsMin && emptyFetches.total >= connectionSeconds.total * emptyFetchesPerSecondMin

@@ -23,11 +23,15 @@ const attemptsMin = 3
 /** A client has given up only if its last request came within this time of the error. */
 const givenUpWithinMs = 5_000
 
+/**
+ * A `ClientError` sums up all occurrences of one error code for one client, API, and topic or group. It `isOngoing` until the request
+ * succeeds, and `persistedMs` is the longest time for which it recurred without a success.
+ */
 export const receivedErrors: Check = context => {
   const reportedErrors = context.activity.errors.flatMap(error => {
     const specificCause = findSpecificCause(error, context)
     if (specificCause === 'harmless' || !isWorthReporting(error, specificCause, context)) return []
-    // Errors with the same cause and subject share a key, and become one finding.
+    // Errors with the same cause and subject share a key, and become one finding. By default, the subject is the topic and the group.
     const subject = specificCause?.subject ?? [error.topic, error.groupId]
     return { error, specificCause, key: JSON.stringify([specificCause?.id ?? error.error, subject]) }
   })
@@ -35,12 +39,13 @@ export const receivedErrors: Check = context => {
     const errors = withSameCause.map(it => it.error).sort((one, other) => other.count.total - one.count.total)
     return describeErrors(context, key, errors, withSameCause[0]?.specificCause)
   })
-  // Later errors are often consequences of the first.
+  // The oldest error comes first, because later ones are often its consequences.
   return drafts.sort((one, other) => (one.sinceMs ?? 0) - (other.sinceMs ?? 0))
 }
 
 /** Clients recover from most errors by retrying, so an error is reported only if it does harm or does not go away. */
 function isWorthReporting(error: ClientError, specificCause: SpecificCause | undefined, context: ClientContext): boolean {
+  // A routine error is a normal step of the protocol, or an ordinary result of an admin request.
   const isRoutine = specificCause === undefined && adviceFor(error.error).errorClass === 'routine'
   if (isRoutine || error.count.total === 0) return false
   if (specificCause?.isReportedAtOnce === true || Harm.fromError(error) !== undefined) return true
@@ -54,36 +59,38 @@ function isRecurring({ isOngoing, count, persistedMs }: ClientError, { activity 
 
 /** Whether the client retried, never succeeded, and then disconnected. Retries must have lasted a while, except for Metadata. */
 function hasGivenUp(error: ClientError, { clientOf }: ClientContext): boolean {
-  const { connections, lastMs } = clientOf(error)
+  const { connections: openConnections, lastMs: lastRequestMs } = clientOf(error)
   const hasRetried = error.count.total >= attemptsMin && (error.persistedMs >= recurringMs || error.api === 'Metadata')
-  const hasDisconnectedAfterError = connections === 0 && Math.abs(lastMs - error.count.lastMs) < givenUpWithinMs
+  const hasDisconnectedAfterError = openConnections === 0 && Math.abs(lastRequestMs - error.count.lastMs) < givenUpWithinMs
   return error.isOngoing && hasRetried && hasDisconnectedAfterError
 }
 
+/** Creates one draft for errors with the same cause. They are sorted with the most frequent first. */
 function describeErrors(
   context: ClientContext,
-  key: string,
+  causeKey: string,
   errors: readonly ClientError[],
   specificCause?: SpecificCause,
 ): Draft {
-  const { api, error, message } = errors[0] as ClientError
-  const advice = adviceFor(error)
+  const { api, error: errorName, message } = errors[0] as ClientError
+  const advice = adviceFor(errorName)
   const clients = [...new Set([...errors, ...(specificCause?.causingClients ?? [])].map(it => context.clientOf(it)))]
   const clientNames = nameOrCount(distinct(clients.map(clientName)), 'client')
   const count = sumCounts(errors, it => it.count)
   const topics = distinct(errors.map(it => it.topic))
   const groups = distinct(errors.map(it => it.groupId))
   const hasInformativeMessage = specificCause === undefined && message !== null && message !== advice.cause
-  // `harmless` tells the user when the finding can be ignored. A cause with such a sentence of its own never counts as harm.
+  // `harmless` is a sentence that tells the user when the finding can be ignored. If the specific cause has one, the finding is only a
+  // risk, however long the error persists.
   const isAtMostRisk = specificCause?.harmless !== undefined
   return clientDraft(clients, {
     id: specificCause?.id ?? 'request-rejected',
-    sharedCause: key,
+    sharedCause: causeKey,
     role: 'error',
     harm: isAtMostRisk ? undefined : findHarm(errors),
     harmless:
       specificCause?.harmless ?? 'This is harmless if it ends soon, for example when a broker or a topic becomes available.',
-    sentence: specificCause?.sentence(clientNames) ?? `${api} fails with ${error} for ${clientNames}.`,
+    sentence: specificCause?.sentence(clientNames) ?? `${api} fails with ${errorName} for ${clientNames}.`,
     evidence: joinSentences(
       describeFailedRequests(errors, [...topics, ...groups], count.total),
       specificCause?.cause ?? advice.cause,
@@ -91,7 +98,7 @@ function describeErrors(
     ),
     cure: specificCause?.fix ?? advice.fix,
     settings: specificCause?.settings ?? {},
-    error: { api, name: error, count: count.total },
+    error: { api, name: errorName, count: count.total },
     topics,
     groups,
     ...toOccurrences(count),

@@ -1,7 +1,11 @@
 // Reports records that nobody is consuming: in a group without members, or in partitions that no member is assigned.
 // A group without members is not necessarily stopped. A standalone consumer commits without joining it, as after `assign()`.
-// Each check returns drafts of findings for the user. `context.unassigned` has the partitions that no member owns (in an empty group, all
-// of them) and their commit interval. A partition's `stalledMs` is how long its records have been waiting for a commit.
+// Only brokers whose client activity we observe can show such a consumer (`hasStandaloneConsumer`). Otherwise, there is only `progress`:
+// the commits and new records that polling the offsets has revealed.
+//
+// Each check returns drafts of findings for the user. A partition's `stalledMs` is how long its records have been waiting for a commit.
+// `context.unassigned` has the partitions that no member owns, and the interval at which they are usually committed. In an empty group,
+// those are all partitions. `overdueAfterMs` derives from that interval how long records may wait.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { isNotReady, isRebalancing } from './progress.ts'
 import type { PartitionState } from './partition-state.ts'
@@ -24,15 +28,15 @@ const isProducedTo = ({ nowMs }: GroupContext, partitions: readonly PartitionSta
   partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < topicActiveMs)
 
 /**
- * Whether a standalone consumer is committing for the group. If the brokers cannot see such a consumer, two recent commits are
- * required, because a single one may just be an offset reset.
+ * Whether a standalone consumer is committing for the group. If the brokers show no such consumer, the last commit must be recent, and
+ * there must have been at least two, because a single one may just be an offset reset.
  */
 export function commitsWithoutMembers(context: GroupContext): boolean {
   const { detail, hasStandaloneConsumer, nowMs, partitions, progress, unassigned } = context
   if (hasStandaloneConsumer) return !isCommitOverdue(context)
   if (isShareGroup(detail.summary) || progress.commits < 2) return false
-  const limitMs = overdueForIntervalMs(unassigned.commitIntervalMs)
-  return partitions.some(it => nowMs - (it.progress?.lastCommitMs ?? 0) < limitMs)
+  const recentWithinMs = overdueForIntervalMs(unassigned.commitIntervalMs)
+  return partitions.some(it => nowMs - (it.progress?.lastCommitMs ?? 0) < recentWithinMs)
 }
 
 const isCommitOverdue = ({ partitions, unassigned }: GroupContext): boolean =>
@@ -44,7 +48,8 @@ const isCommitOverdue = ({ partitions, unassigned }: GroupContext): boolean =>
  */
 export function mayBeBetweenCommits(context: GroupContext): boolean {
   const { clientActivity, detail, progress } = context
-  const mayBeStandalone = hasNeverHadMembers(context) || progress.commits > 0
+  const hasSeenCommits = progress.commits > 0
+  const mayBeStandalone = hasNeverHadMembers(context) || hasSeenCommits
   const areClientsUnobserved = clientActivity === undefined
   return areClientsUnobserved && mayBeStandalone && !isShareGroup(detail.summary) && !isCommitOverdue(context)
 }
@@ -89,7 +94,9 @@ function findUnassignedInShareGroup({ detail, partitions }: GroupContext): Parti
 /** Reports partitions without a member. Their records must have waited for `minMs`, since a moving partition briefly has none. */
 export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs): Draft[] {
   const { detail, members } = context
-  if (members.length === 0 || isRebalancing(detail.summary.state) || isNotReady(detail.summary.state)) return []
+  const isAwaitingAssignment = isRebalancing(detail.summary.state) || isNotReady(detail.summary.state)
+  if (members.length === 0 || isAwaitingAssignment) return []
+  // Share group members don't own partitions, so `context.unassigned` would list all of them.
   const candidates = isShareGroup(detail.summary) ? findUnassignedInShareGroup(context) : context.unassigned.partitions
   const unconsumedPartitions = candidates.filter(it => it.waitingRecords > 0 && it.stalledMs >= minMs)
   if (unconsumedPartitions.length === 0) return []

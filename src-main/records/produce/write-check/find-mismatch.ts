@@ -2,8 +2,13 @@
 // with a sample of the topic's records, and with the topic's subject in the registry.
 // Example: plain JSON for a topic of Avro records → "is plain JSON, but the topic’s recent values are Avro…".
 // A part is "framed", or has an "envelope", if a prefix or a header names its schema.
-// The sample (`usage`) consists of *windows*: consecutive records from several positions in the topic. `usage.expected` is the format that
-// most of them have, and `hasEstablishedFormat` says that there are enough of them to trust it over the registry.
+// A part's `PartFormat` has one of three kinds: `envelope`, `text` (which includes JSON) or `binary`.
+//
+// `usage` describes the sample:
+// - `windows` has the formats of consecutive records, from several positions in the topic;
+// - `expected` is the broad class that most of the sample belongs to, such as `json`, `framed` or `partly-framed`;
+// - `mostFrequent` is the exact `PartFormat` that most of the recent records have;
+// - `hasEstablishedFormat` says that the sample is clear enough to be trusted over the registry.
 import { contextPrefix } from '../../../connections/registry/schema-reader.ts'
 import { formatNames } from '../../../contract/envelope.ts'
 import { findInvalidUuid } from '../../../formats/decoders/avro/avro-write.ts'
@@ -24,11 +29,12 @@ export interface MismatchContext {
   readonly part: 'key' | 'value'
   /** What a sample of the topic's records shows. */
   readonly usage: PartUsage
+  /** The registry subject that is named after the topic, such as `orders-value`, with its latest schema if it exists. */
   readonly subject: SubjectOfPart
   readonly decoding: Decoding
-  /** The records are a copy, whose schemas will be registered for the target. */
+  /** True if the records are copied from another topic, and their schemas will be registered anew for this one. */
   readonly getsNewSchemaIds: boolean
-  /** The schemas of `decoding`. For a copy, the topic is the source. */
+  /** Where `decoding` finds the schemas of the new records. If they are copied, `topic` is the one that they come from. */
   readonly source: SchemaSources & { readonly topic: string }
 }
 
@@ -46,7 +52,10 @@ export function findTopicMismatch(record: WrittenBytes, context: MismatchContext
   )
 }
 
-/** Applies the check by which the record list marks a record as poison: it lacks the JSON or the schema id that the others have. */
+/**
+ * Reports a part that the app's record list would mark as a poison record. That happens if it is not JSON in a topic of JSON, or has no
+ * schema id in a topic whose other records have one.
+ */
 function findPoisonProblem(
   format: PartFormat,
   bytes: Uint8Array,
@@ -56,7 +65,7 @@ function findPoisonProblem(
   const { part, usage, decoding } = context
   const poison = toPoison(decoding.checkFormat(part, bytes, record))
   if (poison === undefined) return undefined
-  // In a tiny JSON topic, one more record would change the expected format.
+  // A few JSON records don't prove that the topic is meant only for JSON.
   if (usage.expected.kind === 'json' && !usage.hasEstablishedFormat) return undefined
   // For text without a schema id, it helps more to name the topic's format.
   const lacksFraming = format.kind === 'text' && usage.expected.kind === 'framed'
@@ -80,19 +89,29 @@ function findFormatMismatch(format: PartFormat, context: MismatchContext): strin
 
 /** Whether a consumer of the sampled format would fail on the new one. */
 function conflicts(format: PartFormat, sampled: PartFormat): boolean {
+  // Two formats have the same signature if one deserializer can read both. A consumer of text can read any bytes.
   const isSameFormat = format.signature === sampled.signature
   if (isSameFormat || sampled.kind === 'text') return false
   // A part whose schema is unavailable may well have the right envelope.
   if (sampled.kind === 'envelope') return !format.hasUnavailableSchema
+  // The sampled part has a schema id, but its schema is unavailable. Then only text is certain to be wrong.
   if (sampled.hasUnavailableSchema) return format.kind === 'text'
-  // The sampled part is binary without a schema. Such formats are detected by heuristics, so two of them never count as a conflict.
-  // The framing `bare` means that the record does not name its schema. `hex` is the decoder for unrecognized bytes.
+  return conflictsWithPlainBinary(format, sampled)
+}
+
+/**
+ * Handles a sampled format that is binary and has no schema. Such formats are only guessed, so another one of them is never a conflict.
+ * A framed part or JSON is always a conflict. Other text is one only if the sampled format was recognized.
+ */
+function conflictsWithPlainBinary(format: PartFormat, sampled: PartFormat): boolean {
+  // A `bare` part was encoded with a schema, but does not name it.
   const isFramed = format.envelope !== undefined && format.envelope.framing !== 'bare'
+  // `hex` is the decoder for unrecognized bytes.
   const isSampledFormatRecognized = sampled.decoder !== 'hex'
   return isFramed || format.isJson || (format.kind === 'text' && isSampledFormatRecognized)
 }
 
-/** Compares the part with the registry subject that is named after the topic, such as `orders-value`. */
+/** Compares the part with the topic's subject. A framed part must use that subject, and plain JSON must match its JSON Schema. */
 function findSubjectMismatch(format: PartFormat, record: WrittenBytes, context: MismatchContext): string | undefined {
   const { part, usage, subject } = context
   const { name: subjectName, latest: latestSchema } = subject
@@ -117,14 +136,15 @@ function findJsonSchemaViolation(bytes: Uint8Array | null, { schema, references 
   return result !== undefined && 'misfit' in result ? result.misfit : undefined
 }
 
-/** Whether a part without a schema id should have one, given that the topic has a subject. */
+/** Whether to report that a part has no schema id, although the topic has a subject. */
 function needsSchemaId(format: PartFormat, { hasEstablishedFormat, mostFrequent }: PartUsage): boolean {
-  // If the topic has enough records without a schema id, its subject is probably unused. Binary records are the exception, because they
-  // may be the subject's Avro without an id.
-  const isSubjectInUse = !hasEstablishedFormat || mostFrequent?.kind === 'binary'
-  // A binary part may be such Avro too, unless the topic has no records that suggest it.
-  const mayBeBareAvro = format.kind !== 'text' && mostFrequent !== undefined
-  return isSubjectInUse && !mayBeBareAvro
+  // An established format counts for more than the subject, and `findFormatMismatch` has already checked it. A binary format is the
+  // exception: those records may be the subject's Avro without an id, so the subject still applies.
+  const isSubjectOverruled = hasEstablishedFormat && mostFrequent?.kind !== 'binary'
+  if (isSubjectOverruled) return false
+  // Text is always reported. A binary part may be Avro without an id, so it is reported only if the sample has nothing to compare it with.
+  const isSampleEmpty = mostFrequent === undefined
+  return format.kind === 'text' || isSampleEmpty
 }
 
 /** Removes the registry context from a subject: `:.staging:orders-value` → `orders-value`. */

@@ -1,18 +1,21 @@
 // Masks text whose fields have no names: CSV and the like, and text with control characters between its fields.
-// `node` is the position in the topic's tree of fields, and knows what is to be masked there. `node.visitValue` and `maskText` return
-// the pseudonym of a value, or undefined to keep it.
+// Masking replaces personal data with pseudonyms, in the fields that the user's rules select. A `node` stands for one field of the topic's
+// records, such as `value` or `value.column2`, and knows whether it is masked. `node.visitValue` and `maskText` return the pseudonym of
+// a value, or undefined to keep it. If a record cannot be masked safely, `Unmaskable` is thrown.
 import { isUtf8 } from 'node:buffer'
 import { detectDecoder } from '../../../formats/decoders/decode.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 import { Unmaskable } from '../unmaskable.ts'
 import { maskText } from './mask-json.ts'
 
-/** Each pattern matches a quoted field, an unquoted field, or one delimiter or line break. */
+/** One dialect for each delimiter. Its `tokenPattern` matches a quoted field, an unquoted field, or one delimiter or line break. */
 const dialects = [',', ';', '\t', '|'].map(delimiter => {
   const separators = `${delimiter}\\r\\n`
   // Inside quotes, `""` is an escaped quote. The closing quote must be followed by a separator or by the end of the text.
   const quotedField = `"(?<quotedContent>[^"]*(?:""[^"]*)*)"(?![^${separators}])`
-  return { delimiter, tokenPattern: new RegExp(`${quotedField}|[^${separators}]+|[${separators}]`, 'g') }
+  const unquotedField = `[^${separators}]+`
+  const oneSeparator = `[${separators}]`
+  return { delimiter, tokenPattern: new RegExp(`${quotedField}|${unquotedField}|${oneSeparator}`, 'g') }
 })
 
 const columnsMin = 3
@@ -33,13 +36,14 @@ export function maskDelimited(text: string, node: FieldNode): string | undefined
   })
 }
 
-/** Picks the delimiter that gives the most columns. */
+/** Picks the delimiter that gives the most columns. Returns undefined if none gives at least `columnsMin`. */
 function detectDialect(text: string): (typeof dialects)[number] | undefined {
-  const unquoted = text.replace(/"[^"]*"/g, '""')
+  // Delimiters inside quotes must not be counted.
+  const withoutQuotedText = text.replace(/"[^"]*"/g, '""')
   let best: (typeof dialects)[number] | undefined
   let mostColumns = columnsMin - 1
   for (const dialect of dialects) {
-    const columns = countColumns(unquoted, dialect.delimiter)
+    const columns = countColumns(withoutQuotedText, dialect.delimiter)
     if (columns <= mostColumns) continue
     best = dialect
     mostColumns = columns
@@ -59,7 +63,10 @@ function maskColumn(rawField: string, quotedContent: string | undefined, node: F
   return masked === undefined ? rawField : `"${masked.replaceAll('"', '""')}"`
 }
 
-/** Matches either an ANSI colour code, or a `piece`: text between separators, which are control characters and `=` (as in FIX's `35=D`). */
+/**
+ * Matches either an ANSI colour code, which stays as it is, or a `piece` to mask. A piece is the text between two separators, which are
+ * control characters and `=`. For example, FIX's `35=D` has the pieces `35` and `D`.
+ */
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const separatedPattern = /\u001B\[[\d;]{0,20}m|(?<piece>[^\u0000-\u001F=]+)/g
 /** Matches `{"` or `[{"`, even after whitespace and control characters. */
@@ -69,13 +76,15 @@ const jsonObjectStart = /^[\s\p{Cc}]*(?:\[\s*)?\{\s*"/u
 export function maskSeparated(bytes: Buffer, node: FieldNode): Uint8Array | undefined {
   if (detectDecoder(bytes) !== 'text' || !isUtf8(bytes)) return undefined
   const text = bytes.toString()
-  // JSON with raw control characters is invalid, so its fields cannot be found.
+  // This text has raw control characters. If it starts like JSON, it is therefore invalid JSON, whose fields cannot be found.
   if (node.mayNeedMasking && jsonObjectStart.test(text)) throw new Unmaskable('is not valid JSON')
+  // A rule such as `value.email` names a field inside this one, but plain text has no such field.
   if (node.masksOnlyInnerFields) throw new Unmaskable('is text without fields')
-  // The report warns that the record's value was masked without knowing its structure.
-  if (node.isMasked && node.path === 'value') node.tree.visitor.notePlainText?.()
-  // In an unmasked field, `visitValue` still replaces values that are masked elsewhere in the record. It gets the whole text, because
-  // such a value may contain a separator.
+  // This adds a warning to the masking report: the record's value was masked without knowing its structure.
+  const masksWholeRecordValue = node.isMasked && node.path === 'value'
+  if (masksWholeRecordValue) node.tree.visitor.notePlainText?.()
+  // Even a field that is not masked may quote a value from a masked field, such as a name in a log message. `visitValue` replaces such
+  // copies. It gets the whole text instead of pieces, because a copy may contain a separator.
   const masked = node.isMasked ? maskPieces(text, node) : (node.visitValue(text, 'text') ?? text)
   return masked === text ? bytes : Buffer.from(masked)
 }

@@ -1,3 +1,4 @@
+// Parses where the user wants to reset a group's offsets to. The user picks a kind, such as `time` or `shift`, and types its value.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { parseDurationMs } from '../../../../src-main/shared/text/amounts.ts'
 import { parseTime } from '../../../../src-main/shared/time/parse-time.ts'
@@ -11,7 +12,7 @@ const resetTexts = texts.reset
 type ResetTarget = InputOf<'groups.planReset'>['target']
 export type TargetKind = ResetTarget['kind']
 
-/** The result of parsing a reset target. `words` tells the user how the input was interpreted. */
+/** The result of parsing a reset target. `words` tells the user how the input was interpreted. `nothing` is empty input. */
 export type ParsedTarget =
   | { readonly kind: 'target'; readonly target: ResetTarget; readonly words: string }
   | { readonly kind: 'error'; readonly message: string }
@@ -43,7 +44,8 @@ export function parseTarget(kind: TargetKind | null, text: string, context: Targ
     case 'offsets': {
       const parsed = parseOffsetsCsv(text, context.group)
       if (parsed.kind === 'error') return toError(parsed.message)
-      const description = resetTexts.toOffsets(parsed.offsets.length, parsed.totalLine)
+      const { totalLine: ignoredSumLineNumber } = parsed
+      const description = resetTexts.toOffsets(parsed.offsets.length, ignoredSumLineNumber)
       return { kind: 'target', target: { kind, offsets: [...parsed.offsets] }, words: description }
     }
   }

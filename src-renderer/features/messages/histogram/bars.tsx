@@ -1,3 +1,6 @@
+// The bars of the vertical histogram beside the message list. Each bar is a bucket, which counts the records of one time interval.
+// Bucket 0 is the oldest, and edge N is the start of bucket N. Selecting buckets makes the list show their time range.
+// A `BucketRange` is a pair of bucket indexes, both inclusive. In a selection, the first is where dragging began, so it may be the higher.
 import { memo, useRef, useState, type CSSProperties, type KeyboardEvent, type PointerEvent } from 'react'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import type { TimesInView } from '../grid/list-frame.ts'
@@ -6,25 +9,22 @@ import type { BucketRange, HistogramBucket, BucketAxis } from './histogram-scale
 import { texts as words } from './texts.ts'
 import styles from './histogram.module.css'
 
-/**
- * The bars of the vertical histogram beside the message list. Each bar is a bucket, which counts the records of one time interval.
- * Bucket 0 is the oldest, and edge N is the start of bucket N. Selecting buckets makes the list show their time range.
- */
-
 export interface HistogramBarsProps {
+  /** When the first bucket starts, and how long each bucket is. */
   readonly axis: BucketAxis
   readonly buckets: readonly HistogramBucket[]
-  /** The time range of the rows that are on screen. */
+  /** The timestamps of the oldest and the newest row on screen, and the order of the rows. */
   readonly inView: TimesInView | null
-  /** The time range that is being read, which is highlighted. */
+  /** The time range to which the user has limited the list, if any. Its bars are highlighted. */
   readonly readRange: { readonly fromMs: number; readonly untilMs: number } | null
   readonly onChoose: (fromMs: number, untilMs: number) => void
 }
 
 const primaryButton = 0
+const halfBucket = 0.5
 
 /** One bar for each bucket, in the order of the rows. A click, dragging, or the arrow keys and Enter select a time range. */
-export function HistogramBars({ axis, buckets, inView, readRange, onChoose }: HistogramBarsProps) {
+export function HistogramBars({ axis, buckets, inView, readRange: chosenTimeRange, onChoose }: HistogramBarsProps) {
   const zone = useTimeZone()
   const bucketCount = buckets.length
   const isNewestFirst = inView?.isNewestFirst ?? true
@@ -40,8 +40,9 @@ export function HistogramBars({ axis, buckets, inView, readRange, onChoose }: Hi
       height: `${((endEdge - startEdge) / bucketCount) * 100}%`,
     }
   }
+  // `bucketsBetween` takes an exclusive end, but `toMs` is inclusive.
   const bucketsInView = inView && bucketsBetween(axis, bucketCount, inView.fromMs, inView.toMs + 1)
-  const highlightedBuckets = readRange && bucketsBetween(axis, bucketCount, readRange.fromMs, readRange.untilMs)
+  const highlightedBuckets = chosenTimeRange && bucketsBetween(axis, bucketCount, chosenTimeRange.fromMs, chosenTimeRange.untilMs)
   const [firstHighlighted, lastHighlighted] = highlightedBuckets ?? []
   // The tooltip points at the end of the range that the pointer or the keys move.
   const [, activeBucket] = tooltipRange ?? []
@@ -73,7 +74,7 @@ export function HistogramBars({ axis, buckets, inView, readRange, onChoose }: Hi
       {bucketsInView !== null && <div className={styles.inView} style={toBoxStyle(bucketsInView)} data-in-view />}
       {selection !== null && <div className={styles.brush} style={toBoxStyle(selection)} />}
       {activeBucket !== undefined && (
-        <div className={styles.tip} style={{ top: `${toTopPercent(activeBucket + 0.5)}%` }} role="tooltip">
+        <div className={styles.tip} style={{ top: `${toTopPercent(activeBucket + halfBucket)}%` }} role="tooltip">
           {tooltipText}
         </div>
       )}
@@ -89,23 +90,28 @@ function useBucketSelection(bucketCount: number, isNewestFirst: boolean, onDone:
   const [selection, setSelection] = useState<BucketRange | null>(null)
   const [hoveredBucket, setHoveredBucket] = useState<number | null>(null)
   const isDragging = useRef(false)
-  const endSelection = (range: BucketRange | null) => {
+  const clearSelection = () => {
     isDragging.current = false
     setSelection(null)
-    if (range !== null) onDone(range)
+  }
+  const confirmSelection = () => {
+    clearSelection()
+    if (selection !== null) onDone(selection)
   }
   const bucketAt = (event: PointerEvent<HTMLDivElement>): number => {
     const box = event.currentTarget.getBoundingClientRect()
-    const fromTop = Math.max(0, Math.min(bucketCount - 1, Math.floor(((event.clientY - box.top) / box.height) * bucketCount)))
-    return isNewestFirst ? bucketCount - 1 - fromTop : fromTop
+    const shareOfHeight = (event.clientY - box.top) / box.height
+    const indexFromTop = Math.max(0, Math.min(bucketCount - 1, Math.floor(shareOfHeight * bucketCount)))
+    return isNewestFirst ? bucketCount - 1 - indexFromTop : indexFromTop
   }
   const handlers = {
     onKeyDown(event: KeyboardEvent) {
       const middleBucket = findMiddleBucket(bucketCount)
-      const nextSelection = moveSelection(selection ?? [middleBucket, middleBucket], event, bucketCount - 1, isNewestFirst)
-      if (nextSelection !== undefined) setSelection(nextSelection)
-      else if (selection !== null && event.key === 'Enter') endSelection(selection)
-      else if (selection !== null && event.key === 'Escape') endSelection(null)
+      const movedSelection = moveSelection(selection ?? [middleBucket, middleBucket], event, bucketCount - 1, isNewestFirst)
+      const isNavigationKey = movedSelection !== undefined
+      if (isNavigationKey) setSelection(movedSelection)
+      else if (selection !== null && event.key === 'Enter') confirmSelection()
+      else if (selection !== null && event.key === 'Escape') clearSelection()
       else return
       event.preventDefault()
     },
@@ -125,11 +131,11 @@ function useBucketSelection(bucketCount: number, isNewestFirst: boolean, onDone:
       })
     },
     onPointerUp() {
-      if (isDragging.current) endSelection(selection)
+      if (isDragging.current) confirmSelection()
     },
-    onPointerCancel: () => endSelection(null),
+    onPointerCancel: clearSelection,
     onPointerLeave: () => setHoveredBucket(null),
-    onBlur: () => endSelection(null),
+    onBlur: clearSelection,
   }
   const tooltipRange: BucketRange | null = selection ?? (hoveredBucket === null ? null : [hoveredBucket, hoveredBucket])
   return { selection, tooltipRange, handlers }

@@ -1,16 +1,14 @@
+// Loads the rows of the Messages view page by page. The main process reads the topic in a "session". A position in the topic is a `Cut`:
+// one offset per partition, such as `[120, 98, 143]`. Reading starts at the session's `anchor`, and goes in its `firstDirection`: backward
+// for the newest records, and otherwise forward. The loaded rows form the "window", which can then grow in both directions.
+// The coverage lists the "gaps": whatever could not be read, such as an unreachable partition.
 import type { Bridge } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { Cut, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { failureOf } from '../../../bridge/bridge.ts'
 import type { ReadContext } from './read-context.ts'
-import { resumedSession, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
+import { resumedSession as moveAnchor, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
 import { type Coverage, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
-
-/**
- * Loads the rows of the Messages view page by page. The main process reads the topic in a "session". The loaded rows form the
- * "window", which grows in both directions from where reading started. A position in the topic is a `Cut`: one offset per
- * partition, such as `[120, 98, 143]`. The coverage lists the "gaps": whatever could not be read, such as an unreachable partition.
- */
 
 /** If the first page has fewer rows than this, earlier ones are loaded too. */
 const shortPageRows = 200
@@ -30,25 +28,28 @@ export interface LoaderState {
   readonly partitionsToCome: number
   /** The time that the last page took. */
   readonly tookMs: number
-  /** The most records that the partitions can have. The exact number is lower, because compaction and transactions leave gaps. */
+  /** The most records that the partitions can have. There may be fewer, because of compaction and transaction markers. */
   readonly recordsAtMost: number
   /** The latest known end offsets. */
   readonly endOffsets: Cut
-  /** When the last page was loaded, or 0. */
+  /** When the last page was loaded. It is 0 until the first one has been. */
   readonly asOfMs: number
 }
+
+/** The partitions are unknown until the session is open. */
+const noOffsets: Cut = []
 
 /** The state before anything is read. */
 export const initialLoaderState: LoaderState = {
   session: null,
-  window: emptyWindow([]),
+  window: emptyWindow(noOffsets),
   isLoading: true,
   failure: null,
   coverage: fullCoverage,
   partitionsToCome: 0,
   tookMs: 0,
   recordsAtMost: 0,
-  endOffsets: [],
+  endOffsets: noOffsets,
   asOfMs: 0,
 }
 
@@ -67,13 +68,15 @@ export interface SessionLoader {
 
 export interface LoaderOptions {
   readonly bridge: Bridge
+  /** What to read: the topic, its partitions, the time range and the decoders. */
   readonly context: ReadContext
+  /** The fields of the record values that have their own columns. */
   readonly fields: readonly string[]
   /** Whether to include control records, such as transaction markers. */
   readonly showControl: boolean
   /** Whether rows include the metadata of their batch. */
   readonly batchFacts: boolean
-  /** The position of an earlier reading of the same range, or null to begin at its start. */
+  /** Where the user was when they last viewed this range. It replaces the session's anchor. Null keeps the anchor. */
   readonly resumeAt?: ReadingPosition | null
   readonly onChange: (state: LoaderState) => void
   readonly monotonicMs?: () => number
@@ -83,7 +86,7 @@ export interface LoaderOptions {
 export function sessionLoader(options: LoaderOptions): SessionLoader {
   const { context, resumeAt = null, monotonicMs = () => performance.now() } = options
   const abort = new AbortController()
-  const pages = sessionPages(options, abort.signal)
+  const pages = createSessionPages(options, abort.signal)
   let state: LoaderState = initialLoaderState
   let isReading = false
   let lastPollAtMs = monotonicMs()
@@ -105,7 +108,8 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
 
   async function openAndRead(): Promise<void> {
     const startedAt = monotonicMs()
-    const session = resumedSession(await pages.open({ withFirstPage: resumeAt === null }), resumeAt)
+    // The first page would begin at the original anchor, so it is of no use when resuming.
+    const session = moveAnchor(await pages.open({ withFirstPage: resumeAt === null }), resumeAt)
     // Without rows, an open session changes nothing on screen, so this does not call `onChange`.
     state = { ...state, session, window: emptyWindow(session.anchor), failure: null }
     await read(session.firstDirection, startedAt)
@@ -145,7 +149,7 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   async function countNew(): Promise<void> {
     if (state.session === null || wasPolledRecently()) return
     lastPollAtMs = monotonicMs()
-    // Every page reports the current end offsets. Its rows are ignored.
+    // Every page reports the current end offsets, so this requests the page after the known end, and ignores its rows.
     const loadEndOffsets = async () => updateState(readEndOffsets(state.session, await pages.page(state.endOffsets, 'forward')))
     await runExclusively(loadEndOffsets, { isQuiet: true })
   }
@@ -165,12 +169,16 @@ export function sessionLoader(options: LoaderOptions): SessionLoader {
   }
 }
 
-/** A page reports schema and damage gaps only for its own rows, but all other gaps for the whole session. */
+/** Whether the gap is a missing schema or a damaged record. */
 const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason === 'damaged'
 
-/** Returns a function that adds the coverage of a page to that of the earlier pages. */
+/**
+ * Returns a function that adds the coverage of a page to that of the earlier pages. There are three kinds of gaps:
+ * - A failed read is shown until the next page in the same direction. A successful poll for new records says nothing about older ones.
+ * - A gap about rows is reported only by the page that has those rows, so these gaps are accumulated.
+ * - Any other gap concerns the whole session. Every page reports it, so the latest page is enough.
+ */
 function createSessionCoverage(): (page: Coverage, direction: Direction) => Coverage {
-  // Tracked per direction, because a successful poll for new records says nothing about older ones that could not be read.
   const failedReads: Record<Direction, readonly Gap[]> = { forward: [], backward: [] }
   let rowGaps: readonly Gap[] = []
   return ({ gaps }, direction) => {
@@ -221,7 +229,7 @@ interface OpenRequest {
 }
 
 /** The calls to the main process for a session. */
-function sessionPages({ bridge, context, ...options }: LoaderOptions, signal: AbortSignal): SessionPages {
+function createSessionPages({ bridge, context, ...options }: LoaderOptions, signal: AbortSignal): SessionPages {
   let currentSession: RecordSession | undefined
   /** The page that came with the session. It is returned once, for the next page request. */
   let firstPage: RecordPage | undefined
@@ -249,7 +257,7 @@ function sessionPages({ bridge, context, ...options }: LoaderOptions, signal: Ab
         return await requestPage(currentSession, from, direction)
       } catch (error) {
         if (failureOf(error).code !== 'NOT_FOUND') throw error
-        // The positions are offsets, so they are also valid in the new session.
+        // The main process has dropped the session. `from` consists of offsets, so it is also valid in a new one with the same partitions.
         const partitions = currentSession.partitions.map(({ partition }) => partition)
         const newSession = await openSession({ partitions, firstRows: null })
         return await requestPage(newSession, from, direction)

@@ -22,7 +22,7 @@ export type ExportRequest = Omit<InputOf<'transfer.export'>, 'format' | 'path' |
 
 export interface FileExportProps {
   readonly request: ExportRequest
-  /** The table that the records are exported from, if any. */
+  /** The table that the records are exported from, if any. The export can then use its layout. */
   readonly table?: ShownTable
   readonly onClose: () => void
   /** Choices above the format and the name of the file. */
@@ -37,11 +37,12 @@ export function FileExport({ request, table, onClose, children }: FileExportProp
   const [usesTableLayout, setUsesTableLayout] = useState(true)
   // Null until the user replaces the suggested file name.
   const [typedPath, setTypedPath] = useState<string | null>(null)
+  // A run is one started export. It is kept in a global store, so that it outlives this dialog.
   const [runId, setRunId] = useState<number | null>(null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const path = typedPath ?? fileName(request.topic, format, openedAtText)
   const start = ({ overwrite }: { readonly overwrite: boolean }) => {
-    // An envelope says how a record refers to its schema. With it, an import can encode the record in the same way.
+    // `withEnvelopes` adds each record's schema and wire format to the file, so that an import can serialize it in the same way.
     const file = { format, path: path.trim(), overwrite, ...(format === 'jsonl' && { withEnvelopes: true }) }
     const layout = table !== undefined && usesTableLayout ? toLayoutRequest(table, format, zone) : {}
     if (file.path !== '') setRunId(startTransfer({ kind: 'export', ...request, ...layout, ...file }))

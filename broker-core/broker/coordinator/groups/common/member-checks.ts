@@ -4,7 +4,7 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { membersPerGroupMax } from '../settings.ts'
 import { type TopicIdPartitions, joinEpoch, type MemberProgress, staticLeaveEpoch } from './members.ts'
-import { reportsOnly } from './reconcile.ts'
+import { reportsOnly as ownsOnly } from './reconcile.ts'
 
 export interface Rejection {
   readonly error: KafkaErrorName
@@ -58,12 +58,17 @@ function checkInstance(
     if (instanceHolder === undefined) return { error: 'UNKNOWN_MEMBER_ID', message: `Instance ${instanceId} is unknown.` }
     return { error: 'FENCED_INSTANCE_ID', message: `Instance ${instanceId} is another member now.` }
   }
-  // The instance id is available if its holder has left temporarily. Classic members do not report that they leave (GRP-11), so their
-  // instance ids can always be taken over, as in a classic group.
-  const isInstanceAvailable =
-    instanceHolder === undefined || instanceHolder.epoch === staticLeaveEpoch || Boolean(instanceHolder.classic)
-  if (isInstanceAvailable) return undefined
+  if (instanceHolder === undefined || mayBeReplaced(instanceHolder)) return undefined
   return { error: 'UNRELEASED_INSTANCE_ID', message: `Instance ${instanceId} is in use.` }
+}
+
+/**
+ * A joining member may take over the instance id of one that has left temporarily. Static classic members do not report that they leave
+ * (GRP-11), so they can always be replaced, as in a classic group.
+ */
+function mayBeReplaced(instanceHolder: EpochMember): boolean {
+  const hasLeftTemporarily = instanceHolder.epoch === staticLeaveEpoch
+  return hasLeftTemporarily || Boolean(instanceHolder.classic)
 }
 
 /**
@@ -73,6 +78,6 @@ function checkInstance(
 function checkEpoch(member: EpochMember, { memberEpoch, ownedPartitions }: Heartbeat): Rejection | undefined {
   if (memberEpoch === member.epoch) return undefined
   const isPreviousEpoch = memberEpoch === member.previousEpoch && memberEpoch < member.epoch
-  if (isPreviousEpoch && reportsOnly(ownedPartitions, member.assigned)) return undefined
+  if (isPreviousEpoch && ownsOnly(ownedPartitions, member.assigned)) return undefined
   return { error: 'FENCED_MEMBER_EPOCH', message: `The member epoch ${memberEpoch} is not ${member.epoch}.` }
 }

@@ -1,7 +1,8 @@
 // Maintains the group epoch and the target assignment of a consumer group (KIP-848). Changes are recorded in a *draft*, a working copy
 // of the group: `draft.emit` updates `draft.group`. Example: a subscribed topic grows from 3 to 6 partitions. On the next heartbeat,
 // `refreshEpoch` finds a different metadata hash and increases the group epoch. `updateTarget` then sees that the target
-// assignment is from an older epoch, and runs the assignor. Ids such as CG-03 refer to docs/rules.
+// assignment is from an older epoch, and runs the assignor.
+// A regex subscription matches only the topics that the sender of the heartbeat is authorized to see. A *viewer* has those permissions.
 
 import { assignmentIntervalMs, type GroupContext } from '../common/context.ts'
 import { noTarget } from '../common/members.ts'
@@ -30,6 +31,7 @@ export function refreshEpoch(
   nowMs: number,
   { hasChangedMembers, viewer }: RefreshOptions,
 ): void {
+  // `checkedMetadataVersion` is the result of `computeTopicsVersion` when the group's topics were last checked.
   const mayTopicsHaveChanged = draft.group.checkedMetadataVersion !== computeTopicsVersion(draft, context, viewer)
   if (!mayTopicsHaveChanged && !hasChangedMembers) return
   const usedRegexes = pruneRegexes(draft)
@@ -79,7 +81,7 @@ function resolveRegexes(
   const { groupId } = draft.group
   for (const regex of regexes) {
     const previousResult = draft.group.regexes.get(regex)
-    const topics = matchingTopics(regex, metadata).filter(name => viewer.maySee(name))
+    const topics = findMatchingTopics(regex, metadata).filter(name => viewer.maySee(name))
     const isUnchanged =
       previousResult !== undefined &&
       previousResult.topics.length === topics.length &&
@@ -95,7 +97,7 @@ function resolveRegexes(
 }
 
 /** A pattern that another coordinator accepted may be invalid here. It then matches nothing, so that the other members can continue. */
-function matchingTopics(regex: string, metadata: GroupContext['metadata']): readonly string[] {
+function findMatchingTopics(regex: string, metadata: GroupContext['metadata']): readonly string[] {
   try {
     const pattern = topicPattern(regex)
     return [...metadata.topicNames()].filter(name => pattern.matches(name)).toSorted()
@@ -107,12 +109,13 @@ function matchingTopics(regex: string, metadata: GroupContext['metadata']): read
 
 /**
  * CG-04: computes the target assignment if it is older than the group epoch. Within the assignment interval after the previous
- * target, it does nothing, and a later heartbeat computes the target.
+ * target, it does nothing, and a later heartbeat computes the target. A group without any target does not have to wait.
  */
 export function updateTarget(draft: ConsumerDraft, context: GroupContext, nowMs: number): void {
   const { group } = draft
   if (group.epoch <= group.targetEpoch) return
-  if (isWithinAssignmentInterval(group, context, nowMs) && group.targets.size > 0) return
+  const hasTargets = group.targets.size > 0
+  if (isWithinAssignmentInterval(group, context, nowMs) && hasTargets) return
   const { groupId } = group
   const { members, topics } = collectAssignorInput(group, context)
   const targets = assign(preferredAssignor(draft, context), members, topics)
