@@ -1,8 +1,10 @@
 // Follows a client's fetch position in each partition, to detect records that are delivered again and offsets that are skipped.
+// A *delivery* is a Fetch response with records of the partition.
 // Example: a consumer receives offsets 100 to 149, fails on 120, seeks back and receives 120 to 149 again. That is a `Repeat` at offset
 // 120. If it keeps failing there, the repeat's `times` grows, which points to a poison pill.
-// A Fetch request names no group or member, so all consumers with the same client id share one `PositionRow`. The row holds the progress
-// of the connection that fetched last, and `switchConsumer` swaps in the progress of another one.
+// A Fetch request names no group or member, so all consumers with the same client id share one mutable `PositionRow`. They are told apart
+// only by their connections. The row holds the progress of the connection that fetched last, and `switchConsumer` swaps in that of another.
+// `toPosition` turns a row into a read-only `Position`.
 
 import type { CompressionName } from '../kafka/env/codec.ts'
 import type { Records } from '../kafka/protocol/api.ts'
@@ -24,7 +26,7 @@ export interface Position {
   readonly deliveredMs: number | null
   /** The offset and the time of the first delivery. */
   readonly firstDelivery: { readonly offset: number; readonly atMs: number } | null
-  /** The time of the first delivery to the newest connection that has received records. 0 if none has. */
+  /** When the consumer began to receive records. This starts again with each new connection. 0 if nothing has been delivered. */
   readonly receivingSinceMs: number
   /** The offset after the last delivered record. -1 if it is unknown, or if transaction markers make it ambiguous. */
   readonly deliveredEnd: number
@@ -46,9 +48,9 @@ export interface Repeat {
   readonly times: number
   /** How many of the redeliveries went to a new connection, as after a crash and restart. */
   readonly reconnects: number
-  /** The most connections that received these records while open at the same time. `times` is the total over all of them. */
+  /** The largest number of consumers that were repeating this offset at the same time. `times` is the total over all of them. */
   readonly consumers: number
-  /** Among the consumers that are still at this offset, the highest number of times that one has received its records in a row. */
+  /** How often a single consumer has received these records without moving on. It is the maximum over those still at this offset. */
   readonly deliveriesInPlace: number
   readonly sinceMs: number
   readonly lastMs: number
@@ -87,7 +89,7 @@ export interface PositionRow {
   isInSession: boolean
   /** The connection that sent the most recent request. */
   connection: Connection
-  /** What the batch headers of the responses have shown: codecs, the end offset, and open transactions, to count aborted records. */
+  /** Reads the headers of delivered batches. It knows their codecs and end offset, and tracks transactions to count aborted records. */
   readonly batches: DeliveredBatches
   /** All records before this offset are known to have been delivered. -1 if none were. */
   deliveredUpTo: number
@@ -100,7 +102,7 @@ export interface PositionRow {
   startAtEnd: Position['startAtEnd']
   /** True if the consumer reached `offset` by consuming, not by seeking or by a reset. */
   wasReading: boolean
-  /** Set after OFFSET_OUT_OF_RANGE, until the consumer requests another offset. */
+  /** Set after OFFSET_OUT_OF_RANGE, until the consumer fetches another offset. `isToEnd` is set if it looks up the latest offset. */
   pendingReset: { isToEnd: boolean } | null
   /** An entry with `times` 0 is not a repeat yet: it only remembers the offset at which a connection started. */
   repeats: readonly RepeatRow[]
@@ -136,7 +138,7 @@ export function movePosition(topicRow: TopicRow, position: PositionRow, to: numb
     position.deliveredUpTo = Math.max(position.deliveredUpTo, to)
   }
   if (to < from) topicRow.tallies.rewinds.add(atMs)
-  // After a seek, the markers of the open transactions may never be delivered.
+  // After a seek, the consumer may never receive the markers that end the open transactions, so those are no longer tracked.
   if (!hasConsumed) position.batches.forgetTransactions()
   position.wasReading = hasConsumed && pendingReset === null
   position.pendingReset = null
@@ -165,6 +167,7 @@ export function switchConsumer(position: PositionRow, connection: Connection): v
   })
   const progress = position.savedProgress.get(connection)
   if (progress === undefined) {
+    // The consumer is new, so the row keeps the previous one's progress. The caller then updates its offset and connection.
     position.followsOtherConsumer = true
   } else {
     Object.assign(position, progress)
@@ -189,15 +192,16 @@ export function recordDelivery(
   const position = topicRow.positions.get(partition)
   if (position === undefined) return
   const lastRequester = position.connection
-  // Another consumer with the same client id may have sent a request while this one was waiting for its response.
+  // Another consumer with the same client id may have sent a request while this one was waiting for its response. The row then holds
+  // the other one's progress, so it is switched for this delivery, and switched back afterwards.
   const mustSwitch = connection !== lastRequester && hasSavedProgress(position, connection)
   if (mustSwitch) switchConsumer(position, connection)
-  deliver(topicRow, position, records, connection, nowMs)
+  applyDelivery(topicRow, position, records, connection, nowMs)
   if (mustSwitch) switchConsumer(position, lastRequester)
 }
 
 /** Updates the position for a response with records, and counts a repeat if they have been delivered before. */
-function deliver(topicRow: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
+function applyDelivery(topicRow: TopicRow, position: PositionRow, records: Records, connection: Connection, nowMs: number): void {
   const { batches, offset } = position
   // If the same batches are delivered again, their aborted records must not be counted twice.
   if (position.deliveries > 0) batches.forgetTransactions()
@@ -206,7 +210,7 @@ function deliver(topicRow: TopicRow, position: PositionRow, records: Records, co
   const isNewConnection = position.lastReceiverId !== connection.id && !hasSavedProgress(position, connection)
   const isFirstDelivery = position.receivingSinceMs === 0
   if (isNewConnection || isFirstDelivery) position.receivingSinceMs = nowMs
-  // A fetch session delivers partitions that the request did not name. Another connection may then have requested `offset`.
+  // A fetch session also delivers partitions that the request did not name. The row's `offset` may then be that of another consumer.
   const isOwnOffset = connection === position.connection
   if (isOwnOffset) detectRepeat(topicRow, position, isNewConnection, nowMs)
   position.followsOtherConsumer = !isOwnOffset
@@ -219,22 +223,25 @@ function deliver(topicRow: TopicRow, position: PositionRow, records: Records, co
 
 /** Counts a delivery as a repeat if the same consumer, or one that has disconnected, has received these records before. */
 function detectRepeat(topicRow: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
-  if (!position.followsOtherConsumer) {
+  const hasOwnProgress = !position.followsOtherConsumer
+  if (hasOwnProgress) {
     if (hasRewound(position)) countRepeat(topicRow, position, isNewConnection, nowMs)
-    return
+  } else if (isNewConnection) {
+    // A new connection with the same client id is either a restarted consumer, or an unrelated one, for example from another group.
+    // It is taken for a restart if an earlier connection fetched the same offset and has closed since.
+    const isRestart = hasClosedConnectionAtOffset(position)
+    if (isRestart) countRepeat(topicRow, position, isNewConnection, nowMs)
+    else rememberStartOffset(position, nowMs)
   }
-  if (!isNewConnection) return
-  // A new connection with the same client id is either a restarted consumer, or an unrelated one, for example from another group.
-  // It is taken for a restart if an earlier connection fetched the same offset and has closed since.
-  const isRestart = hasClosedConnectionAtOffset(position)
-  if (isRestart) countRepeat(topicRow, position, isNewConnection, nowMs)
-  else rememberStartOffset(position, nowMs)
 }
 
-/** After seeking back, a consumer may need several responses to get through the old records again. Only the first of them counts. */
+/**
+ * Whether the consumer has gone back to records that it had already received. It may need several responses to get through them again.
+ * Only the first counts as a rewind. The others are recognized because the consumer has reached their offsets by consuming.
+ */
 function hasRewound({ offset, deliveredUpTo, deliveries, wasReading }: PositionRow): boolean {
-  const isContinuing = wasReading && deliveries === 0
-  return offset < deliveredUpTo && !isContinuing
+  const hasJustAdvancedHere = wasReading && deliveries === 0
+  return offset < deliveredUpTo && !hasJustAdvancedHere
 }
 
 const hasClosedConnectionAtOffset = ({ repeats, offset }: PositionRow): boolean =>
@@ -259,10 +266,10 @@ function countRepeat(topicRow: TopicRow, position: PositionRow, isNewConnection:
   const { connection, offset, repeats } = position
   const previousRepeat = repeats.find(repeat => repeat.offset === offset)
   const isFirstRepeat = previousRepeat === undefined || previousRepeat.times === 0
-  const openConnections = isFirstRepeat
+  const otherOpenConnections = isFirstRepeat
     ? []
     : previousRepeat.connections.filter(other => other !== connection && other.closedMs === null)
-  const connections = [...openConnections, connection].slice(-repeatConnectionsMax)
+  const connections = [...otherOpenConnections, connection].slice(-repeatConnectionsMax)
   storeRepeat(position, {
     offset,
     times: (previousRepeat?.times ?? 0) + 1,

@@ -25,13 +25,13 @@ export function sumLags(lags: readonly Lag[]): Lag {
   return toTotalLag(records, isExact)
 }
 
-/** `records` is the sum of the known lags. A lower bound of 0 would be mistaken for "caught up", so it becomes unknown. */
+/** `records` is the sum of the known lags. "At least 0" would be mistaken for "caught up", so it becomes unknown instead. */
 export function toTotalLag(records: number, isExact: boolean): Lag {
   if (isExact) return { kind: 'exact', records }
   return records === 0 ? unknownLag : { kind: 'at-least', records }
 }
 
-/** Groups of other protocol types, such as that of Kafka Connect's workers, only elect a leader and have no lag. */
+/** Whether a group consumes records. Other groups, such as that of Kafka Connect's workers, have no offsets and no lag. */
 export const isConsumerProtocol = (protocolType: string): boolean => ['consumer', 'share', 'streams'].includes(protocolType)
 
 interface PartitionOffsets {

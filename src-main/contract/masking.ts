@@ -70,11 +70,11 @@ export const maskingRules = z
     anonymize: z.boolean().optional(),
     /** Masks every field that looks private. */
     proposed: z.boolean().optional(),
-    /** With `anonymize`: keeps the booleans, enums and metadata, such as type headers, that look safe, unless a rule masks them. */
+    /** With `anonymize`, leaves harmless-looking booleans, enums and metadata (such as type headers) unmasked, unless a rule masks them. */
     keepSafe: z.boolean().optional(),
-    /** Fields that stay unmasked despite the other options. If rules match both a field and its parent, the field's own rule applies. */
+    /** Fields that stay unmasked. If one rule keeps an object and another masks a field in it, or the reverse, the field's rule wins. */
     keep: z.array(keepRule).max(rulesMax).readonly().optional(),
-    /** In the masked objects of these topics, every property name that is not confirmed here is replaced. */
+    /** For each topic listed here, the property names of masked objects are masked too, except for the confirmed ones. */
     names: z.array(confirmedNames).max(rulesMax).readonly().optional(),
     rules: z.array(maskRule).max(rulesMax).readonly().default([]),
   })
@@ -86,9 +86,9 @@ export const maskingRules = z
 /** The masking option of slices and copies. Omit it to mask nothing. */
 export const masking = maskingRules
   .safeExtend({
-    /** What happens to a record that cannot be masked. By default, a copy skips it and a slice has a placeholder. */
+    /** What happens to a record that cannot be masked. By default, a copy skips it, and a slice replaces it with a placeholder. */
     unmaskable: z.enum(unmaskableChoices).optional(),
-    /** Whether timestamps and event times move into the past. By default, they do in an anonymized slice, but not in a copy. */
+    /** Whether all times are shifted into the past by a secret amount. By default, they are in an anonymized slice, but not in a copy. */
     times: z.enum(timeChoices).optional(),
   })
   .refine(it => it.times !== 'shift' || it.anonymize === true, {
@@ -100,13 +100,16 @@ const pathOrDomain = z.string().max(50_000)
 
 /** The decisions that a masked copy made before it started writing. They are saved, so that a resumed copy masks in the same way. */
 export const maskingState = z.object({
-  /** Fields that use another field's domain, as pairs of [own domain, domain used]: `['orders:value.customerid', 'customers:key']`. */
+  /**
+   * Without a `domain` in its rule, a field has a domain that is named after its topic and path. Fields that were found to hold the same
+   * values share one. For example, `['orders:value.customerid', 'customers:key']` makes the first field use the domain of the second.
+   */
   joins: z.array(z.tuple([pathOrDomain, pathOrDomain])).max(100_000),
-  /** The paths of the JSON objects whose property names are data. Now always empty, but still read from copies that 0.2.0 began. */
+  /** The paths of the JSON objects whose property names are data. It is empty, unless release 0.2.0 started the copy. */
   maps: z.array(pathOrDomain).max(100_000),
-  /** The paths of the JSON property names that were guessed to be field names, and are kept. May be missing in copies that 0.2.0 began. */
+  /** The paths of the JSON property names that seem to be field names, and so stay unmasked. Release 0.2.0 may not have stored this. */
   fields: z.array(pathOrDomain).max(200_000).optional(),
-  /** The domains whose values are hexadecimal. 0.3.0 and earlier releases stored neither this nor the options below. */
+  /** The domains whose values are hexadecimal. Releases up to 0.3.0 stored neither this nor the two options below. */
   hexDomains: z.array(pathOrDomain).max(100_000).optional(),
   unmaskable: z.enum(unmaskableChoices).optional(),
   times: z.enum(timeChoices).optional(),

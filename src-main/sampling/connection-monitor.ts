@@ -20,7 +20,7 @@ export interface ConnectionMonitor {
   readonly client: KafkaClient
   /** The client for repeated requests. It leaves out the resources that ACLs have recently denied, and limits its Fetch traffic. */
   readonly polling: KafkaClient
-  /** The client for histograms, which get a smaller part of the budget for Fetch requests. */
+  /** The client for histograms. Its limit on Fetch traffic is lower than that of `polling`. */
   readonly histogramClient: KafkaClient
   /** The requests that ACLs have denied, so that they are not repeated at every poll. */
   readonly denials: DenialCache
@@ -46,6 +46,7 @@ interface MonitorOptions extends Time {
   readonly lagStoreOf: (connection: string) => LagStore
   /** True while the user has stopped the cluster of this connection. */
   readonly isStopped: (connection: string) => boolean
+  /** True while the user is injecting faults, such as slow responses, into the cluster of this connection. */
   readonly hasFaults: (connection: string) => boolean
   readonly connections: Pick<Connections, 'get' | 'list'>
   /** Each call or stream that uses a connection holds a lease on it. */
@@ -54,6 +55,7 @@ interface MonitorOptions extends Time {
   readonly onBegin: (connection: string, monitor: ConnectionMonitor) => void
 }
 
+/** How often the monitors of remote clusters are checked, to stop those that nobody needs. */
 const demandCheckMs = 2_000
 
 export function createConnectionMonitors(options: MonitorOptions): ConnectionMonitors {
@@ -82,11 +84,11 @@ export function createConnectionMonitors(options: MonitorOptions): ConnectionMon
       }
     },
     close() {
-      stopChecking()
+      stopDemandChecks()
       for (const connection of [...monitors.keys()]) stopMonitor(connection)
     },
   }
-  const stopChecking = repeatEvery(timers, demandCheckMs, createDemandCheck(options, connectionMonitors, stopMonitor))
+  const stopDemandChecks = repeatEvery(timers, demandCheckMs, createDemandCheck(options, connectionMonitors, stopMonitor))
   return connectionMonitors
 }
 
@@ -99,14 +101,14 @@ function startMonitor(connection: string, options: MonitorOptions): ConnectionMo
 
   const client = clusters.client(connection)
   const denials = createDenialCache(() => clock.nowMs())
-  // Only the background Fetch requests to a remote cluster have a budget.
+  // A background client limits the bytes that it fetches. Only a remote cluster needs that, so the others use their normal client.
   const getBackgroundClient = isRemote ? createBackgroundClients(client) : () => client
   const pollingClient = createPollingClient(getBackgroundClient('monitoring'), denials)
 
-  const budget = new PollingBudget(clock)
+  const pollingBudget = new PollingBudget(clock)
   const sampler = startSampler({
-    probe: createKafkaProbe(() => pollingClient, denials, budget),
-    budget,
+    probe: createKafkaProbe(() => pollingClient, denials, pollingBudget),
+    budget: pollingBudget,
     clock,
     timers,
     isStopped: () => isStopped(connection),
@@ -130,21 +132,22 @@ function startMonitor(connection: string, options: MonitorOptions): ConnectionMo
 
 /**
  * Returns a periodic check that starts and stops monitors. A remote cluster is polled only while it is in use, or if background lag
- * history is turned on for it. Its monitor is discarded in between, so that no rate or chart can span the pause.
+ * history is turned on for it. Otherwise its monitor is discarded, so that no rate or chart can span a time without polls.
  */
 function createDemandCheck(
   { clusters, connections, leases }: MonitorOptions,
   monitors: ConnectionMonitors,
   stopMonitor: (connection: string) => void,
 ): () => void {
-  // Retrying a wrong password unattended could lock the account.
+  // These connections are not polled in the background, because retrying a wrong password unattended could lock the account.
   const failedAuthentications = new Set<string>()
   clusters.onClosed(connection => failedAuthentications.delete(connection))
   const trackAuthentication = (connection: string) => {
-    const sample = monitors.find(connection)?.sampler.now.value
-    if (sample === undefined) return
-    const hasEverSucceeded = sample.asOfMs > 0
-    if (sample.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') failedAuthentications.add(connection)
+    const latestSample = monitors.find(connection)?.sampler.now.value
+    if (latestSample === undefined) return
+    // `asOfMs` is the time of the last successful poll, or 0 if there has been none.
+    const hasEverSucceeded = latestSample.asOfMs > 0
+    if (latestSample.failure?.kafkaError === 'SASL_AUTHENTICATION_FAILED') failedAuthentications.add(connection)
     else if (hasEverSucceeded) failedAuthentications.delete(connection)
   }
   return () => {

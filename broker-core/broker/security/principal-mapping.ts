@@ -7,12 +7,12 @@ import { translateJavaPattern, translateJavaReplacement } from './java-regex.ts'
 type Rule = (subject: string) => string | undefined
 
 const property = 'ssl.principal.mapping.rules'
-/**
- * Matches one item of the comma-separated list: `DEFAULT`, `RULE:pattern/replacement/` with an optional L or U for lower or upper case,
- * or nothing. The pattern and the replacement each end at the first slash that is not escaped with a backslash.
- */
-const ruleSyntax =
-  /\s*(?:(?<defaultKeyword>DEFAULT)|RULE:(?<pattern>(?:\\.|[^\\/])*)\/(?<replacement>(?:\\.|[^\\/])*)\/(?<caseFlag>[LU]?))?\s*(?:,|$)/y
+/** Any text up to the first slash that is not escaped with a backslash. */
+const textBeforeSlash = String.raw`(?:\\.|[^\\/])*`
+/** `RULE:pattern/replacement/`, with an optional L or U for lower or upper case. */
+const mappingRule = `RULE:(?<pattern>${textBeforeSlash})/(?<replacement>${textBeforeSlash})/(?<caseFlag>[LU]?)`
+/** Matches one item of the comma-separated list, at `lastIndex`. An item is `DEFAULT`, a mapping rule, or empty. */
+const ruleSyntax = new RegExp(String.raw`\s*(?:(?<defaultKeyword>DEFAULT)|${mappingRule})?\s*(?:,|$)`, 'y')
 
 /**
  * Parses the rules, and returns a function that applies the first matching one (SEC-08 in docs/rules). That function returns undefined
@@ -60,7 +60,7 @@ function compilePattern(pattern: string): RegExp {
   try {
     return translateJavaPattern(pattern)
   } catch (error) {
-    // V8's message is "Invalid regular expression: /…/: Reason". Only the reason is kept, because it quotes the translated pattern.
+    // V8's message is "Invalid regular expression: /…/: Reason". It quotes the translated pattern, so only the reason is kept.
     const reason = (error as Error).message.replace(/^.*: /, '').toLowerCase()
     throw new ConfigError(`${property}: the pattern ${pattern} is wrong or not supported (${reason}): write it in a simpler way`)
   }

@@ -1,5 +1,7 @@
-// Keeps a client from talking to the wrong cluster. Every new connection is checked against the expected cluster id, which
-// `settings.pin` stores for all clients of a saved connection. If the id differs, the connection is closed with INCONSISTENT_CLUSTER_ID.
+// Keeps a client from talking to the wrong cluster. Every new connection is checked against the expected cluster id. If the id differs,
+// the connection is closed with INCONSISTENT_CLUSTER_ID.
+// The expected id is kept in a *pin*, which all clients of a saved connection share. The first client to connect sets it. The user can
+// change it later, to accept another cluster.
 // The error distinguishes two causes:
 // - The whole cluster was replaced, for example recreated, so that a bootstrap address now reports another id.
 // - Only one address leads elsewhere, as when a remote broker advertises localhost:9092 and a local cluster is listening there.
@@ -37,19 +39,22 @@ export const addressOf = ({ host, port }: Endpoint): string => `${host}:${port}`
 export const isOtherCluster = (error: unknown): error is KafkaClientError =>
   error instanceof KafkaClientError && error.code === 'INCONSISTENT_CLUSTER_ID'
 
-/** Returns the details if a bootstrap address leads to a different cluster, as opposed to an address that a broker advertises. */
+/** Returns the details if the error means that the whole cluster was replaced. Undefined for any other error. */
 export const replacementOf = (error: unknown): ClusterReplacedError | undefined =>
   isOtherCluster(error) && error.cause instanceof ClusterReplacedError ? error.cause : undefined
 
 /**
- * Opens connections, and checks their cluster id before they are used. Reading the id requires authentication. So a client with
- * SASL credentials never reconnects to an address after a mismatch, which would send them to the wrong cluster again.
+ * Opens connections, and checks their cluster id before they are used. An address that led to another cluster is remembered in two ways:
+ * - The guard repeats its error for a second, to avoid a flood of connections.
+ * - With SASL, the pin remembers it too, and the address is not contacted again. The id can only be read after authenticating, so each
+ *   attempt would send the credentials to the wrong cluster.
  */
 export class ClusterGuard {
   readonly #settings: GuardSettings
   readonly #ports: ClusterGuardPorts
   /** The latest mismatch error for each address. */
   readonly #mismatchErrors = new Map<string, { readonly error: KafkaClientError; readonly atMs: number }>()
+  /** The expected cluster: its `id`, and in `givenBy` the bootstrap addresses that have reported that id so far. */
   #cluster: ClusterIdentity | undefined
 
   constructor(settings: GuardSettings, ports: ClusterGuardPorts) {
@@ -72,11 +77,10 @@ export class ClusterGuard {
     this.#adoptPinnedId()
     const address = addressOf(endpoint)
     const lastMismatch = this.#mismatchErrors.get(address)
-    if (lastMismatch !== undefined && this.#ports.clock.monotonicMs() - lastMismatch.atMs < recheckAfterMs)
-      throw lastMismatch.error
+    if (lastMismatch !== undefined && this.#isRecent(lastMismatch.atMs)) throw lastMismatch.error
     let connection: OutboundConnection | undefined
     try {
-      this.#checkEarlierMismatches(endpoint)
+      this.#protectCredentials(endpoint)
       connection = await this.#ports.open(endpoint)
       this.#checkClusterId(endpoint, await clusterIdOf(connection))
       this.#mismatchErrors.delete(address)
@@ -88,6 +92,10 @@ export class ClusterGuard {
       else this.#mismatchErrors.delete(address)
       throw error
     }
+  }
+
+  #isRecent(atMs: number): boolean {
+    return this.#ports.clock.monotonicMs() - atMs < recheckAfterMs
   }
 
   /** Takes the expected cluster id from the pin. Once the client has a cluster, it switches to a new id only if the pin allows that. */
@@ -104,7 +112,7 @@ export class ClusterGuard {
   }
 
   /** Throws if this address is known to belong to another cluster, so that the credentials are not sent there again. */
-  #checkEarlierMismatches(endpoint: Endpoint): void {
+  #protectCredentials(endpoint: Endpoint): void {
     const { pin, sasl } = this.#settings
     if (sasl === undefined || this.#cluster === undefined) return
     const mismatch = findMismatch(pin, addressOf(endpoint), this.#cluster.id)
@@ -117,7 +125,6 @@ export class ClusterGuard {
     // The first connection pins its cluster id, unless another client has pinned one already.
     this.#cluster ??= { id: pin.learn(id), givenBy: [] }
     const cluster = this.#cluster
-    // The bootstrap addresses that have reported the expected id so far.
     const confirmedAddresses = cluster.givenBy
     const isBootstrap = bootstrap.some(it => isSameEndpoint(it, endpoint))
     const hasReportedExpectedId = confirmedAddresses.some(it => isSameEndpoint(it, endpoint))
@@ -126,7 +133,8 @@ export class ClusterGuard {
         this.#cluster = { id, givenBy: [...confirmedAddresses, { host: endpoint.host, port: endpoint.port }] }
       return
     }
-    // The cluster was replaced if this address used to lead to it, or if no bootstrap address has led to the expected one yet.
+    // If this address has reported the expected id before, the cluster behind it was replaced. The same is assumed for a bootstrap
+    // address as long as no other bootstrap address has reported the expected id.
     const isReplacement = hasReportedExpectedId || (isBootstrap && confirmedAddresses.length === 0)
     const mismatch = { address: addressOf(endpoint), expectedId: cluster.id, foundId: id, isReplacement }
     if (sasl !== undefined) pin.mismatches?.add(mismatch)

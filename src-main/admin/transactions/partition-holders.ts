@@ -31,12 +31,12 @@ export async function findUnstablePartitions(
   { topics }: ClusterMetadata,
   signal: AbortSignal,
 ): Promise<{ readonly unstablePartitions: readonly PartitionEnds[]; readonly failedPartitions: readonly TopicPartition[] }> {
-  // The app can open one broker's log directory as a cluster. The partitions on other brokers are then skipped.
+  // The app can open one broker's log directory as a cluster. `isElsewhere` is then true for the partitions of other brokers.
   const queries = [...topics].flatMap(([topic, { partitions }]) =>
     partitions.filter(it => !isElsewhere(it)).map(({ partition }) => ({ topic, partition, at: 'latest' }) as const),
   )
   const options = { signal, timeoutMs: requestTimeoutMs }
-  // End offsets come first. Otherwise, a transaction that ends in between would look as if it held something back.
+  // The end offsets must be read first. Otherwise, records that arrive between the two requests would seem to be held back.
   const endOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_uncommitted' })
   const stableOffsets = await listOffsets(client, queries, { ...options, isolation: 'read_committed' })
   const unstablePartitions = endOffsets.flatMap(({ topic, partition, offset: endOffset }, index) => {
@@ -45,7 +45,7 @@ export async function findUnstablePartitions(
     if (lastStableOffset === undefined || lastStableOffset < 0) return []
     return lastStableOffset < endOffset ? [{ topic, partition, lastStableOffset, endOffset }] : []
   })
-  // A topic that has been deleted since the last poll blocks nobody.
+  // An unknown topic is not a failure. It has just been deleted, and so blocks nobody.
   const hasFailed = (it: OffsetAnswer | undefined) => it?.error !== 'NONE' && it?.error !== 'UNKNOWN_TOPIC_OR_PARTITION'
   return {
     unstablePartitions,
@@ -66,7 +66,7 @@ export async function findHolders(
   const unreadablePartitions: PartitionEnds[] = []
   const findLeader = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? noLeader
   const leaders = [...new Set(unstablePartitions.map(findLeader))].filter(nodeId => nodeId > noLeader)
-  const responses = await mapConcurrently(leaders, concurrency, async nodeId => {
+  const holdersByLeader = await mapConcurrently(leaders, concurrency, async nodeId => {
     const partitionsOfLeader = unstablePartitions.filter(it => findLeader(it) === nodeId)
     const options = { signal, timeoutMs: requestTimeoutMs }
     const response = await describeProducersOn(client, nodeId, partitionsOfLeader, options).catch(() => [])
@@ -78,7 +78,7 @@ export async function findHolders(
       return producer === undefined ? [] : [{ ends, producer }]
     })
   })
-  return { holders: responses.flat(), unreadablePartitions }
+  return { holders: holdersByLeader.flat(), unreadablePartitions }
 }
 
 /**
@@ -86,6 +86,7 @@ export async function findHolders(
  * meantime.
  */
 export function findOldestOpen(producers: readonly ActiveProducer[]): ActiveProducer | undefined {
+  // The start offset is -1 for a producer without an open transaction.
   const openProducers = producers.filter(it => it.transactionStartOffset >= 0)
   return openProducers.sort((a, b) => a.transactionStartOffset - b.transactionStartOffset)[0]
 }

@@ -18,6 +18,9 @@ import type { TraceItem } from '../../contract/views/search.ts'
 import type { Clusters } from '../../connections/clusters.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 
+/** A template for many records can take its data from the lines of a `file`. A single record has none. */
+const withoutInputFile = { file: null }
+
 /**
  * Handlers for reading, searching and producing records. Decoding can crash a process, so most of them pass the work to a worker process:
  * short calls to a shared one, and long jobs to a dedicated one. The handlers that run there are in `api/workers`.
@@ -27,6 +30,7 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
   const { sharedWorker, dedicatedWorkers, forwardToSharedWorker, resolvePath } = getWorkerPool(workbench)
   const findReplicaFiles = replicaFiles(workbench.host, workbench.open)
   const search = searchHandlers(workbench)
+  const scanRecords = search['records.scan']
   return {
     ...forwardToSharedWorker([
       'records.open',
@@ -47,16 +51,16 @@ export function recordHandlers(workbench: Workbench): HandlersOf<'records' | 'tr
     ...forwardToSharedWorker(['masking.propose', 'masking.preview']),
     ...produceHandlers(workbench),
     ...search,
-    ...recordHistoryHandlers(workbench, search['records.scan']),
-    ...downstreamHandlers(workbench, search['records.scan']),
+    ...recordHistoryHandlers(workbench, scanRecords),
+    ...downstreamHandlers(workbench, scanRecords),
     ...traceHandlers(clusters, dedicatedWorkers),
     'records.location': (request, { signal }) =>
       locateRecord(clusters.client(request.connection), request, { files: findReplicaFiles(request.connection), signal }),
     async 'records.produce'(request, context) {
-      // A write first compares the new record with those in the topic, and decoding one of those can crash the worker. A write must not
-      // be retried (`callOnce`), so that check is also run beforehand with `call`, which retries after a crash and makes the worker skip
-      // the bad value from then on. Errors of the check are ignored here, because the write repeats it and reports them.
-      await sharedWorker.call('records.checkWrite', { ...request, file: null }, context).catch(() => undefined)
+      // Before it writes, the worker checks the new record against those in the topic. Decoding one of those can crash the worker.
+      // `call` recovers from that: it retries in a new worker, which skips the bad value from then on. But a write must never be retried.
+      // So the check is first run on its own, with `call`. Its errors are ignored, because the write repeats the check and reports them.
+      await sharedWorker.call('records.checkWrite', { ...request, ...withoutInputFile }, context).catch(() => undefined)
       context.signal.throwIfAborted()
       return await sharedWorker.callOnce('records.produce', request, context)
     },
@@ -85,7 +89,7 @@ function traceHandlers(clusters: Clusters, dedicatedWorkers: DedicatedWorkers): 
   }
 }
 
-/** If the worker is replaced, the new one continues with the remaining topics. */
+/** If the worker has to be replaced, for example after a crash, `stream` calls `getRemainingRequest` for the new one. */
 async function* streamTrace(
   request: ParsedOf<'trace.follow'>,
   dedicatedWorkers: DedicatedWorkers,
@@ -121,8 +125,8 @@ function produceHandlers(workbench: Workbench): ProduceHandlers {
       // The run is also cancelled if the user makes the connection read-only.
       const runSignal = AbortSignal.any([signal, clusters.whileWritable(request.connection)])
       const input = { ...request, file: request.file === null ? null : resolvePath(request.file) }
+      // `records.endProduce` must find this run's worker by the run's id. `onWorker` supplies the worker, and its progress has the id.
       let worker: WorkerPort | undefined
-      // The worker chooses the id, and sends it with its progress.
       let runId: string | undefined
       const releaseSlot = acquireSlot()
       try {

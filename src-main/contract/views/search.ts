@@ -63,7 +63,7 @@ export interface ScanProgress extends Explained {
   readonly undecodable: number
   /** The error of the first undecodable record. */
   readonly firstProblem: string | null
-  /** Damaged records. The first ones are among the hits, as rows with `damage`. */
+  /** Summarizes the damaged batches that the scan has met. The first few are also sent as hits, whose rows have the field `damage`. */
   readonly damaged?: DamageSummary
   readonly bytes: number
   readonly tookMs: number
@@ -71,7 +71,7 @@ export interface ScanProgress extends Explained {
   readonly coverage: Coverage
 }
 
-/** Part of every result that a filter has selected. */
+/** The fields that explain how a result was filtered. */
 export interface Explained {
   readonly explanation: QueryExplanation
   /** Set if the filter names a field that the user probably did not mean. `explanation.hints` repeats these hints. */
@@ -113,7 +113,7 @@ export interface QueryHint {
   /** The beginning of `message`, without the part that quotes values from records. */
   readonly summary: string
   readonly fix: QueryFix | null
-  /** Set if the hint only explains an empty result, and the term may well be right. */
+  /** Set if the hint does not point to a mistake. It only explains why nothing matched. */
   readonly isRoutine?: true
   /** Set if a wider time range may have matches. */
   readonly widensRange?: true
@@ -160,13 +160,16 @@ export interface OffsetRange {
 
 /** The whole range of one partition in the scan. */
 interface ScanRange extends OffsetRange {
-  /** Everything before this offset was read. A newest-first scan reads the range in pieces, and this refers to the current one. */
+  /**
+   * The next offset to read. A newest-first scan divides the range into pieces, starts with the last piece, and reads each one forwards.
+   * This is then the next offset within the current piece.
+   */
   readonly nextOffset: number
 }
 
-/** An item of `records.tail`. */
+/** An item of `records.tail`. A `Cut` is a position in a topic, with one offset per partition. */
 export type TailItem =
-  /** The live view has started. `from` has the first offset to read in each of `partitions`: a `Cut` is one offset per partition. */
+  /** The live view has started. `from` has the first offset to read in each of `partitions`. */
   | { readonly kind: 'ready'; readonly partitions: readonly number[]; readonly from: Cut }
   | {
       readonly kind: 'rows'
@@ -204,7 +207,7 @@ export interface Histogram {
   readonly missing: readonly string[]
   /** Set if some partitions have out-of-order timestamps, so that their records were only sampled. */
   readonly isEstimate?: boolean
-  /** Set if sampling stopped at the limit on automatically fetched bytes. Out-of-order records may then be in the wrong buckets. */
+  /** Set if sampling ended early, at the app's limit on background fetches. Some records may then be in the wrong buckets. */
   readonly isOverBudget?: boolean
   /** If the request has set `withOffsets`: the offset at each bucket boundary, for each partition whose timestamps are in order. */
   readonly offsets?: readonly { readonly partition: number; readonly edges: readonly number[] }[]

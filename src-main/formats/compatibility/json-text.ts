@@ -3,8 +3,8 @@
 import { minifyJson } from '../../shared/json/json-scanner.ts'
 import { parseKeepingNumbers } from '../json/exact-json.ts'
 
-/** A number that JavaScript would write differently: `1.0`, or one with too many digits. */
-class WrittenNumber {
+/** Keeps the text of a number that JavaScript would write differently, such as `1.0` or one with too many digits. */
+class VerbatimNumber {
   readonly text: string
 
   constructor(text: string) {
@@ -12,10 +12,13 @@ class WrittenNumber {
   }
 }
 
-/** Parses JSON so that `writeJson` reproduces its numbers, as formatted by `formatNumber`. Throws SyntaxError. */
+/**
+ * Parses JSON. `formatNumber` tells how Java would write each number. If JavaScript would write it differently, the number is parsed to a
+ * `VerbatimNumber` with Java's text, which `writeJson` later uses. Throws SyntaxError.
+ */
 export function parseJson(text: string, formatNumber: (token: string) => string = formatAsDouble): unknown {
-  const wouldChange = (token: string) => String(Number(token)) !== formatNumber(token)
-  return parseKeepingNumbers(text, wouldChange, token => new WrittenNumber(formatNumber(token)))
+  const differsFromJava = (token: string) => String(Number(token)) !== formatNumber(token)
+  return parseKeepingNumbers(text, differsFromJava, token => new VerbatimNumber(formatNumber(token)))
 }
 
 /** Formats a number like Java's `double`, as in the text of an Avro schema: `2.5` for `2.50`, `1.0E10` for `1e10`. */
@@ -31,7 +34,7 @@ function formatAsDouble(token: string): string {
 }
 
 const numberParts = /^(?<sign>-?)(?<whole>\d+)(?:\.(?<fraction>\d+))?(?:[eE](?<exponent>[+-]?\d+))?$/
-/** `BigDecimal` writes a number with a lower exponent in scientific notation: 0.000001, but 1E-7. */
+/** Below this exponent, `BigDecimal` switches to scientific notation: it writes 0.000001, but 1E-7. */
 const plainExponentMin = -6
 
 /** Formats a number like Java's `BigDecimal`, as in the text of a JSON schema: `2.50` as it is, `1E+10` for `1e10`. */
@@ -58,12 +61,12 @@ function formatScaledDigits(digits: string, scale: number): string {
 /** The text of a parsed number, and undefined for everything else. */
 export function numberTextOf(value: unknown): string | undefined {
   if (typeof value === 'number') return String(value)
-  return value instanceof WrittenNumber ? value.text : undefined
+  return value instanceof VerbatimNumber ? value.text : undefined
 }
 
 /** Writes JSON without spaces, as registries store schemas. Undefined members are left out. */
 export function writeJson(value: unknown, isSorted = false): string {
-  if (value instanceof WrittenNumber) return value.text
+  if (value instanceof VerbatimNumber) return value.text
   if (Array.isArray(value)) return `[${value.map(item => writeJson(item, isSorted)).join(',')}]`
   if (typeof value === 'string') return quoteString(value)
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)
@@ -76,14 +79,20 @@ export function writeJson(value: unknown, isSorted = false): string {
  * Writes the text of a JSON schema as Confluent's registry stores it: without spaces and needless escapes. It works on the text
  * rather than on parsed objects, because JavaScript would reorder members whose names are numbers.
  */
-export const formatStoredJson = (json: string): string => minifyJson(json, Number.POSITIVE_INFINITY, formatStoredToken)
+export function formatStoredJson(json: string): string {
+  const charsMax = Number.POSITIVE_INFINITY
+  return minifyJson(json, charsMax, formatStoredToken)
+}
 
 function formatStoredToken(token: string): string {
   if (token[0] === '"') return quoteString(JSON.parse(token) as string)
   return /^-?\d/.test(token) ? formatAsDecimal(token) : token
 }
 
-/** Matches every escape, so that the second backslash of `\\u001f` is not mistaken for the start of one. */
+/**
+ * Captures the hex digits of a control character's escape, if they end with a letter. It also matches every other escape. Otherwise, the
+ * second backslash of `\\u001f` would be mistaken for the start of one.
+ */
 const escapePattern = /\\(?:u(?<controlHex>00[01][a-f])|.)/g
 
 /** Java writes the hex digits of escaped control characters in upper case: `\u001F`. */
@@ -102,7 +111,7 @@ export const stripComments = (json: string): string =>
 /** Sorts the members of all objects. */
 export function withSortedNames(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withSortedNames)
-  if (typeof value !== 'object' || value === null || value instanceof WrittenNumber) return value
+  if (typeof value !== 'object' || value === null || value instanceof VerbatimNumber) return value
   const members = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))
   return Object.fromEntries(members.map(([name, member]) => [name, withSortedNames(member)]))
 }

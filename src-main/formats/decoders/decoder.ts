@@ -1,5 +1,6 @@
 // The interface of all decoders, and their errors and limits. A decoder recognises one format, such as JSON or Avro, and turns its bytes
-// into text. Only `recognise`, `decode` and `preview` are required. The other methods are faster variants, or need a schema.
+// into text. Every decoder has `recognise`, `decode` and `preview`. The optional methods are faster variants, or give more details.
+// A key or value may say which schema it has in a prefix. For example, Confluent's prefix `00 00 00 00 07` means schema 7.
 import type { ResolvedJsonSchema } from './schemas/resolve-json-schema.ts'
 import type { DecoderName } from '../../contract/decoders.ts'
 import type { Envelope, ProtobufMessage } from '../../contract/envelope.ts'
@@ -28,11 +29,14 @@ export interface Decoder {
   compact?(bytes: Uint8Array): string
   /** Finds the byte range of each field, so that the UI can highlight it. Undefined when the ranges are not known. Throws DecodeError. */
   spans?(bytes: Uint8Array): SpanTree | undefined
-  /** Returns the value's type and where its data starts, for rewriting it in place. Undefined for another schema. Throws DecodeError. */
+  /**
+   * Returns the value's type, and where its data starts after any prefix. Undefined if the value does not have this decoder's schema.
+   * Throws DecodeError.
+   */
   layout?(bytes: Uint8Array): ValueLayout | undefined
   /**
-   * A value names its schema in a prefix, such as Confluent's schema id, or in record headers. This returns a faster decoder for all values
-   * that name it in the same way. Undefined if that is not enough to read them, as with compressed values. Throws DecodeError.
+   * Returns a faster decoder that can be reused for every value with the same prefix, and the same schema id in its record headers.
+   * Undefined if such values need further work before they can be read, such as decompression. Throws DecodeError.
    */
   createSharedDecoding?(bytes: Uint8Array): SharedDecoding | undefined
   /** The registered schema that the decoder uses, if known. */
@@ -40,8 +44,8 @@ export interface Decoder {
   /** Returns the value's Protobuf message type. */
   message?(bytes: Uint8Array): ProtobufMessage
   /**
-   * Describes what the serializer added around the data to name its schema, such as Confluent's zero byte and schema id. The caller adds
-   * any record headers that accompany the id. This is too slow to call for each row of a table. Throws DecodeError.
+   * Describes what the serializer added to the data to name its schema, such as Confluent's prefix. The result does not include record
+   * headers, which a decoder never sees. This is too slow to call for each row of a table. Throws DecodeError.
    */
   envelope?(bytes: Uint8Array): Envelope | undefined
   /** Returns a warning if the schema or Protobuf message was guessed, and another could fit too. Undefined if there is no doubt. */
@@ -50,7 +54,7 @@ export interface Decoder {
   check?(bytes: Uint8Array): SchemaCheck
 }
 
-/** The type of a value, and where its data starts. With Confluent's prefix `00 00 00 00 07`, that is schema 7 and position 5. */
+/** The type of a value, and the position at which its data starts. After the prefix `00 00 00 00 07`, `start` is 5. */
 export type ValueLayout = { readonly start: number } & (
   | { readonly format: 'bytes' }
   | { readonly format: 'json'; readonly schema: () => ResolvedJsonSchema | undefined }
@@ -87,7 +91,7 @@ export class DecodeError extends Error {
 
 /** The bytes, or the text to encode, do not match a schema. */
 export class SchemaMismatch extends DecodeError {
-  /** The message without its introduction, for callers that name the schema themselves. */
+  /** The message without "does not match its … schema:", for callers that name the schema themselves. */
   readonly detail: string
   /** How many bytes were left when reading failed. Unlike a position, this doesn't depend on the length of the prefix. */
   readonly unreadBytes: number | undefined
@@ -120,7 +124,7 @@ export function describeDecodeError(error: Error): string {
 export const formatErrorPath = (path: readonly (string | number)[]): string =>
   path.map((step, index) => (typeof step === 'number' ? `[${step}]` : `${index === 0 ? '' : '.'}${step}`)).join('')
 
-/** The extra allowance for formats in which an element can take no bytes, such as Avro with its nulls and empty records. */
+/** In Avro, a null or an empty record takes no bytes. In such a format, a value may have this many more elements than bytes. */
 const emptyElementsMax = 65_536
 
 /**

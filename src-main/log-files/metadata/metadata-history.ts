@@ -43,10 +43,10 @@ export interface MetadataHistory {
   imageBefore(offset: number): MetadataImage
 }
 
-/** Older records are dropped; only the state that they led to is kept. */
+/** At most this many records are kept. Older ones are applied to the `start` image, and then dropped. */
 const defaultRecordsMax = 50_000
-const readAtOnceBytes = 8_388_608
-/** The functions that read a batch header take its position. Here, each batch has an array of its own. */
+const chunkBytes = 8_388_608
+/** The position of a batch within its byte array. Here, each batch has an array of its own. */
 const batchStart = 0
 
 /** Reads a metadata log. Later calls read only what was added since. */
@@ -85,7 +85,8 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
     if (batchIsControl(batch, batchStart)) return
     const epoch = batchLeaderEpoch(batch, batchStart)
     for (const { offset, timestampMs, value } of recordsOf(batch, nodeCompression)) {
-      if (value === null || offset < startImage.offset) continue
+      const isAlreadyInStartImage = offset < startImage.offset
+      if (value === null || isAlreadyInStartImage) continue
       const record = decodeMetadataRecord(Uint8Array.from(value))
       if (record.type !== 'NoOpRecord') records.push({ offset, epoch, atMs: timestampMs, record })
     }
@@ -102,7 +103,7 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
     const size = statSync(path, { throwIfNoEntry: false })?.size
     if (size === undefined || size < bytePosition) return false
     for (;;) {
-      const bytes = readRange(path, bytePosition, Math.min(readAtOnceBytes, size - bytePosition))
+      const bytes = readRange(path, bytePosition, Math.min(chunkBytes, size - bytePosition))
       let consumedBytes = 0
       for (const batch of batchesIn(bytes)) {
         const hasReadRecords = endOffset > startImage.offset
@@ -111,6 +112,7 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
         addBatch(batch)
         consumedBytes += batch.length
       }
+      // No complete batch is left. A batch that is still being written is read next time.
       if (consumedBytes === 0) return true
       bytePosition += consumedBytes
       evictOldest()
@@ -139,12 +141,13 @@ function openLog(directory: string, recordsMax: number): GrowingLog {
   }
 }
 
-/** An image is cached every this many records. Images share their unchanged parts. */
+/** One image is cached for every 1,000 records. That takes little memory, because images share their unchanged parts. */
 const recordsPerImage = 1_000
 
 /**
- * Builds images incrementally from the nearest earlier one. The UI polls for the latest state every few seconds, and a user who steps
- * back through the log requests one earlier state after another.
+ * Returns `imageBefore`, which builds an image by applying records to the nearest earlier one. It remembers two kinds of images:
+ * - its last result, because the UI polls for the latest state every few seconds;
+ * - images at regular intervals, because a user may step back through the log one record at a time.
  */
 function createImageBuilder(readLog: () => Pick<MetadataHistory, 'start' | 'records'>): MetadataHistory['imageBefore'] {
   /** In order of their offsets. */
@@ -165,6 +168,7 @@ function createImageBuilder(readLog: () => Pick<MetadataHistory, 'start' | 'reco
     let image = findBaseImage(start, offset)
     let index = findRecordIndex(records, image.offset)
     const endIndex = findRecordIndex(records, offset)
+    // Records are applied in steps that end at multiples of `recordsPerImage`, where the image can be cached.
     while (index < endIndex) {
       const nextCacheIndex = (Math.floor(index / recordsPerImage) + 1) * recordsPerImage
       const nextIndex = Math.min(endIndex, nextCacheIndex)
@@ -173,8 +177,9 @@ function createImageBuilder(readLog: () => Pick<MetadataHistory, 'start' | 'reco
       if (nextIndex === nextCacheIndex && isNewerThanCache) cachedImages.push(image)
       index = nextIndex
     }
-    // No records are left to apply. This only sets the image's offset to the requested one.
-    lastResult = evolveImage(image, [], { offset, epoch: image.epoch })
+    // The image's offset is the one after its last record. The requested one may be higher, because `records` has gaps.
+    const noMoreRecords: MetadataRecord[] = []
+    lastResult = evolveImage(image, noMoreRecords, { offset, epoch: image.epoch })
     return lastResult
   }
 }
@@ -202,7 +207,8 @@ const listSegments = (directory: string): number[] => baseOffsetsIn(readdirSync(
 
 /** Returns an empty image if the log starts at offset 0. Otherwise loads the oldest snapshot from which the log continues. */
 function readStartImage(directory: string): MetadataImage {
-  const empty = emptyImage('')
+  const unknownClusterId = ''
+  const empty = emptyImage(unknownClusterId)
   const [firstOffset = 0] = listSegments(directory)
   if (firstOffset === 0) return empty
   const snapshots = readdirSync(directory).flatMap(name => parseCheckpointFileName(name) ?? [])

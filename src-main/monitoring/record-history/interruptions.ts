@@ -1,9 +1,11 @@
-// Explains why a consumer that had received a record did not commit it, or fetched it again. The brokers cannot see whether the
-// application had processed the record by then, but they see how the consumer stopped. Each delivery begins a period that lasts until the
-// next one, and the first rule that fits explains that period. For example, a member that disconnects during the period without leaving
-// its group has crashed.
-// A delivery is a fetch response that included the record. Its `fetcher` is the connection, and its `time` is a range, because brokers
-// don't remember exact times. They also merge consecutive commits of a client into a "series", from `firstOffset` on.
+// Explains why a consumer that had received a record did not commit it, or fetched it again. It uses what the brokers have observed:
+// - A *delivery* is a Fetch response that included the record. Its `fetcher` is the connection that received it. Its `time` is a range
+//   (`fromMs` to `toMs`), because brokers don't remember exact times.
+// - A *period* lasts from one delivery to the next, or to the present. The first rule that fits explains it. For example, a member that
+//   disconnects during the period without leaving its group has crashed.
+// - A commit *series* is a run of consecutive commits by one client. Its first commit, at `firstMs`, moved the group's offset from
+//   `previousOffset` to `firstOffset`.
+// - `resumeOffset` is the offset from which the group continued after the interruption.
 import { formatCount } from '../../shared/text/numbers.ts'
 import { parseStreamsClientId } from '../applications/client-ids.ts'
 import { clientName } from '../diagnosis/libraries.ts'
@@ -61,21 +63,24 @@ function explainLastPeriod(period: DeliveryPeriod): InterruptionExplanation | un
 /** Detects a group that is past the record only because the next consumer found no committed offset, and began after the record. */
 const explainRestartAtEnd: Rule = period => {
   const { record, group, delivery, name } = period
-  // When the first series of commits that ends past the record began.
+  // When the group began the series of commits that first took its offset past the record.
   const committedPastMs = findFirstSeriesPastMs(listGroupCommits(period), record.offset)
-  // Each consumer has the committed offset that it found at its start, and the connections on which it may have fetched.
-  const successor = listConsumers(record, group).find(({ atMs, committedOffset, candidateConnections }) => {
-    const startedBetweenDeliveryAndCommit = atMs > delivery.time.toMs && atMs <= committedPastMs
-    const startedAfterRecord = candidateConnections.every(it => it.firstOffset > record.offset)
-    return committedOffset === noCommittedOffset && startedBetweenDeliveryAndCommit && startedAfterRecord
-  })
+  const successor = listConsumers(record, group).find(
+    ({ atMs: startMs, committedOffset: offsetAtStart, candidateConnections }) => {
+      const foundNoOffset = offsetAtStart === noCommittedOffset
+      const startedBetweenDeliveryAndCommit = startMs > delivery.time.toMs && startMs <= committedPastMs
+      // A Fetch request names no group, so several connections may be this consumer's. All of them must have skipped the record.
+      const skippedRecord = candidateConnections.every(it => it.firstOffset > record.offset)
+      return foundNoOffset && startedBetweenDeliveryAndCommit && skippedRecord
+    },
+  )
   if (successor === undefined) return undefined
   const restartOffset = formatCount(successor.candidateConnections[0]?.firstOffset)
   const text = `${name} stopped without a commit, and the group restarted after the record, at offset ${restartOffset}.`
   return { cause: 'restart-at-end', atMs: successor.atMs, text }
 }
 
-/** The client id of a stream thread contains a UUID, which would fill the headline. */
+/** Names a Kafka Streams thread by its number, because its client id contains a long UUID. Other consumers get their client's name. */
 function nameConsumer({ fetcher: { client } }: GroupDelivery): string {
   const thread = parseStreamsClientId(client.clientId)?.thread ?? null
   return thread === null ? clientName(client) : `Stream thread ${thread}`
@@ -116,8 +121,8 @@ const explainRewind: Rule = period => {
   if (rewind === undefined) return undefined
   const { client, memberId, firstMs: atMs } = rewind
   const text = `${clientName(client)} moved the committed offset back to ${formatCount(rewind.firstOffset)}.`
-  // A member that seeks back on purpose just keeps fetching. If the group only resumed there after a later OffsetFetch request, the
-  // lower offset was committed by accident.
+  // A member may commit a lower offset on purpose, after a seek. It then just keeps fetching, and has no need to look up the offset.
+  // So if an OffsetFetch request follows, the commit is taken for an accident. A commit by a non-member is an offset reset.
   const isByMember = memberId !== nonMemberId
   const isAccident = isByMember && listOffsetFetches(period).some(it => it.atMs > atMs)
   return { cause: isAccident ? 'commit-backwards' : 'reset', atMs, text }
@@ -150,13 +155,13 @@ const explainReplay: Rule = period => {
 const explainRejection: Rule = period => {
   const { record, group, name, nextDelivery } = period
   const rejected = record.traffic.rejectedCommits.find(it => it.source.groupId === group && isDuring(period, it.lastMs))
-  // Libraries retry a commit, so a rejection matters only once the record has come back.
+  // Client libraries retry a commit, so a rejection matters only if the record was delivered again.
   if (rejected === undefined || nextDelivery === undefined) return undefined
   const text = `${name} tried to commit past it, but the coordinator responded with ${rejected.source.error}.`
   return { cause: 'commit-rejected', atMs: rejected.lastMs, text }
 }
 
-/** The member lost the partition in a rebalance, or at least looked up its offset again, which also follows one. */
+/** The member went through a rebalance. The sign is that its partition was revoked, or that the committed offset was looked up again. */
 const explainRebalance: Rule = period => {
   const { delivery, nextDelivery, name } = period
   if (nextDelivery === undefined || delivery.member === null) return undefined
@@ -164,12 +169,14 @@ const explainRebalance: Rule = period => {
   const atMs = revokedMs ?? listOffsetFetches(period)[0]?.atMs
   if (atMs === undefined) return undefined
   const text = `${name} went through a rebalance, after which the group resumed at offset ${formatCount(nextDelivery.resumeOffset)}.`
+  // If the member did commit before the rebalance, its library had probably only prefetched the record.
   return { cause: hasCommittedJustBefore(period, atMs) ? 'prefetch' : 'rebalance-without-commit', atMs, text }
 }
 
 /** The fallback for a repeated delivery: a second consumer fetched the same partition, or the consumer sought back. */
 const explainRefetch: Rule = ({ record, delivery, nextDelivery, name }) => {
   if (nextDelivery === undefined) return undefined
+  // After a broker restart or a leader change, the same consumer has a new connection. That does not count as another consumer.
   const isSameBrokerProcess = nextDelivery.fetcher.brokerIncarnation === delivery.fetcher.brokerIncarnation
   const isOtherConnection = nextDelivery.fetcher !== delivery.fetcher && isSameBrokerProcess
   const isStillConnected = (delivery.fetcher.connection.closedMs ?? Infinity) > nextDelivery.time.toMs

@@ -1,6 +1,7 @@
 // Follows the KRaft metadata log on disk, and turns its new records into timeline events. Each voter has a copy of the log, and only
 // records on a majority of the copies are committed. Each read therefore first chooses a copy that is not ahead of the majority, and then
 // reads the records after the last offset that was reported.
+// A `MetadataHistory` holds the newest `records` of a copy, and in `start` the cluster's metadata as it was before the first of them.
 import { baseOffsetsIn, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +11,7 @@ import { type ReportedEvent, reportSkipped, type TimelineReport } from './report
 
 /** The largest number of changes between two reads that are reported one by one. Earlier ones are skipped. */
 const recordsMax = 20_000
-/** For how many reads another copy of the log must be ahead before the tail switches to it. */
+/** If the current copy stays behind the majority for more than this many reads, the tail switches to another one. */
 const switchAfterReads = 3
 
 /** The end of a copy of the log: its last segment and that segment's size. Used to compare copies. */
@@ -37,9 +38,10 @@ export interface MetadataTail {
 /** `directories` has the log directory of each voter. */
 export function tailMetadataLog(directories: readonly string[], fromOffset: number): MetadataTail {
   const chooseCopy = createCopyChooser(directories)
-  let offset = fromOffset
+  /** The records before this offset have been reported. */
+  let nextOffset = fromOffset
   let openCopy: { readonly directory: string; readonly history: ReturnType<typeof openMetadataHistory> } | undefined
-  /** Knows the metadata at `offset`, and turns the records after it into events. */
+  /** Knows the metadata at `nextOffset`, and turns the records after it into events. */
   let reader: MetadataReader | undefined
 
   /** Reads the newest `recordsMax` records of a copy. Discards the reader if it belongs to another copy or an earlier log. */
@@ -49,9 +51,9 @@ export function tailMetadataLog(directories: readonly string[], fromOffset: numb
       reader = undefined
     }
     const history = openCopy.history.read()
-    const wasReplacedByShorterLog = history.endOffset < offset
+    const wasReplacedByShorterLog = history.endOffset < nextOffset
     if (wasReplacedByShorterLog) {
-      offset = 0
+      nextOffset = 0
       reader = undefined
     }
     return history
@@ -62,27 +64,32 @@ export function tailMetadataLog(directories: readonly string[], fromOffset: numb
       const directory = chooseCopy(openCopy?.directory)
       if (directory === undefined) return undefined
       const history = readCopy(directory)
-      const firstNewIndex = findRecordIndex(history.records, offset)
-      const hasMissedRecords = history.start.offset > offset
+      const firstNewIndex = findRecordIndex(history.records, nextOffset)
+      const hasMissedRecords = history.start.offset > nextOffset
       if (reader === undefined || hasMissedRecords) {
-        // A new reader starts from the metadata before the first record. It replays those that were already reported, to catch up.
+        // A new reader must first catch up on the records that were already reported. The events that it returns for them are dropped.
         reader = new MetadataReader(history.start)
         reader.read(history.records.slice(0, firstNewIndex))
       }
       const newRecords = history.records.slice(firstNewIndex)
-      const skipReports = reportSkippedRecords(history, offset, newRecords[0]?.atMs)
-      offset = history.endOffset
-      return newRecords.length === 0 ? undefined : { reports: [...skipReports, ...reader.read(newRecords)], offset }
+      const skipReports = reportSkippedRecords(history, nextOffset, newRecords[0]?.atMs)
+      nextOffset = history.endOffset
+      return newRecords.length === 0 ? undefined : { reports: [...skipReports, ...reader.read(newRecords)], offset: nextOffset }
     },
     unhealthyPartitions: atMs => reader?.unhealthyPartitions(atMs),
   }
 }
 
-/** Reports that more than `recordsMax` records were written since the last read, which ended at `offset`. */
-function reportSkippedRecords({ start, records }: MetadataHistory, offset: number, atMs: number | undefined): ReportedEvent[] {
-  const isFirstRead = offset === 0
-  const hasOverflowed = start.offset > offset && records.length >= recordsMax
-  return hasOverflowed && !isFirstRead && atMs !== undefined ? [reportSkipped('Some earlier changes', atMs)] : []
+/** Reports that more than `recordsMax` records were written since the last read, which ended at `nextOffset`. */
+function reportSkippedRecords(
+  { start, records }: MetadataHistory,
+  nextOffset: number,
+  firstNewRecordMs: number | undefined,
+): ReportedEvent[] {
+  const isFirstRead = nextOffset === 0
+  if (isFirstRead || firstNewRecordMs === undefined) return []
+  const hasOverflowed = start.offset > nextOffset && records.length >= recordsMax
+  return hasOverflowed ? [reportSkipped('Some earlier changes', firstNewRecordMs)] : []
 }
 
 /**

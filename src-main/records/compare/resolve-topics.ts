@@ -1,5 +1,6 @@
 // Validates a request to compare two topics, and looks up the offset ranges to read. The request names the first topic, and its `to`
-// names the second. Records of the two are paired by a "link", such as their key. The result describes each side as a `LinkedTopic`.
+// names the second. A record's *link* is what identifies it in both topics: its key, another field, or its whole content.
+// The result describes each side as a `LinkedTopic`: the records to read, and how to find their links.
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -32,15 +33,14 @@ export async function resolveTopics(
   { request, first, second, signal }: ResolveContext,
   recordsMax: number,
 ): Promise<ResolvedTopics> {
-  const { link, to } = request
+  const { link: firstLinkField, to } = request
   if (request.connection === to.connection && request.topic === to.topic)
     throw badInput(`cannot compare ${to.topic} with itself: name another topic or another cluster`)
-  // Records are matched by the field `link` in the first topic, and by `toLink` in the second.
-  const toLink = to.link ?? link
-  const linksBy = chooseLinkKind([link, toLink], request)
-  async function resolve(source: TopicSource, field: string, selection: RecordSelection): Promise<LinkedTopic> {
-    // Timestamps need not ascend, so the end time does not limit the offsets that are read. The search still filters by it.
-    // The exception is a request for the newest N records, which are counted back from the end time.
+  const secondLinkField = to.link ?? firstLinkField
+  const linksBy = chooseLinkKind([firstLinkField, secondLinkField], request)
+  async function resolveSide(source: TopicSource, field: string, selection: RecordSelection): Promise<LinkedTopic> {
+    // Timestamps may be out of order, so a record from before the end time can be at any offset. The ranges therefore ignore the end
+    // time, and each record is checked against it later. Only a request for the newest N records needs it here, to count back from.
     const selectsNewest = typeof selection.newest === 'number'
     const bounds = selectsNewest ? selection : { ...selection, untilMs: null }
     const resolved = await resolveSelection(bounds, { ...source, signal })
@@ -48,12 +48,14 @@ export async function resolveTopics(
       throw badInput(`cannot compare ${selection.topic}: it has more than ${formatCount(offsetsMax)} offsets`)
     return { ...source, signal, selection, resolved, field, linksBy }
   }
-  // The second topic's end offsets are read first. If it is being copied from the first, each copy in its range then has its original
-  // in the first topic's range.
+  // The order matters if the first topic is still being copied to the second. The second one's end offsets are read earlier, so that
+  // every copied record in its range has its original in the range of the first.
   const topics = {
-    second: await resolve(second, toLink, { ...wholeTopic, topic: to.topic }),
-    selected: selectsPart(request) ? await resolve(first, link, { ...request, isolation: wholeTopic.isolation }) : undefined,
-    first: await resolve(first, link, { ...wholeTopic, topic: request.topic }),
+    second: await resolveSide(second, secondLinkField, { ...wholeTopic, topic: to.topic }),
+    selected: selectsPart(request)
+      ? await resolveSide(first, firstLinkField, { ...request, isolation: wholeTopic.isolation })
+      : undefined,
+    first: await resolveSide(first, firstLinkField, { ...wholeTopic, topic: request.topic }),
   }
   if (isSameTopic(topics))
     throw badInput(
@@ -66,7 +68,6 @@ export async function resolveTopics(
   return topics
 }
 
-/** A link is what identifies a record in both topics: its whole content, its key, or another field. */
 function chooseLinkKind(linkFields: readonly string[], { comparesContent }: CompareRequest): LinkedTopic['linksBy'] {
   const areKeys = linkFields.every(field => formatField(parseField(field)) === 'key')
   if (comparesContent) return 'content'
@@ -81,7 +82,10 @@ function selectsPart({ partitions, start, untilMs, untilOffset, newest, filter }
 export const tooManyRecords = (recordsMax: number) =>
   badInput(`cannot compare more than ${formatCount(recordsMax)} records at once: select fewer partitions or a shorter time range`)
 
-/** Two addresses can lead to one cluster. Its id alone proves too little, because container setups often use a fixed one. */
+/**
+ * Detects two connections that lead to the same topic. Equal cluster ids are not enough, because many container setups give all their
+ * clusters the same id. So the topic ids must be equal too.
+ */
 function isSameTopic({ first, second }: LinkedTopics): boolean {
   const { topic } = first.selection
   const firstCluster = first.client.cluster()

@@ -8,13 +8,14 @@ const latenciesMax = 2_000
 /** Counts the records of a run and measures the latency of the most recent ones. */
 export interface RunCounts {
   /** Counts the record as sent now, and as acknowledged when `delivery` resolves. */
-  track(delivery: Promise<RecordMetadata>, bytes: number): Promise<RecordMetadata>
+  track(delivery: Promise<RecordMetadata>, sizeBytes: number): Promise<RecordMetadata>
+  /** Returns a progress report, which consists of the given fields and the current measurements. */
   progress(options: Pick<ProduceProgress, 'run' | 'state' | 'total' | 'outcome'>): ProduceProgress
 }
 
 export function createRunCounts(monotonicMs: () => number): RunCounts {
   const startMs = monotonicMs()
-  /** A ring buffer, indexed by the number of acknowledged records. */
+  /** A ring buffer: the latency of acknowledgement number n is at index `n % latenciesMax`. */
   const latencies: number[] = []
   let sent = 0
   let acked = 0
@@ -25,10 +26,10 @@ export function createRunCounts(monotonicMs: () => number): RunCounts {
   /** The value of `acked` at the last call of `progress`. */
   let ackedAtLastProgress = 0
   return {
-    async track(delivery, size) {
+    async track(delivery, sizeBytes) {
       const sentMs = monotonicMs()
       sent += 1
-      bytes += size
+      bytes += sizeBytes
       const metadata = await delivery
       lastAckMs = monotonicMs()
       latencies[acked % latenciesMax] = lastAckMs - sentMs
@@ -37,7 +38,8 @@ export function createRunCounts(monotonicMs: () => number): RunCounts {
       return metadata
     },
     progress(options) {
-      const seconds = Math.max(lastAckMs - startMs, 1) / 1_000
+      // At least 1 ms, so that the rate is not divided by zero.
+      const secondsToLastAck = Math.max(lastAckMs - startMs, 1) / 1_000
       const tookMs = monotonicMs() - startMs
       // The latencies of the records that were acknowledged since the last call, newest first.
       const recentLatencies = Array.from(
@@ -46,7 +48,7 @@ export function createRunCounts(monotonicMs: () => number): RunCounts {
       )
       ackedAtLastProgress = acked
       const latency = { latencyMs: computePercentiles(latencies), recentLatencyMs: computePercentiles(recentLatencies) }
-      return { ...options, sent, acked, bytes, ratePerSecond: acked / seconds, ...latency, last, tookMs }
+      return { ...options, sent, acked, bytes, ratePerSecond: acked / secondsToLastAck, ...latency, last, tookMs }
     },
   }
 }

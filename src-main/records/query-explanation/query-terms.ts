@@ -12,6 +12,7 @@ export type Term =
 
 export interface ListedTerm {
   readonly term: Term
+  /** True if the term is inside an odd number of negations. */
   readonly isNegated: boolean
   /** The operators and parentheses before the term, such as `and not (`. */
   readonly before: string
@@ -20,8 +21,12 @@ export interface ListedTerm {
 }
 
 /**
- * Lists the terms from left to right, with explicit operators and parentheses between them. For `a -(b OR c)`, these are `a`, then `b`
- * with `and not (` before it, then `c` with `or` before it and `)` after it.
+ * Lists the terms from left to right, with explicit operators and parentheses between them. For example, `a -(b OR c)` gives:
+ *
+ *     before      term   after
+ *                 a
+ *     and not (   b
+ *     or          c      )
  */
 export function flattenQuery(node: QueryNode, isNegated = false): ListedTerm[] {
   switch (node.kind) {

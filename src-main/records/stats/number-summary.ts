@@ -1,15 +1,16 @@
 // Computes the sum, mean, extremes and percentiles of a field's numbers.
-// A `CanonicalValue` is a double if that holds all its digits, and otherwise JSON text, such as `9007199254740993` or `"12.5"` with its quotes.
+// A field's value arrives as a `CanonicalValue`, in one of two forms. A number that a double holds exactly is a JavaScript number.
+// Anything else is JSON text: a number with too many digits, such as `9007199254740993`, or a string with its quotes, such as `"12.5"`.
 import type { NumberStats } from '../../contract/views/stats.ts'
 import { type Decimal, decimalOf, decimalOrder, formatExactDecimal } from '../search/exact-compare.ts'
 import { type CanonicalValue, parseNumber, getValueType } from '../search/record-field.ts'
 import { DecimalSum } from './decimal-sum.ts'
 import { createRankSelection } from './rank-selection.ts'
 
-/** Sorting all numbers for every progress report would slow down the scan. */
+/** While a scan is running, percentiles are computed from at most this many numbers. Using all of them would slow it down. */
 const progressSampleSize = 10_000
 
-/** Leading zeros mark a code, such as a postcode, rather than an amount. */
+/** Matches a decimal number in quotes. Leading zeros are not allowed, because they mark a code, such as a postcode. */
 const numericString = /^"-?(?:0|[1-9]\d*)(?:\.\d+)?"$/
 const digitNine = '9'.charCodeAt(0)
 const defaultSampleSizeMax = 1_000_000
@@ -17,27 +18,32 @@ const defaultSampleSizeMax = 1_000_000
 /** Returns the number that a value stands for. Keys, headers and the 64-bit integers of Protobuf are strings even if they hold numbers. */
 export function toNumericValue(value: CanonicalValue): CanonicalValue | undefined {
   if (typeof value === 'number') return value
-  // A number such as 1e999 is valid JSON, but too large to calculate with.
-  if (getValueType(value) === 'number')
-    return Number.isFinite(Number(value)) && decimalOf(value) !== undefined ? value : undefined
-  // Most strings have a letter after their quote, which is faster to check than the pattern.
+  if (getValueType(value) === 'number') {
+    // A number such as 1e999 is valid JSON, but its exponent is too extreme to calculate with.
+    const isCalculable = Number.isFinite(Number(value)) && decimalOf(value) !== undefined
+    return isCalculable ? value : undefined
+  }
+  // A shortcut that is faster than the pattern: most strings have a letter after their quote, and all letters come after "9".
   const mayStartWithDigit = value.charCodeAt(1) <= digitNine
   return mayStartWithDigit && numericString.test(value) ? parseNumber(value.slice(1, -1)) : undefined
 }
 
-/** The exact sum and extremes of numbers. Percentiles are exact while `mayGrow` allows it, and then come from a uniform sample. */
+/**
+ * Collects numbers. Their sum and extremes are always exact. Percentiles come from a sample, which at first has all the numbers. Once
+ * `mayGrow` returns false, the sample keeps its size and becomes a random selection.
+ */
 export class NumberSummary {
   readonly #sum = new DecimalSum()
   #min: CanonicalValue = Number.POSITIVE_INFINITY
   #max: CanonicalValue = Number.NEGATIVE_INFINITY
   readonly #sample: number[] = []
-  readonly #mayGrow: (usedSize: number) => boolean
+  readonly #mayGrow: (sampleSize: number) => boolean
   /** Whether a number had too many digits for a double, so that the sample has only an approximation. */
   #isRounded = false
   /** A fixed seed makes the sample repeatable. */
   #randomState = 0x2545_f491
 
-  constructor(mayGrow = (usedSize: number) => usedSize < defaultSampleSizeMax) {
+  constructor(mayGrow = (sampleSize: number) => sampleSize < defaultSampleSizeMax) {
     this.#mayGrow = mayGrow
   }
 
@@ -61,11 +67,13 @@ export class NumberSummary {
     if (randomIndex < this.#sample.length) this.#sample[randomIndex] = Number(value)
   }
 
+  /** `isFinal` is false for a progress report. */
   summarize(isFinal: boolean): { readonly numbers: NumberStats | null; readonly hasExactPercentiles: boolean } {
     const { count } = this.#sum
     if (count === 0) return { numbers: null, hasExactPercentiles: true }
     const sampleSize = this.#sample.length
     const usedSize = isFinal ? sampleSize : Math.min(sampleSize, progressSampleSize)
+    // Returns the number that sorting would put at an index. It must be called with ascending indexes.
     const selectRank = createRankSelection(pickEvenly(this.#sample, usedSize))
     const findPercentile = (percent: number): string => {
       const nearestRank = Math.ceil((percent * usedSize) / 100) - 1
@@ -89,13 +97,13 @@ export class NumberSummary {
     return { numbers, hasExactPercentiles: usedSize === count && !this.#isRounded }
   }
 
-  /** The sample holds doubles, so a long number may have been rounded to beyond the extremes. */
+  /** Keeps a percentile between the exact minimum and maximum. The sample holds doubles, whose rounding could put it outside. */
   #clamp(value: number): CanonicalValue {
     if (isLess(value, this.#min)) return this.#min
     return isLess(this.#max, value) ? this.#max : value
   }
 
-  /** Xorshift32, from 0 up to 1. */
+  /** Returns a pseudorandom number from 0 up to 1, with the Xorshift32 algorithm. */
   #nextRandom(): number {
     this.#randomState ^= this.#randomState << 13
     this.#randomState ^= this.#randomState >>> 17

@@ -7,11 +7,11 @@ const sortedRangeMax = 32
 const splitsMax = 64
 
 /**
- * Returns a function that finds the number that sorting would put at a rank, several times faster than sorting (quickselect). It reorders
- * `numbers`, and must be called with ranks that do not decrease.
+ * Returns a function that finds the number with a given rank, which is its index in sorted order: in `[30, 10, 20]`, rank 0 is 10. The
+ * function reorders `numbers`, and must be called with ranks that do not decrease.
  */
 export function createRankSelection(numbers: Float64Array): (rank: number) => number {
-  /** No number before this index is greater than a later one, so later calls can skip them. */
+  /** Earlier calls have moved the smallest numbers before this index. The next rank cannot be among them, so they are skipped. */
   let searchFrom = 0
   return rank => {
     let low = searchFrom
@@ -27,7 +27,7 @@ export function createRankSelection(numbers: Float64Array): (rank: number) => nu
   }
 }
 
-/** Hoare's partition scheme. Reorders the range so that no number up to the returned position is greater than one after it. */
+/** Hoare's partition scheme. Splits the range into smaller and larger numbers, and returns the last index of the smaller ones. */
 function splitAroundPivot(numbers: Float64Array, low: number, high: number): number {
   const pivot = numbers[(low + high) >> 1] as number
   for (let left = low, right = high; ; left += 1, right -= 1) {

@@ -17,6 +17,7 @@ export class TrackedGroup implements SampledGroup {
   coordinatorId: number | null = null
   /** Why its committed offsets could not be read. */
   error: string | null = null
+  /** The group's lag over time. `lag.now` is its latest state, in which `lags` has an entry for each partition. */
   readonly lag: GroupLagTracker
   /** Increases with every change, so that callers can skip unchanged groups. */
   revision = 0
@@ -24,7 +25,7 @@ export class TrackedGroup implements SampledGroup {
   sampleCount = 0
   /** When it was last sampled, on the monotonic clock. */
   sampledAtMs = Number.NEGATIVE_INFINITY
-  /** The sampler numbers its requests in order. This is the number at the last sample, so responses to lower ones are outdated. */
+  /** The sampler numbers its requests in order. This is the number at the last sample. A response with a lower one is outdated. */
   requestNumber = 0
   /** The number of committed offsets; undefined until a response has shown it. */
   committedCount: number | undefined
@@ -34,7 +35,7 @@ export class TrackedGroup implements SampledGroup {
   isAwaitedByDiagnosis = false
   /** Topics that are assigned to its members but missing from the metadata, probably because the user may not describe them. */
   hiddenTopics: readonly string[] | undefined
-  /** True if the group has lag, and the timestamps of its next records may still have to be read. */
+  /** True if the group has lag, and the sampler may still have to read the timestamps of unconsumed records to learn their age. */
   needsTimestamps = false
 
   constructor(group: string) {
@@ -69,6 +70,7 @@ export class TrackedGroups {
   readonly #byName = new Map<string, TrackedGroup>()
   readonly #byTopic = new Map<string, Set<TrackedGroup>>()
   #all: readonly TrackedGroup[] = []
+  /** The changes that `takeChanges` has not returned yet. */
   readonly #newlySampled = new Map<string, GroupLagTracker>()
   readonly #newlyRemoved: string[] = []
 
@@ -86,7 +88,7 @@ export class TrackedGroups {
     return [...(this.#byTopic.get(topic) ?? [])].sort(compareNames)
   }
 
-  /** The known groups that the listing lacks, although their coordinator has responded. */
+  /** Returns the known groups that a ListGroups result lacks. A group does not count as missing if its coordinator has not responded. */
   findMissing({ groups, unresponsiveBrokers }: ListedGroups): TrackedGroup[] {
     const listedNames = new Set(groups.map(it => it.group))
     const isCoordinatorUnresponsive = ({ coordinatorId }: TrackedGroup) =>
@@ -130,7 +132,7 @@ export class TrackedGroups {
     return this.#newlySampled.size
   }
 
-  /** Returns what has happened since the last call. Groups beyond `sampledMax` are left for the next one. */
+  /** Returns what has happened since the last call. If more than `sampledMax` groups were sampled, the rest wait for the next call. */
   takeChanges(sampledMax = Infinity): {
     readonly sampled: ReadonlyMap<string, GroupLagTracker>
     readonly removed: readonly string[]

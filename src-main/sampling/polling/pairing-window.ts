@@ -1,5 +1,6 @@
 // A lag is an end offset minus a committed offset. If the end offset is read much later, the lag wrongly includes everything that
-// was produced in between. So a batch of groups only uses the end offsets that arrive within 5 s of its request for the committed ones.
+// was produced in between. The sampler polls groups in batches: it requests their committed offsets, and then the end offsets.
+// It only uses end offsets that arrive within a *window* of 5 s after the first request.
 // A large batch needs several rounds of ListOffsets requests, and this class tells which of them are in time.
 // Example: the first round ends after 2 s, so a second one may start. That one ends after 4 s and is still in time, but less than
 // half of the window is left, so there is no third round.
@@ -7,8 +8,8 @@ import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
 
 /** The length of the window, which is the usual commit interval. */
 const windowMs = 5_000
-/** A first round that is this much slower than that of the previous batch was held up, for example by a new connection. */
-const outlierFactor = 1.5
+/** A late first round is still accepted if it takes at most this many times as long as the first round of the previous batch. */
+const slowdownMax = 1.5
 
 /** Decides which end offsets are close enough in time to the committed offsets of a batch. It serves one batch at a time. */
 export class PairingWindow {
@@ -34,13 +35,14 @@ export class PairingWindow {
   }
 
   /**
-   * Call this after each round. Returns whether it was in time. A first round may exceed the window if that of the previous
-   * batch was about as slow, because a retry would be no faster.
+   * Call this after each round. Returns whether it was in time, which normally means that it ended within the window.
+   * There is one exception, for clusters that are always slow. A late first round is accepted if the first round of the previous batch
+   * was about as slow, because a retry would be no faster.
    */
   finishRound(): boolean {
     const elapsedMs = this.#elapsedMs
     if (!this.#isFirstRound) return elapsedMs <= windowMs
-    const limitMs = Math.max(windowMs, outlierFactor * this.#previousFirstRoundMs)
+    const limitMs = Math.max(windowMs, slowdownMax * this.#previousFirstRoundMs)
     this.#isFirstRound = false
     this.#previousFirstRoundMs = elapsedMs
     return elapsedMs <= limitMs

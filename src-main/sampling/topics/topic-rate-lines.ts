@@ -8,9 +8,10 @@ import type { TopicRates } from '../../contract/views/topics.ts'
 const stepMs = 5_000
 const stepsMax = 60
 
-/** The records of a topic since its first sample, and the time of its last sample. */
 interface TopicCount {
+  /** How many records have been appended to the topic since its first sample. */
   readonly appended: number
+  /** The time of its last sample. Null if it has none yet. */
   readonly asOfMs: number | null
 }
 
@@ -30,15 +31,17 @@ export class TopicRateLines {
 
   /** Adds a step to every line, unless the last step is too recent. */
   add(atMs: number, counts: ReadonlyMap<string, TopicCount>): void {
-    if (this.#lastStepMs !== undefined && Math.abs(atMs - this.#lastStepMs) < stepMs) return
     const previousStepMs = this.#lastStepMs
+    // The difference is negative if the clock has been set back.
+    if (previousStepMs !== undefined && Math.abs(atMs - previousStepMs) < stepMs) return
     this.#lastStepMs = atMs
-    if (previousStepMs !== undefined) this.#stepTimes = [...this.#stepTimes, atMs].slice(-stepsMax)
+    // A rate needs two samples. So the very first call adds no step, and only records where each topic starts.
+    const isFirstCall = previousStepMs === undefined
+    if (!isFirstCall) this.#stepTimes = [...this.#stepTimes, atMs].slice(-stepsMax)
     for (const topic of this.#lines.keys()) if (!counts.has(topic)) this.#lines.delete(topic)
     for (const [topic, { appended, asOfMs }] of counts) {
       if (asOfMs === null) continue
-      if (previousStepMs === undefined) {
-        // The very first call only records where each topic starts.
+      if (isFirstCall) {
         this.#lines.set(topic, { appended, asOfMs, stepsSinceSample: 0 })
         continue
       }

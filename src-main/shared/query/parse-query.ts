@@ -5,7 +5,9 @@
 //   or        = and { OR and }
 //   and       = term { [AND] term }
 //   term      = (NOT | -) term  |  ( or )  |  /regex/  |  condition  |  word  |  "phrase"
-//   condition = field operator operand  |  field operator ( or of operands )  |  an SQL condition, such as `field IN (a, b)`
+//   condition = field operator operand  |  field operator value-group  |  an SQL condition, such as `field IN (a, b)`
+//
+// A value group, such as `(NEW OR PAID)`, follows the rule `( or )`, but its terms are operands for the field before it.
 //
 // Text that is not valid syntax counts as plain words, so that a pasted log line can be searched for.
 // Functions named `peek…` consume nothing. Those named `take…` and `parse…` advance the cursor, and record tokens for highlighting.
@@ -21,7 +23,7 @@ import { type Condition, type ConditionSource, poisonTerm, type QueryNode, type 
 export interface ParsedQuery {
   /** Null if the query is empty, invalid or only a script. */
   readonly root: QueryNode | null
-  /** The JavaScript after `js:`, which must hold too. `from` is the position of `js:`. */
+  /** The JavaScript after `js:`, which a record must satisfy as well. `from` is the position of `js:`. */
   readonly script: { readonly expression: string; readonly from: number } | null
   /** In order. After an error, only those before it. */
   readonly tokens: readonly QueryToken[]
@@ -40,6 +42,7 @@ export function parseQuery(text: string): ParsedQuery {
       throw new QueryError(`a query has at most ${queryCharsMax} characters`, queryCharsMax, text.length)
     const root = parseOr(cursor, { valueGroup: null, nesting: 0 })
     if (cursor.isAtEnd) return { root, script: null, tokens, error: null }
+    // Parsing stops early only at `js:`, or at a closing parenthesis.
     if (!isAtScript(cursor)) throw createUnopenedParenthesisError(cursor)
     return { root, script: takeScript(cursor), tokens, error: null }
   } catch (error) {
@@ -48,10 +51,13 @@ export function parseQuery(text: string): ParsedQuery {
   }
 }
 
+/** Matches `lower` in `lower(first`. */
+const nameBeforeUnclosedParenthesis = /\w+(?=\([^)]*$)/
+
 function createUnopenedParenthesisError({ text, at, tokens }: QueryCursor): QueryError {
   const words = tokens.filter(token => token.kind === 'word').map(({ from, to }) => text.slice(from, to))
   // The user may have tried to call a function, as in `lower(first name)`. Its opening parenthesis was then read as part of a word.
-  const functionName = words.map(word => /\w+(?=\([^)]*$)/.exec(word)?.[0]).find(name => name !== undefined)
+  const functionName = words.map(word => nameBeforeUnclosedParenthesis.exec(word)?.[0]).find(name => name !== undefined)
   const cause = functionName === undefined ? '' : `; a query has no functions such as ${functionName}()`
   return new QueryError(`this parenthesis was never opened${cause}`, at, at + 1)
 }
@@ -75,8 +81,10 @@ interface Scope {
 const enterNested = (scope: Scope): Scope => ({ ...scope, nesting: scope.nesting + 1 })
 const isInValueGroup = (scope: Scope): boolean => scope.valueGroup !== null
 
+/** Where a condition is in the query (`from` and `to`), and where its operand starts (`operandFrom`). */
 type OperandSpan = Omit<ConditionSource, 'subject'>
 
+/** Matches text in quotes that contains a space. */
 const quotedPhrase = /"(?<inner>[^"]*\s[^"]*)"/y
 const comparisonSign = /[<>]=?/y
 
@@ -92,6 +100,7 @@ function combine(kind: 'and' | 'or', children: readonly QueryNode[]): QueryNode 
   return children.length > 1 ? { kind, children } : (children[0] ?? null)
 }
 
+/** Creates the error for an operator, such as OR, that lacks a term on one side. The operator is the last token that was taken. */
 function createMissingTermError(cursor: QueryCursor, side: 'before' | 'after'): QueryError {
   const { from, to } = cursor.tokens.at(-1) ?? { from: 0, to: 0 }
   const word = cursor.text.slice(from, to)
@@ -103,7 +112,8 @@ function parseOr(cursor: QueryCursor, scope: Scope): QueryNode | null {
   const children: QueryNode[] = []
   for (;;) {
     const child = parseAnd(cursor, scope)
-    if (child === null && children.length > 0) throw createMissingTermError(cursor, 'after')
+    const followsOr = children.length > 0
+    if (child === null && followsOr) throw createMissingTermError(cursor, 'after')
     if (child !== null) children.push(child)
     if (!takeKeyword(cursor, isInValueGroup(scope), 'OR')) return combine('or', children)
     if (child === null) throw createMissingTermError(cursor, 'before')
@@ -115,11 +125,11 @@ function parseAnd(cursor: QueryCursor, scope: Scope): QueryNode | null {
   const children: QueryNode[] = []
   for (;;) {
     cursor.skipSpace()
-    const isExplicit = takeKeyword(cursor, isInValueGroup(scope), 'AND')
-    if (isExplicit && children.length === 0) throw createMissingTermError(cursor, 'before')
+    const hasAndKeyword = takeKeyword(cursor, isInValueGroup(scope), 'AND')
+    if (hasAndKeyword && children.length === 0) throw createMissingTermError(cursor, 'before')
     const child = parseTerm(cursor, scope)
     // `a AND js:…` is valid, because a script is always combined with the rest of the query by AND.
-    if (child === null && isExplicit && !isAtScript(cursor)) throw createMissingTermError(cursor, 'after')
+    if (child === null && hasAndKeyword && !isAtScript(cursor)) throw createMissingTermError(cursor, 'after')
     if (child === null) return combine('and', children)
     const previousChild = children.at(-1)
     if (previousChild?.kind === 'words' && child.kind === 'words')
@@ -143,7 +153,7 @@ function parseTerm(cursor: QueryCursor, scope: Scope): QueryNode | null {
   // AND and OR are left to the callers.
   if (peekKeyword(cursor, isInValueGroup(scope)) !== undefined) return null
   if (text[at] === '(') return parseGroup(cursor, scope)
-  if (scope.valueGroup !== null) return parseListedValue(cursor, scope.valueGroup)
+  if (scope.valueGroup !== null) return parseValueInGroup(cursor, scope.valueGroup)
   const pattern = cursor.takeRegex()
   if (pattern !== undefined) return { kind: 'regex', pattern }
   return parseCondition(cursor, scope) ?? parseSqlTerm(cursor) ?? { kind: 'words', words: [takeWord(cursor)] }
@@ -163,11 +173,12 @@ function parseGroup(cursor: QueryCursor, scope: Scope): QueryNode {
   return node
 }
 
-/** Parses one value in a group of values. It may have its own operator, as in `total:(<10 OR >100)`. */
-function parseListedValue(cursor: QueryCursor, { field, operator, source }: FieldAndOperator): QueryNode {
+/** Parses one term of a value group. It may have its own operator, as in `total:(<10 OR >100)`. */
+function parseValueInGroup(cursor: QueryCursor, { field, operator, source }: FieldAndOperator): QueryNode {
   const from = cursor.at
   const ownOperator = cursor.peek(comparisonSign)?.[0] as Operator | undefined
   if (ownOperator !== undefined) cursor.take('operator', from + ownOperator.length)
+  // A boundary is where a term ends: at a space, at the parenthesis that closes a group, or at the end of the query.
   if (cursor.isBoundary(cursor.at)) throw new QueryError(`a value is missing after ${ownOperator}`, from, cursor.at)
   const test = parseOperand(cursor, field, ownOperator ?? operator)
   return createConditionNode({ field, operator, source }, cursor.text, { from, operandFrom: from, to: cursor.at }, test)
@@ -178,13 +189,13 @@ function parseCondition(cursor: QueryCursor, scope: Scope): QueryNode | undefine
   const from = cursor.at
   const peeked = peekFieldAndOperator(cursor, from)
   if (peeked === undefined) return undefined
-  const { field, operator, fieldEnd, end } = peeked
-  const operandAt = findOperand(cursor, end)
+  const { field, operator, fieldEnd, end: operatorEnd } = peeked
+  const operandAt = findOperand(cursor, operatorEnd)
   cursor.take('field', fieldEnd)
   cursor.skipSpace()
-  cursor.take('operator', end)
-  // Without an operand it is plain text, such as `ERROR:`. Its tokens still let the UI complete a value.
-  if (operandAt === undefined) return { kind: 'words', words: splitWords(cursor.text.slice(from, end)) }
+  cursor.take('operator', operatorEnd)
+  // Without an operand, it is plain text, such as `ERROR:`. The two tokens were still recorded, so that the UI can suggest values.
+  if (operandAt === undefined) return { kind: 'words', words: splitWords(cursor.text.slice(from, operatorEnd)) }
   cursor.at = operandAt
   const fieldAndOperator: FieldAndOperator = { field, operator, source: cursor.text.slice(from, operandAt) }
   const startsGroup = cursor.text[operandAt] === '('
@@ -199,12 +210,13 @@ function parseCondition(cursor: QueryCursor, scope: Scope): QueryNode | undefine
  * Returns where the operand starts, or undefined if there is none. A space may follow the operator, as in `total > 100`. After a
  * space, a keyword or another condition is not taken for the operand, so `ERROR: status:NEW` has two terms.
  */
-function findOperand(cursor: QueryCursor, from: number): number | undefined {
-  const at = from + (cursor.peek(/\s*/y, from)?.[0].length ?? 0)
+function findOperand(cursor: QueryCursor, operatorEnd: number): number | undefined {
+  const spaceCount = cursor.peek(/\s*/y, operatorEnd)?.[0].length ?? 0
+  const at = operatorEnd + spaceCount
   if (cursor.isBoundary(at)) return undefined
-  if (at === from) return at
-  const isTerm = startsWithSyntax(cursor, at) || peekFieldAndOperator(cursor, at) !== undefined
-  return isTerm ? undefined : at
+  if (spaceCount === 0) return at
+  const startsNextTerm = startsWithSyntax(cursor, at) || peekFieldAndOperator(cursor, at) !== undefined
+  return startsNextTerm ? undefined : at
 }
 
 /** Builds the node of a condition. `is:poison`, which finds records that break their topic's format, gets a node of its own. */
@@ -215,8 +227,6 @@ function createConditionNode(
   test: ValueTest,
 ): QueryNode {
   const operand = text.slice(span.operandFrom, span.to)
-  const isExclusion = test.kind === 'none'
-  const mayBeList = operator === ':' || isExclusion
   const condition: Condition = {
     kind: 'condition',
     field,
@@ -224,6 +234,9 @@ function createConditionNode(
     literals: listLiterals(prefix, operand),
     source: { ...span, subject: prefix },
   }
+  // `total:1,500` and the exclusion `total!=1,500` could mean two values or one number. The user gets a hint about that.
+  const isExclusion = test.kind === 'none'
+  const mayBeList = operator === ':' || isExclusion
   const ambiguity = mayBeList ? describeAmbiguousList(field, prefix.trim(), operand) : undefined
   if (ambiguity !== undefined) return { ...condition, ambiguity }
   return (prefix.trim() + operand).toLowerCase() === poisonTerm ? { kind: 'poison', condition } : condition
@@ -234,8 +247,8 @@ function createConditionNode(
  * for, each as a list of words that must all occur.
  */
 function listLiterals(prefix: string, operand: string): string[][] {
-  const hasSpacedSign = /\s/.test(prefix) && !prefix.trim().endsWith(':')
-  if (!hasSpacedSign) return [splitWords(prefix + operand)]
+  const hasSpacedOperator = /\s/.test(prefix) && !prefix.trim().endsWith(':')
+  if (!hasSpacedOperator) return [splitWords(prefix + operand)]
   // `paid = true` is searched for as a phrase, and as `paid=true`. Its separate words would match far too many records.
   const asTyped = prefix + operand
   const withoutSpaces = prefix.replaceAll(/\s+/g, '') + operand
@@ -257,11 +270,11 @@ function parseSqlTerm(cursor: QueryCursor): QueryNode | undefined {
   }
   const { field, test } = sqlTerm
   const source = { from, to: cursor.at, operandFrom: firstValue.from, subject: cursor.text.slice(from, firstValue.from) }
-  const written = cursor.text.slice(from, cursor.at)
-  // `disk between 80 and 90` may also be part of a log line, so a range matches its separate words too. The other conditions
-  // only match as a whole phrase, because words such as `is` and `in` occur in too many records.
+  const asTyped = cursor.text.slice(from, cursor.at)
+  // Like any condition, this one also matches a record that contains it as text. A range such as `disk between 80 and 90` is searched
+  // for word by word. Other SQL conditions are searched for as a whole phrase, because `is` and `in` occur in too many records.
   const isRange = /\sbetween\s/i.test(source.subject)
-  const literal = isRange ? splitWords(written).filter(word => word !== 'AND') : [written]
+  const literal = isRange ? splitWords(asTyped).filter(word => word !== 'AND') : [asTyped]
   return { kind: 'condition', field, test, literals: [literal], source }
 }
 
@@ -276,8 +289,8 @@ function takeWord(cursor: QueryCursor): string {
     cursor.take('word', from + match[0].length)
     return match.groups?.inner ?? ''
   }
-  const isEscaped =
-    cursor.text[from] === '\\' && !cursor.isBoundary(from + 1) && needsEscape(cursor.text.slice(from + 1, cursor.findWordEnd()))
+  const hasBackslashBeforeText = cursor.text[from] === '\\' && !cursor.isBoundary(from + 1)
+  const isEscaped = hasBackslashBeforeText && needsEscape(cursor.text.slice(from + 1, cursor.findWordEnd()))
   return cursor.take('word', cursor.findWordEnd()).slice(isEscaped ? 1 : 0)
 }
 
@@ -285,11 +298,12 @@ function takeWord(cursor: QueryCursor): string {
 export function needsEscape(word: string): boolean {
   const unescapedWord = word.replace(/^\\+/, '')
   const cursor = new QueryCursor(unescapedWord)
-  if (sqlKeyword.test(unescapedWord) || /^[()<>=!/]/.test(unescapedWord) || startsWithSyntax(cursor, 0)) return true
+  const startsWithSpecialCharacter = /^[()<>=!/]/.test(unescapedWord)
+  if (sqlKeyword.test(unescapedWord) || startsWithSpecialCharacter || startsWithSyntax(cursor, 0)) return true
   try {
     return peekFieldAndOperator(cursor, 0) !== undefined
   } catch {
-    // An unclosed quote.
+    // Reading the word as a field has failed, because it has an unclosed quote.
     return true
   }
 }

@@ -1,5 +1,6 @@
 // An external merge sort for the lines of an export. An entry is a line with its sort key. Entries are sorted in memory,
 // written (spilled) to a scratch file as sorted runs, and merged at the end.
+// Records are sorted either by time, or by a column of the Messages table. The sort key is then the record's cell in that column.
 import type { ViewOrder } from '../../contract/calls/view-layout.ts'
 import { findColumnSource } from '../../shared/fields/view-columns.ts'
 import { compareByTime, compareSortKeys, type SortKey, toSortKey } from '../../shared/fields/view-order.ts'
@@ -17,7 +18,7 @@ export interface SortLimits {
   readonly fanIn: number
   /** How much of each run is in memory while it is being merged. */
   readonly blockBytes: number
-  /** Longer lines are stored outside of the runs, so that the size of records doesn't multiply with the fan-in. */
+  /** A longer line is stored elsewhere in the file, and its run only has its position. So a merge never holds many huge lines at once. */
   readonly inlineBytesMax: number
 }
 
@@ -28,8 +29,8 @@ const entryOverheadBytes = 200
 export interface SorterOptions {
   readonly order: ViewOrder
   /**
-   * The export must have the same order as the Messages table. That lists the matches of a query strictly by time. Without a query, it
-   * merges the partitions by time and keeps each one in offset order, even if its timestamps are out of order.
+   * This decides what "by time" means, as it does in the Messages table. With a query, records are ordered strictly by their timestamps.
+   * Without one, each partition stays in offset order, even if its timestamps are out of order.
    */
   readonly hasQuery: boolean
   readonly decoding: Decoding
@@ -42,10 +43,13 @@ export interface SorterOptions {
 /** A string takes up to two bytes per character. */
 const bytesPerChar = 2
 
-/** Copies a text key. As a substring, it would keep the whole decoded value in memory. */
+/** Copies a text key. The original may be a substring of the decoded record, and V8 would then keep that whole text in memory. */
 const detachKey = (key: SortKey): SortKey => (typeof key === 'string' ? (JSON.parse(JSON.stringify(key)) as string) : key)
 
-/** Sorts the output for any number of records like the Messages table, with bounded memory. Calls must not overlap. */
+/** Whether an entry holds the bytes of its line, and not just their position in the scratch file. */
+const isInMemory = (line: SortEntry['line']): line is Buffer => line instanceof Uint8Array
+
+/** Sorts any number of lines with bounded memory. Each call must finish before the next one starts. */
 export class RecordSorter {
   readonly #options: SorterOptions
   readonly #limits: SortLimits
@@ -53,8 +57,9 @@ export class RecordSorter {
   readonly #sortCells: ViewCells | undefined
   readonly #compare: CompareEntries
   /**
-   * Used without a query, to keep each partition in offset order. It raises timestamps that run backwards (10, 30, 20 become 10, 30, 30).
-   * It holds back the newest few entries of each partition, and then pushes them to `#entries`.
+   * Without a query, every entry passes through this on its way to `#entries`. It raises timestamps that run backwards (10, 30, 20 become
+   * 10, 30, 30), so that sorting by time keeps each partition in offset order. To judge an entry, it needs to see the next few. So the
+   * newest entries of each partition stay pending in it until more arrive, or until it is flushed.
    */
   readonly #mergeTimes = new MergeTimeAssigner(entry => this.#entries.push(entry))
   readonly #runs: FileSpan[] = []
@@ -64,16 +69,18 @@ export class RecordSorter {
   #isClosed = false
 
   constructor(options: SorterOptions) {
-    const { by, descending } = options.order
-    const columnSource = findColumnSource(by)
+    const { by: sortColumn, descending } = options.order
+    const columnSource = findColumnSource(sortColumn)
     const isByTime = columnSource !== undefined && 'builtIn' in columnSource && columnSource.builtIn === 'timestamp'
     this.#options = options
     this.#limits = options.limits ?? defaultLimits
-    this.#sortCells = isByTime ? undefined : createViewCells([by], options.decoding, 'UTC')
-    this.#compare =
-      isByTime && descending
-        ? (a, b) => compareByTime(b, a)
-        : (a, b) => compareSortKeys(a.key, b.key, descending) || compareByTime(a, b)
+    // Any time zone will do. Only the timestamp's cell depends on it, and a sort by time uses no cells.
+    const timeZone = 'UTC'
+    this.#sortCells = isByTime ? undefined : createViewCells([sortColumn], options.decoding, timeZone)
+    const compareNewestFirst: CompareEntries = (a, b) => compareByTime(b, a)
+    // In a sort by time, all keys are null, so this puts the oldest first.
+    const compareByKeyThenTime: CompareEntries = (a, b) => compareSortKeys(a.key, b.key, descending) || compareByTime(a, b)
+    this.#compare = isByTime && descending ? compareNewestFirst : compareByKeyThenTime
   }
 
   /** The caller must not reuse `line`. It must add the records of a partition in offset order, and call `spillIfFull` after every few. */
@@ -94,7 +101,7 @@ export class RecordSorter {
     this.#mergeTimes.flush()
     for await (const batch of await this.#sortAll()) {
       const lines: Buffer[] = []
-      for (const { line } of batch) lines.push(line instanceof Uint8Array ? line : await this.#readLine(line))
+      for (const { line } of batch) lines.push(isInMemory(line) ? line : await this.#readLine(line))
       yield lines
     }
   }
@@ -106,7 +113,7 @@ export class RecordSorter {
     await file?.close()
   }
 
-  /** A sort by time needs no key, so all keys are null then, and the comparison falls back on the time. */
+  /** Returns null if the records are sorted by time. */
   #readSortKey(partition: number, record: LogRecord): SortKey {
     const cell = this.#sortCells?.preview(partition, record)[0] ?? null
     return detachKey(toSortKey(cell))
@@ -126,11 +133,11 @@ export class RecordSorter {
 
   async #spill(): Promise<void> {
     const file = await this.#openFile()
-    // Long lines are stored on their own, and their entries keep only the position.
+    // Each long line is replaced by its position in the file. That includes the pending entries, which stay in memory.
     for (const entry of [...this.#entries, ...this.#mergeTimes.listPending()])
-      if (entry.line instanceof Uint8Array && entry.line.length > this.#limits.inlineBytesMax)
-        entry.line = await file.append(entry.line)
-    this.#runs.push(await writeRun(file, [this.#entries.sort(this.#compare)], this.#limits.blockBytes))
+      if (isInMemory(entry.line) && entry.line.length > this.#limits.inlineBytesMax) entry.line = await file.append(entry.line)
+    const sortedBatches = [this.#entries.sort(this.#compare)]
+    this.#runs.push(await writeRun(file, sortedBatches, this.#limits.blockBytes))
     this.#entries = []
     this.#bytesSinceSpill = 0
   }

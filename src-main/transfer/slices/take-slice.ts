@@ -1,8 +1,10 @@
 // Takes a slice: the selected records of some topics, with their configs, their schemas and the offsets of their groups.
-// `readSlice` plans the offset ranges, and then reads each topic into a writer. If private data is to be masked, a first pass over the
-// records, the *survey*, lets the masking code inspect them before anything is written. A *meter* measures the progress and the rate.
-// The writer creates either a *bundle*, which is a single file, or a staging folder, from which the local cluster imports the slice.
-// Notes are warnings for the user, such as "No record of orders was taken." They don't make the slice fail.
+// `readSlice` has these steps, while a *meter* reports the progress and measures the rate:
+// 1. It plans the offset ranges to read.
+// 2. If private data is to be masked, it makes a first pass over the records, the *survey*, so that the masking code can inspect them.
+// 3. It reads each topic into a writer. That creates either a single file, the *bundle*, or a staging folder for the local cluster.
+// 4. It fetches the schemas that the records use, and builds the table of contents.
+// *Notes* are warnings for the user, such as "No record of orders was taken." They don't make the slice fail.
 import { listHintMessages, noExplanation, withoutValues } from '../../shared/query/explanation.ts'
 import { existsSync, statSync } from 'node:fs'
 import { pause } from '../../../broker-core/client/cancel.ts'
@@ -45,7 +47,7 @@ export interface SliceMask {
   moveTimestamp(timestampMs: number): number
 }
 
-/** The survey: lets the masking code read the selected records before any are written. */
+/** What the masking code gets for the survey: the names of the topics, and a way to read their selected records. */
 export interface SliceScan {
   readonly topics: readonly string[]
   read(topic: string, onBatches: (taken: TakenBatches) => Promise<void>): Promise<void>
@@ -87,7 +89,7 @@ export async function writeSlice(
   return { ...lastProgress, phase: 'done', fraction: 1, report: { ...summarizeSlice(contents), bundle, notes } }
 }
 
-/** Fails before the source is read, because the bundle is only renamed into place at the very end. */
+/** The bundle is only moved to its path at the very end. This finds a problem with that path before any time is spent on reading. */
 function assertWritable(path: string, overwrite: boolean): void {
   if (!existsSync(path)) return
   if (statSync(path).isDirectory()) throw refused(`cannot write ${path}: it is a folder`, 'Name a file.')
@@ -103,6 +105,7 @@ export async function takeSlice(
 ): Promise<TakenSlice> {
   const { signal, decodingOf } = options
   const notes = createNotes()
+  // This looks for passwords and keys in the records, to warn the user about them.
   const secrets = new SecretFinder(source.client.env.compression)
   try {
     const { contents, storedContents } = await readSlice(
@@ -146,15 +149,15 @@ async function readSlice(
   const mask = await options.maskFor?.(createMaskingScan(reader, plannedTopics))
   const schemas = await createSchemaCollector(context, takesAllTopics)
 
+  // Without a filter, the meter uses the number of offsets as its estimate of the number of records.
   const isUnfiltered = (request.filter ?? null) === null
   meter.beginReading(offsetsIn(plannedTopics.flatMap(it => it.ranges)), isUnfiltered)
   const { topics, damagedRecords } = await writeTopics({ ...reader, writer, mask, schemas, secrets }, plannedTopics, settings)
 
-  // In the last phase, the schemas are fetched and the table of contents is built.
+  // "Describing" is the meter's name for the last step.
   meter.beginDescribing()
   const usedSchemas = await schemas.fetch()
-  // Records that are not masked may contain passwords or keys, so the user is warned about those that were found.
-  if (mask === undefined) for (const sentence of await secrets.describe(usedSchemas)) context.note(sentence)
+  if (mask === undefined) for (const warning of await secrets.describe(usedSchemas)) context.note(warning)
   return buildContents({ takenAtMs, source: context.name, topics, schemas: usedSchemas, groups }, damagedRecords, mask)
 }
 
@@ -172,7 +175,7 @@ async function writeTopics(
     const { partitions, damaged, explanation } = await readSelected(options, topic, writeBatches)
     topics.push({ name, settings: settings.get(name) ?? {}, partitions })
     damagedRecords += damaged
-    // The hints about the filter may quote values, which a masked slice must not reveal.
+    // The explanation has hints about the filter, such as a misspelt field. They may quote values, which a masked slice must not reveal.
     const hints = listHintMessages(mask === undefined ? explanation : withoutValues(explanation))
     for (const hint of hints) context.note(`${name}: ${hint}`)
     if (!selectsAllRecords(request) && partitions.every(it => it.records === 0)) context.note(`No record of ${name} was taken.`)
@@ -209,7 +212,7 @@ function buildContents(
     leftOut: [...damagedEntries, ...reports.flatMap(it => it.dropped)],
     masking: reports,
   })
-  // The real time of the slice, compared with its newest shifted timestamp, would reveal the shift.
+  // `takenAtMs` is shifted like the records' timestamps. Otherwise, comparing it with the newest of them would reveal the shift.
   const storedContents = { ...withSummary(mask.summarizeForSharing()), takenAtMs: mask.moveTimestamp(taken.takenAtMs) }
   return { contents: withSummary(mask.summarize()), storedContents }
 }
@@ -248,10 +251,10 @@ async function readSelected(
     return await onBatches(taken)
   }
   const topicResult = await readTopic(context, topic, { search, keep: onBatchesThrottled, timeoutMs })
-  const failure = search?.failure() ?? null
-  if (failure !== null) throw badInput(failure)
-  // A gap describes records that the filter could not check.
-  for (const { message } of search?.gaps() ?? []) context.note(`In ${topic.name}, ${message}.`)
+  const filterFailure = search?.failure() ?? null
+  if (filterFailure !== null) throw badInput(filterFailure)
+  const uncheckedRecords = search?.gaps() ?? []
+  for (const { message } of uncheckedRecords) context.note(`In ${topic.name}, ${message}.`)
   return { ...topicResult, explanation: search?.explain().explanation ?? noExplanation }
 }
 
@@ -263,7 +266,8 @@ function createMaskingScan(reader: SliceReader, plannedTopics: readonly PlannedT
     async read(name, onBatches) {
       await readSelected(reader, plannedTopics.find(it => it.name === name) as PlannedTopic, async taken => {
         await onBatches(taken)
-        // The survey advances the progress, but writes nothing.
+        // The survey advances the progress by what it has read, but writes nothing. The meter would show one of the batches' records
+        // to the user as the latest one, so it gets no batches here.
         const writtenRecords = 0
         const maskedBatches = undefined
         await reader.meter.add({ ...taken, batches: [] }, writtenRecords, maskedBatches)
@@ -286,7 +290,7 @@ const createBatchSink =
   async (taken: TakenBatches): Promise<number> => {
     const { topic, partition } = taken
     const batches = mask === undefined ? taken.batches : await maskBatches(taken, mask)
-    // Both collect what they find in the batches: the ids of the schemas to include, and passwords or keys to warn about.
+    // The two `see` calls scan the batches: for the ids of the schemas to include, and for passwords or keys to warn about.
     schemas.see(topic, batches)
     if (mask === undefined) await secrets.see(taken)
     if (batches.length > 0) await writer.write(topic, partition, batches)

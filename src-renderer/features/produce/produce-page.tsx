@@ -63,13 +63,20 @@ export function ProducePage({ connection, topic }: ProducePageProps) {
 type ComposerProps = ProducePageProps & Omit<ReturnType<typeof useProduceForm>, 'isLoading'> & { readonly mode: ProduceMode }
 
 /** The loaded form: its status and buttons, the record's fields, and beside them the delivery options. */
-function Composer({ connection, topic, mode, form, setForm, clear, isRestored, isTooLarge }: ComposerProps) {
+function Composer({ connection, topic, mode, form, setForm, clear, isRestored, isTooLarge: isTooLargeToStore }: ComposerProps) {
   const sending = useSending({ connection, topic, mode, form })
-  // `sends` lists the single records that were sent, and `run` is the bulk send. The verdict is the result of checking the record
-  // before it is sent, for example against the topic's schema.
-  const { readOnlyReason, fieldProblems, disabledReason, keyPartition, status, sends, run, submit, forgetVerdict } = sending
+  const { readOnlyReason, fieldProblems, disabledReason, keyPartition, status, submit } = sending
+  const { sends: sentRecords, run: bulkRun, forgetVerdict: clearOutdatedWarnings } = sending
   const { mismatch, fix, hasWarning } = status
   useScreenKeys([{ key: 'Enter', mod: true, label: texts.sendKey, run: submit, inFields: true }])
+  const applyFix = (fixedForm: ProduceForm) => {
+    clearOutdatedWarnings()
+    setForm(fixedForm)
+  }
+  // A record that is being resent goes to the partition that it was copied from, unless the user makes a choice here.
+  const choosePartition = (partition: string) => setForm({ ...form, partition, copiedFrom: undefined })
+  // A template for many records always has its placeholders, such as `{{uuid}}`, filled in. For a single record, that is optional.
+  const formToSave = mode === 'one' ? form : { ...form, fillPlaceholders: true }
   const sharedProps = { connection, topic, form }
   return (
     <>
@@ -81,35 +88,22 @@ function Composer({ connection, topic, mode, form, setForm, clear, isRestored, i
           hasWarning={hasWarning}
           onClear={clear}
           onSend={submit}
-          onFix={fixedForm => {
-            forgetVerdict()
-            setForm(fixedForm)
-          }}
+          onFix={applyFix}
         />
       </FormHead>
       {mode === 'many' && readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
       <div className={styles.body}>
         <RecordFields {...sharedProps} onChange={setForm} fieldProblems={fieldProblems} mismatch={mismatch} onSubmit={submit}>
-          {mode === 'many' && <RunProgress connection={connection} topic={topic} run={run} />}
+          {mode === 'many' && <RunProgress connection={connection} topic={topic} run={bulkRun} />}
           {mode === 'one' && <PlaceholderLine form={form} onChange={setForm} />}
-          {isTooLarge && <p className="muted">{texts.record.draftTooLarge}</p>}
+          {isTooLargeToStore && <p className="muted">{texts.record.draftTooLarge}</p>}
         </RecordFields>
         <div className={styles.beside}>
-          <PartitionChoice
-            {...sharedProps}
-            keyPartition={keyPartition}
-            isMany={mode === 'many'}
-            onChange={partition => setForm({ ...form, partition, copiedFrom: undefined })}
-          />
+          <PartitionChoice {...sharedProps} keyPartition={keyPartition} isMany={mode === 'many'} onChange={choosePartition} />
           <DeliveryFields form={form} onChange={setForm} hasTimestamp={mode === 'one'} problem={fieldProblems.timestamp} />
-          <SavedRecords
-            connection={connection}
-            topic={topic}
-            form={mode === 'one' ? form : { ...form, fillPlaceholders: true }}
-            onLoad={setForm}
-          />
-          {mode === 'one' && <SendList connection={connection} topic={topic} sends={sends} onReuse={setForm} />}
-          {mode === 'many' && <BulkPanel {...sharedProps} run={run} disabledReason={disabledReason} onForm={setForm} />}
+          <SavedRecords connection={connection} topic={topic} form={formToSave} onLoad={setForm} />
+          {mode === 'one' && <SendList connection={connection} topic={topic} sends={sentRecords} onReuse={setForm} />}
+          {mode === 'many' && <BulkPanel {...sharedProps} run={bulkRun} disabledReason={disabledReason} onForm={setForm} />}
         </div>
       </div>
     </>
@@ -124,7 +118,7 @@ interface FormHeadProps {
   readonly children: ReactNode
 }
 
-/** Always has room for a warning, so that the form does not move while the user types. */
+/** The status line and buttons above the form. It always has room for a warning, so that the form does not move while the user types. */
 const FormHead = ({ status, isRestored = false, children }: FormHeadProps) => (
   <div className={styles.head}>
     <div className="grow" role="status">
@@ -152,8 +146,8 @@ interface RecordButtonsProps {
 }
 
 /**
- * The fix button comes first, so that when it disappears no other button moves under the pointer, where a second click would send or
- * clear the record.
+ * The fix button disappears when it is clicked. It comes first, so that no other button then moves into its place. Otherwise a double
+ * click could send or clear the record.
  */
 const RecordButtons = ({ isSingleRecord, disabledReason, fix, hasWarning, onFix, onClear, onSend }: RecordButtonsProps) => (
   <>
@@ -209,8 +203,8 @@ interface RecordFieldsProps {
   readonly topic: string
   readonly form: ProduceForm
   /**
-   * Accepts an updater function, because the key and the value may both fill in a sample at the same time. `isAutomatic` marks such a
-   * change, which the user did not make.
+   * `isAutomatic` is true if an input has filled in a default by itself, such as example data for its schema. The key and the value
+   * may do that at the same time, so they pass an updater function, which keeps the other one's change.
    */
   readonly onChange: (change: SetStateAction<ProduceForm>, isAutomatic?: boolean) => void
   readonly fieldProblems: ReturnType<typeof validateForm>

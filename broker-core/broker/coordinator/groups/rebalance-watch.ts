@@ -18,13 +18,25 @@ interface Rebalance {
   readonly sinceMs: number
   readonly membersBefore: number
   readonly causes: Set<string>
+  /** The number of causes beyond `causesMax`. */
   moreCauses: number
+}
+
+/** How one fact has changed a group. A group is undefined while it does not exist. */
+interface Change {
+  /** The command that resulted in this fact, and possibly in others. */
+  readonly command: GroupCommand
+  /** The group before the first fact of that command. */
+  readonly beforeCommand: Group | undefined
+  /** The group before and after the current fact. */
+  readonly beforeFact: Group | undefined
+  readonly afterFact: Group | undefined
 }
 
 /** Reports each rebalance when it has ended: how long it took, and why it was necessary. */
 export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupCommand, GroupFact> {
   const ongoing = new Map<string, Rebalance>()
-  /** One command can result in several facts. This is the current command, and its group before the first of those facts. */
+  /** The current command, and its group as it was before that command. */
   let commandStart: { readonly command: GroupCommand; readonly group: Group | undefined } | undefined
 
   function trackChange(groupId: string, change: Change, nowMs: number): void {
@@ -62,21 +74,12 @@ export function rebalanceWatch(logger: Logger): MachineWatch<GroupsState, GroupC
       if (!affectsRebalance(fact)) return undefined
       const { groupId } = fact
       const beforeFact = state.groups.get(groupId)
+      // At the first fact of a new command, the group is still untouched by that command.
       if (commandStart?.command !== command) commandStart = { command, group: beforeFact }
       const beforeCommand = commandStart.group
       return () => trackChange(groupId, { command, beforeCommand, beforeFact, afterFact: state.groups.get(groupId) }, nowMs)
     },
   }
-}
-
-/** One fact, as seen by the watch. A group is undefined while it does not exist. */
-interface Change {
-  readonly command: GroupCommand
-  /** The group before the command. */
-  readonly beforeCommand: Group | undefined
-  /** The group before and after the current fact. */
-  readonly beforeFact: Group | undefined
-  readonly afterFact: Group | undefined
 }
 
 const rebalanceFactKinds = [
@@ -98,8 +101,8 @@ const getGroupEpoch = (group: Group | undefined): number =>
   group?.type === 'consumer' || group?.type === 'streams' ? group.epoch : 0
 
 /**
- * A consumer or streams group begins a rebalance by increasing its epoch. A classic group enters PreparingRebalance. If its join phase
- * completes within the same change, only the new generation shows that.
+ * A consumer or streams group begins a rebalance by increasing its epoch. A classic group begins one by entering PreparingRebalance.
+ * It may also enter and leave that state within a single fact, so a new generation id counts too. Share groups are not watched.
  */
 function hasRebalanceBegun(beforeFact: Group | undefined, afterFact: Group | undefined): boolean {
   if (afterFact === undefined || afterFact.type === 'share') return false

@@ -12,7 +12,9 @@ const longTransactionMs = 10_000
 const countsIntervalMs = 5_000
 /** At most this many unusual transactions are reported individually between two logs of the counts. Further ones are counted. */
 const unusualReportsMax = 20
+/** At most this many transactional ids get a count of their own. */
 const countedIdsMax = 20
+/** At most this many transactions can be reported as open at the same time. Further ones are not reported until they end. */
 const longRunningIdsMax = 20
 const topicsMax = 10
 /** The name under which the transactional ids beyond `countedIdsMax` are counted together. */
@@ -30,14 +32,17 @@ type AbortCause = 'timed-out' | 'fenced'
 
 export function transactionWatch(logger: Logger): MachineWatch<TransactionsState, TransactionCommand, TransactionFact> {
   const longRunning = new LongRunningReporter(logger)
-  const ended = new EndReporter(logger)
-  /** By the transaction as it was in PrepareAbort. */
+  const endReporter = new EndReporter(logger)
+  /**
+   * An abort has two steps. Its cause is only known at the first, PrepareAbort, but is logged at the second, CompleteAbort. In between,
+   * it is kept here, under the transaction as it was in PrepareAbort.
+   */
   const abortCauses = new WeakMap<Transaction, AbortCause>()
 
   return {
-    // Called for every command. The periodic check for timeouts is one too, so this also runs while no client is active.
+    // Called for every input to the coordinator: each request, and each periodic check for timeouts. So it also runs without clients.
     commanded(nowMs) {
-      ended.logCountsIfDue(nowMs)
+      endReporter.logCountsIfDue(nowMs)
       longRunning.report(nowMs)
     },
     // Called before each change: `transaction` is the new value, and `state` still has the old one.
@@ -50,7 +55,7 @@ export function transactionWatch(logger: Logger): MachineWatch<TransactionsState
         const prepared = state.get(transactionalId)
         const abortCause = prepared && abortCauses.get(prepared)
         const wasReportedAsOpen = longRunning.forget(transactionalId)
-        ended.report({ completed: transaction, prepared, abortCause, wasReportedAsOpen }, nowMs)
+        endReporter.report({ completed: transaction, prepared, abortCause, wasReportedAsOpen }, nowMs)
       }
       return undefined
     },
@@ -68,13 +73,14 @@ class LongRunningReporter {
     this.#logger = logger
   }
 
+  /** Call this at every change of a transaction. It keeps the list of open ones up to date. */
   track(transactionalId: string, transaction: Transaction | undefined): void {
     if (this.#reportedIds.has(transactionalId)) return
     if (transaction?.status !== 'Ongoing') {
       this.#unreported.delete(transactionalId)
       return
     }
-    // A new transaction belongs at the end of the map, so the entry of the previous one is deleted first.
+    // A Map keeps an existing key in its position. A new transaction must go to the end, so the old entry is deleted first.
     const isNewTransaction = transaction.startMs !== this.#unreported.get(transactionalId)?.startMs
     if (isNewTransaction) this.#unreported.delete(transactionalId)
     this.#unreported.set(transactionalId, transaction)
@@ -123,7 +129,7 @@ class EndReporter {
     const lastedMs = hasStartTime ? nowMs - completed.startMs : 0
     const isUnusual = abortCause !== undefined || lastedMs >= longTransactionMs
     // A transaction that was reported as open always gets its end reported, regardless of the limit.
-    if (wasReportedAsOpen || (isUnusual && this.#admitUnusual())) {
+    if (wasReportedAsOpen || (isUnusual && this.#takeReportSlot())) {
       const fields = { ...toLogFields(completed), why: abortCause, lastedMs, topics: formatTopics(prepared) }
       this.#logger.write('info', 'transaction.ended', fields)
     } else {
@@ -139,7 +145,8 @@ class EndReporter {
     this.#unusualCount = 0
   }
 
-  #admitUnusual(): boolean {
+  /** Counts an unusual transaction. Returns false once there have been too many to report them individually. */
+  #takeReportSlot(): boolean {
     this.#unusualCount += 1
     return this.#unusualCount <= unusualReportsMax
   }

@@ -23,7 +23,7 @@ import {
 
 const topicDeniedCode = errorCode(topicAuthorizationFailed)
 
-const produceCheck = permissionCheck(produce, ({ access, context, image, next, request }) => {
+const produceCheck = permissionCheck(produce, ({ access, context, image: getMetadata, next, request }) => {
   const { transactionalId } = request
   const toErrorResults = (topics: typeof request.topicData, error: number) =>
     topics.map(({ name, partitionData, topicId }) => ({
@@ -45,13 +45,13 @@ const produceCheck = permissionCheck(produce, ({ access, context, image, next, r
     if (request.acks === 0) throw new ConnectionMustClose('not authorized to produce with acks=0')
     return { responses: toErrorResults(topics, error), throttleTimeMs: 0, nodeEndpoints: [] }
   }
-  const isTransactionDenied =
-    hasTransactions(request) &&
-    (transactionalId === null || !access.may(aclOperation.write, aclResource.transactionalId, transactionalId))
+  const mayUseTransactionalId = () =>
+    transactionalId !== null && access.may(aclOperation.write, aclResource.transactionalId, transactionalId)
+  const isTransactionDenied = hasTransactions(request) && !mayUseTransactionalId()
   if (isTransactionDenied) return rejectRequest(request.topicData, errorCode(transactionalIdAuthorizationFailed))
   const mayWrite = (topic: (typeof request.topicData)[number]) => {
     // From version 13 on, topics are identified by id. An unknown id is passed on, so that the handler reports it.
-    const name = context.apiVersion < 13 ? topic.name : topicNameOf(image(), { topicId: topic.topicId })
+    const name = context.apiVersion < 13 ? topic.name : topicNameOf(getMetadata(), { topicId: topic.topicId })
     return name === undefined || access.may(aclOperation.write, aclResource.topic, name)
   }
   const topics = splitByPermission(request.topicData, mayWrite)
@@ -63,19 +63,17 @@ const produceCheck = permissionCheck(produce, ({ access, context, image, next, r
   }))
 })
 
-/** As in Kafka, only the first batch of each partition is checked. */
+/** Whether a request has transactional records. As in Kafka, only the first batch of each partition is checked. */
 function hasTransactions({ topicData }: RequestOf<typeof produce>): boolean {
   return topicData.some(({ partitionData }) =>
-    partitionData.some(({ records }) => {
-      const firstChunk = records?.chunks[0]
-      return (
-        firstChunk !== undefined &&
-        firstChunk.length >= batchHeaderBytes &&
-        batchMagic(firstChunk, 0) === currentMagic &&
-        batchIsTransactional(firstChunk, 0)
-      )
-    }),
+    partitionData.some(({ records }) => startsWithTransactionalBatch(records?.chunks[0])),
   )
+}
+
+function startsWithTransactionalBatch(bytes: Uint8Array | undefined): boolean {
+  if (bytes === undefined || bytes.length < batchHeaderBytes) return false
+  const batchStart = 0
+  return batchMagic(bytes, batchStart) === currentMagic && batchIsTransactional(bytes, batchStart)
 }
 
 const listOffsetsCheck = permissionCheck(listOffsets, ({ access, next, request }) => {
@@ -116,7 +114,7 @@ const deleteRecordsCheck = permissionCheck(deleteRecords, ({ access, next, reque
 
 /** Followers are authorized by ClusterAction on the cluster. Consumers need Describe on each topic. */
 const offsetForLeaderEpochCheck = permissionCheck(offsetForLeaderEpoch, ({ access, next, request }) => {
-  // A quiet check is not recorded as a denial, because consumers are not expected to pass this one.
+  // `access.may` records each denial, unless the check is quiet. This one is, because it is normal for consumers to fail it.
   const isQuiet = true
   if (access.may(aclOperation.clusterAction, aclResource.cluster, clusterName, isQuiet)) return next(request)
   const { allowed, refused } = splitByPermission(request.topics, ({ topic }) =>

@@ -26,7 +26,10 @@ import {
 } from './permission-check.ts'
 
 const topicDeniedCode = errorCode(topicAuthorizationFailed)
-/** Makes `access.may` not record a denial. It is for checks that only filter a list, or that have an alternative. */
+/**
+ * `access.may` normally records each denial. With this as its last argument, it does not. That is for checks whose failure is no error:
+ * they only filter a list, or another permission will do instead.
+ */
 const quietly = true
 
 const mayWriteTransactionalId = (access: Access, transactionalId: string): boolean =>
@@ -39,7 +42,7 @@ const initProducerIdCheck = permissionCheck(initProducerId, ({ access, next, req
     return mayWriteTransactionalId(access, transactionalId)
       ? next(request)
       : errorResponse(initProducerId, transactionalIdAuthorizationFailed)
-  // The last check repeats the first, so that the denial is recorded once both alternatives have failed.
+  // If neither permission is granted, the first is checked again without `quietly`, so that its denial is recorded.
   const isAllowed =
     access.may(aclOperation.idempotentWrite, aclResource.cluster, clusterName, quietly) ||
     access.mayWithAny(aclOperation.write, aclResource.topic) ||
@@ -107,7 +110,7 @@ const writeMarkersCheck = permissionCheck(writeTxnMarkers, ({ access, next, requ
   }
 })
 
-const offsetCommitCheck = permissionCheck(txnOffsetCommit, ({ access, image, next, request }) => {
+const offsetCommitCheck = permissionCheck(txnOffsetCommit, ({ access, image: getMetadata, next, request }) => {
   const toTopicErrors = (topics: typeof request.topics, error: number) =>
     topics.map(({ name, partitions, topicId }) => ({
       name,
@@ -121,7 +124,7 @@ const offsetCommitCheck = permissionCheck(txnOffsetCommit, ({ access, image, nex
     return denyAllTopics(errorCode(groupAuthorizationFailed))
   const { allowed, refused } = splitByPermission(request.topics, topic => {
     // An unknown topic id has no name. It is passed on, so that the handler reports it.
-    const name = topicNameOf(image(), topic)
+    const name = topicNameOf(getMetadata(), topic)
     return name === undefined || access.may(aclOperation.read, aclResource.topic, name)
   })
   if (refused.length === 0) return next(request)
@@ -133,6 +136,7 @@ const offsetCommitCheck = permissionCheck(txnOffsetCommit, ({ access, image, nex
   }))
 })
 
+/** Each transactional id needs Describe. The topics that the user may not describe are left out of the response. */
 const describeTransactionsCheck = permissionCheck(describeTransactions, ({ access, next, request }) => {
   const { allowed, refused } = splitByPermission(request.transactionalIds, id =>
     access.may(aclOperation.describe, aclResource.transactionalId, id),

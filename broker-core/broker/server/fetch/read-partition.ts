@@ -1,5 +1,7 @@
 // Builds the Fetch response for one partition, for a consumer or a follower. `readForFetch` checks the permissions, the leadership
 // and the fetch offset, and then reads the records. A fetch that waits for `min_bytes` reads its partitions more than once.
+// Three parameters recur. `reader` is the consumer or follower that sent the request, and `replica` is this broker's copy of the partition.
+// `entry` is the partition in the fetch session: `entry.target` is what was requested, and its other fields are what was last returned.
 
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
@@ -46,13 +48,13 @@ export interface FetchReader {
 /** What one partition may still add to a response. */
 interface ReadBudget {
   readonly maxBytes: number
+  /** If true, the first batch is returned even if it is larger than `maxBytes`. */
   readonly atLeastOneBatch: boolean
   /** LEAD-12: how many bytes the replication throttle still allows. */
   readonly throttleBudgetBytes: number
 }
 
 export interface PartitionRead {
-  /** The partition's entry in the fetch session: `target` is the request, and the other fields are what was last returned. */
   readonly entry: FetchEntry
   readonly response: FetchPartitionResponse
   readonly sizeBytes: number
@@ -111,11 +113,15 @@ function findReadableReplica(broker: PartitionDirectory, reader: FetchReader, en
   if (!mayFetch(broker, reader, target)) return 'TOPIC_AUTHORIZATION_FAILED'
   const replica = findReplica(broker, target)
   if (typeof replica === 'string') return refineError(broker, entry, replica)
-  const leadershipError = replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader))
+  const leadershipError = findLeadershipError(replica, reader, target)
   if (leadershipError !== undefined) return leadershipError
   if (isFollower(reader) && !replica.isReplica(reader.replicaId)) return 'UNKNOWN_TOPIC_OR_PARTITION'
   return replica
 }
+
+/** Returns an error if the replica is offline, if the leader epoch is wrong, or if the request needs the leader and this is a follower. */
+const findLeadershipError = (replica: Partition, reader: FetchReader, target: FetchTarget): KafkaErrorName | undefined =>
+  replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader))
 
 /**
  * Whether a consumer's offset is below the log start only because a test cluster was reset, which deletes all records. Such a consumer
@@ -143,6 +149,7 @@ function mayFetch(broker: PartitionDirectory, reader: FetchReader, target: Fetch
   const { access } = reader
   if (access === undefined) return true
   if (isFollower(reader)) return access.may(aclOperation.clusterAction, aclResource.cluster, clusterName)
+  // An unknown topic id has no name to check. It passes here, and is reported as unknown afterwards.
   const topic = target.byId ? broker.image().topicsById.get(target.topicId)?.name : target.topic
   return topic === undefined || access.may(aclOperation.read, aclResource.topic, topic)
 }
@@ -181,12 +188,17 @@ export function hasNothingNew(broker: PartitionDirectory, replica: Partition, re
     entry.highWatermark === log.highWatermark &&
     entry.logStartOffset === log.logStartOffset &&
     entry.lastStableOffset === log.lastStableOffset
-  if (!isUnchanged || replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader)) !== undefined) return false
+  if (!isUnchanged || findLeadershipError(replica, reader, target) !== undefined) return false
+  if (isFollower(reader)) return trySkipFollowerFetch(replica, reader, target)
   // FF-01: even without new records, a consumer must be told if it should fetch from another replica.
-  if (!isFollower(reader)) return findPreferredReplica(broker, replica, reader, target) === undefined
-  if (!reader.isFirstRead) return true
-  // This succeeds only for an in-sync follower that is still at the log end. Any other follower's fetch needs a full read.
-  return replica.tryRecordIdleFetch(reader.replicaId, target, reader)
+  return findPreferredReplica(broker, replica, reader, target) === undefined
+}
+
+/** The leader must record each fetch of a follower once, to keep it in the ISR. Returns false if that takes a full read. */
+function trySkipFollowerFetch(replica: Partition, reader: FetchReader, target: FetchTarget): boolean {
+  const isAlreadyRecorded = !reader.isFirstRead
+  // Recording it without a read succeeds only for an in-sync follower that is still at the log end.
+  return isAlreadyRecorded || replica.tryRecordIdleFetch(reader.replicaId, target, reader)
 }
 
 /** LEAD-12: the replication throttle applies to the configured partitions, and only to followers that are not in the ISR. */
@@ -245,11 +257,12 @@ function readRecords(
   const abortedTransactions = reader.readCommitted ? replica.abortedTransactions(target.fetchOffset, read.nextOffset) : null
   if (abortedTransactions === undefined) return buildErrorRead(broker, reader, entry, 'KAFKA_STORAGE_ERROR')
   const records = { chunks: read.chunks, sizeBytes: read.sizeBytes }
+  const hasUnreadBatches = read.nextOffset < belowOffset
   return {
     entry,
     response: buildResponse(replica, entry, abortedTransactions, records),
     sizeBytes: read.sizeBytes,
-    availableBytes: read.nextOffset < belowOffset ? Math.max(limitBytes, read.sizeBytes) : read.sizeBytes,
+    availableBytes: hasUnreadBatches ? Math.max(limitBytes, read.sizeBytes) : read.sizeBytes,
     endsAtSegment: read.endsAtSegment === true,
   }
 }
@@ -312,7 +325,10 @@ function buildErrorRead(
   return withoutRecords(entry, response)
 }
 
-/** FETCH-07: the end of the history that the follower shares with this leader; undefined when it has not diverged. */
+/**
+ * FETCH-07: detects a follower that has records which this leader lacks. Returns the epoch and offset at which their common history ends,
+ * so that the follower can truncate its log. Undefined if it has not diverged, or if the request names no epoch (-1).
+ */
 function findDivergence({ log }: Partition, fetchOffset: number, lastFetchedEpoch: number) {
   if (lastFetchedEpoch < 0) return undefined
   const end = log.endOffsetOfEpoch(lastFetchedEpoch)

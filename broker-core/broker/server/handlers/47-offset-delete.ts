@@ -18,13 +18,14 @@ export function offsetDeleteHandler(deps: {
       const topic = topicsByName.get(name)
       return topic !== undefined && hasPartition(topic, partition)
     }
-    const partitions = topics
+    const existingPartitions = topics
       .flatMap(topic => topic.partitions.map(({ partitionIndex }) => ({ topic: topic.name, partition: partitionIndex })))
       .filter(({ topic, partition }) => exists(topic, partition))
-    const reply = await deps.groups.deleteOffsets({ groupId, partitions })
+    const reply = await deps.groups.deleteOffsets({ groupId, partitions: existingPartitions })
     // The coordinator replies with a single error name if the request fails for the whole group.
     if (typeof reply === 'string') return { ...offsetDelete.response.zero, errorCode: errorCode(reply) }
-    // Otherwise it replies with one result for each existing partition, in the order of the request.
+    // Otherwise it replies with one result for each existing partition, in the order of the request. The loop below has the same
+    // order, so each existing partition takes the next result from this iterator.
     const coordinatorResults = reply.values()
     const takeResult = (topic: string, partition: number): KafkaErrorName => {
       if (!exists(topic, partition)) return 'UNKNOWN_TOPIC_OR_PARTITION'

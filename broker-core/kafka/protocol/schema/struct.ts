@@ -21,7 +21,7 @@ interface FieldOptions<T> {
   readonly tag?: number
   /** First version in which the field is tagged. In earlier versions it is an ordinary field. */
   readonly tagSince?: number
-  /** The field may be dropped silently when writing a version without it. Other fields must have their default then. */
+  /** If true, writing a version without this field drops its value silently. Otherwise that throws, unless the value is the default. */
   readonly ignorable?: boolean
 }
 
@@ -57,14 +57,14 @@ type Value = Record<string, unknown> & { [unknownTags]?: readonly UnknownTag[] }
 export const findUnknownTag = (value: object, tag: number): Uint8Array | undefined =>
   (value as Value)[unknownTags]?.find(it => it.tag === tag)?.bytes
 
-/** A copy of the value that is written with this tagged field, in place of any other unknown ones. */
+/** Returns a copy of the value that has this as its only unknown tagged field. */
 export const withUnknownTag = <T extends object>(value: T, tag: number, bytes: Uint8Array): T => ({
   ...value,
   [unknownTags]: [{ tag, bytes }],
 })
 
-/** Schema data of a struct, for tests that compare it with the specification. */
 export interface StructCodec<T> extends NullableCodec<T> {
+  /** The definitions of the fields, for tests that compare them with the specification. */
   readonly fields: Readonly<Record<string, Field<unknown>>>
 }
 
@@ -76,11 +76,11 @@ export function struct<F extends Fields>(declared: F): StructCodec<Shape<F>> {
   const layout = cacheLayouts(wire => structLayout(selectVersionFields(fields, wire), zero, wire))
   const names = Object.keys(fields)
   const codecs = Object.values(fields).map(it => it.codec)
-  const equals = (value: Value, fallback: Value): boolean => {
-    if (value === fallback) return true
+  const equals = (value: Value, other: Value): boolean => {
+    if (value === other) return true
     for (let i = 0; i < names.length; i++) {
       const name = names[i] as string
-      if (!(codecs[i] as AnyCodec).equals(value[name], fallback[name])) return false
+      if (!(codecs[i] as AnyCodec).equals(value[name], other[name])) return false
     }
     return true
   }
@@ -96,7 +96,7 @@ export function struct<F extends Fields>(declared: F): StructCodec<Shape<F>> {
 
 /** Returns a function that creates each layout only once. */
 function cacheLayouts(createLayout: (wire: Wire) => Layout<Value>): (wire: Wire) => Layout<Value> {
-  // Each array is indexed by version.
+  // Each array is indexed by version. Tests set `isInterpreted` to compare both kinds of layout, so each kind has its own cache.
   const createCache = () => ({ flexible: [] as Layout<Value>[], classic: [] as Layout<Value>[] })
   const compiled = createCache()
   const interpreted = createCache()
@@ -121,7 +121,7 @@ interface VersionFields {
   readonly plain: readonly { readonly name: string; readonly layout: Layout<unknown> }[]
   /** In ascending order of their tags. */
   readonly tagged: readonly TaggedField[]
-  /** Fields that this version does not have and that must not be lost silently. */
+  /** The fields that this version lacks, except for the ignorable ones. */
   readonly missing: readonly { readonly name: string; readonly field: Field<unknown> }[]
   readonly version: number
 }
@@ -149,6 +149,7 @@ function findEncoding(options: FieldOptions<unknown>, version: number): 'absent'
 }
 
 function structLayout(versionFields: VersionFields, zero: Value, wire: Wire): Layout<Value> {
+  // A flexible struct ends with the number of its tagged fields, which takes at least one byte.
   const tagCountBytes = versionFields.flexible ? 1 : 0
   const sizeBytesMin = versionFields.plain.reduce((sum, it) => sum + it.layout.sizeBytesMin, tagCountBytes)
   // Compiling gives undefined if the runtime forbids generated code.
@@ -163,6 +164,7 @@ function structLayout(versionFields: VersionFields, zero: Value, wire: Wire): La
   }
 }
 
+/** Generates `read` and `write`. The generated code handles the plain fields itself, and calls back for everything else. */
 function compileAccessors(versionFields: VersionFields, zero: Value): Pick<Layout<Value>, 'read' | 'write'> | undefined {
   return compiledStruct<Value>({
     defaults: zero,
@@ -218,7 +220,7 @@ export function nullableTagged<T>(codec: StructCodec<T>): Codec<T | null> {
   return {
     zero: codec.zero,
     layout: wire => nullableTaggedLayout(codec.layout(wire)),
-    equals: (value, fallback) => (value === null || fallback === null ? value === fallback : codec.equals(value, fallback)),
+    equals: (value, other) => (value === null || other === null ? value === other : codec.equals(value, other)),
   }
 }
 
@@ -233,14 +235,16 @@ function nullableTaggedLayout<T>(layout: Layout<T>): Layout<T | null> {
   }
 }
 
+/** Reads `count` tagged fields, and stores them in `value`. Their tags must ascend. */
 function readTagged(from: Reader, count: number, versionFields: VersionFields, value: Value): void {
-  // Each tagged field takes at least two bytes: its tag and its size.
-  from.checkCount(count, 2)
+  // Fails if the rest of the input is too short for that many fields. Each takes at least one byte for its tag, and one for its size.
+  const fieldBytesMin = 2
+  from.checkCount(count, fieldBytesMin)
   let unknown: UnknownTag[] | undefined
-  for (let i = 0, previous = -1; i < count; i++) {
+  for (let i = 0, previousTag = -1; i < count; i++) {
     const tag = from.unsignedVarint()
-    if (tag <= previous) from.fail(`tag ${tag} after ${previous}`)
-    previous = tag
+    if (tag <= previousTag) from.fail(`tag ${tag} after ${previousTag}`)
+    previousTag = tag
     const size = from.unsignedVarint()
     const known = versionFields.tagged.find(it => it.tag === tag)
     if (known !== undefined) value[known.name] = readSized(from, size, known.layout)
@@ -275,7 +279,7 @@ interface TaggedPayload {
   readonly sizeBytes: number
 }
 
-/** Encodes the tagged fields that differ from their defaults. Returns undefined instead of allocating an empty array. */
+/** Encodes the tagged fields that differ from their defaults. Returns undefined if there are none, which saves allocating an array. */
 function encodeTaggedFields(versionFields: VersionFields, value: Value): TaggedPayload[] | undefined {
   let payloads: TaggedPayload[] | undefined
   for (const { name, tag, layout, field: definition } of versionFields.tagged) {

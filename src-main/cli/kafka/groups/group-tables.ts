@@ -1,7 +1,7 @@
 // The parts that the commands `share-groups` and `streams-groups` share: their options, listing and deleting groups, and text tables.
 import { deleteGroups, type GroupType, listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { row, widthOf } from '../../shell/columns.ts'
+import { row as formatRow, widthOf } from '../../shell/columns.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure, permissionNotes } from '../../shell/failure.ts'
 import { flag, optionalText, texts, integer } from '../../shell/options.ts'
@@ -22,32 +22,34 @@ export const groupOptions = {
 }
 
 type Context = CommandContext<typeof groupOptions>
+/** The values that the user has given on the command line. */
+type Options = Context['given']
 
 export const listGroupsOfType = async (client: KafkaClient, type: GroupType) =>
   (await listGroups(client)).groups.filter(it => it.type === type)
 
-export async function printGroups(type: GroupType, { given, io, connect }: Context): Promise<void> {
-  // Null if --state is missing or has no value. All groups are then listed.
-  const requestedStates = (given.state ?? '').toLowerCase().match(/\w+/g)
+export async function printGroups(type: GroupType, { given: options, io, connect }: Context): Promise<void> {
+  // `--state Stable,Empty` gives `['stable', 'empty']`. This is null if --state is missing or has no value.
+  const requestedStates = (options.state ?? '').toLowerCase().match(/\w+/g)
   const all = (await listGroupsOfType(await connect(), type)).map(({ groupId: group, state }) => ({ group, state }))
-  const found = all.filter(it => requestedStates?.includes(it.state.toLowerCase()) ?? true)
-  if (given.json) return io.write(`${JSON.stringify(found, null, 2)}\n`)
-  if (given.state === undefined) return io.write(found.map(it => `${it.group}\n`).join(''))
+  const found = requestedStates === null ? all : all.filter(it => requestedStates.includes(it.state.toLowerCase()))
+  if (options.json) return io.write(`${JSON.stringify(found, null, 2)}\n`)
+  if (options.state === undefined) return io.write(found.map(it => `${it.group}\n`).join(''))
+  const heading = { group: 'GROUP', state: 'STATE' }
   const widths = [widthOf(found.map(it => it.group))]
-  await io.write([{ group: 'GROUP', state: 'STATE' }, ...found].map(it => row([it.group, it.state], widths)).join(''))
+  await io.write([heading, ...found].map(it => formatRow([it.group, it.state], widths)).join(''))
 }
 
-export async function selectGroupsOfType(
-  client: KafkaClient,
-  type: GroupType,
-  given: Context['given'],
-): Promise<readonly string[]> {
-  return given['all-groups'] ? (await listGroupsOfType(client, type)).map(it => it.groupId) : [...new Set(given.group)].sort()
+export async function selectGroupsOfType(client: KafkaClient, type: GroupType, options: Options): Promise<readonly string[]> {
+  return options['all-groups'] ? (await listGroupsOfType(client, type)).map(it => it.groupId) : [...new Set(options.group)].sort()
 }
 
 export const quoted = (names: readonly string[]): string => names.map(name => `'${name}'`).join(', ')
 
-/** Kafka's two tools word their messages differently: `other` rejects a group of another type, and `end` closes the last sentence. */
+/**
+ * The messages match those of Kafka's two tools, which differ in two details. `other` is the error for a group of another type, and `end`
+ * is the punctuation after the list of deleted groups.
+ */
 const deletionWords = {
   share: { other: 'is not a share group', end: '' },
   streams: { other: 'does not exist or is not a streams group', end: '.' },
@@ -83,13 +85,13 @@ export async function deleteGroupsOfType(
 }
 
 /** Returns the view that `--describe` should print. */
-export function selectView(given: Context['given']): 'members' | 'state' | 'offsets' {
-  if (given.group.length === 0 && !given['all-groups'])
+export function selectView(options: Options): 'members' | 'state' | 'offsets' {
+  if (options.group.length === 0 && !options['all-groups'])
     throw new UsageFailure('Option [describe] takes one of these options: [all-groups], [group]')
-  if ([given.members, given.offsets, given.state !== undefined].filter(Boolean).length > 1)
+  if ([options.members, options.offsets, options.state !== undefined].filter(Boolean).length > 1)
     throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state]')
-  if (given.members) return 'members'
-  return given.state === undefined ? 'offsets' : 'state'
+  if (options.members) return 'members'
+  return options.state === undefined ? 'offsets' : 'state'
 }
 
 export interface TextColumn {
@@ -107,5 +109,5 @@ export function table(
 ): string {
   const keepVisible = <T>(cells: readonly T[]) => cells.filter((_, index) => isVerbose || columns[index]?.isVerboseOnly !== true)
   const widths = keepVisible(columns).map(it => it.width ?? 0)
-  return [columns.map(it => it.title), ...rows].map(cells => row(keepVisible(cells), widths)).join('')
+  return [columns.map(it => it.title), ...rows].map(cells => formatRow(keepVisible(cells), widths)).join('')
 }

@@ -24,22 +24,25 @@ export const readProgramSettings = (text: string): Setting[] => new ProgramScann
 interface Scope {
   /** The name that the scope is assigned to, such as `brokers`. Empty if there is none, in which case `items` are dropped. */
   readonly name: string
-  /** The prefix for the names inside. It is empty for a top-level variable, whose name is not part of any setting's name. */
+  /** The prefix for the names inside, such as `sasl`. It is empty for a top-level variable such as `config`. */
   readonly prefix: string
   /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. They are joined into one setting. */
   readonly items: string[]
-  /** A unique label for the enclosing variable or list element, each of which may describe a cluster of its own. */
+  /** The section of the settings inside. Each variable or list element has its own, because each may describe another cluster. */
   readonly section: string
+  /** True for square brackets, and for the top level. */
   readonly isList: boolean
   readonly line: number
 }
 
 const depthMax = 64
+/** A string that is followed by one of these characters is only a part of the value, as in `'a' + b`, `'%s' % b` or `'a'.trim()`. */
+const operatorsAfterString = '+%.'
 const nullLiteral = /^(?:null|none|nil|undefined)$/i
 const numberOrBoolean = /^(?:-?\d[\w.]*|true|false)$/i
 /** A lowercase word that may name a block, as in `kafka {` in HOCON (`application.conf`). Keywords such as `try` are excluded. */
 const blockName = /^(?!(?:try|else|do|finally|return|static|new)$)[a-z][a-z\d_.-]*$/
-/** The arguments of `Kafka(`, `dict(` and `Map.of(` are settings. Other calls are expressions. */
+/** Matches `Kafka`, `dict` or `Map.of`. The arguments of such a call are searched for settings. Any other call is a single value. */
 const constructorName = /(?:^|\.)(?:[A-Z]\w*|dict|of)$/
 /** `ca: fs.readFileSync('ca.pem')` becomes the setting `ca.location=ca.pem`. */
 const readFileCall = /readFile(?:Sync)?\(\s*(?<quote>['"])(?<path>.+?)\k<quote>/
@@ -54,7 +57,7 @@ class ProgramScanner {
   readonly #seenBlocks = new Set<string>()
   /** The innermost open scope. Initially, this is the top level. */
   #scope: Scope = { name: '', prefix: '', items: [], section: '', isList: true, line: 1 }
-  /** The offset of the next token. */
+  /** The position in the text at which the next token is read. */
   #offset = 0
   /** The line of the latest name. */
   #line = 1
@@ -87,7 +90,7 @@ class ProgramScanner {
     return this.#outerScopes.length === 0
   }
 
-  /** Tokens that match no rule, such as commas and top-level keywords, are skipped. */
+  /** A token is punctuation, a string or a word. Those that match no rule, such as commas and top-level keywords, are skipped. */
   #handleToken(token: Token, next: Token | undefined): void {
     if (token.kind === 'punctuation') this.#handlePunctuation(token)
     else if (next !== undefined && isAssignment(next)) this.#startAssignment(token, next)
@@ -105,6 +108,7 @@ class ProgramScanner {
     const expectsValue = this.#pendingName !== undefined
     if (!expectsValue && isPunctuation(next, '{') && blockName.test(word.value)) this.#startBlock(word)
     else if (this.#isAtTopLevel && word.value === 'class') this.#startClass(next)
+    // Inside brackets, a word without a name may be an item of a list.
     else if (expectsValue || !this.#isAtTopLevel) this.#readConstructorOrExpression(word, next)
   }
 
@@ -124,7 +128,7 @@ class ProgramScanner {
     this.#scope = { ...this.#scope, section: this.#createSection(`${name?.value}`) }
   }
 
-  /** Reads HOCON's `${NAME}`. The optional `${?NAME}` has no effect while the variable is unset. */
+  /** Reads HOCON's `${NAME}`, and keeps that text as the value. The optional `${?NAME}` is skipped, as if its variable were unset. */
   #readSubstitution(dollar: Token): void {
     this.#offset = findExpressionEnd(this.#text, dollar.end)
     const isOptional = this.#text[dollar.end + '{'.length] === '?'
@@ -136,8 +140,7 @@ class ProgramScanner {
   #readString(token: Token): void {
     const { value, end } = joinStrings(this.#text, token)
     this.#offset = end
-    // A literal that is followed by an operator or a method call is only a part of the value.
-    const isExpression = token.isInterpolated === true || isPunctuation(this.#peek(), '+%.')
+    const isExpression = token.isInterpolated === true || isPunctuation(this.#peek(), operatorsAfterString)
     this.#addValue(value, { isExpression })
     this.#pendingName = undefined
   }
@@ -173,7 +176,10 @@ class ProgramScanner {
     this.#pendingName = undefined
   }
 
-  /** The positional arguments of a constructor are not settings, so its scope gets no name. */
+  /**
+   * A scope gets the name that it is assigned to, or else that of the scope around it. A constructor's scope gets none, because its
+   * positional arguments are not settings.
+   */
   #chooseScopeName(bracket: string): string {
     const isArgumentList = this.#nextBracketOpensCall && bracket === '('
     return isArgumentList ? '' : (this.#pendingName ?? this.#scope.name)

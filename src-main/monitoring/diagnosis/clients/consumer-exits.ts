@@ -18,8 +18,12 @@ import {
 } from './client-context.ts'
 import { findRetryLoops } from './retry-loops.ts'
 
-/** The partition and offset at which a consumer disconnected. The record that it failed on, if any, is at or after that offset. */
+/**
+ * Where a consumer disconnected. From `Stop`, it has the `topic`, `partition` and `offset`, and further details in `exit`. The record that
+ * the consumer failed on, if any, is at or after that offset.
+ */
 interface Exit extends Stop {
+  /** The client, and its fetch positions in this topic. */
   readonly consumed: ConsumedTopic
   readonly groupId: string | undefined
   readonly atMs: number
@@ -28,7 +32,7 @@ interface Exit extends Stop {
 /** A consumer that fails on a record exits soon after receiving it. Its library may retry for a while first. */
 const exitWithinMs = 15_000
 
-/** Reports each exit at an odd record, unless the consumer keeps coming back to the record. That is reported as `poison-record`. */
+/** Reports each exit at an odd record. A consumer that keeps retrying is left out, because it is reported as `poison-record`. */
 export const exitAtOddRecord: Check = context => {
   const loops = findRetryLoops(context)
   const isLooping = ({ groupId, topic, partition }: Exit) =>
@@ -49,20 +53,22 @@ export const findExits = (context: ClientContext): Exit[] =>
 /** Returns the exits at one fetch position: at most one for each group that the consumer may belong to. */
 function listExits(context: ClientContext, consumed: ConsumedTopic, position: Position): Exit[] {
   if (position.isConnected) return []
-  const candidateGroups = listCandidateGroups(context, consumed, position)
-  const exits =
-    candidateGroups.length === 0
-      ? [findExit(context, consumed, position)]
-      : candidateGroups.map(ownCommit => findExit(context, consumed, position, ownCommit))
+  const candidateCommits = listCandidateCommits(context, consumed, position)
+  const hasNoGroup = candidateCommits.length === 0
+  const exits = hasNoGroup
+    ? [findExit(context, consumed, position)]
+    : candidateCommits.map(ownCommit => findExit(context, consumed, position, ownCommit))
   return exits.filter(it => it !== undefined)
 }
 
 /**
- * A Fetch request names no group, and several groups may use the same client id. The candidates are the group that was active
- * last, and any other group that disconnected after the records began to arrive.
+ * Returns the partition's committed offset in each group that the consumer may belong to. Its group is uncertain, because a Fetch request
+ * names none, and several groups may use the same client id. The candidates are the group that was active last, and any other group that
+ * disconnected after the records began to arrive.
  */
-function listCandidateGroups(context: ClientContext, consumed: ConsumedTopic, position: Position): CommittedPartition[] {
-  // There is one entry for each group in which this client has fetched or committed an offset. Its `row` has the group and the times.
+function listCandidateCommits(context: ClientContext, consumed: ConsumedTopic, position: Position): CommittedPartition[] {
+  // There is one entry for each group in which this client has fetched or committed an offset. Its `row` has the group's id, the time of
+  // the client's last such request (`lastMs`), and when that connection was closed (`closedMs`).
   const groupCommits = listCommitted(context, consumed, position.partition)
   const [lastActive, ...others] = groupCommits.sort((one, other) => other.row.lastMs - one.row.lastMs)
   if (lastActive === undefined) return []
@@ -88,6 +94,7 @@ function findExit(
   const groupOffset = ownCommit && findHighestCommit(context, ownCommit)
   if (wasProcessedByOtherMember(receivedEnd, groupOffset, ownCommit)) return undefined
 
+  // There are two signs of a failure, and either is enough: records were left uncommitted, or the exit came soon after a delivery.
   const hasUncommittedRecords = groupOffset !== undefined && groupOffset < receivedEnd
   // The consumer's last Fetch request stands for the time of its exit.
   const hasExitedSoon = requestedMs - deliveredMs <= exitWithinMs
@@ -108,7 +115,7 @@ function findExit(
   }
 }
 
-/** Whether the group has committed past the received records, and further than this client has. If so, those records are harmless. */
+/** Whether another member has committed past all the received records. If so, they can be processed, and did not cause the exit. */
 function wasProcessedByOtherMember(
   receivedEnd: number,
   groupOffset: number | undefined,
@@ -120,12 +127,12 @@ function wasProcessedByOtherMember(
 
 /** The offset after the last received record. */
 function findReceivedEnd({ offset, deliveries, deliveredEnd }: Position): number {
-  // `deliveredEnd` is -1 if it is unknown, but a delivery at the position had at least one record.
+  // `deliveredEnd` is -1 if it is unknown. Even then, a response with records (a delivery) must have included the one at `offset`.
   const lowestEnd = deliveries > 0 ? offset + 1 : offset
   return Math.max(deliveredEnd, lowestEnd)
 }
 
-/** If a transactional producer commits on the consumer's behalf, the consumer's own commits say nothing about its progress. */
+/** Whether a transactional producer commits the group's offsets. The consumer's own commits then say nothing about its progress. */
 const commitsInTransactions = ({ activity }: ClientContext, groupId: string | undefined): boolean =>
   rowsOfGroup(activity.commits, groupId ?? '').some(it => it.isTransactional)
 

@@ -1,24 +1,25 @@
+// A partition is reported as stalled once its records have waited for a *stall threshold* without a commit. This file finds the groups
+// that may be on their way there. A large cluster samples each group only rarely, so these need more samples before they count as healthy.
 import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import type { GroupProgress, PartitionProgress } from '../groups/progress.ts'
 import { defaultStallThresholdMs, minStallThresholdMs } from '../groups/stalled-partitions.ts'
 
-/**
- * Whether a partition has old records and no recent commit, but has not been watched long enough to report it as stalled. In a
- * large cluster, such a group needs more samples before it can be called healthy.
- */
+/** Whether one of the group's partitions has old records and no recent commit, but has not reached the stall threshold yet. */
 export function mayBeStalled(
   { state, protocolType }: Pick<SampledGroup, 'state' | 'protocolType'>,
   lag: GroupLag,
   progress: GroupProgress,
 ): boolean {
-  // An empty protocol type means that the group never had members, like one whose consumer assigns its partitions itself.
-  const isAbandoned = state === 'Empty' && protocolType !== '' && progress.commits === 0
+  // The protocol type is empty if the group never had members, for example because its consumer uses assign().
+  const hasLostAllMembers = state === 'Empty' && protocolType !== ''
+  const isAbandoned = hasLostAllMembers && progress.commits === 0
   // An abandoned group is only reported while its topics receive records.
   if (isAbandoned && lag.appendedPerSecond === 0) return false
   const stallThresholdMs = isAbandoned ? minStallThresholdMs : defaultStallThresholdMs
-  return lag.lags.list().some(it => mayHaveOldRecords(it) && isOverdueButNotStalled(progress, it, stallThresholdMs))
+  const partitions = lag.lags.list()
+  return partitions.some(it => mayHaveOldRecords(it) && isTooEarlyToTell(progress, it, stallThresholdMs))
 }
 
 /** A record of unknown age may be old. */
@@ -26,18 +27,23 @@ function mayHaveOldRecords({ isBehind: hasWaitingRecords, lagMs: oldestRecordAge
   return hasWaitingRecords && (oldestRecordAgeMs === null || oldestRecordAgeMs >= fallingBehindLagMs)
 }
 
-/** Whether the partition's next commit is overdue, or none was ever seen, but for less than the threshold. */
-function isOverdueButNotStalled(groupProgress: GroupProgress, partition: PartitionLag, stallThresholdMs: number): boolean {
+/**
+ * It is too early to tell in two cases:
+ * - No commit has been seen, but the group has been watched for less than the threshold.
+ * - The next commit is overdue, but the last one is more recent than the threshold.
+ */
+function isTooEarlyToTell(groupProgress: GroupProgress, partition: PartitionLag, stallThresholdMs: number): boolean {
   const lastSampleMs = groupProgress.lastMs ?? 0
   const progress = groupProgress.of(partition)
   if (progress === undefined || progress.lastCommitMs === null) {
+    // This time starts again whenever the group changes its state, for example to Stable.
     const watchedForMs = lastSampleMs - groupProgress.inStateSinceMs
     return watchedForMs < stallThresholdMs
   }
   const sinceCommitMs = lastSampleMs - progress.lastCommitMs
-  const overdueMs = Math.max(minStallThresholdMs, 2 * findLongestCommitIntervalMs(progress))
-  return sinceCommitMs >= overdueMs && sinceCommitMs < stallThresholdMs
+  const overdueAfterMs = Math.max(minStallThresholdMs, 2 * findLongestWaitMs(progress))
+  return sinceCommitMs >= overdueAfterMs && sinceCommitMs < stallThresholdMs
 }
 
-const findLongestCommitIntervalMs = ({ waits }: PartitionProgress): number =>
-  Math.max(0, ...waits.map(it => it.untilMs - it.fromMs))
+/** The longest time that the partition's records have recently waited for a commit. */
+const findLongestWaitMs = ({ waits }: PartitionProgress): number => Math.max(0, ...waits.map(it => it.untilMs - it.fromMs))

@@ -1,5 +1,5 @@
 // Checks a group's committed offsets against the bounds of its logs: an offset past the end, and records that were deleted, or
-// soon will be, before the group has consumed them. Each check returns drafts of findings.
+// soon will be, before the group has consumed them. Each check returns *drafts*: problems for the user, before they are merged and ranked.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { PartitionState } from './partition-state.ts'
@@ -29,7 +29,7 @@ export function checkPastEnd(context: GroupContext): Draft[] {
   ]
 }
 
-/** The records may have been deleted by retention, or by emptying the topic. */
+/** Does not name a cause, because either retention or a DeleteRecords request may have deleted the records. */
 export const describeDeleted = (records: number): string =>
   `${plural(records, 'record')} ${records === 1 ? 'was' : 'were'} deleted before being committed.`
 
@@ -49,7 +49,10 @@ export function checkDeleted(context: GroupContext): Draft[] {
   ]
 }
 
-/** Kafka Streams purges its own repartition topics, and can do so just before its commit becomes visible. */
+/**
+ * Whether only the repartition topics of a Kafka Streams application have lost records. That is harmless: Streams deletes them itself
+ * once it has processed them, and the deletion may be seen here before the commit.
+ */
 function isPurgedByStreams({ name, partitions }: GroupContext): boolean {
   const isRepartitionTopic = ({ topic }: PartitionState) => topic.endsWith('-repartition')
   const isStreamsGroup = partitions.some(it => it.topic.startsWith(`${name}-`) && isRepartitionTopic(it))
@@ -83,9 +86,12 @@ interface RecordAtRisk {
 function findOldestAtRisk(context: GroupContext): RecordAtRisk | undefined {
   let oldest: RecordAtRisk | undefined
   for (const partition of context.partitions) {
+    // `lagMs` is the age of the partition's oldest unconsumed record.
     const ageMs = partition.lagMs ?? 0
-    const isLate = partition.waitingRecords !== 0 && ageMs >= minStallThresholdMs
-    if (!isLate || ageMs <= (oldest?.ageMs ?? 0)) continue
+    const hasLongWaitingRecord = partition.waitingRecords !== 0 && ageMs >= minStallThresholdMs
+    if (!hasLongWaitingRecord) continue
+    const isOldestSoFar = ageMs > (oldest?.ageMs ?? 0)
+    if (!isOldestSoFar) continue
     const retentionMs = context.retentionMs?.(partition.topic)
     if (retentionMs !== undefined && isNearDeletion(ageMs, retentionMs)) oldest = { partition, ageMs, retentionMs }
   }

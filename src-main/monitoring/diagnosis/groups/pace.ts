@@ -1,7 +1,7 @@
-// Chooses the verdict (the page's headline) for a group without findings (diagnosed problems), such as "The group is catching up."
-// A list of rules is tried in order, and the first that applies wins.
-// Two of these states become findings if they last: a group that stays behind, and a streams group that is never ready. Their
-// checks are at the end of the file.
+// Chooses the *verdict* for a group in which the diagnosis has found no problem. A verdict is the headline of the group's page, such as
+// "The group is catching up.", with a tone and an explanation. A list of rules is tried in order, and the first that applies wins.
+// Two situations become problems (*findings*) if they last: a group has a backlog, or a streams group is not ready. The two `check…`
+// functions at the end of the file report these. They return *drafts*, which are findings before they have been merged and ranked.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import { formatSlowRate, plural } from '../../../shared/text/numbers.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
@@ -86,10 +86,12 @@ function describeNonConsumerGroup(protocolType: string, connectedSentence: strin
   return plainVerdict('muted', 'This group consumes no records.', details)
 }
 
+/** A standalone consumer uses the group's offsets without joining it, as with assign(). It counts as a consumer here. */
 function judgeNoConsumers(context: GroupContext): Verdict | undefined {
-  if (context.members.length > 0 || context.hasStandaloneConsumer || commitsWithoutMembers(context)) return undefined
+  const hasConsumer = context.members.length > 0 || context.hasStandaloneConsumer || commitsWithoutMembers(context)
+  if (hasConsumer) return undefined
   const backlog = describeBacklog(context)
-  // One commit may be an offset reset, or an application that commits without joining. Only a second one would tell.
+  // A single recent commit may be an offset reset, or come from a consumer that never joins. So this verdict claims neither.
   const hasJustCommitted = context.nowMs - findLastCommitMs(context.partitions) < minStallThresholdMs
   if (hasJustCommitted && !isShareGroup(context.detail.summary))
     return plainVerdict('info', 'The group has no members, but its offsets have just changed.', backlog)
@@ -99,7 +101,7 @@ function judgeNoConsumers(context: GroupContext): Verdict | undefined {
     : plainVerdict(tone, 'The group has no consumers.', backlog)
 }
 
-/** Withholds a good verdict if the lag is creeping up over the whole window, although each single commit looks fine. */
+/** Says that the group is keeping up if its commits are on time. If its lag is slowly growing nevertheless, it says that instead. */
 function judgeKeepingUpWithTrend(context: ContextWithTrend): Verdict | undefined {
   const verdict = judgeKeepingUp(context)
   if (verdict?.tone !== 'good' || context.trend !== 'growing') return verdict
@@ -121,7 +123,7 @@ function judgeRebalancing({ detail, partitions }: GroupContext): Verdict | undef
 }
 
 function judgeUnassigned(context: GroupContext): Verdict | undefined {
-  // Unlike the finding, the verdict doesn't require that the records have waited for a while.
+  // This reuses the check for partitions that have lag and no member. Normally, that check requires a minimum wait.
   const waitedMinMs = 0
   const [finding] = checkUnassigned(context, waitedMinMs)
   return finding && plainVerdict('info', finding.sentence, finding.evidence)
@@ -129,7 +131,8 @@ function judgeUnassigned(context: GroupContext): Verdict | undefined {
 
 function judgeStandaloneConsumer(context: GroupContext): Verdict | undefined {
   const { consumeRate, members, partitions } = context
-  if (members.length > 0 || !commitsWithoutMembers(context)) return undefined
+  const hasOnlyStandaloneConsumer = members.length === 0 && commitsWithoutMembers(context)
+  if (!hasOnlyStandaloneConsumer) return undefined
   if (consumeRate === null)
     return plainVerdict(
       'info',
@@ -145,8 +148,8 @@ function judgeCommitPause(context: GroupContext): Verdict | undefined {
   const { nowMs, partitions, members, produceRate } = context
   // Only the time in which records were waiting, and no partition was committed, counts as a pause.
   const pauseMs = Math.min(findLongestStallMs(partitions), nowMs - findLastCommitMs(partitions))
-  const commitIntervalMs = members.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
-  const normalPauseMs = Math.max(rareCommitIntervalMs, commitJitterFactor * commitIntervalMs)
+  const longestCommitIntervalMs = members.reduce((longest, it) => Math.max(longest, it.commitIntervalMs ?? 0), 0)
+  const normalPauseMs = Math.max(rareCommitIntervalMs, commitJitterFactor * longestCommitIntervalMs)
   if (pauseMs < normalPauseMs) return undefined
   if (isShareGroup(context.detail.summary))
     return plainVerdict(
@@ -165,6 +168,7 @@ function judgeCommitPause(context: GroupContext): Verdict | undefined {
 }
 
 function explainMissingCommits(context: GroupContext): string {
+  // A group without members only gets here if it has a standalone consumer. Otherwise, `judgeNoConsumers` would have applied.
   if (context.members.length === 0) return 'Its consumer is still connected.'
   const statuses = context.members.map(member => fetchStatus(context, member))
   return statuses.includes('active') && !statuses.includes('stopped')
@@ -185,8 +189,9 @@ function judgeCatchingUp(context: ContextWithTrend): Verdict | undefined {
 /** Returns the draft of a finding if the group has been lagging for a while. A brief lag is normal after a burst. */
 export function checkLag(context: ContextWithTrend): Draft[] {
   const { nowMs, partitions } = context
-  const backlogSinceMs = partitions.reduce((first, it) => Math.min(first, it.progress?.backlogSinceMs ?? nowMs), nowMs)
+  const backlogSinceMs = partitions.reduce((earliest, it) => Math.min(earliest, it.progress?.backlogSinceMs ?? nowMs), nowMs)
   if (nowMs - backlogSinceMs < minStallThresholdMs) return []
+  // The group is not too slow if it has no consumers, or if its commits are on time.
   const hasOtherExplanation = judgeNoConsumers(context) !== undefined || judgeKeepingUpWithTrend(context) !== undefined
   if (hasOtherExplanation) return []
   const slowness = explainSlowness(context)
@@ -204,13 +209,13 @@ export function checkLag(context: ContextWithTrend): Draft[] {
 }
 
 /**
- * Reports a streams group that stays in the state NotReady. Only its members are told why. If the brokers observe their requests,
- * a finding about that cause replaces this one.
+ * Reports a streams group that stays in the state NotReady. The cause is unknown here, because the coordinator tells it only to the
+ * members. If Brokerbench can observe the members' requests, another check reports the cause, and its finding replaces this one.
  */
 export function checkNotReady(context: GroupContext): Draft[] {
   const { detail, name, nowMs, progress } = context
   const waitedMs = nowMs - progress.inStateSinceMs
-  // The wait comes from the sampled history, which may be older or newer than the group's description. Both must show this state.
+  // `progress` comes from periodic samples, and `detail` from a separate request. Either may be outdated, so both must show this state.
   const isNotReadyInBoth = isNotReady(detail.summary.state) && isNotReady(progress.state ?? '')
   if (!isNotReadyInBoth || waitedMs < minStallThresholdMs) return []
   return [

@@ -1,4 +1,6 @@
 // Stores the commit history of each partition of a group as rows of numbers, because a group may have 100,000 partitions.
+// The history is made of *waits*. A wait begins with the first sample that shows lag at a committed offset, and ends with the next commit.
+// Example: at 10:00:00, the committed offset is 40 and the end offset is 45. At 10:00:05, the group commits 45. That is a wait of 5 s.
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { PartitionRows } from '../../../sampling/groups/partition-rows.ts'
 
@@ -13,11 +15,11 @@ export interface PartitionProgress {
   waitingSinceMs: number | null
   /** The end offset when that wait began. */
   endAtWaitStart: number
-  /** True if the waiting offset is known to be a record rather than a transaction marker. */
+  /** True if the lag is known to include a real record, and not only a transaction marker. */
   isRecordConfirmed: boolean
-  /** True if something else has kept the group from consuming at this offset, such as an open transaction. */
+  /** True if the group was unable to consume at this offset for a while, for example because of an open transaction. */
   wasBlocked: boolean
-  /** How long records waited for each of the last commits. */
+  /** The most recent waits that have ended. */
   waits: readonly Wait[]
   /** When a commit last advanced the offset. */
   lastCommitMs: number | null
@@ -32,7 +34,6 @@ export interface PartitionProgress {
   lastBacklogCommitMs: number | null
 }
 
-/** The time for which records waited for one commit: from the first sample with lag at an offset, until the commit. */
 export interface Wait {
   readonly fromMs: number
   readonly untilMs: number
@@ -63,6 +64,7 @@ const packFlags = ({ isEndKnown, isRecordConfirmed, wasBlocked }: PartitionProgr
 /** The progress of a group's partitions, stored compactly. Reading one returns a copy. */
 export class ProgressRows {
   readonly #rows: PartitionRows<Column>
+  /** By row. These are not numbers, so they are stored separately. A row without waits has no entry. */
   readonly #waits: (readonly Wait[] | undefined)[] = []
 
   /** The partitions must be sorted. */
@@ -74,7 +76,7 @@ export class ProgressRows {
     return this.#rows.partitions.length
   }
 
-  /** `likelyRow` is tried first, which saves a search if the partitions are the same as in the previous sample. */
+  /** `likelyRow` is the caller's guess at the partition's row. If it is right, no search is needed. */
   find(partition: TopicPartition, likelyRow?: number): PartitionProgress | undefined {
     const row = this.#rows.find(partition, likelyRow)
     return row === -1 ? undefined : this.#read(row)
@@ -85,6 +87,7 @@ export class ProgressRows {
     if (row !== -1) this.write(row, change(this.#read(row)))
   }
 
+  /** `row` is the partition's index in the list that was given to the constructor. */
   write(row: number, progress: PartitionProgress): void {
     const rows = this.#rows
     rows.set(row, column.offset, progress.offset)

@@ -23,7 +23,7 @@ class SubjectLookup {
   #outage: { readonly problem: string; readonly untilMs: number } | undefined
   #isProbing = false
 
-  /** Never rejects. */
+  /** Always calls the registry, and notes whether it is down. Never rejects. To avoid the wait, check `findRecentOutage` first. */
   async read(registry: HttpAddress, name: string): Promise<SubjectOfPart> {
     try {
       const latest = await schemaReader(registryClient(registry)).version(name, 'latest', AbortSignal.timeout(timeoutMs))
@@ -38,7 +38,7 @@ class SubjectLookup {
     }
   }
 
-  /** Why the last request failed, if the registry was down a moment ago. */
+  /** Returns the error message if the last request found the registry down, within the past 30 s. */
   findRecentOutage(): string | undefined {
     return this.#outage !== undefined && performance.now() < this.#outage.untilMs ? this.#outage.problem : undefined
   }

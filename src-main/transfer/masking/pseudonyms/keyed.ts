@@ -19,9 +19,9 @@ type Permutation = (index: number) => number
 
 /** The sources of randomness for one domain. The same secret and arguments always give the same results. */
 export interface DomainKey {
-  /** At least this many pseudorandom bytes that depend on the text. */
-  random(text: string, bytes: number): Buffer
-  /** `size` is below 2^53. `tweak` separates FF1's permutations of the same size. */
+  /** Returns at least `byteCount` pseudorandom bytes that depend on the text. */
+  random(text: string, byteCount: number): Buffer
+  /** Permutes the numbers below `size`, which is less than 2^53. With FF1, each `tweak` gives another permutation. Tables ignore it. */
   permutation(size: number, tweak: string): Permutation
 }
 
@@ -44,7 +44,7 @@ export class Keyring {
     const mac = hmac.create(sha256, derivedKey)
     let ff1Key: Buffer | undefined
     return {
-      random: (text, bytes) => randomBytes(mac, `value ${text}`, bytes),
+      random: (text, byteCount) => randomBytes(mac, `value ${text}`, byteCount),
       permutation: (size, tweak) => {
         if (size < ff1SizeMin) {
           const table = this.#getTable(mac, size)
@@ -72,20 +72,20 @@ export class Keyring {
   }
 }
 
-/** Reused for every digest. */
+/** Computing a digest uses up an HMAC, so each digest works on a clone. This object is reused for all those clones. */
 let workingMac: Mac | undefined
 const counterStart = new Uint8Array(16)
-/** Keystreams up to this size come from the JavaScript cipher. Node's cipher is faster per byte, but takes longer to set up. */
+/** Up to this many bytes, the JavaScript implementation of AES is used. Node's is faster per byte, but takes longer to set up. */
 const shortStreamBytesMax = 128
 
-/** HMAC-SHA-256 of the text. If that is too short, it becomes the key of an AES-CTR keystream. */
-function randomBytes(mac: Mac, text: string, bytes: number): Buffer {
+/** Returns the HMAC-SHA-256 of the text. If more bytes are needed, it encrypts that many zeros with AES-CTR, using the HMAC as the key. */
+function randomBytes(mac: Mac, text: string, byteCount: number): Buffer {
   const digest = Buffer.allocUnsafe(digestBytes)
   workingMac = mac._cloneInto(workingMac)
   workingMac.update(Buffer.from(text)).digestInto(digest)
-  if (bytes <= digestBytes) return digest
-  if (bytes > shortStreamBytesMax) return createCipheriv('aes-256-ctr', digest, counterStart).update(Buffer.alloc(bytes))
-  const stream = Buffer.allocUnsafe(bytes).fill(0)
+  if (byteCount <= digestBytes) return digest
+  if (byteCount > shortStreamBytesMax) return createCipheriv('aes-256-ctr', digest, counterStart).update(Buffer.alloc(byteCount))
+  const stream = Buffer.allocUnsafe(byteCount).fill(0)
   ctr(digest, counterStart).encrypt(stream, stream)
   return stream
 }
@@ -107,7 +107,10 @@ function shuffle(mac: Mac, size: number): Uint32Array {
   return table
 }
 
-/** FF1 works on digits of one radix, so their range is slightly too large. Results beyond `size` are encrypted again (cycle walking). */
+/**
+ * FF1 encrypts a list of digits, so each number is first written with a few digits in a large radix. Those digits can express slightly
+ * more than `size` numbers. A result that is too large is therefore encrypted again, until it fits (cycle walking).
+ */
 function createFf1Permutation(key: Buffer, size: number, tweak: string): Permutation {
   // Larger sizes get more digits, because FF1 limits the radix to 65,536.
   const digitCount = size < 2 ** 31 ? 2 : 4

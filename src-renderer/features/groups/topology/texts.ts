@@ -33,17 +33,16 @@ export const texts = {
     main: `${nameSubtopology(id)} is lagging the most.`,
     note: describeLag(worstPartition),
   }),
-  evenLag: (ids: readonly string[], worstPartition: GroupPartition, isOneThread: boolean) => ({
+  evenLag: (ids: readonly string[], worstPartition: GroupPartition, shareOneThread: boolean) => ({
     main: `Subtopologies ${formatList(ids)} are lagging about equally.`,
-    note: `${describeLag(worstPartition)}${isOneThread ? ' They share a stream thread, so raise num.stream.threads to find the slow one.' : ''}`,
+    note: `${describeLag(worstPartition)}${shareOneThread ? ' They share a stream thread, so raise num.stream.threads to find the slow one.' : ''}`,
   }),
-  // `isObserved` means that the application's requests could be observed, as on the local cluster or through the proxy.
-  inferred: (isObserved: boolean) =>
-    isObserved
+  inferred: (areRequestsObserved: boolean) =>
+    areRequestsObserved
       ? 'The classic protocol reports no topology. Solid arrows follow from the tasks of each thread; dashed arrows are inferred from names, keys and timing.'
       : 'The classic protocol reports no topology. Dashed arrows are inferred from topic names. Outputs appear only while the application is running on the local cluster or through the proxy.',
-  unknownProducer: (topic: string, candidates: readonly string[]) =>
-    `${topic} comes from subtopology ${formatAlternatives(candidates)}.`,
+  unknownProducer: (topic: string, subtopologyIds: readonly string[]) =>
+    `${topic} comes from subtopology ${formatAlternatives(subtopologyIds)}.`,
   candidates: (ids: readonly string[]) => `subtopology ${formatAlternatives(ids)}`,
   rateWindow: (ms: number) => `Rates are averages over ${formatDuration(ms)}.`,
   noProcessors: 'Processors and output topics are unknown, because the brokers have no description of this topology.',
@@ -74,5 +73,6 @@ export const texts = {
   taskColumns: { member: 'Member', task: 'Task', role: 'Role', lag: 'Lag', restore: 'Restored' },
   restoreHint:
     'How much of its changelogs the task had read when its member last reported. A dash means that nothing was reported.',
-  restored: (percent: number, left: number) => (left === 0 ? '100%' : `${percent}%, ${plural(left, 'offset')} left`),
+  restored: (percent: number, offsetsLeft: number) =>
+    offsetsLeft === 0 ? '100%' : `${percent}%, ${plural(offsetsLeft, 'offset')} left`,
 } as const

@@ -2,7 +2,7 @@ import { useState, useMemo } from 'react'
 import type { KeysProgress, KeyState } from '../../../../src-main/contract/views/keys.ts'
 import { isBoolean, isStringList, useRemembered } from '../../../preferences/use-remembered.ts'
 import type { KeyMoments } from '../../../navigation/topic-address.ts'
-import { sortedColumns, type SortedColumn } from './key-columns.tsx'
+import { sortedColumns as sortableColumns, type SortedColumn } from './key-columns.tsx'
 import type { KeysRequest } from './keys-request.ts'
 import { rangeAround, useKeyRows, type KeyList } from './use-key-rows.ts'
 import { fieldsKey } from '../grid/column-keys.ts'
@@ -24,8 +24,8 @@ const initialVisibleRows = 30
 const splitsValueByDefault = true
 const defaultSorting = { column: 'key' as SortedColumn, descending: false }
 
-/** The table lists only the keys in these states. A key is `present` if its newest record is not a tombstone. */
 type States = readonly KeyState[]
+/** Initially, the table lists only the keys in these states. A key is `present` if its newest record is not a tombstone. */
 const defaultStates: { readonly plain: States; readonly compared: States } = {
   plain: ['present'],
   compared: ['added', 'changed', 'removed'],
@@ -39,16 +39,16 @@ export interface KeyListInput {
   readonly progress: KeysProgress | null
   /** The text that listed keys must contain. */
   readonly narrowing: QueryDraft
-  /** Older records were removed, so a key without an earlier value is not necessarily new. */
+  /** True if older records have been deleted from the topic. A key without an earlier value is then not necessarily new. */
   readonly mayLackEarlierValues: boolean
 }
 
 /** The state of the keys table: filter, sort order, columns and loaded rows. */
-export function useKeyList({ request, moments, progress, narrowing, mayLackEarlierValues }: KeyListInput) {
+export function useKeyList({ request, moments, progress, narrowing: keySearch, mayLackEarlierValues }: KeyListInput) {
   const { connection, topic, filter = null } = request
   const isCompared = moments.since !== undefined
   const mode = isCompared ? 'compared' : 'plain'
-  const { text: keySearchText, caseSensitive } = narrowing
+  const { text: keySearchText, caseSensitive } = keySearch
   const [statesByMode, setStatesByMode] = useState(defaultStates)
   const states = statesByMode[mode]
   const [sorting, setSorting] = useState(defaultSorting)
@@ -58,8 +58,8 @@ export function useKeyList({ request, moments, progress, narrowing, mayLackEarli
   const keyFilter = { find: keySearchText, caseSensitive, states }
   const query = { ...keyFilter, fields: fields.requested, sort: sorting.column, descending: sorting.descending }
   const { list, failure } = useKeyRows(progress, query, range)
-  const detectedFields = useValueFields(list)
-  // The fields are detected from the loaded rows, but are also needed to request rows. State passes them to the next render.
+  const detectedFields = useDetectedFields(list)
+  // Fields can only be detected once rows have been loaded. Storing them causes another render, whose query then requests them.
   if (detectedFields !== fields.detected) fields.setDetected(detectedFields)
   const hasChosenFields = fields.chosen.length > 0
   const shownFields = list?.fields ?? noFields
@@ -88,8 +88,9 @@ export function useKeyList({ request, moments, progress, narrowing, mayLackEarli
     canSplitValue: detectedFields.length > 0 && !hasChosenFields,
     splitsValue: fields.splitsValue,
     setSplitsValue: fields.setSplitsValue,
+    /** Handles a click on a column's header. A second click reverses the order. */
     sort(column: string): void {
-      const sortColumn = sortedColumns.find(candidate => candidate === column)
+      const sortColumn = sortableColumns.find(candidate => candidate === column)
       if (sortColumn === undefined) return
       const startsDescending = sortColumn !== 'key'
       setSorting(previous => ({
@@ -104,7 +105,10 @@ export function useKeyList({ request, moments, progress, narrowing, mayLackEarli
   }
 }
 
-/** The fields that the user chose as columns, here or in the Messages view, and those detected from the first values. */
+/**
+ * Decides which fields are `requested` as columns. These are the ones that the user has `chosen`, here or in the Messages view. If there
+ * are none, they are the `detected` ones, unless the user has turned off `splitsValue` to see the whole value in one column.
+ */
 function useFields(connection: string, topic: string) {
   const [chosen, setChosen] = useRemembered(fieldsKey(connection, topic), noFields, isStringList)
   const [splitsValue, setSplitsValue] = useRemembered('keys.asFields', splitsValueByDefault, isBoolean)
@@ -119,8 +123,8 @@ const sampleRows = 50
 const fieldsMax = 8
 
 /**
- * Returns the top-level fields of JSON values, if there are few enough to replace the value column. Empty for other values, and for
- * objects of mixed shapes.
+ * Returns the top-level fields of the rows' JSON values. The result is empty if they cannot replace the value column: if a value is not
+ * an object, if a field's name is not an identifier, or if there are too many fields.
  */
 export function valueFields(rows: readonly RecordRow[]): readonly string[] {
   const values = rows.filter(({ value }) => value !== null).slice(0, sampleRows)
@@ -128,6 +132,7 @@ export function valueFields(rows: readonly RecordRow[]): readonly string[] {
   for (const text of values.map(({ value }) => value?.text ?? '')) {
     const startsLikeObject = /^\s*\{\s*["}]/.test(text)
     if (!startsLikeObject) return []
+    // The first step of a path such as `customer.city` is a top-level field.
     for (const { steps } of listFieldPaths(text)) names.add(String(steps[0]))
   }
   const areAllIdentifiers = [...names].every(isIdentifier)
@@ -135,7 +140,7 @@ export function valueFields(rows: readonly RecordRow[]): readonly string[] {
 }
 
 /** Detects the value's fields once, from the first rows that have any, so that the columns do not change while more are loaded. */
-function useValueFields(list: KeyList | null): readonly string[] {
+function useDetectedFields(list: KeyList | null): readonly string[] {
   const [detectedFields, setDetectedFields] = useState<readonly string[]>(noFields)
   const fields = useMemo(() => {
     const rows = [...(list?.rows.values() ?? [])]

@@ -40,17 +40,19 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
   const writableConnections = useConnections(state => state.connections).filter(it => !it.readOnly)
   const writableConnectionIds = writableConnections.map(target => target.id)
   const [form, setForm] = useState(() => initialCopyForm(origin, writableConnectionIds))
+  // A run is a copy that has been started. While there is one, the dialog shows it instead of the form.
   const [runId, setRunId] = useState(() => unfinishedTransfer('copy', connection, topic)?.id ?? null)
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
   const requestOrProblem = buildCopyRequest(origin, form)
   const request = 'problem' in requestOrProblem ? null : requestOrProblem
   const formProblem = 'problem' in requestOrProblem ? requestOrProblem.problem : undefined
-  // With null as its input, the call is not made.
-  const preview = useCall('transfer.previewCopy', useDebounced(run === undefined ? request : null, debounceMs))
+  // No preview is loaded while this is null.
+  const previewRequest = run === undefined ? request : null
+  const preview = useCall('transfer.previewCopy', useDebounced(previewRequest, debounceMs))
   const ratePerSecond = parseRecordRate(form.rate).value ?? null
   const disabledReason = formProblem ?? findRateProblem(form.rate) ?? findPreviewProblem(preview)
   const createsTopic = preview.data?.target.exists === false
-  // The preview of a large copy only reads the first records, so their number is then unknown.
+  // `isWhole` means that the preview has read all records. For a large copy, it reads only the first ones, and the total is unknown.
   const exactRecordCount = preview.data?.isWhole === true ? preview.data.records : undefined
   const hasTarget = form.topic !== '' && form.connection !== undefined
   const start = () => {
@@ -89,10 +91,9 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
 
 function findRateProblem(text: string): string | undefined {
   if (text.trim() === '') return undefined
-  // `ambiguity` is an error message for a number that can be read in two ways.
-  const { value, ambiguity } = parseRecordRate(text)
+  const { value, ambiguity: ambiguousNumberMessage } = parseRecordRate(text)
   const isValid = value !== undefined && Number.isInteger(value) && value > 0 && value <= ratePerSecondMax
-  return isValid ? undefined : (ambiguity ?? copyTexts.badRate)
+  return isValid ? undefined : (ambiguousNumberMessage ?? copyTexts.badRate)
 }
 
 function findPreviewProblem({ data, failure }: CallState<CopyPreview>): string | undefined {
@@ -151,6 +152,7 @@ function RunningCopy({ run, onShowRun, onClose }: RunningCopyProps) {
   const targetConnectionName = useConnections(state => state.connections.find(it => it.id === target.connection)?.name)
   const maskingReport = (run.progress as CopyProgress | null)?.masking
   const canSkipRejected = request.kind === 'copy' && run.failure?.reason === 'RECORDS_REJECTED' && canContinue(run)
+  // The title names the target's connection only if it differs from the source's.
   const otherConnectionName = target.connection === request.connection ? undefined : targetConnectionName
   const openTarget = () => {
     onClose()

@@ -64,7 +64,7 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
       run={save}
       onClose={onClose}
     >
-      <Summary view={view} choice={messages.reading.choice} />
+      <Summary view={view} startChoice={messages.reading.choice} />
       {fullView.query !== '' && <Checkbox label={labels.onlyQuery} checked={isOnlyQuery} onChange={setOnlyQuery} />}
       {unsavedFilterTexts.length > 0 && <p className="warn">{labels.leftOut(unsavedFilterTexts.join(', '))}</p>}
       {needsNewFormat && <p className="muted">{labels.newFormat}</p>}
@@ -72,23 +72,27 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
   )
 }
 
-/** A view only stores the query. Field filters, and a filter from a link of an earlier release, are not saved. */
+/**
+ * Besides its query, the page may have filters on single fields, and a filter from a link that an earlier release has created. A view
+ * cannot store either kind, so the dialog warns about them.
+ */
 function listUnsavedFilters({ fieldFilters, search }: Messages['searching']) {
   const linkedFilter = readReleasedLink(search.linked)
   return linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
 }
 
-/** Teammates with release 0.3.0 can read a shared file only while all of its views are plain searches. */
+/** Teammates with release 0.3.0 can read a shared file only while it has nothing but plain searches. Saving a full view ends that. */
 function isSharedInOldFormat({ isChosen: isSharedFile, views, searches }: SavedFileState): boolean {
+  // `views` includes the plain searches.
   const hasOnlyPlainSearches = views.length === searches.length
   return isSharedFile && hasOnlyPlainSearches
 }
 
 function buildViewFromPage({ context, reading, searching, loadedRows, fields }: Messages, columns: ColumnsInView | null) {
-  // Columns are chosen automatically from the loaded rows, so they are unknown until there are rows. That does not apply if the user
-  // has added fields as columns, or if an open view has set the complete layout.
-  const areColumnsKnown =
-    columns !== null && (loadedRows.length > 0 || fields.length > 0 || columns.choice.layout.isComplete === true)
+  const areColumnsSetByUser = fields.length > 0
+  const areColumnsSetByView = columns?.choice.layout.isComplete === true
+  // Otherwise the table chooses its columns from the loaded rows.
+  const areColumnsKnown = columns !== null && (areColumnsSetByUser || areColumnsSetByView || loadedRows.length > 0)
   return pageToView({
     ...reading,
     topic: context.topic,
@@ -98,14 +102,14 @@ function buildViewFromPage({ context, reading, searching, loadedRows, fields }: 
   })
 }
 
-/** Lists what will be saved. */
-function Summary({ view, choice }: { readonly view: SavedView; readonly choice: StartChoice }) {
+/** Lists what will be saved. `startChoice` is where the page starts reading, such as at the newest record or at a time. */
+function Summary({ view, startChoice }: { readonly view: SavedView; readonly startChoice: StartChoice }) {
   const { topic, partitions, isolation, query, caseSensitive, columns, order, keyDecoder, valueDecoder } = view
   const timeZone = useTimeZone()
   const nowMs = useNow(minuteMs)
   // A live view is saved as starting at the newest record.
-  const savedChoice: StartChoice = choice.kind === 'live' ? { ...choice, kind: 'newest' } : choice
-  const rangeText = describeRelativeRange(view, choice) ?? positionText(savedChoice, timeZone, nowMs)
+  const savedChoice: StartChoice = startChoice.kind === 'live' ? { ...startChoice, kind: 'newest' } : startChoice
+  const rangeText = describeRelativeRange(view, startChoice) ?? positionText(savedChoice, timeZone, nowMs)
   const joinPresent = (...parts: readonly (string | false)[]) => parts.filter(Boolean).join(', ')
   const recordsText = joinPresent(
     partitions !== null && partitionsText(partitions),
@@ -131,8 +135,8 @@ function Summary({ view, choice }: { readonly view: SavedView; readonly choice: 
  * Describes a range with a relative time as the user typed it, such as `From -6h`, to show that it will stay relative. Returns
  * undefined if the range has no relative time.
  */
-function describeRelativeRange({ from, until }: SavedView, choice: StartChoice): string | undefined {
-  const relativeTimes = Object.values(choice.typedTimes ?? {})
+function describeRelativeRange({ from, until }: SavedView, startChoice: StartChoice): string | undefined {
+  const relativeTimes = Object.values(startChoice.typedTimes ?? {})
   const hasRelativeTime = relativeTimes.some(text => text === from || text === until)
   if (!hasRelativeTime) return undefined
   if (from !== null && until !== null) return messagesTexts.toolbar.range(from, until)

@@ -23,12 +23,13 @@ interface TimeContext {
   readonly nowMs: number
 }
 
+/** The preset entries of the page's menu, each with the `from` that a view has for it. */
 const presetTimes = { 'last-15m': '-15m', 'last-1h': '-1h', 'last-1d': '-1d' } as const
 const presets = Object.keys(presetTimes) as (keyof typeof presetTimes)[]
 /** The `timestampMs` of a range that only has an end. */
 const openStartMs = 0
 
-/** Sets the range, the partitions, the isolation level and the query, as far as the view has them. */
+/** Applies a view's selection. The page keeps its own range, partitions or isolation level if the view does not set them. */
 export function applySelection(state: TabState, view: SavedView, timeContext: TimeContext): TabState {
   const draft = { text: view.query, caseSensitive: view.caseSensitive }
   return {
@@ -37,19 +38,27 @@ export function applySelection(state: TabState, view: SavedView, timeContext: Ti
     partitions: view.partitions ?? state.partitions,
     // `read-committed` is the default, so it counts as not set.
     isolation: view.isolation === 'read-committed' ? state.isolation : view.isolation,
+    // Someone else may have written the view. So a query with code or a regular expression is only filled in, and not submitted.
     search: mustWaitForEnter(view.query) ? { draft, submitted: null } : searchFor(draft, timeContext.nowMs),
+    // The selected record, its inspector and the scroll position are reset.
     selected: null,
     isInspecting: false,
     position: null,
   }
 }
 
+/** The choice of a page whose URL has no start position. It supplies the fields that a range does not set. */
+function createDefaultChoice(): StartChoice {
+  const urlStart = undefined
+  return initialChoice(urlStart)
+}
+
 function rangeToChoice(range: ViewRange, timeContext: TimeContext): StartChoice {
-  const defaultChoice = initialChoice(undefined)
+  const defaultChoice = createDefaultChoice()
   const preset = presets.find(kind => presetTimes[kind] === range.from && range.until === null)
   if (preset !== undefined) return { ...defaultChoice, kind: preset }
   const resolved = resolveViewRange(range, timeContext)
-  // The saved file has been validated, so only a time before 1970 in this time zone gets here.
+  // The saved file has been validated, so the only possible problem is a time that is before 1970 in this time zone.
   if ('problem' in resolved) return { ...defaultChoice, kind: 'oldest' }
   const { start, untilMs } = resolved
   if (start.kind === 'offset' || start.kind === 'offsets') return { ...defaultChoice, kind: 'offset', offset: start }
@@ -60,11 +69,11 @@ function rangeToChoice(range: ViewRange, timeContext: TimeContext): StartChoice 
 }
 
 function toTimeChoice(range: ViewRange, timestampMs: number, untilMs: number | null): StartChoice {
-  const defaultChoice = initialChoice(undefined)
+  const defaultChoice = createDefaultChoice()
   // `typedTimes` keeps the view's texts by their timestamps, so that `-6h` stays relative when the view is saved again.
   const typedStart = range.from === null ? {} : { [timestampMs]: range.from }
   if (untilMs === null || range.until === null) return { ...defaultChoice, kind: 'time', timestampMs, typedTimes: typedStart }
-  // The end is kept after the start, because the page would otherwise ignore the range and show the newest records.
+  // The page ignores a range that does not end after its start, and shows the newest records. So the range is at least 1 ms long.
   const endMs = Math.max(untilMs, timestampMs + 1)
   return { ...defaultChoice, kind: 'between', timestampMs, untilMs: endMs, typedTimes: { ...typedStart, [endMs]: range.until } }
 }
@@ -76,7 +85,10 @@ export function isRangeEmpty(view: SavedView, timeContext: TimeContext): boolean
   return start.kind === 'time' && untilMs !== null && untilMs <= start.timestampMs
 }
 
-/** Sets the order, and the columns and decoders that replace the user's own in this tab. */
+/**
+ * Applies a view's layout. The user's own columns and decoders are stored as preferences, which a view must not change. So the view's
+ * values become `overrides`, which only this tab uses instead of those preferences.
+ */
 export function applyLayout(state: TabState, view: SavedView, { connection, topic }: OpenTopic): TabState {
   const columns = listColumns(view)
   const decoders: DecoderChoices = { key: view.keyDecoder, value: view.valueDecoder }
@@ -84,25 +96,28 @@ export function applyLayout(state: TabState, view: SavedView, { connection, topi
   const hasDecoders = view.topic !== null || decoders.key !== 'auto' || decoders.value !== 'auto'
   const sorting = view.order === null ? state.sorting : { column: toColumnId(view.order.by), descending: view.order.descending }
   if (columns === null && !hasDecoders) return { ...state, sorting }
-  // The overrides replace stored preferences, so they use the same keys and are JSON too.
+  // Each override has the key of its preference, and a JSON value.
   const overrides: Record<string, string> = {}
   if (hasDecoders) overrides[decodersKey(connection, topic)] = JSON.stringify(decoders)
   if (columns !== null) {
-    const fields = listPaths(columns)
+    const fields = listFieldPaths(columns)
     overrides[fieldsKey(connection, topic)] = JSON.stringify(fields)
     overrides[`columns.${layoutKey(topic)}`] = JSON.stringify(toLayout(columns, fields, view.query))
   }
   return { ...state, sorting, openView: { name: view.name, overrides } }
 }
 
-/** Returns the view's columns and its sort column, because the table can only be sorted by a column that it shows. */
+/**
+ * Returns the columns to show, or null if the view leaves them unchanged. The sort column is added, because the table can only be sorted
+ * by a column that it shows. The timestamp is the exception: sorting by it always works.
+ */
 function listColumns({ columns, order }: SavedView): readonly string[] | null {
   if (order === null || order.by === 'timestamp') return columns
   return [...(columns ?? ['timestamp', 'partition', 'offset', 'key', 'value']), order.by]
 }
 
 /** Returns the paths of the columns that show a field of the record, as opposed to built-in columns. */
-function listPaths(columns: readonly string[]): string[] {
+function listFieldPaths(columns: readonly string[]): string[] {
   const paths = columns.map(findColumnSource).flatMap(source => (source !== undefined && 'path' in source ? [source.path] : []))
   return [...new Set(paths)].slice(0, columnsMax)
 }
@@ -113,13 +128,16 @@ function toColumnId(column: string): string {
   return 'path' in source ? toStoredColumnId(source.path) : builtInColumns[source.builtIn].id
 }
 
-/** Shows exactly the view's columns. The other built-in columns are hidden, as are the temporary columns for the query's fields. */
+/**
+ * Returns a table layout with exactly the view's columns. By default, the table shows built-in columns, and adds a temporary one for each
+ * field that the query mentions. Both kinds must therefore be hidden explicitly.
+ */
 function toLayout(columns: readonly string[], fields: readonly string[], query: string): ColumnLayout {
   const chosenIds = columns.map(toColumnId)
   const builtInIds = Object.values(builtInColumns).map(({ id }) => id)
-  // `appendColumnPaths` adds the query's fields that have no column yet.
-  const queryPaths = appendColumnPaths(fields, listFields(query)).slice(fields.length)
-  const hiddenIds = [...builtInIds.filter(id => !chosenIds.includes(id)), ...queryPaths.map(toTemporaryColumnId)]
+  const viewAndQueryFields = appendColumnPaths(fields, listFields(query))
+  const queryOnlyFields = viewAndQueryFields.slice(fields.length)
+  const hiddenIds = [...builtInIds.filter(id => !chosenIds.includes(id)), ...queryOnlyFields.map(toTemporaryColumnId)]
   return { widths: {}, hidden: hiddenIds, chosen: chosenIds, isComplete: true }
 }
 
@@ -133,7 +151,7 @@ export interface PageState extends Pick<TabState, 'choice' | 'partitions' | 'iso
 /** Converts the page's state to a view with an empty name. */
 export function pageToView(page: PageState): SavedView {
   const { topic, choice, partitions, isolation, search, sorting, decoders, columnIds } = page
-  // The order is only saved if its column is visible.
+  // The order is only saved if it is by time, or if its column is visible.
   const hasSortColumn = sorting?.column === 'time' || columnIds?.includes(sorting?.column ?? '') === true
   return {
     name: '',

@@ -1,6 +1,6 @@
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer, replyTo } from '../../runtime/machine.ts'
+import { answer as decideOnlyToReply, replyTo } from '../../runtime/machine.ts'
 import type { CommitOffsetsCommand } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { absentGroupRefusal, writeOffsets } from '../offsets/commit.ts'
@@ -12,7 +12,7 @@ import { touchSession } from './membership.ts'
 /**
  * Handles OffsetCommit and TxnOffsetCommit for a classic group (OFF-01, OFF-02, TXN-08 and TXN-09 in docs/rules). Returns a
  * decision: the state changes to store (`facts`), the response, and the renewed session timer. `command.ticket` identifies the request
- * that is waiting for the response. A missing group is created.
+ * that is waiting for the response. If the group does not exist, a commit without a generation creates it.
  */
 export function decideCommit(
   group: ClassicGroup | undefined,
@@ -21,8 +21,9 @@ export function decideCommit(
   settings: GroupSettings,
 ): GroupDecision {
   const refusal = group === undefined ? absentGroupRefusal(command) : findCommitError(group, command)
-  if (refusal !== undefined) return answer(command.ticket, refusal)
+  if (refusal !== undefined) return decideOnlyToReply(command.ticket, refusal)
   const isNewGroup = group === undefined
+  // A draft collects the changes to the group. Here, those are its creation and the member's renewed session.
   const draft = new ClassicDraft(group ?? emptyClassicGroup(command.groupId, nowMs), nowMs, isNewGroup)
   touchSession(draft, command.memberId)
   const sessionUpdate = draft.decision()
