@@ -1,5 +1,6 @@
 // Creates the `Workbench`: the services that the API's handlers share. `openWorkbench` loads the settings and connections, sets up a Kafka
 // client for each connection, and sets up the monitors, which poll the clusters that are in use and store their lag history and timeline.
+// A *connection* is a cluster's entry in the app, named by an id. The *local cluster* is the one whose brokers the app runs itself.
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
 import { createHash } from 'node:crypto'
@@ -38,7 +39,7 @@ import type { PollingLeases } from '../sampling/polling/polling-leases.ts'
 import type { Time } from '../base/scheduling/time.ts'
 
 export interface ApiOptions {
-  /** The local cluster. Undefined if the app has opened another cluster or a log directory instead. */
+  /** Runs the local cluster. Undefined if the app has opened another cluster or a log directory instead. */
   readonly host: ClusterHost | undefined
   /** The URL of the local cluster's schema registry. */
   readonly registryUrl?: string | undefined
@@ -100,7 +101,7 @@ export interface Workbench extends ApiContext, Clients {
   close(): Promise<void>
 }
 
-/** Starts sampling the local cluster. Services that only some handlers need are created by those handlers, with `oncePer`. */
+/** Creates the shared services, and starts polling the local cluster. A service that only a few handlers need is created by those. */
 export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   const { host, dataDirectory, reportProblem } = context
   const clients = openClients(context, await openDirectoryEnv(context.open))
@@ -110,15 +111,15 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
   const throttles = createReplicationThrottles({ client: clusters.client, memory: throttleStore })
   const closers: (() => unknown)[] = []
   let isClosed = false
-  // The first access to a monitor starts it.
-  if (host !== undefined) monitors.of(localConnection)
+  const getOrStartLocalMonitor = () => monitors.of(localConnection)
+  if (host !== undefined) getOrStartLocalMonitor()
   context.state.onReplaced = event => {
     // The new brokers may have other addresses, so the connection and its client are renewed.
     connections.localMoved(context.requireHost().bootstrap)
     void clusters.replace(localConnection, event)
-    // Poll as soon as the new brokers are running, because a window may have triggered the first poll too early.
+    // The UI may have triggered a poll before the new brokers were running, so poll again once they are.
     void event.started.then(() => {
-      if (!isClosed) monitors.of(localConnection).sampler.sampleNow()
+      if (!isClosed) getOrStartLocalMonitor().sampler.sampleNow()
     })
   }
   return {
@@ -145,10 +146,13 @@ export async function openWorkbench(context: ApiContext): Promise<Workbench> {
 
 type Clients = ReturnType<typeof openClients>
 
-/** Opens the settings, the connections that are saved in them, and the Kafka clients of those connections (`clusters`). */
+/**
+ * Opens the settings, the connections that are saved in them, and the Kafka clients of those connections (`clusters`). `directoryEnv` is
+ * set if the app has opened a log directory. It lets a client read that directory as if it were a cluster.
+ */
 function openClients(context: ApiContext, directoryEnv: ClientEnv | undefined) {
   const { host, dataDirectory, open: openTarget, reportProblem } = context
-  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, nameTabStore(openTarget))
+  const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, chooseOpenTabsKey(openTarget))
   const localAddresses = { localBootstrap: host?.bootstrap, localRegistry: context.registryUrl }
   const connections = openConnections({ settings, store: context.secrets, opened: openTarget, ...localAddresses })
   const securityOf = createSecurityLookup(connections, host)
@@ -165,10 +169,13 @@ function openClients(context: ApiContext, directoryEnv: ClientEnv | undefined) {
     pins,
     writeGuards.get,
   )
+  // A client is closed when its connection has changed. The connection's tunnel may then be outdated too.
   clusters.onClosed(tunnels.refresh)
   // Another instance of the app may edit a connection, or accept a new cluster id for it.
   const stopWatchingSettings = settings.follow(() => {
-    for (const changedConnection of connections.refresh()) void clusters.forget(changedConnection)
+    const changedConnections = connections.refresh()
+    // `forget` closes the client, so that the next request creates one with the new settings.
+    for (const connection of changedConnections) void clusters.forget(connection)
   })
   const stopWatchingClusterIds = storedClusterIds.watch(clusters.adoptAccepted)
   const stopWatchingFiles = () => {
@@ -227,11 +234,12 @@ function createMonitoring(
       ? join(dataDirectory, folderName, historyName(connections.get(connection)))
       : join(practiceDirectory, folderName, connection)
   }
+  // The timeline reads the files of the KRaft metadata log only for an opened log directory, and not for the local cluster.
+  const noLocalCluster = undefined
   const timelines = createTimelines({
     folderOf: connection => findHistoryFolder('timeline', connection),
     hostOf: connection => (connection === localConnection ? host : undefined),
-    // No local cluster is passed, so the timeline reads the metadata log's files only for an opened log directory.
-    metadataLogOf: metadataDirectory(undefined, openTarget),
+    metadataLogOf: metadataDirectory(noLocalCluster, openTarget),
     nowMs,
     timers,
     reportProblem,
@@ -246,6 +254,7 @@ function createMonitoring(
     hasFaults: connection => connection === localConnection && hasActiveFaults(host),
     connections,
     leases,
+    // Called when a connection's monitor starts.
     onBegin(connection, monitor) {
       timelines.begin(connection, monitor)
       if (connection !== localConnection || host === undefined) return
@@ -303,11 +312,12 @@ function createClientEnvLookup(
 }
 
 /** Returns the key under which the UI's open tabs are saved. It depends on what the app was started with, so that each has its own tabs. */
-function nameTabStore(openTarget: OpenTarget | undefined): string {
+function chooseOpenTabsKey(openTarget: OpenTarget | undefined): string {
   if (openTarget === undefined) return 'cluster'
   return openTarget.kind === 'directory' ? `folder ${resolve(openTarget.path)}` : 'other clusters'
 }
 
+/** The local cluster has its own SASL credentials if it requires authentication. Otherwise a connection's saved settings apply. */
 const createSecurityLookup =
   (connections: Connections, host: ClusterHost | undefined) =>
   (id: string): ClientSecurity => {

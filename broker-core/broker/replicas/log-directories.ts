@@ -1,11 +1,12 @@
 // Manages all `log.dirs` of a broker: finds the directory of a replica, and chooses one for a new replica. As in Kafka, a replica that
 // moves between two directories has both a current log and a future log.
+// Each directory also has `missingRecords`: a stored list, by partition, of the offset ranges that the broker once had and has lost.
 
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { Disk } from '../../kafka/env/disk.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import type { LogDirectory, MaintenanceResult, MaintenanceTask } from '../storage/directory/log-directory-port.ts'
-import { unknownEnd } from '../storage/recovery/missing-ranges.ts'
+import { type MissingRange, unknownEnd as allOffsets } from '../storage/recovery/missing-ranges.ts'
 import type { LogConfigInput, PartitionLog } from '../storage/partition-log.ts'
 import type { LogDirectoryReport, ReplicaSize } from '../server/handlers/35-describe-log-dirs.ts'
 
@@ -19,9 +20,12 @@ interface LogSpec {
 export interface LogDirectoriesOptions {
   /** Directories that could not be opened. */
   readonly unopened?: readonly string[]
-  /** KIP-1066: returns the paths that take no new replicas. */
+  /** KIP-1066: returns those of `paths` that are cordoned, which means that they take no new replicas. */
   cordoned?(paths: readonly string[]): readonly string[]
 }
+
+/** Setting this for a partition removes it from `missingRecords`. */
+const noMissingRanges: readonly MissingRange[] = []
 
 export class LogDirectories {
   readonly #directories: readonly LogDirectory[]
@@ -77,18 +81,18 @@ export class LogDirectories {
 
   /**
    * KIP-858: whether the directory that the metadata names for a replica may be offline. The replica must then not be created again
-   * elsewhere. The id of a directory that could not be opened is unknown, so any id that belongs to no online directory counts.
+   * elsewhere. The id of a directory that could not be opened is unknown. So while any directory is unavailable, every id that belongs to
+   * no online directory may be its id.
    */
   mayBeOffline(directoryId: string | undefined): boolean {
     const hasUnavailableDirectory = this.#unopened.length > 0 || this.online.length < this.#directories.length
-    if (!hasUnavailableDirectory || directoryId === undefined || directoryId === zeroUuid) return false
-    return !this.online.some(directory => directory.directoryId === directoryId)
+    const isAssigned = directoryId !== undefined && directoryId !== zeroUuid
+    return hasUnavailableDirectory && isAssigned && this.online.every(directory => directory.directoryId !== directoryId)
   }
 
   /**
-   * Returns the existing log, or else its future log, or else a new log. A new log goes to the requested directory, or to the
-   * uncordoned one with the fewest logs. If all are cordoned, it still goes to one of them, because the controller has chosen
-   * this broker. Throws StorageFailure or DirectoryTaken.
+   * Returns the replica's existing log, or else promotes its future log, or else creates a new log. A new log goes to the requested
+   * directory, or to the one with the fewest logs. Throws StorageFailure or DirectoryTaken.
    */
   createLog(spec: LogSpec, requestedPath?: string): PartitionLog {
     const [longestLogDirectory, ...duplicateDirectories] = this.#listDirectoriesWithLog(spec)
@@ -115,7 +119,7 @@ export class LogDirectories {
     const newDirectory = this.online.find(directory => this.isStoredIn(log, directory))
     if (oldDirectory !== undefined && newDirectory !== oldDirectory) {
       newDirectory?.missingRecords.set(spec, oldDirectory.missingRecords.get(spec))
-      oldDirectory.missingRecords.set(spec, [])
+      oldDirectory.missingRecords.set(spec, noMissingRanges)
     }
     return log
   }
@@ -126,24 +130,26 @@ export class LogDirectories {
     return !this.#directories.some(directory => directory.directoryId === directoryId)
   }
 
-  /** Records that these replicas were lost with a whole log directory, checkpoints included. Durable when it returns. */
+  /**
+   * Records that these replicas were lost with their whole log directory. Nothing says how long their logs were, so all offsets count as
+   * missing. That is stored in one of the remaining directories, and is durable when this returns.
+   */
   noteLostReplicas(partitions: readonly TopicPartition[]): void {
     const { missingRecords } = this.#findEmptiestDirectory()
-    // `unknownEnd` is the range from offset 0 on, because nothing is left that says how long the logs were.
-    for (const partition of partitions) missingRecords.set(partition, [unknownEnd])
+    for (const partition of partitions) missingRecords.set(partition, [allOffsets])
     missingRecords.flush()
   }
 
   /**
-   * Clears the lost offsets of partitions that have no log. Call this once every assigned replica has its log, because such partitions
-   * are then no longer assigned to this broker.
+   * Clears the lost offsets of partitions that have no log. Call this only after every assigned replica has got its log. A partition that
+   * still has none is then known not to belong to this broker.
    */
   forgetMissingRecordsWithoutLog(): void {
     for (const directory of this.online) {
       const unassignedLosses = directory.missingRecords
         .all()
         .filter(loss => directory.log(loss.topic, loss.partition) === undefined)
-      for (const loss of unassignedLosses) directory.missingRecords.set(loss, [])
+      for (const loss of unassignedLosses) directory.missingRecords.set(loss, noMissingRanges)
     }
   }
 
@@ -224,6 +230,7 @@ export class LogDirectories {
     return [...openedReports, ...unopenedReports]
   }
 
+  /** As in Kafka, a current log's lag is measured against its high watermark, and a future log's against the end of the current log. */
   #replicasIn(directory: LogDirectory): ReplicaSize[] {
     const findCurrentLogEnd = ({ topic, partition }: PartitionLog) =>
       this.online.find(candidate => candidate.log(topic, partition) !== undefined)?.log(topic, partition)?.logEndOffset
@@ -233,6 +240,7 @@ export class LogDirectories {
     ]
   }
 
+  /** Avoids cordoned directories. If all are cordoned, it still returns one, because the controller has chosen this broker. */
   #findEmptiestDirectory(): LogDirectory {
     const cordoned = new Set(this.cordoned)
     const uncordoned = this.online.filter(directory => !cordoned.has(directory.path))

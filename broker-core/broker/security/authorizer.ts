@@ -121,7 +121,10 @@ class ClientAccess implements Access {
   readonly #isSuperUser: boolean
   #cachedPolicyVersion: number | undefined
   #cache = new DecisionCache()
-  /** Quiet checks have their own cache, so that a resource that was only listed is still recorded when it is first used. */
+  /**
+   * A *quiet* check is one that is not recorded, as for the topics in a list. An allowed operation is only recorded when it is added to
+   * `#cache`. So quiet checks need a separate cache, or listing a topic would hide its first real use.
+   */
   #quietCache = new DecisionCache()
 
   constructor(policy: Policy, client: Client) {
@@ -154,8 +157,8 @@ class ClientAccess implements Access {
   #checkQuietly(operation: number, resourceType: number, name: string): boolean {
     const cachedDecision = this.#quietCache.get(operation, resourceType, name)
     if (cachedDecision !== undefined) return cachedDecision
-    // Callers check the cluster quietly as a shortcut: whoever may create any topic needs no check for each one. In learning mode the
-    // shortcut must fail, so that the checks on the single resources are made and recorded.
+    // Callers use a quiet check on the cluster resource as a shortcut. For example, CREATE on the cluster allows every topic, so the topics
+    // need not be checked. In learning mode, the shortcut must fail, so that each topic is checked and recorded.
     const mustFailShortcut = resourceType === aclResource.cluster && this.#isLearning()
     const isAllowed = !mustFailShortcut && this.#decide(operation, resourceType, name)
     this.#quietCache.add(operation, resourceType, name, isAllowed)
@@ -165,18 +168,19 @@ class ClientAccess implements Access {
   /** Whether the operation is allowed on at least one resource of this type (KIP-679). */
   mayWithAny(operation: number, resourceType: number): boolean {
     this.#clearOutdatedCache()
-    // This check is never recorded, so it must not be the reason why a user in learning mode is allowed something.
+    // This check is never recorded. In learning mode it therefore fails, or the suggested ACLs would lack a permission that was needed.
     if (this.#isLearning()) return false
     // Like Kafka, first try the dummy name `hardcode`. This covers super users, wildcards and `allow.everyone.if.no.acl.found`.
     if (this.#decide(operation, resourceType, 'hardcode')) return true
     return this.#policy.index().allowsAny(this.#requester, operation, resourceType)
   }
 
-  /** Returns a bit mask of the allowed operations. The checks are quiet. */
+  /** Returns a bit mask of the allowed operations. */
   operations(resourceType: number, name: string): number {
+    const isQuiet = true
     let allowed = 0
     for (const operation of operationsOn(resourceType))
-      if (this.may(operation, resourceType, name, true)) allowed |= 1 << operation
+      if (this.may(operation, resourceType, name, isQuiet)) allowed |= 1 << operation
     return allowed
   }
 

@@ -36,7 +36,7 @@ const retriableErrors: ReadonlySet<KafkaErrorName> = new Set([
 export class AwaitedBatches {
   readonly #awaited = new Map<string, AwaitedBatch>()
 
-  /** Returns the error for the producer, given the coordinator's `error`. Starts or stops awaiting the batch accordingly. */
+  /** Returns the error for the producer, given the result of the verification. Starts or stops awaiting the batch accordingly. */
   resolveError(batch: IncomingBatch, error: KafkaErrorName): KafkaErrorName {
     const { firstSequence } = batch
     if (firstSequence === undefined) return error
@@ -46,10 +46,11 @@ export class AwaitedBatches {
       if (retriableErrors.has(error) && isEarliestBatch) this.#remember(batch, firstSequence)
       return error
     }
-    if (awaitedBatch === undefined) return error
+    if (awaitedBatch === undefined) return 'NONE'
     if (firstSequence > awaitedBatch.firstSequence) return 'OUT_OF_ORDER_SEQUENCE_NUMBER'
+    // The awaited batch has arrived.
     this.#awaited.delete(toBatchKey(batch))
-    return error
+    return 'NONE'
   }
 
   /** Whether any batch of this batch's producer is awaited in its partition. */

@@ -1,5 +1,6 @@
 // Caches the client's cluster metadata, and refreshes it. If a broker is slow to respond to a refresh, the request is hedged: it also goes
 // to the next broker, and the first response wins. Metadata that is marked as stale stays readable until a refresh replaces it.
+// A client belongs to one cluster id. An address that *leads to another cluster* is one at which a broker reports a different id.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
@@ -18,12 +19,22 @@ import { LargeReply, largeReplyBytes } from './large-reply.ts'
 
 type MetadataResponse = ResponseOf<typeof metadata>
 
-/** Sends a metadata request to one broker. Rejects with KafkaClientError. */
+/**
+ * Sends a metadata request to one broker. Rejects with KafkaClientError. A large response is returned undecoded, as a `LargeReply`,
+ * because decoding it in one step would block the thread.
+ */
 type SendRequest = (
   endpoint: Endpoint,
   body: RequestOf<typeof metadata>,
   options: SendOptions,
 ) => Promise<MetadataResponse | LargeReply>
+
+interface DecodedResponse {
+  /** For a large response, `response.topics` is empty. */
+  readonly response: MetadataResponse
+  /** The topics of a large response, already merged with the cached ones. For a small response, this starts out empty. */
+  readonly repliedTopics: RepliedTopics
+}
 
 type Pool = Pick<BrokerPool, 'failedRecently' | 'recheckWrongClusterAddresses' | 'noteUnresponsive'>
 
@@ -32,7 +43,7 @@ const hedgeDelayMs = 500
 /** A second download of a large response would slow down the first, so it is a last resort. */
 const largeHedgeDelayMs = 10_000
 
-/** Topics are never evicted, because `cluster()` returns all that are known. */
+/** The cache has no size limit, because `cluster()` must return every topic that the client knows. */
 export class MetadataCache {
   readonly #settings: Pick<ClientSettings, 'bootstrap' | 'createsTopics'>
   readonly #send: SendRequest
@@ -80,8 +91,8 @@ export class MetadataCache {
   }
 
   /**
-   * Returns Infinity for a topic that is unknown or marked as stale. Errors are not cached either, because a missing permission,
-   * for example, can be granted at any moment.
+   * Returns Infinity for a topic that is unknown, is marked as stale, or has an error. An error can go away at any moment, for example
+   * when a missing permission is granted.
    */
   topicAgeMs(name: string): number {
     const isUsable = this.#cluster.topics.get(name)?.error === 'NONE'
@@ -157,21 +168,21 @@ export class MetadataCache {
       topics: topics === null ? null : topics.map(name => ({ topicId: zeroUuid, name })),
       allowAutoTopicCreation: this.#settings.createsTopics,
     }
-    // Collects the topics of the response. Those of a large response are added while it is being decoded.
-    const repliedTopics = new RepliedTopics()
-    const response = await this.#decode(await this.#requestFromAnyBroker(body), repliedTopics)
-    // Reject the whole response if it advertises an address that is known to lead to another cluster. Otherwise only the requests
-    // to that one broker would fail.
-    await this.#pool.recheckWrongClusterAddresses(response.brokers)
-    this.#update(response, topics, repliedTopics)
+    const decoded = await this.#decode(await this.#requestFromAnyBroker(body))
+    // This throws if a broker advertises an address that is known to lead to another cluster. The whole refresh then fails, instead of
+    // just the later requests to that broker.
+    await this.#pool.recheckWrongClusterAddresses(decoded.response.brokers)
+    this.#update(decoded, topics)
     return this.#cluster
   }
 
-  /** A `LargeReply` arrives undecoded. It is decoded here, and each of its topics is added to `repliedTopics`. */
-  async #decode(response: MetadataResponse | LargeReply, repliedTopics: RepliedTopics): Promise<MetadataResponse> {
-    if (!(response instanceof LargeReply)) return response
+  /** Decodes a large response topic by topic, with pauses for other work. A small one has been decoded already. */
+  async #decode(response: MetadataResponse | LargeReply): Promise<DecodedResponse> {
+    const repliedTopics = new RepliedTopics()
+    if (!(response instanceof LargeReply)) return { response, repliedTopics }
     try {
-      return await response.decode(this.#timers, topic => repliedTopics.add(this.#cluster, topic))
+      const responseWithoutTopics = await response.decode(this.#timers, topic => repliedTopics.add(this.#cluster, topic))
+      return { response: responseWithoutTopics, repliedTopics }
     } catch (error) {
       throw error instanceof WireFormatError
         ? new KafkaClientError('NOT_KAFKA', { api: metadata.name }, error.message, error)
@@ -180,21 +191,25 @@ export class MetadataCache {
   }
 
   /**
-   * Returns the first response of any candidate. An address that leads to another cluster does not end the search, because only
-   * that broker may have moved.
+   * Returns the first response of any broker. If one fails, the next is tried. That includes an address that leads to another cluster,
+   * because the remaining addresses may still be right.
    */
   async #requestFromAnyBroker(body: RequestOf<typeof metadata>): Promise<MetadataResponse | LargeReply> {
     let failure = new KafkaClientError('CONNECTION_FAILED')
     const scope = body.topics === null ? 'allTopics' : 'selectedTopics'
     const baseDelayMs = this.#expectsLargeResponse(body) ? largeHedgeDelayMs : hedgeDelayMs
     let hasReceivedData = false
+    const onReceived = () => {
+      hasReceivedData = true
+    }
+    // Throwing fails the whole refresh, while returning undefined makes `sendHedged` try the next broker.
+    const onBrokerError = (error: unknown) => {
+      if (!(error instanceof KafkaClientError) || isSameAtEveryBroker(error)) throw error
+      failure = chooseMoreHelpfulError(failure, error)
+      return undefined
+    }
     const firstResult = await sendHedged(this.#listCandidates(), {
-      send: endpoint =>
-        this.#sendAndMeasure(endpoint, body, () => (hasReceivedData = true)).catch((error: unknown) => {
-          if (!(error instanceof KafkaClientError) || isSameAtEveryBroker(error)) throw error
-          failure = chooseMoreHelpfulError(failure, error)
-          return undefined
-        }),
+      send: endpoint => this.#sendAndMeasure(endpoint, body, onReceived).catch(onBrokerError),
       // Hedge only when several brokers are known. The very first response decides which cluster the client belongs to, so the
       // bootstrap addresses are tried strictly in order.
       hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseDelayMs + 2 * this.#lastDurationMs[scope] : undefined),
@@ -204,6 +219,7 @@ export class MetadataCache {
         hasReceivedData = false
         return hadReceivedData
       },
+      // Called for a broker that is still silent when a later one has responded.
       onOvertaken: endpoint => this.#pool.noteUnresponsive(endpoint),
       timers: this.#timers,
     })
@@ -258,15 +274,15 @@ export class MetadataCache {
     return [...brokers.slice(firstIndex), ...brokers.slice(0, firstIndex)]
   }
 
-  #update(response: MetadataResponse, topics: readonly string[] | null, repliedTopics: RepliedTopics): void {
+  #update({ response, repliedTopics }: DecodedResponse, requestedTopics: readonly string[] | null): void {
     const nowMs = this.#clock.monotonicMs()
     this.#lastRefreshAtMs = nowMs
     this.#brokersAreStale = response.brokers.length === 0
     // Requested topics count as fresh only if the response contains them.
-    if (topics === null) this.#topicRefreshedAtMs.clear()
-    for (const name of topics ?? []) this.#topicRefreshedAtMs.delete(name)
-    // `withReply` also adds the topics in `response` to `repliedTopics`.
-    const nextCluster = withReply(this.#cluster, response, topics, repliedTopics)
+    if (requestedTopics === null) this.#topicRefreshedAtMs.clear()
+    for (const name of requestedTopics ?? []) this.#topicRefreshedAtMs.delete(name)
+    // `withReply` merges the response into the metadata. It also adds `response.topics` to `repliedTopics`, which is then complete.
+    const nextCluster = withReply(this.#cluster, response, requestedTopics, repliedTopics)
     for (const { name } of repliedTopics.byName.values()) this.#topicRefreshedAtMs.set(name, nowMs)
     this.#replace(nextCluster)
   }
@@ -283,9 +299,15 @@ function isSameAtEveryBroker(error: KafkaClientError): boolean {
   return ['CLOSED', 'CANCELLED', 'INVALID_CONFIG', 'SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_VERSION'].includes(error.code)
 }
 
-/** "The cluster was replaced" explains most, followed by "this address belongs to another cluster". Otherwise the later error wins. */
+/**
+ * Chooses the error to report if every broker fails. In order of preference:
+ * 1. The cluster was replaced: a bootstrap address leads to another cluster.
+ * 2. Some other address leads to another cluster.
+ * 3. The later error.
+ */
 function chooseMoreHelpfulError(earlierError: KafkaClientError, laterError: KafkaClientError): KafkaClientError {
-  if (replacementOf(laterError) !== undefined) return laterError
+  const wasClusterReplaced = replacementOf(laterError) !== undefined
+  if (wasClusterReplaced) return laterError
   return isOtherCluster(earlierError) ? earlierError : laterError
 }
 

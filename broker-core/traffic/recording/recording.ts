@@ -1,7 +1,8 @@
 // Records client requests with their responses for the live list of requests. `Recording.handle` wraps the server's handling of a frame:
 // it decides which watchers (subscribers) want the request, lets the server handle it, and adds the result to their buffers.
-// Watchers poll with `take`. Each admits only a limited rate of requests, so under heavy load it gets a sample. A *peer* is the client's
-// end of one connection.
+// Watchers poll with `take`. Each admits only a limited rate of requests, so under heavy load it gets a sample.
+// A `Peer` is the client's end of one connection. A `Connection` is what the broker has learned about it. Its client is *identified* at
+// the first request after ApiVersions, when its library and user are known too. It then has a key, by which watchers select it.
 
 import type { Clock } from '../../kafka/env/clock.ts'
 import { ipOf } from '../../kafka/env/network.ts'
@@ -17,7 +18,7 @@ import {
   type RecordedMessage,
   recordRequest,
   recordResponse,
-  withheld,
+  withheld as withheldContent,
 } from './recorded-request.ts'
 import { type Summary, summarizeRequest } from './summary.ts'
 import { type RecordedRequests, type RequestSender, Watcher } from './watcher.ts'
@@ -53,9 +54,13 @@ interface PendingRequest {
   readonly peer: Peer
   readonly state: ConnectionState
   readonly watchers: readonly Watcher[]
+  /** Undefined for a SASL token, or if the header cannot be read. */
   readonly header: RequestHeader | undefined
+  /** Undefined without a header, or if the server does not support the API. */
   readonly api: Api | undefined
+  /** The decoded request, for its summary. Undefined if it cannot be decoded. */
   readonly body: unknown
+  /** The request in the form that the watchers get. */
   readonly request: RecordedMessage
   readonly isSaslToken: boolean
   /** When the request arrived, by the wall clock and by the monotonic clock. */
@@ -77,6 +82,7 @@ export class Recording {
   readonly #options: RecordingOptions
   readonly #watchers = new Map<number, Watcher>()
   readonly #state = new WeakMap<Peer, ConnectionState>()
+  /** Maps the bytes of a large reply to the response from which they were encoded. */
   readonly #largeResponses = new WeakMap<readonly Uint8Array[], unknown>()
 
   constructor(options: RecordingOptions) {
@@ -101,7 +107,7 @@ export class Recording {
     this.#watchers.delete(watcherId)
   }
 
-  /** Remembers the decoded form of a large reply, so that a 100 MB response need not be decoded again. */
+  /** Called when the server has encoded `response` as `reply`. A large one is remembered, so that recording need not decode 100 MB. */
   encoded(reply: ReplyChunks, response: unknown, sizeBytes: number): void {
     if (sizeBytes > recordedBytesMax && this.#watchers.size > 0 && reply !== undefined) this.#largeResponses.set(reply, response)
   }
@@ -143,18 +149,19 @@ export class Recording {
     if (isKnownNodeConnection) return undefined
     const isSaslToken = server.awaitsBareToken(peer)
     const state = this.#getState(peer)
-    // Until the client has been identified, its id must be read from each header. Later, only the headers of recorded requests are read.
-    const isClientIdentified = connection?.client !== undefined
-    if (!isClientIdentified && !isSaslToken) state.clientId = truncateText(tryReadHeader(frame)?.clientId ?? '')
+    // Until the client has been identified, watchers select it by its host and by the client id in each header.
+    const needsClientIdFromHeader = connection?.client === undefined && !isSaslToken
+    if (needsClientIdFromHeader) state.clientId = truncateText(tryReadHeader(frame)?.clientId ?? '')
     const isFirstRequest = connection === undefined
     if (isFirstRequest && isNode(state.clientId)) return undefined
     const watchers = this.#selectWatchers(identifySender(connection, state, peer), state)
     if (watchers === undefined) return undefined
+    // The request is going to be recorded, so it is worth decoding.
     const header = isSaslToken ? undefined : tryReadHeader(frame)
     if (header !== undefined) state.clientId = truncateText(header.clientId ?? '')
     const api = header && server.apis.get(header.apiKey)
     // The content of a SASL token, or of a request for an unknown API, is not recorded.
-    const request = header && api ? recordRequest(api, header.apiVersion, frame) : withheld
+    const request = header && api ? recordRequest(api, header.apiVersion, frame) : withheldContent
     const body = api && tryDecodeBody(frame, server.apis)
     return { peer, state, watchers, header, api, body, request, isSaslToken, atMs: clock.nowMs(), startedMs: clock.monotonicMs() }
   }
@@ -163,7 +170,7 @@ export class Recording {
     for (const [id, watcher] of this.#watchers) if (watcher.isExpired(nowMs)) this.end(id)
   }
 
-  /** Runs for every request even under heavy load, so it allocates nothing for requests that no watcher samples. */
+  /** Returns the watchers that will get this request. This runs for every request, so it returns undefined instead of an empty array. */
   #selectWatchers(sender: RequestSender, state: ConnectionState): Watcher[] | undefined {
     const nowMs = this.#options.clock.monotonicMs()
     const isQuiet = nowMs - state.recordedMs >= quietMs
@@ -176,6 +183,7 @@ export class Recording {
     return selected
   }
 
+  /** `closeReason` is the message of the server's error, which closes the connection. It is null if the server has succeeded. */
   #finishRecording(pending: PendingRequest, reply: ReplyChunks, closeReason: string | null): void {
     const { api, header, state, peer } = pending
     const nowMs = this.#options.clock.monotonicMs()
@@ -197,7 +205,7 @@ export class Recording {
       workMs: pending.workMs ?? nowMs - pending.startedMs,
       closedFor: closeReason && describeCloseReason(closeReason, header),
       request: pending.request,
-      response: reply === undefined ? null : (recordedResponse?.message ?? withheld),
+      response: reply === undefined ? null : (recordedResponse?.message ?? withheldContent),
     }
     const sender = identifySender(connection, state, peer)
     // The client may have been identified in the meantime, so the watchers' selections are checked again.
@@ -223,7 +231,7 @@ export class Recording {
   }
 }
 
-/** The error about a frame without a header is not shown, because it may quote bytes of the frame, such as a password. */
+/** If the frame had no header, the server's error is hidden, because it may quote bytes of the frame, such as a password. */
 const describeCloseReason = (reason: string, header: RequestHeader | undefined): string =>
   header === undefined ? 'the broker has refused it' : truncateText(reason)
 

@@ -9,8 +9,8 @@ const previewInputBytesMax = 262_144
 const previewOutputBytesMax = 1_048_576
 
 /**
- * `finalReader` decodes the output of the last step. A reader has one method for each use of a key or value, such as `preview` for a table
- * row and `whole` for the detail view. If a step fails, those two show hex and name that step.
+ * A `PartReader` decodes a key or value, and has one method for each use of the result. Most methods here run the steps, and pass their
+ * output to the same method of `finalReader`. A step that fails throws DecodeError.
  */
 export function createChainReader(finalReader: PartReader, steps: readonly string[]): PartReader {
   const stepsText = formatSteps(steps)
@@ -30,6 +30,7 @@ export function createChainReader(finalReader: PartReader, steps: readonly strin
         return undefined
       }
     },
+    // One line for a table row. If decoding fails, it shows hex, with the error as its reason.
     preview(bytes, context) {
       try {
         if (bytes.length > previewInputBytesMax) throw new DecodeError('too large to expand in the list')
@@ -39,6 +40,7 @@ export function createChainReader(finalReader: PartReader, steps: readonly strin
         return { ...decodePreview(bytes, 'hex'), reason: error.message }
       }
     },
+    // The content of the detail view. If decoding fails, it has the error instead of a text.
     whole(bytes, context) {
       try {
         return addStepsToReason(finalReader.whole(runChain(bytes, steps), context), bytes.length)
@@ -53,17 +55,20 @@ export function createChainReader(finalReader: PartReader, steps: readonly strin
         }
       }
     },
+    // The whole text, formatted for reading.
     text: (bytes, context) => finalReader.text(runChain(bytes, steps), context),
-    // Returns the position of each field, or a string that says why the positions are not known.
+    // Returns the byte range (span) of each field, or a string that says why the positions are not known.
     spans(bytes, context) {
-      // Positions can be mapped back to the stored bytes only if all steps just skip a prefix.
+      // Positions can be mapped back to the stored bytes only if all steps just skip a prefix, as `skip-5` does.
       const convertingStep = steps.find(step => !step.startsWith('skip-'))
       if (convertingStep !== undefined) return `its fields cannot be located because of the steps ${convertingStep}`
       const payload = runChain(bytes, steps)
       const spans = finalReader.spans(payload, context)
       return typeof spans === 'string' ? spans : { ...spans, skipped: bytes.length - payload.length }
     },
+    // The whole text, without added line breaks or indentation.
     compact: (bytes, context) => finalReader.compact(runChain(bytes, steps), context),
+    // Binary means that the decoded text differs from the stored bytes read as UTF-8, which any step causes.
     isBinary: () => true,
     isUnreadable(bytes, context) {
       try {

@@ -13,6 +13,7 @@ export class StringCache {
   readonly #keys = new Uint8Array(slotCount * slotBytes).fill(emptySlotLength)
   readonly #strings = Array<string>(slotCount).fill('')
 
+  /** `create` builds the string for a range that is not cached. It must read from the same bytes that the caller has passed to `read`. */
   constructor(create: (from: number, to: number) => string) {
     this.#create = create
   }

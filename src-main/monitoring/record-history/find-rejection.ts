@@ -1,8 +1,7 @@
 // A search by key cannot find a record that the broker rejected. This file checks whether the newest record with that key was rejected.
-// In the evidence, `matches` is the result of the search, `row` is the newest record that it found, and `observed` has the requests that
-// the brokers have seen.
+// Example: the newest `order-7` in the log is from 10:00, and a broker has rejected a batch with an `order-7` from 10:05.
 import type { RejectedBatch } from '../../../broker-core/traffic/record-history/rejections.ts'
-import type { RecordEvidence } from './record-evidence.ts'
+import type { LogStart, RecordEvidence } from './record-evidence.ts'
 
 /**
  * Returns the rejected batch that had the newest record with the given key. Returns undefined if the log has that record or a newer
@@ -11,26 +10,34 @@ import type { RecordEvidence } from './record-evidence.ts'
 export function findRejection(
   evidence: Pick<RecordEvidence, 'key' | 'row' | 'matches' | 'observed' | 'logStarts'>,
 ): RejectedBatch | undefined {
-  const { key, row, matches, observed, logStarts = [] } = evidence
-  if (key === null || matches === null) return undefined
+  const { key, row: newestMatch, matches: searchResult, observed: observedRequests, logStarts = [] } = evidence
+  if (key === null || searchResult === null) return undefined
   // A gap is a part of the topic that was not searched. Stopping at the limit of matches only leaves out older records.
-  const maySearchHaveMissedNewer = matches.coverage.gaps.some(it => it.reason !== 'limit')
+  const maySearchHaveMissedNewer = searchResult.coverage.gaps.some(it => it.reason !== 'limit')
   if (maySearchHaveMissedNewer) return undefined
-  const newestInLogMs = row?.timestampMs ?? -Infinity
+  const newestInLogMs = newestMatch?.timestampMs ?? -Infinity
   // `batch.keys` maps each key to the timestamp of its record.
   const isNewer = (batch: RejectedBatch) => (batch.keys.get(key) ?? -Infinity) > newestInLogMs
-  const rejection = listRejections(observed).findLast(isNewer)
+  const rejection = listRejections(observedRequests).findLast(isNewer)
   if (rejection === undefined) return undefined
+
   // The producer may have retried successfully, and retention may have deleted that record since. Retention deletes the oldest records
   // first, so this is ruled out if the partition still has a record from before the rejection.
-  const hasOlderMatchInPartition = rejection.partition === row?.partition
-  if (hasOlderMatchInPartition) return rejection
-  // `logStarts` lists the partitions from which records were deleted, and is null if that is unknown.
-  if (logStarts === null) return undefined
-  const start = logStarts.find(it => it.partition === rejection.partition)
-  if (start === undefined) return rejection
-  const beginsWithOlderRecord = (start.timestampMs ?? Infinity) < (rejection.keys.get(key) ?? 0)
-  return beginsWithOlderRecord ? rejection : undefined
+  const hasOlderMatchInPartition = rejection.partition === newestMatch?.partition
+  const rejectedRecordMs = rejection.keys.get(key) ?? 0
+  const isDeletionRuledOut = hasOlderMatchInPartition || hasAllRecordsSince(rejectedRecordMs, rejection.partition, logStarts)
+  return isDeletionRuledOut ? rejection : undefined
+}
+
+/**
+ * Whether a partition is known to have lost no record since this time. `logStarts` has the oldest remaining record of each partition from
+ * which records were deleted. It is null if that could not be read.
+ */
+function hasAllRecordsSince(timestampMs: number, partition: number, logStarts: readonly LogStart[] | null): boolean {
+  if (logStarts === null) return false
+  const oldestRemaining = logStarts.find(it => it.partition === partition)
+  if (oldestRemaining === undefined) return true
+  return (oldestRemaining.timestampMs ?? Infinity) < timestampMs
 }
 
 /** Lists the batches that any broker has rejected, oldest first. */

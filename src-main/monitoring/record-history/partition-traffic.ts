@@ -1,14 +1,16 @@
-// Merges what each broker has observed of the record's partition, and finds the Fetch responses that covered the record.
-// Brokers don't remember each response, but merge them into runs: responses with offsets 0 to 99 and 100 to 199 on one connection are
-// one run. A run that covers the record's offset need not have contained the record, so `judgeDelivery` checks how certain that is.
+// A record's history shows the user which consumers have received one record. This file merges what each broker has observed of the
+// record's partition, and finds the Fetch responses that covered its offset. If a proxy observes the traffic, it counts as a broker here.
+// Brokers don't remember each response, but merge them into a `Run`: responses with offsets 0 to 99 and 100 to 199 on one connection are
+// one run. A run's `source` has its details, such as the consumer's connection (the *fetcher*).
+// A run that covers the record's offset need not have contained the record, so `judgeDelivery` checks how certain that is.
 import type { LastCommit } from '../../../broker-core/traffic/commits.ts'
 import type { Delivery, PartitionFetcher } from '../../../broker-core/traffic/record-history/deliveries.ts'
 import type { OffsetLookup, RejectedCommit } from '../../../broker-core/traffic/record-history/offset-moves.ts'
-import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import { findSpan as locateOffsetInRun, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { ObservedMembership } from '../../../broker-core/traffic/members.ts'
 import { isLoopbackName } from '../../local-cluster/security/host-name.ts'
 import { ApplicationModel } from '../applications/application-model.ts'
-import { isOurOwn } from '../diagnosis/libraries.ts'
+import { isOurOwn as isBrokerbenchClient } from '../diagnosis/libraries.ts'
 import { type CommitSeries, toCommitSeries } from './commit-series.ts'
 import type { RecordEvidence } from './record-evidence.ts'
 import { isInLog, type RecordLogStatus } from './record-outcome.ts'
@@ -27,6 +29,7 @@ export type OffsetFetch = OffsetLookup & AtBroker & { readonly offset: number }
 /** A fetch response whose range of offsets included the record. */
 export interface RecordResponse {
   readonly fetcher: FetchConnection
+  /** The response was sent at some moment in this period. */
   readonly time: Period
   /** The offset from which the connection fetched without a seek until it reached the record. */
   readonly resumeOffset: number
@@ -40,13 +43,15 @@ export interface RecordResponse {
 /** What all brokers have seen of the record's partition. Brokerbench's own reads outside of a group are left out. */
 export interface PartitionTraffic {
   readonly fetchers: readonly FetchConnection[]
-  /** Oldest first, like the next two lists. */
+  /** Oldest first, like `offsetFetches` and `commitSeries`. */
   readonly responses: readonly RecordResponse[]
   readonly offsetFetches: readonly OffsetFetch[]
+  /** A series summarizes consecutive commits of one client. */
   readonly commitSeries: readonly CommitSeries[]
   readonly rejectedCommits: readonly Run<RejectedCommit>[]
   readonly lastCommits: readonly LastCommit[]
   readonly members: readonly ObservedGroupMember[]
+  /** Tells which clients belong to which consumer group. */
   readonly applications: ApplicationModel
 }
 
@@ -58,21 +63,24 @@ export const isDroppedByClient = ({ outcome }: RecordLogStatus, { fetcher }: Rec
   outcome === 'aborted' && fetcher.isReadCommitted
 
 /**
- * A read_committed consumer is only sent records below the last stable offset. If it got one that a transaction still held back when the
- * log was read, that transaction has ended since, perhaps with an abort.
+ * The app reads the record's status from the log first, and the brokers' traffic afterwards. So the status may say that an open
+ * transaction is holding the record back, although a read_committed consumer has been sent it. That transaction must have ended in
+ * between, perhaps with an abort.
  */
 export const mayBeDroppedByClient = ({ outcome }: RecordLogStatus, { fetcher }: RecordResponse): boolean =>
   fetcher.isReadCommitted && (outcome === 'open-transaction' || outcome === 'behind-transaction')
 
+/** `evidence` has everything that was collected about the record, and `status` says what has become of it in the log. */
 export function mergeTraffic(evidence: RecordEvidence, status: RecordLogStatus, offset: number): PartitionTraffic {
   const { brokers } = evidence.observed
-  // A proxy cannot tell a recreated topic from its predecessor, so older requests are dropped.
-  const notBeforeMs = evidence.source === 'proxy' ? evidence.createdMs : 0
+  const { source: observer, createdMs: topicCreatedMs } = evidence
+  // A proxy cannot tell a recreated topic from its predecessor, so requests from before the topic's creation are dropped.
+  const notBeforeMs = observer === 'proxy' ? topicCreatedMs : 0
   const offsetFetches = brokers
     .flatMap((broker, brokerIncarnation) =>
       broker.offsetLookups.map(run => ({ ...run.source, offset: run.firstOffset, brokerIncarnation })),
     )
-    .filter(it => it.atMs >= notBeforeMs && !isOurOwn(it.client))
+    .filter(it => it.atMs >= notBeforeMs && !isBrokerbenchClient(it.client))
   const commitSeries = brokers.flatMap(it => it.offsetMoves.map(toCommitSeries)).filter(it => it.firstMs >= notBeforeMs)
   const traffic = {
     ...listDeliveries(evidence, status, offset),
@@ -97,9 +105,9 @@ function listDeliveries(
   const responses: RecordResponse[] = []
   for (const [brokerIncarnation, { brokerId, deliveries }] of brokers.entries())
     for (const run of deliveries) {
-      const { client, share } = run.source.fetcher
+      const { client, share: shareGroupMember } = run.source.fetcher
       // Brokerbench's own clients count only if they consume as members of a group.
-      const isOwnBrowsing = isOurOwn(client) && share === null && !memberClients.has(client.key)
+      const isOwnBrowsing = isBrokerbenchClient(client) && shareGroupMember === null && !memberClients.has(client.key)
       if (isOwnBrowsing) continue
       const fetcher = fetchers.get(run.source.fetcher) ?? { ...run.source.fetcher, brokerIncarnation }
       fetchers.set(run.source.fetcher, fetcher)
@@ -120,16 +128,19 @@ interface RecordAtBroker {
 function judgeDelivery(run: Run<Delivery>, record: RecordAtBroker): Omit<RecordResponse, 'fetcher'> | undefined {
   const { evidence, status, offset } = record
   const { source: delivery } = run
-  const time = findSpan(run, offset)?.time
+  const time = locateOffsetInRun(run, offset)?.time
   if (time === undefined) return undefined
+  // With another leader epoch, the response had a different record at this offset.
   const isOtherEpoch = areEpochsKnown(delivery, status) && delivery.leaderEpoch !== status.leaderEpoch
   if (isOtherEpoch) return undefined
+  // A doubtful delivery is one that the client may have skipped, or never received.
+  const isKnownToContainRecord =
+    !delivery.isDoubtful && !mayBeOtherRecord(delivery, time, record) && !mayHaveGap(delivery, time, record)
   return {
     time,
     resumeOffset: run.firstOffset,
     endOffset: run.endOffset,
-    isKnownToContainRecord:
-      !delivery.isDoubtful && !mayBeOtherRecord(delivery, time, record) && !mayHaveGap(delivery, time, record),
+    isKnownToContainRecord,
     isKnownToHaveArrived: hasFetchedAgain(delivery, offset) || hasStayedConnected(delivery.fetcher, time, evidence.asOfMs),
   }
 }
@@ -139,21 +150,27 @@ const areEpochsKnown = (delivery: Delivery, status: RecordLogStatus): boolean =>
 
 /** Whether the offset may have belonged to a different record when the response was sent. */
 function mayBeOtherRecord(delivery: Delivery, time: Period, { evidence, status }: RecordAtBroker): boolean {
-  const { lostEpochs, source, createdMs, row } = evidence
-  const mayBeTruncatedRecord = lostEpochs.length > 0 && !areEpochsKnown(delivery, status)
+  const { lostEpochs: epochsOfTruncatedRecords, source: observer, createdMs: topicCreatedMs, row: currentRecord } = evidence
+  // If a truncation has removed an earlier record at this offset, only the leader epochs tell the two records apart.
+  const mayBeTruncatedRecord = epochsOfTruncatedRecords.length > 0 && !areEpochsKnown(delivery, status)
   // A proxy may remember responses with this offset from an earlier topic of the same name.
-  const notBeforeMs = source === 'proxy' ? Math.max(createdMs, row?.timestampMs ?? 0) : 0
+  const notBeforeMs = observer === 'proxy' ? Math.max(topicCreatedMs, currentRecord?.timestampMs ?? 0) : 0
   return mayBeTruncatedRecord || time.toMs < notBeforeMs
 }
 
-/** Whether the response may have had no record at the offset, although it covered it. */
+/**
+ * Whether the response may have had no record at the offset, although it covered it. Compaction may have removed the record before, or
+ * the offset may belong to a transaction marker.
+ */
 function mayHaveGap(delivery: Delivery, time: Period, { evidence: { log }, status, offset, brokerId }: RecordAtBroker): boolean {
+  // From the first of these offsets on, the run had a record at every offset. From the second on, none was part of a transaction either.
   const { fetcher, denseOffset: gaplessFromOffset, plainOffset: nonTransactionalFromOffset } = delivery
   // A share group acquires the offsets of aborted records, but does not receive those records.
   if (fetcher.share !== null && status.outcome === 'aborted') return true
   // Once the record has left the log, only the response itself can rule out a gap or a transaction marker.
   if (!isInLog(status.outcome)) return offset < nonTransactionalFromOffset
-  // Each replica is compacted on its own schedule, so the log that was read is evidence only for earlier responses of the same broker.
+  // The app has found the record in the leader's log, so that broker's earlier responses had it too. This says nothing about later
+  // responses, or about other brokers, because each replica is compacted on its own schedule.
   const isConfirmedByLog = brokerId === log?.leaderId && time.toMs <= log.readAtMs
   return offset < gaplessFromOffset && !isConfirmedByLog
 }
@@ -170,6 +187,11 @@ function hasFetchedAgain(delivery: Delivery, offset: number): boolean {
 const hasStayedConnected = ({ client, connection }: PartitionFetcher, { toMs }: Period, nowMs: number): boolean =>
   isLoopbackName(client.host) && (connection.closedMs ?? nowMs) - toMs >= readWithinMs
 
+function mayConsumeTopic({ topics: subscribedTopics, ownerships: assignedPartitions }: ObservedGroupMember): boolean {
+  // The subscription is null if it is unknown.
+  return subscribedTopics?.length !== 0 || assignedPartitions.length > 0
+}
+
 function buildApplicationModel({
   fetchers,
   members,
@@ -179,14 +201,14 @@ function buildApplicationModel({
   const commits = commitSeries.flatMap(({ client, groupId, memberId }) =>
     memberId === null ? [] : { client, groupId, memberId },
   )
-  // A member whose subscription is unknown (`topics` is null) may consume the topic too.
-  const consumers = members.filter(it => it.topics?.length !== 0 || it.ownerships.length > 0)
-  const withKey = <Row extends Pick<PartitionFetcher, 'client'>>(row: Row) => ({ ...row, client: row.client.key })
+  const consumers = members.filter(mayConsumeTopic)
+  // The model names each client by its unique key.
+  const withClientKey = <Row extends Pick<PartitionFetcher, 'client'>>(row: Row) => ({ ...row, client: row.client.key })
   return new ApplicationModel({
     clients: [...fetchers, ...members, ...commits].map(it => it.client),
-    members: consumers.map(withKey),
-    commits: commits.map(withKey),
-    lookups: offsetFetches.map(withKey),
+    members: consumers.map(withClientKey),
+    commits: commits.map(withClientKey),
+    lookups: offsetFetches.map(withClientKey),
     fetchers: new Set(fetchers.map(it => it.client.key)),
   })
 }

@@ -23,12 +23,14 @@ import {
 } from '../search/record-selection.ts'
 import { createFieldHasher, hashContentLink, hashKeyLink, type LinkHash } from './link-hash.ts'
 
-/** One side of a comparison. A record's link is what identifies it in both topics: its key, a field or its whole content. */
+/** One side of a comparison. */
 export interface LinkedTopic extends SelectionSource {
   readonly decoding: Decoding
+  /** Which records are compared: the topic's name, a range and an optional filter. */
   readonly selection: RecordSelection
   /** The offset ranges of the selection, and a function that reads them. */
   readonly resolved: ResolvedSelection
+  /** The link as the user named it, such as `value.orderId`. */
   readonly field: string
   readonly linksBy: 'content' | 'key' | 'field'
 }
@@ -36,7 +38,7 @@ export interface LinkedTopic extends SelectionSource {
 export type LinkedTopics = Readonly<Record<'first' | 'second', LinkedTopic>>
 
 export interface LinkListener {
-  /** During each call of `onLink`, this holds the hash of that record's link. */
+  /** `readLinks` overwrites this with a record's hash before each call of `onLink`. That avoids an allocation per record. */
   readonly hash: LinkHash
   /** Called for each record that has a link. With `lacksSchema`, the record could not be decoded, and the link is its bytes in hex. */
   onLink(partition: number, record: LogRecord, lacksSchema: boolean): void
@@ -56,9 +58,11 @@ export interface LinkReading {
 /** Reads the link of each selected record. Throws BAD_INPUT if none has one, so that a typo doesn't look like lost records. */
 export async function readLinks(topic: LinkedTopic, listener: LinkListener): Promise<LinkReading> {
   const { selection, resolved, field, linksBy } = topic
-  const fields = linksBy === 'field' ? [parseField(field)] : []
-  // The search decodes the link field, if there is one, and applies the selection's filter.
-  const search = createSearch(selection, topic, fields.flatMap(listFieldParts), fields)
+  // A key or a whole record is hashed as raw bytes. Only a field needs its part of the record (the key or the value) to be decoded.
+  const linkFields = linksBy === 'field' ? [parseField(field)] : []
+  const partsToDecode = linkFields.flatMap(listFieldParts)
+  // The search applies the selection's filter, and collects hints about the link field.
+  const search = createSearch(selection, topic, partsToDecode, linkFields)
   const counts: LinkCounts = { records: 0, withoutLink: 0, undecodable: 0, firstDecodeProblem: undefined }
   const onMatch = createRecordHandler(topic, search, listener, counts)
   // Compaction is detected by counting offsets. Reading `cleanup.policy` would need a permission, and would not show whether any
@@ -71,8 +75,8 @@ export async function readLinks(topic: LinkedTopic, listener: LinkListener): Pro
     })
   await readMatches({ ranges: resolved.ranges, read: readAndCountOffsets }, search, { onMatch, onProgress: listener.onProgress })
 
-  const failure = search.failure()
-  if (failure !== null) throw badInput(failure)
+  const filterFailure = search.failure()
+  if (filterFailure !== null) throw badInput(filterFailure)
   const hints = listHintMessages(search.explain().explanation)
   if (isLinkFieldAbsent(counts)) {
     const problem = hints[0] ?? `No record has the field ${field}. Choose another link field.`
@@ -100,7 +104,7 @@ function createRecordHandler(
   return (partition: number, record: LogRecord): void => {
     counts.records += 1
     try {
-      // `hashLink` writes its result into `listener.hash`, which is reused for every record.
+      // `hashLink` writes its result into `listener.hash`.
       const hasLink = hashLink(partition, record, listener.hash)
       if (hasLink) listener.onLink(partition, record, filter.lacksSchema(record))
       else counts.withoutLink += 1
@@ -132,8 +136,10 @@ function countStoredOffsets({ batches, from, to }: FetchedChunk): number {
   for (const batch of batches) {
     if (isDamaged(batch)) continue
     const { baseOffset, recordCount } = batch.header
-    const compactedCount = batch.lastOffset + 1 - baseOffset - recordCount
-    const offsetsInChunk = Math.min(batch.lastOffset + 1, to) - Math.max(baseOffset, from)
+    const batchEndOffset = batch.lastOffset + 1
+    const compactedCount = batchEndOffset - baseOffset - recordCount
+    // A batch may extend beyond the chunk. The header doesn't say which offsets were compacted, so all are assumed to be in the chunk.
+    const offsetsInChunk = Math.min(batchEndOffset, to) - Math.max(baseOffset, from)
     count += Math.max(0, offsetsInChunk - compactedCount)
   }
   return count
@@ -146,9 +152,10 @@ export const deletionMarginMs = 60_000
 export async function findDeletedUntilMs({ client, signal, selection: { topic }, resolved }: LinkedTopic): Promise<number> {
   const truncatedRanges = resolved.ranges.filter(({ fromOffset }) => fromOffset > 0)
   if (truncatedRanges.length === 0) return -Infinity
-  // Timestamp 0 finds the oldest remaining record. Without a timestamp for it, records of any age may have been removed.
+  // ListOffsets with the timestamp 0 finds the oldest remaining record.
   const queries = truncatedRanges.map(({ partition }) => ({ topic, partition, at: { timestampMs: 0 } }))
   const oldestRecords = await listOffsets(client, queries, { signal })
+  // If that record's timestamp is unknown, records of any age may have been removed.
   const times = oldestRecords.map(({ error, timestampMs }) => (error === 'NONE' && timestampMs > 0 ? timestampMs : Infinity))
   return Math.max(...times) + deletionMarginMs
 }

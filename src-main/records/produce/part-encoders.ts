@@ -17,12 +17,13 @@ import { loadRegistryEncoder, type RegistryEncoder } from './registry-encoder.ts
 export interface EncoderSources {
   /** The schemas that the user has loaded from files. */
   readonly local: LocalSchemas | undefined
+  /** Finds one of the user's own decoders by name. Despite their name, they can also encode. */
   readonly custom?: FindCustomDecoder | undefined
   /** Null if the connection has no schema registry. */
   readonly registry: HttpAddress | null
   /** The schemas of an AWS Glue registry. */
   readonly glue?: Schemas | undefined
-  /** The envelopes that the topic's recent records usually have, newest first. A part without its own gets one of them. */
+  /** Lists the usual envelopes of the topic's recent records, newest first. `decoder` is used to read those records. */
   readonly listEnvelopes?: (part: 'key' | 'value', decoder: ChosenDecoder) => Promise<readonly Envelope[]>
 }
 
@@ -49,6 +50,9 @@ const listParts = ({ key, value, headers }: ProduceRequest) => [
   ...headers.map((header, index) => ({ typed: header.value, part: 'header' as const, fieldName: `headers.${index}.value` })),
 ]
 
+/** An envelope names a schema either in a registry or in a local file. */
+const isRegistryEnvelope = (envelope: Envelope): boolean => envelope.localSchema === undefined
+
 interface PartTarget {
   readonly topic: string
   readonly part: 'key' | 'value' | 'header'
@@ -71,6 +75,7 @@ async function loadEncoder(
   const encoder = findLocalSchemaEncoder(typed, sources) ?? findCustomEncoder(typed, target, sources)
   if (encoder === undefined) return undefined
   const { encode, decoder } = encoder
+  // This encoder doesn't use the registry, so the topic's envelopes that name a registered schema don't fit it.
   const envelope = typed.envelope ?? (await listRecentEnvelopes(decoder)).find(it => !isRegistryEnvelope(it))
   if (envelope === undefined) return { encode }
   const { wrap, headers } = createEnvelopeWriter(envelope, toKeyOrValue(target))
@@ -79,9 +84,6 @@ async function loadEncoder(
 
 /** A header is encoded like a value. */
 const toKeyOrValue = ({ part }: PartTarget): 'key' | 'value' => (part === 'header' ? 'value' : part)
-
-/** An envelope names a schema either in a registry or in a local file. */
-const isRegistryEnvelope = (envelope: Envelope): boolean => envelope.localSchema === undefined
 
 /** Writes only the payload, without an envelope. */
 interface PayloadEncoder {
@@ -92,6 +94,7 @@ interface PayloadEncoder {
 
 function findLocalSchemaEncoder({ encoding, schema }: TypedPart, { local }: EncoderSources): PayloadEncoder | undefined {
   if (encoding !== 'schema' || schema === undefined) return undefined
+  // A local schema is named like its decoder: `schema:NAME`.
   const encode = local?.encoder(schema.slice('schema:'.length))
   return encode && { encode, decoder: schema }
 }

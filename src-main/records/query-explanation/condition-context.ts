@@ -1,4 +1,5 @@
-// What the rules that diagnose one condition of a search query know about it, and how they write a correction.
+// To explain the result of a search, rules look for a mistake in each condition of its query. Example: no record matches `status:PIAD`, but
+// many have the status `PAID`, so a rule suggests that correction. This file has the rules' input, and the helpers that write corrections.
 import type { Condition } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
 import type { WatchedQuery } from './query-watch.ts'
@@ -8,13 +9,17 @@ import type { WatchedTerm } from './watched-term.ts'
 
 /** What the caller knows about a condition. */
 export interface ConditionCase {
-  /** Its `source` locates it in the query text. For `total>=100`, `source.subject` is `total>=`. */
+  /**
+   * Its `source` locates it in the query text: it starts at `from`, its operand starts at `operandFrom`, and it ends at `to`.
+   * `source.subject` is the field with the operator, such as `total>=` for `total>=100`.
+   */
   readonly condition: Condition
   /** What the scan has observed about the condition. */
   readonly watched: WatchedTerm
+  /** The same for the whole query. */
   readonly query: WatchedQuery
   readonly isNegated: boolean
-  /** Whether another term is about the same field, or about a part of it. */
+  /** Whether another condition of the query is about the same field, or about a part of it. */
   readonly isFieldRepeated: boolean
   /** The fields of the records, each with the JSON of one value. */
   readonly fields: ReadonlyMap<string, string>
@@ -46,7 +51,7 @@ export const excludesValues = ({ test }: Condition): boolean => test.kind === 'n
 
 /**
  * Replaces the condition with `field:operand`, or with `-field:operand` if it excludes values. Within a group, only the operand can be
- * replaced, so the group must already have the operator `:`.
+ * replaced, so the group must already have the operator `:`. A higher `to` also replaces the text that follows the condition.
  */
 export function rewriteCondition(
   { condition, field }: ConditionContext,

@@ -1,7 +1,7 @@
 // Runs one search (a "scan") over a range of a topic, and emits its matches ("hits") and its progress.
-// The user wants the oldest or newest N matches across all partitions, so the ranges are read in rounds: a window of every partition, then
-// larger windows. After each round, the matches that no unread record can precede are sent in order. `SearchRounds` plans the rounds.
-// It takes one range per partition, but a resumed scan can have several. The ranges are therefore split into groups, searched in turn.
+// The user wants the oldest or newest N matches across all partitions, so the topic is read in rounds, which `SearchRounds` plans.
+// A round reads a window of offsets from each partition. Then the matches that no unread record can precede are sent, in order.
+// Each progress report lists the remaining offset ranges, so that a scan can be resumed after the user has stopped it, or after a crash.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -12,15 +12,21 @@ import { toFailure } from '../../base/failures.ts'
 import { toCoverage } from '../../contract/coverage.ts'
 import { keyAndValue } from '../reading/missing-schemas.ts'
 import { toReadGap } from '../reading/partition-gaps.ts'
-import { endScan } from './resumable-streams.ts'
+import { endScan as createDoneItem } from './resumable-streams.ts'
 import { recordRow } from '../messages/record-row.ts'
 import { rowColumns, type RowColumns } from '../messages/row-columns.ts'
 import type { RecordSearch } from './record-search.ts'
 import { SearchRounds, type SearchPosition } from './search-rounds.ts'
-import { countOffsets, createSearch, rangeGroups, type ResolvedSelection, resolveSelection } from './record-selection.ts'
+import {
+  countOffsets,
+  createSearch,
+  rangeGroups as splitIntoGroups,
+  type ResolvedSelection,
+  resolveSelection,
+} from './record-selection.ts'
 
 const progressIntervalMs = 200
-const hitsAtOnce = 500
+const rowsPerItemMax = 500
 /** The number of damaged records that a scan shows as rows; the rest are only counted. */
 const damagedRowsMax = 100
 
@@ -30,7 +36,10 @@ export interface ScanContext {
   readonly decoding: Decoding
   readonly signal: AbortSignal
   readonly emit: (item: ScanItem) => void
-  /** Skips sampling the topic's usual formats, for a caller that doesn't mark the rows that deviate from them. */
+  /**
+   * A scan normally samples the topic to learn its usual formats, such as Avro values, so that rows in another format can be marked.
+   * A caller that shows no such marks can skip that.
+   */
   readonly skipsSample?: boolean
 }
 
@@ -43,15 +52,21 @@ interface ScanState {
   readonly nowMs: () => number
   readonly startMs: number
   rounds: SearchRounds<Hit>
-  /** The ranges of the groups after the current one. */
+  /** The ranges that have not been handed to `rounds` yet. */
   laterRanges: readonly OffsetRange[]
-  /** The ranges of the current round. */
+  /**
+   * The windows of the current round. Each has a mutable `done`: the offset before which all its records have been searched. The Kafka
+   * client advances it after each fetched chunk, and `noteSearchedThrough` does so within a chunk.
+   */
   currentRanges: readonly ReadRange[]
   /** All ranges of the scan. */
   allRanges: readonly OffsetRange[]
   offsetsTotal: number
   readonly search: RecordSearch
-  /** Lists what could not be searched. Undefined until the offsets have been looked up. */
+  /**
+   * Returns the coverage: the list of what could not be searched ("gaps"). It combines the gaps that it is given, such as damaged batches,
+   * with the partitions that could not be fetched. Undefined until the offsets have been looked up.
+   */
   coverage: ResolvedSelection['coverage'] | undefined
   /** The number of matches sent. */
   matched: number
@@ -67,13 +82,20 @@ export async function scan(context: ScanContext): Promise<void> {
   const columns = rowColumns(request, decoding)
   const nowMs = () => context.client.env.clock.monotonicMs()
   const state = createScanState(search, nowMs)
-  // Rows are marked if they deviate from the topic's usual formats. Those are sampled at the same time as the first records are fetched.
+  // The formats are sampled while the first records are being fetched.
   const loadingFormats = context.skipsSample === true ? undefined : decoding.loadUsualFormats()
   try {
-    const { ranges: selectedRanges, unreadable: unreadableNote, read, coverage } = await resolveSelection(request, context)
+    const {
+      ranges: selectedRanges,
+      unreadable: unreadablePartitionsNote,
+      read: fetchWindows,
+      coverage,
+    } = await resolveSelection(request, context)
     state.coverage = coverage
-    const groups = rangeGroups(selectedRanges)
-    state.allRanges = groups.flat()
+    // `SearchRounds` accepts only one range per partition, but a resumed scan can have several. So the ranges are split into groups
+    // that contain no partition twice, and the groups are searched one after the other.
+    const rangeGroups = splitIntoGroups(selectedRanges)
+    state.allRanges = rangeGroups.flat()
     state.offsetsTotal = countOffsets(state.allRanges)
     state.laterRanges = state.allRanges
     // Let the UI show the range before the first record is read.
@@ -82,21 +104,22 @@ export async function scan(context: ScanContext): Promise<void> {
       await loadingFormats
       return await scanChunk(chunk, columns, context, state)
     }
-    for (const [index, ranges] of groups.entries()) {
+    for (const [index, ranges] of rangeGroups.entries()) {
       const direction = request.start.kind === 'newest' ? 'newest' : 'oldest'
       state.rounds = new SearchRounds({ ranges, direction, count: request.hitsMax - state.matched, nowMs })
-      state.laterRanges = groups.slice(index + 1).flat()
-      await readRounds(round => read(round, onChunk), context, state)
+      state.laterRanges = rangeGroups.slice(index + 1).flat()
+      await readRounds(windows => fetchWindows(windows, onChunk), context, state)
       if (state.matched >= request.hitsMax) return finish(context, state, 'hits-reached', null)
     }
-    if (unreadableNote !== null) return finish(context, state, 'cluster-failed', `the search is incomplete; ${unreadableNote}`)
-    const failure = search.failure()
-    finish(context, state, failure === null ? 'range-done' : 'filter-failed', failure)
+    if (unreadablePartitionsNote !== null)
+      return finish(context, state, 'cluster-failed', `the search is incomplete; ${unreadablePartitionsNote}`)
+    const filterFailure = search.failure()
+    finish(context, state, filterFailure === null ? 'range-done' : 'filter-failed', filterFailure)
   } catch (error) {
     signal.throwIfAborted()
     const { code, message } = toFailure(error)
     if (code === 'BUG' || code === 'BAD_INPUT') throw error
-    // If the lookup of offsets has failed, nothing is known about any partition.
+    // If `coverage` is still unset, the lookup of the offsets has failed. The whole request is then reported as one gap.
     state.coverage ??= () => toCoverage([toReadGap(error, request.partitions ?? [])])
     finish(context, state, 'cluster-failed', message)
   }
@@ -120,13 +143,13 @@ const createScanState = (search: RecordSearch, nowMs: () => number): ScanState =
 })
 
 async function readRounds(
-  read: (round: readonly ReadRange[]) => Promise<void>,
+  searchWindows: (windows: readonly ReadRange[]) => Promise<void>,
   context: ScanContext,
   state: ScanState,
 ): Promise<void> {
   state.currentRanges = state.rounds.next()
   while (state.currentRanges.length > 0) {
-    await read(state.currentRanges)
+    await searchWindows(state.currentRanges)
     // No unread record can precede these hits, so their order is final.
     const finalHits = state.rounds.settled()
     state.matched += finalHits.length
@@ -137,31 +160,36 @@ async function readRounds(
   }
 }
 
-/** Searches one fetched chunk. Always returns true, which tells the reader to continue. */
+/** Searches one fetched chunk. Always returns true, which tells the Kafka client to continue. */
 async function scanChunk(chunk: FetchedChunk, columns: RowColumns, context: ScanContext, state: ScanState): Promise<boolean> {
   const { partition } = chunk
   const { search, rounds } = state
   state.bytes += chunk.bytes
   await search.read(chunk, {
-    // The timestamps of each batch tell `rounds` how far this partition has been read.
+    // Called for each batch. Its timestamps tell `rounds` up to which time this partition has been searched.
     passed: ({ header }) => rounds.passed(partition, header),
     found(record) {
       const { offset, timestampMs, damage } = record
       const createRow = () => recordRow(partition, record, context.decoding, columns)
       if (damage === undefined) return rounds.found({ partition, offset, timestampMs, row: createRow() })
-      // A damaged batch is no match, but the first few are shown as rows, because they may hide one.
+      // This record stands for a damaged batch. It doesn't count as a match, but the first few are shown, because they may hide one.
       const damagedCount = search.damaged.summary()?.batches ?? 0
       if (damagedCount <= damagedRowsMax) state.rows.push(createRow())
     },
-    beforePause({ offset }) {
-      // If this worker crashes, the next one resumes here.
-      const range = state.currentRanges.find(it => it.partition === partition)
-      if (range !== undefined) range.done = Math.min(offset + 1, range.to)
+    // A slow search pauses within a chunk, to let other tasks run.
+    beforePause(lastSearchedRecord) {
+      noteSearchedThrough(state, partition, lastSearchedRecord.offset)
       reportIfDue(context, state)
     },
   })
   reportIfDue(context, state)
   return true
+}
+
+/** Advances the partition's window past `offset`, so that the next progress report includes the records up to there. */
+function noteSearchedThrough(state: ScanState, partition: number, offset: number): void {
+  const currentWindow = state.currentRanges.find(it => it.partition === partition)
+  if (currentWindow !== undefined) currentWindow.done = Math.min(offset + 1, currentWindow.to)
 }
 
 function reportIfDue(context: ScanContext, state: ScanState): void {
@@ -174,7 +202,7 @@ function reportIfDue(context: ScanContext, state: ScanState): void {
 function sendRows({ emit }: ScanContext, state: ScanState): void {
   const { rows } = state
   state.rows = []
-  for (let at = 0; at < rows.length; at += hitsAtOnce) emit({ kind: 'hits', rows: rows.slice(at, at + hitsAtOnce) })
+  for (let at = 0; at < rows.length; at += rowsPerItemMax) emit({ kind: 'hits', rows: rows.slice(at, at + rowsPerItemMax) })
 }
 
 function toProgress(state: ScanState, { isDone }: { readonly isDone: boolean }): ScanProgress {
@@ -184,7 +212,6 @@ function toProgress(state: ScanState, { isDone }: { readonly isDone: boolean }):
   const damaged = search.damaged.summary()
   const remaining = [...state.rounds.remaining(), ...laterRanges]
   const offsetsDone = offsetsTotal - countOffsets(remaining)
-  // A range's `done` is the offset up to which it has been searched. The reader advances it, and so does `beforePause` above.
   const nextOffsets = new Map(state.currentRanges.map(({ partition, done }) => [partition, done]))
   return {
     kind: 'progress',
@@ -192,12 +219,13 @@ function toProgress(state: ScanState, { isDone }: { readonly isDone: boolean }):
     remaining,
     offsetsTotal,
     offsetsDone,
-    // A resumed search rereads the remaining offsets, so their records must not be counted yet.
+    // `remaining` may include records that were scanned, but whose matches are unsent. A resumed scan would count them a second time.
     scanned: Math.min(scanned, offsetsDone),
     matched,
     undecodable,
     firstProblem,
     ...(damaged === undefined ? {} : { damaged }),
+    // Adds hints about the query, for example that no record has a field which it names.
     ...search.explain(isDone),
     bytes,
     tookMs: state.nowMs() - state.startMs,
@@ -209,5 +237,5 @@ function finish(context: ScanContext, state: ScanState, reason: ScanEnd, message
   sendRows(context, state)
   // After a cluster failure, the unread records may have matches, so the hints must not treat the result as final.
   const progress = toProgress(state, { isDone: reason !== 'cluster-failed' })
-  context.emit(endScan(progress, reason, message))
+  context.emit(createDoneItem(progress, reason, message))
 }

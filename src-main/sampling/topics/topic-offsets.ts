@@ -11,7 +11,10 @@ export interface EndsSample {
   readonly atMs: number
   /** By partition, with NaN for those without a response. */
   readonly ends: readonly number[]
-  /** True if the sampler was busy with other topics since the previous sample, so that a long interval is no gap. */
+  /**
+   * True if the topic had to wait while other topics were sampled. The time since the previous sample may then be long, but sampling was
+   * not interrupted, so the rate is still valid.
+   */
   readonly wasQueued: boolean
   /** True if the offsets may have grown without anything being produced, for example during an import. */
   readonly isGrowthIgnored: boolean
@@ -37,8 +40,8 @@ export class TopicOffsets {
   /** Records per second. Null while unknown, or if no partition responded in the last sample. */
   rate: number | null = null
   /**
-   * The records of each partition since the first sample. A plain sum of end offsets would jump when a partition is reported late, and fall
-   * when a log is replaced.
+   * How many records each partition has gained since the first sample. The rates are computed from these counts. End offsets would not
+   * do, because their sum jumps when a partition first responds, and falls when a log is replaced.
    */
   #appendedByPartition: number[] = []
   readonly #rates = new RateWindow(rateWindowMs)
@@ -47,11 +50,12 @@ export class TopicOffsets {
   #ends: readonly number[] = []
   /** Like `#ends`, but a partition that did not respond keeps its earlier end offset. */
   #lastKnownEnds: readonly number[] = []
+  /** The log start offsets by partition, and when each was read. */
   #starts: number[] = []
   #startsAtMs: number[] = []
   readonly #partitions: TopicPartition[] = []
 
-  /** `createdAfterMs` is set for a topic that did not exist at that time, so that all its records count as growth. */
+  /** For a new topic, `createdAfterMs` is a time at which it did not exist yet. Its logs count as empty at that time. */
   constructor(metadata: TopicMetadata, createdAfterMs?: number) {
     this.metadata = metadata
     if (createdAfterMs === undefined) return

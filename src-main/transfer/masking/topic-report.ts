@@ -1,7 +1,10 @@
 // Counts what masking (replacing private data with pseudonyms) did to one topic, and turns the counts into its report. The topic's
-// fields form a tree, with one `FieldNode` for each path, such as `value.email`.
-// The report also covers property names in plain JSON, which may be data, such as `ada` in `{"visits": {"ada": 3}}`. Such a name
-// is either replaced or kept. A kept name is unreviewed if the user has neither confirmed it nor written it in a rule.
+// fields form a tree, with one `FieldNode` for each path, such as `value.email`. Each value of a field is either masked or kept as it is.
+//
+// The report also covers property names in JSON without a schema. In `{"visits": {"ada": 3}}`, `visits` names a field, but `ada` is data.
+// Masking guesses which is which. A field's name is kept, and the field becomes one of its object's `members`. Any other name counts as
+// a *map key*, and is usually replaced. The user can *review* names, by listing the real fields (`confirmedNames`) or by writing them in
+// masking rules. Once there is such a list, all unreviewed names are replaced too.
 import type { Masking } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import type { SafeValues } from '../../contract/views/masking.ts'
@@ -19,9 +22,11 @@ export type MaskingTreatment = { readonly [Name in 'unmaskable' | 'times']: NonN
 
 /** The counts of the records that were masked so far. */
 export class TopicTally {
+  /** For each field, how many of its values were masked and how many were kept. */
   readonly fields = new Map<FieldNode, FieldTally>()
-  /** The records that could not be masked, by reason: those that were replaced with filler, and those that were skipped. */
+  /** The records that could not be masked and were replaced with a placeholder, by reason. */
   readonly placeholders = new ReasonCounts()
+  /** The records that could not be masked and were skipped, by reason. */
   readonly dropped = new ReasonCounts()
   records = 0
   /** Skipped records that had a key. */
@@ -34,7 +39,7 @@ export class TopicTally {
   removedFields = 0
 }
 
-/** `safeValues` lists the harmless values, such as a status of `PAID`, that the option `keepSafe` has left unmasked, if it applies. */
+/** `safeValues` lists the harmless values, such as the status `PAID`, that the user's option `keepSafe` has left unmasked. */
 export function createTopicReport(
   tree: FieldTree,
   tally: TopicTally,
@@ -75,24 +80,25 @@ function listPaths({ fields }: TopicTally, matches: (field: FieldTally) => boole
 }
 
 /**
- * `unreviewedNames` are in the output although nobody has reviewed them. `sharedNames` are those among them that look like data, and
- * were kept only because most records have them.
+ * Returns the property names that are still in the output, although the user has not reviewed them (`unreviewedNames`). Some of them
+ * look like data, and were kept only because most records have them, such as `200` in `{"statusCounts": {"200": 7}}` (`sharedNames`).
  */
 function findKeptNames(objects: readonly FieldNode[]): { unreviewedNames: Set<string>; sharedNames: Set<string> } {
   const members = objects.flatMap(node => [...node.members.values()])
   const unreviewedMembers = members.filter(member => !member.isReviewed && member.stats.occurrences > 0)
   const sharedMembers = unreviewedMembers.filter(member => member.isKeptForFrequency)
-  const mapKeys = objects.flatMap(node => [...node.keptMapKeys])
+  const keptMapKeys = objects.flatMap(node => [...node.keptMapKeys])
   return {
-    unreviewedNames: new Set([...unreviewedMembers.map(member => member.name), ...mapKeys]),
-    sharedNames: new Set([...sharedMembers.map(member => member.name), ...mapKeys]),
+    unreviewedNames: new Set([...unreviewedMembers.map(member => member.name), ...keptMapKeys]),
+    sharedNames: new Set([...sharedMembers.map(member => member.name), ...keptMapKeys]),
   }
 }
 
 /** Whether some property names of the object were taken to be data, and were masked as the keys of a map. */
 function hasReplacedNames({ replacedNames, unnamedChildren }: FieldNode): boolean {
-  const maskedMapKeys = unnamedChildren.mapKey?.tally?.masked ?? 0
-  return replacedNames.size > 0 && maskedMapKeys > 0
+  // All map keys of an object share one child node.
+  const maskedKeyCount = unnamedChildren.mapKey?.tally?.masked ?? 0
+  return replacedNames.size > 0 && maskedKeyCount > 0
 }
 
 function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason: string }[] {
@@ -106,16 +112,27 @@ function listPrivateKeptFields({ fields }: TopicTally): { field: string; reason:
 
 /**
  * Returns why the kept values of a field look private, as a clause such as "it repeats value.email", or undefined if they don't.
- * `keptStats` covers only the kept values, and `node.stats` all values that were seen before masking began.
+ * Masking reads the topic twice, first to learn its fields and then to mask them. Either pass may have left such a clause as a `warning`.
  */
-function explainRisk(node: FieldNode, { kept: keptCount, stats: keptStats }: FieldTally): string | undefined {
-  if (keptStats.warning !== undefined) return keptStats.warning
-  const valueSign = keptStats.findPrivacySign()
-  if (valueSign !== undefined) return `it holds ${valueSign.description}`
-  if (node.stats.warning !== undefined) return node.stats.warning
-  const keptOnlyBooleansOrEnums = keptStats.enumsAndBooleans === keptCount
-  const nameSign = keptOnlyBooleansOrEnums ? undefined : findPrivacySignInName(node.path)
-  return nameSign && `its name suggests ${nameSign.description}`
+function explainRisk(node: FieldNode, fieldTally: FieldTally): string | undefined {
+  const { stats: keptValueStats } = fieldTally
+  const { stats: firstPassStats } = node
+  return (
+    keptValueStats.warning ?? explainPrivateValues(fieldTally) ?? firstPassStats.warning ?? explainPrivateName(node, fieldTally)
+  )
+}
+
+/** Checks whether enough of the kept values have a private form, such as that of an email address. */
+function explainPrivateValues({ stats: keptValueStats }: FieldTally): string | undefined {
+  const privateKind = keptValueStats.findPrivacySign()
+  return privateKind && `it holds ${privateKind.description}`
+}
+
+/** Checks the field's name, such as `email`. A field that has only booleans or enums is harmless, whatever its name. */
+function explainPrivateName(node: FieldNode, { kept: keptCount, stats: keptValueStats }: FieldTally): string | undefined {
+  if (keptValueStats.enumsAndBooleans === keptCount) return undefined
+  const privateKind = findPrivacySignInName(node.path)
+  return privateKind && `its name suggests ${privateKind.description}`
 }
 
 function* warnAboutUnmaskable(topic: string, { placeholders, droppedKeys, plainTexts }: TopicTally): Generator<string> {
@@ -128,17 +145,21 @@ function* warnAboutUnmaskable(topic: string, { placeholders, droppedKeys, plainT
 }
 
 function* warnAboutNames(tree: FieldTree, objectsWithReplacedNames: readonly FieldNode[]): Generator<string> {
-  const { topic, recurringNames, confirmedNames } = tree
+  const { topic, recurringNames: frequentReplacedNames, confirmedNames } = tree
+  // `replacedNames` maps each name to the reason why it was replaced.
   const hasUnconfirmedNames = (node: FieldNode) => [...node.replacedNames.values()].includes('unconfirmed')
   const paths = objectsWithReplacedNames.filter(hasUnconfirmedNames).map(node => node.path)
   if (paths.length > 0)
     yield `Names that are not confirmed were replaced, which includes any new fields: ${formatList(paths, listedPathsMax)}.`
-  if (recurringNames.size > 0 && confirmedNames === undefined)
-    yield `Replaced ${plural(recurringNames.size, 'name')} that many records of ${topic} have. If any is a field, review the names.`
+  if (frequentReplacedNames.size > 0 && confirmedNames === undefined)
+    yield `Replaced ${plural(frequentReplacedNames.size, 'name')} that many records of ${topic} have. If any is a field, review the names.`
 }
 
+/** If every field is masked by default, times get pseudonyms too, which are in no order. The user may not expect that. */
 function* warnAboutTimes(tree: FieldTree, replacedPaths: readonly string[], { times }: MaskingTreatment): Generator<string> {
-  if (times === 'shift' || tree.defaultMasking !== 'everything') return
+  const scramblesTimes = tree.defaultMasking === 'everything' && times !== 'shift'
+  if (!scramblesTimes) return
+  // Birth dates are private, so scrambling them is intended.
   const scrambledPaths = replacedPaths.filter(path => hasTimeName(path) && !hasBirthName(path))
   if (scrambledPaths.length > 0)
     yield `Times lose their order unless you shift them or keep their fields: ${formatList(scrambledPaths, listedPathsMax)}.`

@@ -22,10 +22,14 @@ import { buildSchema } from './source-schemas.ts'
 import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
 
 /** Reads the slice once to survey it. Throws if a masking rule of the request matches nothing, before any record is written. */
-export async function createSliceMask(source: MaskSource, request: MaskRequest, { topics, read }: SliceScan): Promise<SliceMask> {
+export async function createSliceMask(
+  source: MaskSource,
+  request: MaskRequest,
+  { topics, read: readBatches }: SliceScan,
+): Promise<SliceMask> {
   const codecs = source.client.env
   const scanTopic: TopicScan = (topic, addToSurvey) =>
-    read(topic, async ({ partition, batches }) => {
+    readBatches(topic, async ({ partition, batches }) => {
       await addToSurvey(batches.flatMap(batch => readRecords(batch, partition, codecs)))
     })
   // This runs the survey, by calling `scanTopic`, and creates a masker for each topic.
@@ -42,10 +46,11 @@ export async function createSliceMask(source: MaskSource, request: MaskRequest, 
 }
 
 async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMasker, codecs: BatchCodecs): Promise<Uint8Array> {
-  const { decoding } = masker.survey.parts
   const hasDataRecords = countDataRecords(batch) > 0
-  // Masking is synchronous, so the schemas of the batch's records are loaded first.
+  // Masking is synchronous, so it cannot wait for a schema. The topic's decoder therefore loads the schemas of all records in advance.
+  const { decoding } = masker.survey.parts
   if (decoding.needsSchemas) await decoding.prepare(readRecords(batch, partition, codecs))
+  // A `Rewrite` returns the parts of a record that change, or 'dropped' to remove the record.
   const maskRecord: Rewrite = record => {
     const masked = masker.mask(record, partition)
     // A record that cannot be masked is left out of the slice.
@@ -61,14 +66,14 @@ async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMask
   return rewriteBatch(toBuffer(batch), rewriteRecord, codecs, masker.moveTimestamp)
 }
 
-/** A rewrite returns the parts of a record that change. */
 const keepContent: Rewrite = () => ({})
 
 function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs): SurveyedRecord[] {
   const records: SurveyedRecord[] = []
   if (countDataRecords(batch) === 0) return records
-  const cursor = openRecords(toBuffer(batch), 0, codecs.compression)
-  const baseOffset = batchBaseOffset(batch, 0)
+  const batchStart = 0
+  const cursor = openRecords(toBuffer(batch), batchStart, codecs.compression)
+  const baseOffset = batchBaseOffset(batch, batchStart)
   while (cursor.next())
     records.push({
       partition,
@@ -80,13 +85,14 @@ function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs):
   return records
 }
 
-/** Masking looks up schemas in the same places as a slice: in the registry, or else in the `_schemas` topic. */
+/** Returns what masking needs from the source cluster: its client and its schemas. Without a registry, those are read from `_schemas`. */
 export async function openMaskSource(
   source: Pick<SliceSource, 'client' | 'registry'>,
   signal: AbortSignal,
   schemaSources: SchemaSources = { schemas: source.registry === null ? undefined : registrySchemas(source.registry) },
 ): Promise<MaskSource> {
-  // The functions that read `_schemas` need a SliceContext. Their notes for the user are not needed here, and are discarded.
+  // The functions that read the `_schemas` topic need a SliceContext. The source is a cluster, so it has no log directory. Notes for the
+  // user are not needed here, and are discarded.
   const context = { name: 'the source', directory: null, ...source, signal, note: () => undefined }
   const usesSchemasTopic = source.registry === null && (await hasSchemasTopic(context))
   return {

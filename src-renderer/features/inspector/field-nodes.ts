@@ -29,7 +29,7 @@ interface Children {
 /** More children are grouped into ranges, which bounds the rows that one click can add. */
 const childrenMax = 100
 
-/** Whether a key or value can be shown as a tree: it is JSON, a quoted string or one short line. Anything else is easier to read as text. */
+/** Whether a key or value can be shown as a tree: it is JSON, a quoted string or one short line. The rest is easier to read as text. */
 export function hasTree(part: DecodedPart | null): boolean {
   if (typeof part?.text !== 'string' || part.decoder === 'hex' || part.language === 'xml') return false
   return part.language === 'json' || part.text.startsWith('"') || oneShortLine.test(part.text)

@@ -60,7 +60,7 @@ export function decideBrokerRegistration(state: ControllerState, request: Reques
  */
 function mayOldProcessBeRunning(state: ControllerState, registered: BrokerRegistration, request: Request): boolean {
   if (registered.fenced || !state.sessions.hasSession(request.brokerId)) return false
-  // The old process must have ended if the new one has its ports, or if the new one is running this very controller.
+  // The old process must have ended if the new one listens on the same ports, or if this controller is running in the new process.
   const isActiveController = request.incarnationId === state.defaults.ownIncarnationId
   const hasReplacedOldProcess = hasSamePorts(registered, request) || isActiveController
   return !hasReplacedOldProcess
@@ -83,9 +83,11 @@ function cleanRestartRecords(state: ControllerState, registered: BrokerRegistrat
   const offlineRecords =
     missingDirectoryIds.length === 0 ? [] : offlineDirectoryRecords(state, registered.brokerId, new Set(missingDirectoryIds))
   if (registered.fenced) return offlineRecords
-  // `withoutBroker` must see the metadata with `offlineRecords` applied. The last argument keeps the offset and epoch of the image.
-  const image = offlineRecords.length === 0 ? state.image : evolveImage(state.image, offlineRecords, state.image)
-  return [...offlineRecords, ...withoutBroker({ ...state, image }, registered.brokerId)]
+  // The removal must start from the ISRs and leaders that `offlineRecords` leave, so those records are applied to a temporary image.
+  const logPosition = { offset: state.image.offset, epoch: state.image.epoch }
+  const image = offlineRecords.length === 0 ? state.image : evolveImage(state.image, offlineRecords, logPosition)
+  const removalRecords = withoutBroker({ ...state, image }, registered.brokerId)
+  return [...offlineRecords, ...removalRecords]
 }
 
 const reject = (error: KafkaErrorName): ControllerDecision<Response> =>

@@ -52,7 +52,8 @@ export function loadLog(spec: LogToLoad, context: LogContext): Log {
   const names = context.files.list(spec.directory)
   const needsCleanup = hasLeftoverFiles(names)
   if (needsCleanup) cleanUpLeftoverFiles(context.files, spec.directory)
-  // Leftover files are evidence of what happened to missing segments. A directory that needed no cleanup has no such evidence.
+  // Leftover files tell what has happened to a missing segment. A `.deleted` file shows that a deletion was running, and an index without
+  // its `.log` file shows that the segment existed. The cleanup removes both, so the earlier names are kept if there were leftovers.
   const namesBeforeCleanup = needsCleanup ? names : []
   const segments = new SegmentList()
   for (const offset of logFileOffsets(context.files, spec.directory)) {
@@ -98,6 +99,7 @@ class LogLoader {
 
   load(namesBeforeCleanup: readonly string[]): Log {
     const spec = this.#spec
+    // The first offset in `leader-epoch-checkpoint` shows where the log used to start. Recovery may change the epochs, so it is read now.
     const firstEpochOffset = this.#epochs.entries[0]?.startOffset
     const unflushedSegments = spec.wasClean ? [] : this.#segments.from(spec.recoveryPoint ?? 0)
     const flushedSegments = this.#segments.all.slice(0, this.#segments.count - unflushedSegments.length)
@@ -129,6 +131,7 @@ class LogLoader {
     return { logStartOffset: Math.max(checkpointedStart, this.#segments.first.baseOffset), logEndOffset }
   }
 
+  /** Fills `#producers` from the newest snapshot and the batches after it. A high watermark is only used if it was checkpointed. */
   #rebuildProducerState(offsets: LogOffsets): void {
     const isHighWatermarkKnown = this.#spec.highWatermark !== undefined
     const highWatermark = isHighWatermarkKnown ? offsets.highWatermark : undefined
@@ -174,10 +177,7 @@ class LogLoader {
     return this.#recover([active]) ?? logEndOffset
   }
 
-  /**
-   * DISK-42: compares the log with its checkpoints, and records the offsets that it has lost. `firstEpochOffset` is the first offset
-   * in `leader-epoch-checkpoint`, which shows where the log used to start.
-   */
+  /** DISK-42: compares the log with its checkpoints, and records the offsets that it has lost. */
   #noteMissingRecords(
     offsets: Pick<LogInspection, 'logStartOffset' | 'logEndOffset'>,
     firstEpochOffset: number | undefined,
@@ -187,18 +187,22 @@ class LogLoader {
     if (spec.expectedEndOffset === undefined) return
     // If the broker crashed while deleting segments, the epoch checkpoint may be outdated, and says nothing about the log start.
     const wasDeleting = !spec.wasClean && namesBeforeCleanup.some(name => name.endsWith(deletedSuffix))
-    const storedStart = firstEpochOffset === undefined || wasDeleting ? offsets.logStartOffset : firstEpochOffset
-    // Leftover index files prove that a segment was lost only after a clean shutdown. A crash during a deletion can leave them too.
-    const segmentGaps = findSegmentGaps(this.#segments, spec.wasClean ? namesBeforeCleanup : [])
+    const isEpochStartReliable = firstEpochOffset !== undefined && !wasDeleting
+    const formerStartOffset = isEpochStartReliable ? firstEpochOffset : offsets.logStartOffset
+    // After a clean shutdown, a leftover index file proves that its segment was lost. After a crash it proves nothing, because the broker
+    // may have been deleting that segment.
+    const indexFileOffsets = spec.wasClean ? listIndexFileOffsets(namesBeforeCleanup) : []
+    const segmentGaps = findSegmentGaps(this.#segments, indexFileOffsets)
     const inspection: LogInspection = {
       ...offsets,
       segmentGaps,
       firstDirtyOffset: spec.firstDirtyOffset ?? 0,
-      expected: { from: Math.max(storedStart, spec.logStartOffset ?? 0), to: spec.expectedEndOffset },
+      expected: { from: Math.max(formerStartOffset, spec.logStartOffset ?? 0), to: spec.expectedEndOffset },
       isEndExact: spec.wasClean,
     }
     const { missingRecords } = this.#context
-    missingRecords.set(spec, findMissingRanges(inspection, missingRecords.get(spec)))
+    const earlierLosses = missingRecords.get(spec)
+    missingRecords.set(spec, findMissingRanges(inspection, earlierLosses))
   }
 
   /**
@@ -206,8 +210,9 @@ class LogLoader {
    * `#recover` adds the epochs of the unflushed segments.
    */
   #rebuildEpochs(flushedSegments: readonly Segment[]): void {
+    const startPosition = 0
     for (const segment of flushedSegments) {
-      segment.scanHeaders(0, (bytes, batchStart) => {
+      segment.scanHeaders(startPosition, (bytes, batchStart) => {
         const epoch = batchLeaderEpoch(bytes, batchStart)
         if (epoch >= 0) this.#epochs.assign(epoch, batchBaseOffset(bytes, batchStart))
       })
@@ -227,6 +232,7 @@ class LogLoader {
   #recover(unflushedSegments: readonly Segment[]): number | undefined {
     const first = unflushedSegments[0]
     if (first === undefined) return undefined
+    // The epochs and the producer state are reset to the start of the first segment. Checking the batches then builds them up again.
     this.#epochs.truncateFromEnd(first.baseOffset)
     this.#snapshots.reload(this.#producers, this.#segments, this.#describeLogBefore(first))
     const totalBytes = unflushedSegments.reduce((sum, segment) => sum + segment.sizeBytes, 0)
@@ -259,15 +265,18 @@ class LogLoader {
     return segment.baseOffset > nextOffset && nextOffset >= (this.#spec.firstDirtyOffset ?? 0)
   }
 
-  /** Checks one segment. With `indexes-only`, which is for flushed segments, the log's producers and epochs stay unchanged. */
+  /**
+   * Checks one segment, rebuilds its indexes, and truncates it at the first damage. `nextOffset` is where the log before it ends.
+   * The mode `full` also adds its batches to the log's producer state and epochs. `indexes-only`, for flushed segments, does not.
+   */
   #recoverSegment(segment: Segment, nextOffset: number, mode: 'full' | 'indexes-only', onProgress?: (bytes: number) => void) {
-    const isRebuild = mode === 'indexes-only'
+    const isIndexesOnly = mode === 'indexes-only'
     const result = recoverSegment(segment, nextOffset, {
       files: this.#context.files,
       crc32c: this.#context.env.crc32c,
       compression: this.#context.env.compression,
-      producers: isRebuild ? this.#producersBefore(segment) : this.#producers,
-      epochs: isRebuild ? undefined : this.#epochs,
+      producers: isIndexesOnly ? this.#producersBefore(segment) : this.#producers,
+      epochs: isIndexesOnly ? undefined : this.#epochs,
       indexIntervalBytes: this.#config.indexIntervalBytes,
       beforeTruncation: (position, cutOffset) => {
         if (this.#needsBackupFrom(cutOffset)) this.#backup.copyTail(segment, position, cutOffset)
@@ -283,12 +292,14 @@ class LogLoader {
     return offset < (this.#spec.expectedEndOffset ?? 0)
   }
 
+  /** Returns a separate copy of the producer state at the start of a segment. Rebuilding its transaction index needs that. */
   #producersBefore(segment: Segment): ProducerStates {
     const states = new ProducerStates()
     this.#snapshots.reload(states, this.#segments, this.#describeLogBefore(segment))
     return states
   }
 
+  /** Returns the offsets of the log as if it ended where this segment starts. */
   #describeLogBefore({ baseOffset }: Segment) {
     return { logStartOffset: this.#spec.logStartOffset ?? 0, logEndOffset: baseOffset, highWatermark: undefined }
   }
@@ -330,19 +341,22 @@ class LogLoader {
   }
 }
 
-/**
- * Returns the gaps between segments. One that exceeds the offset range of an index is ignored, because the broker starts a new
- * segment after such a jump (DISK-36). `hasOrphanedIndex` means that an index file of a segment in the gap was still there.
- */
-function findSegmentGaps({ all }: SegmentList, namesBeforeCleanup: readonly string[]): LogInspection['segmentGaps'] {
-  const files = namesBeforeCleanup.flatMap(name => parseSegmentFileName(name) ?? [])
-  const indexOffsets = files.filter(({ kind, suffix }) => kind === '.index' && suffix === '').map(file => file.offset)
-  return all.slice(0, -1).flatMap((segment, index) => {
-    const gap = { from: segment.nextOffset(), to: all[index + 1]!.baseOffset }
+/** Returns the base offsets of the `.index` files that have no further suffix, such as `.deleted`. */
+function listIndexFileOffsets(fileNames: readonly string[]): number[] {
+  const files = fileNames.flatMap(name => parseSegmentFileName(name) ?? [])
+  return files.filter(({ kind, suffix }) => kind === '.index' && suffix === '').map(file => file.offset)
+}
+
+/** Returns the gaps between segments. `hasOrphanedIndex` means that an index file of a segment in the gap was still there. */
+function findSegmentGaps({ all: segments }: SegmentList, indexFileOffsets: readonly number[]): LogInspection['segmentGaps'] {
+  return segments.slice(0, -1).flatMap((segment, index) => {
+    const gap = { from: segment.nextOffset(), to: segments[index + 1]!.baseOffset }
     // Reading the segment's end has opened its files, which are not needed any more.
     segment.close()
-    if (gap.from >= gap.to || gap.to - gap.from > offsetRangeMax) return []
-    return [{ ...gap, hasOrphanedIndex: indexOffsets.some(offset => offset >= gap.from && offset < gap.to) }]
+    // DISK-36: if the offsets jump further than an index can represent, the broker starts a new segment. Such a gap is no loss.
+    const isOffsetJump = gap.to - gap.from > offsetRangeMax
+    if (gap.from >= gap.to || isOffsetJump) return []
+    return [{ ...gap, hasOrphanedIndex: indexFileOffsets.some(offset => offset >= gap.from && offset < gap.to) }]
   })
 }
 

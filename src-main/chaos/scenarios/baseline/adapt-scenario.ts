@@ -1,13 +1,17 @@
 // Fits a failure scenario to the user's application, using its baseline: what runs without faults have shown about it.
-// A scenario has feeds, which produce the input records, faults, and expectations, which are checked at the end. The baseline names the
-// application's `input` and `output` topics. Its `result` is `one-to-one` (one output record for each input record), `endless-producer`
-// (no input, and no end of output), or otherwise the expected content of each part of the result, such as an output topic.
 // Example: for an application without transactions, a scenario that fails EndTxn is skipped with "The application uses no transactions."
-import { hasProcessGroups } from '../../../base/process/child-processes.ts'
+//
+// In a scenario, *feeds* produce the input records while *faults* hit the cluster or the application. *Expectations* are checked last.
+// The baseline names the application's `input` and `output` topics, if it has them. Its `result` is one of these:
+// - `one-to-one`: the application produces one output record for each input record, so its output can be compared with its input.
+// - `endless-producer`: it consumes nothing, and never stops producing.
+// - A list of parts: what it has produced from the baseline's fixed input, with one part for each output topic. If its result is outside
+//   Kafka, the only part is the output of a command that the user has given with --result.
+import { hasProcessGroups as hasPosixSignals } from '../../../base/process/child-processes.ts'
 import { type Expectation, type PlannedFault, type Scenario, signalledFaults } from '../scenario.ts'
-import { type ScenarioBaseline, findSteadyFeeds, inputSize } from './baseline.ts'
+import { type ScenarioBaseline, findSteadyFeeds, inputSize as baselineInputSize } from './baseline.ts'
 import type { ExpectedPart } from './expected-result.ts'
-import { commandPart } from './run-result.ts'
+import { commandPart as resultCommandPartName } from './run-result.ts'
 
 /** A share group redelivers a record whose response was lost only when its lock expires, after 30 s. */
 const shareTimeoutMs = 40_000
@@ -24,9 +28,9 @@ export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): S
   if (result === 'endless-producer')
     return { ...adaptedScenario, expectations: expectProducedRecords(output ?? '', isExactlyOnce) }
 
-  // The expected outputs only hold for the baseline's input, so the scenario's input must have the same number of distinct keys.
-  const hasBaselineInput = findSteadyFeeds(scenario)[0]?.keys === baseline.keys
-  // A one-to-one application has no expected outputs, because its output is compared with its input.
+  // The baseline's result can only be expected for the same input. So the scenario's regular feed must have as many distinct keys.
+  const [regularFeed] = findSteadyFeeds(scenario)
+  const hasBaselineInput = regularFeed?.keys === baseline.keys
   if (result !== 'one-to-one' && hasBaselineInput) return addResultComparison(adaptedScenario, baseline, result, isExactlyOnce)
   return adaptedScenario.expectations.length > 0
     ? adaptedScenario
@@ -44,11 +48,11 @@ function addResultComparison(
   parts: readonly ExpectedPart[],
   isExactlyOnce: boolean,
 ): Scenario {
-  // If the result is what the --result command prints, it has no topics.
-  const topics = parts[0]?.name === commandPart ? undefined : parts.map(it => it.name)
+  const isOutsideKafka = parts[0]?.name === resultCommandPartName
+  const topics = isOutsideKafka ? undefined : parts.map(it => it.name)
   return {
     ...scenario,
-    inputSize,
+    inputSize: baselineInputSize,
     // `settleMs` is how long the baseline's result kept changing after the input had ended.
     timeoutMs: Math.max(scenario.timeoutMs, 2 * settleMs),
     expectations: [...scenario.expectations, { kind: 'result', input, topics, isExactlyOnce, parts }],
@@ -70,7 +74,10 @@ function findScenarioSkipReason({ faults, feeds }: Scenario, baseline: ScenarioB
 const findFaultSkipReason = (plannedFault: PlannedFault, baseline: ScenarioBaseline): string | undefined =>
   findMissingTraffic(plannedFault, baseline) ?? findProcessSkipReason(plannedFault, baseline)
 
-/** A fault may target, or wait for, a kind of request that the application never sends. */
+/**
+ * Returns a reason if the fault depends on a kind of request that the application never sends. A fault can hit such a request, or be
+ * triggered by it. A trigger's event is named like `before-commit` or `after-produce`.
+ */
 function findMissingTraffic({ fault, trigger }: PlannedFault, baseline: ScenarioBaseline): string | undefined {
   const { input, output, commits, usesTransactions } = baseline
   const event = trigger?.event ?? ''
@@ -85,52 +92,77 @@ function findMissingTraffic({ fault, trigger }: PlannedFault, baseline: Scenario
 }
 
 /** Checks the faults that stop, freeze or add a process of the application. */
-function findProcessSkipReason({ application }: PlannedFault, { group, result }: ScenarioBaseline): string | undefined {
-  if (application === undefined) return undefined
-  if (!hasProcessGroups && signalledFaults.includes(application)) return 'Windows has no signal for this fault. Run it in WSL.'
+function findProcessSkipReason({ application: processFault }: PlannedFault, baseline: ScenarioBaseline): string | undefined {
+  const { group: groupType, result } = baseline
+  if (processFault === undefined) return undefined
+  if (!hasPosixSignals && signalledFaults.includes(processFault)) return 'Windows has no signal for this fault. Run it in WSL.'
   if (result === 'endless-producer') return 'The application keeps producing, so what a restart loses cannot be seen.'
-  if (application === 'kill' || application === 'stop') return undefined
+  if (processFault === 'kill' || processFault === 'stop') return undefined
   // The remaining faults test a rebalance.
-  if (group === undefined) return 'The application joins no group.'
-  return application === 'freeze' && group === 'share' ? 'A share group does not fence its members.' : undefined
+  if (groupType === undefined) return 'The application joins no group.'
+  return processFault === 'freeze' && groupType === 'share' ? 'A share group does not fence its members.' : undefined
 }
 
 /** Keeps the feeds, faults and expectations that apply to the application. */
 function removeInapplicable(scenario: Scenario, baseline: ScenarioBaseline): Scenario {
-  const { input, output, group, result } = baseline
+  const { input, output, group: groupType, result } = baseline
   return {
     ...scenario,
     // The description must not mention an output topic that the application does not have.
     about: output === undefined ? scenario.about.replace(/, and produces to \S+$/, '.') : scenario.about,
-    // The input continues after the records that the baseline used, because an application that deduplicates would skip those.
-    usedRecords: result === 'one-to-one' ? inputSize : 0,
+    // The feed starts after this many records. A one-to-one application gets new ones, because it might deduplicate those of the baseline.
+    // Any other application gets the baseline's records again, so that its result can be compared.
+    usedRecords: result === 'one-to-one' ? baselineInputSize : 0,
     feeds: input === undefined ? [] : scenario.feeds,
     faults: scenario.faults.filter(fault => findFaultSkipReason(fault, baseline) === undefined),
-    // A producer that has finished must not start again.
+    // Without an input, the application exits when it has produced everything. It must not be restarted as if it had crashed.
     restarts: scenario.restarts && input !== undefined,
-    timeoutMs: Math.max(scenario.timeoutMs, group === 'share' ? shareTimeoutMs : 0),
+    timeoutMs: Math.max(scenario.timeoutMs, groupType === 'share' ? shareTimeoutMs : 0),
     expectations: scenario.expectations.flatMap(it => adaptExpectation(it, baseline) ?? []),
   }
 }
 
-/** Returns undefined for an expectation that does not apply to the application. */
+/**
+ * Returns undefined for an expectation that does not apply to the application. These kinds get special treatment:
+ * - `group`: the group's lag recovers in time.
+ * - `committed-early`: no offset is committed before the output for that record is in Kafka.
+ * - `reordered`: the records of each key stay in order.
+ * - `lost`, `dropped` and `writable`: no produced record is lost or dropped, and the topics accept records again in time.
+ */
 function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline): Expectation | undefined {
-  const { input, output, group, commits, areOutputsTraceable, result } = baseline
-  const { kind } = expectation
-  // The members of a share group acknowledge records in any order, so lag (the kind `group`), early commits and order are not checked.
-  if (group === 'share' && ['group', 'committed-early', 'reordered'].includes(kind)) return undefined
-  // Lag and early commits are both judged by committed offsets.
-  if ('group' in expectation && !commits) return undefined
-  // The scenarios are written for an application that produces one output record for each input record.
-  if (result === 'one-to-one') return expectation
-  // These need each output to be traceable to its input.
-  if (kind === 'committed-early' || kind === 'reordered')
-    return areOutputsTraceable ? { ...expectation, mayDropInputs: true } : undefined
-  const isSink = input !== undefined && output === undefined
-  // These are about the records that the application produces, and a sink produces none.
-  if (kind === 'lost' || kind === 'dropped' || kind === 'writable') return isSink ? undefined : expectation
-  // Comparing the result covers the other kinds. The lag would be misleading, since the rest of a fixed input arrives at once.
-  return undefined
+  if (!fitsConsumer(expectation, baseline)) return undefined
+  // The scenarios are written for a one-to-one application.
+  return baseline.result === 'one-to-one' ? expectation : adaptToOtherResult(expectation, baseline)
+}
+
+/** Whether the expectation can be checked, given how the application consumes. */
+function fitsConsumer(expectation: Expectation, { group: groupType, commits }: ScenarioBaseline): boolean {
+  // The members of a share group acknowledge records in any order.
+  const needsOrderedConsumption = ['group', 'committed-early', 'reordered'].includes(expectation.kind)
+  if (needsOrderedConsumption && groupType === 'share') return false
+  const needsCommittedOffsets = 'group' in expectation
+  return needsCommittedOffsets ? commits : true
+}
+
+/** Adapts an expectation to an application that is not one-to-one, for example because it filters or aggregates its input. */
+function adaptToOtherResult(expectation: Expectation, baseline: ScenarioBaseline): Expectation | undefined {
+  const { input, output, areOutputsTraceable } = baseline
+  switch (expectation.kind) {
+    case 'committed-early':
+    case 'reordered':
+      // These can be checked only if each output record repeats the id of its input record.
+      return areOutputsTraceable ? { ...expectation, mayDropInputs: true } : undefined
+    case 'lost':
+    case 'dropped':
+    case 'writable': {
+      const onlyConsumes = input !== undefined && output === undefined
+      return onlyConsumes ? undefined : expectation
+    }
+    default:
+      // The comparison with the baseline's result replaces the other kinds. The lag is not checked at all: what is left of the fixed
+      // input is produced at once, which would look like a slow recovery.
+      return undefined
+  }
 }
 
 /** An endless producer has no final result, so only the records that reached a broker can be checked. */

@@ -1,11 +1,12 @@
 // Cheap filters that pick the consumer groups that are worth diagnosing. A group that passes none of them cannot have findings.
-// The sampler polls a cluster's offsets and groups, and a sample is what one poll has learned about a group.
+// The sampler polls a cluster's offsets and groups, and a sample is what one poll has learned about a group. In a large cluster,
+// it has a budget for requests, so the groups take turns and each is sampled only now and then.
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { knownRecords } from '../../../contract/lag.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import { type GroupLag, fallingBehindLagMs } from '../../../sampling/groups/group-lag.ts'
+import { type GroupLag, fallingBehindLagMs as lateWithRareSamplesMs } from '../../../sampling/groups/group-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
-import { churnWindowMs } from '../groups/rebalances.ts'
+import { churnWindowMs as recentRebalanceMs } from '../groups/rebalances.ts'
 import { isNotReady } from '../groups/progress.ts'
 
 type Sampler = ConnectionMonitor['sampler']
@@ -21,30 +22,31 @@ const quietMs = 6_000
 
 /** Whether the last sample of a group shows anything unusual. */
 export function mayHaveFindings(sampler: Sampler, { group, state }: SampledGroup): boolean {
-  const lag = sampler.group(group)?.now
-  if (lag === undefined) return false
-  if (isLargeCluster(sampler) && isIncomplete(lag)) return true
+  const sample = sampler.group(group)?.now
+  if (sample === undefined) return false
+  if (isLargeCluster(sampler) && isIncomplete(sample)) return true
   const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
-  return isLate(sampler, group, lag) || hasLostPosition(lag) || isWaitingForAssignment || hasRebalanced(sampler, group, lag)
+  return (
+    isLate(sampler, group, sample) || hasLostPosition(sample) || isWaitingForAssignment || hasRebalanced(sampler, group, sample)
+  )
 }
 
-/** A large cluster has a budget for requests, so each of its groups is sampled only now and then. */
 const isLargeCluster = ({ budget }: Sampler): boolean => budget.isLimited
 
 /** Whether the oldest unconsumed record is too old, or of unknown age. */
-function isLate(sampler: Sampler, group: string, { lag, lagMs }: GroupLag): boolean {
+function isLate(sampler: Sampler, group: string, { lag, lagMs: oldestRecordAgeMs }: GroupLag): boolean {
   if ((knownRecords(lag) ?? 0) <= 0) return false
-  if (lagMs === null) return true
-  // With rare samples, the age is only interpolated, so the limit is higher. A group whose page is open is sampled often.
+  if (oldestRecordAgeMs === null) return true
+  // With rare samples, the age is only interpolated, so the limit is higher. A group that is open in the UI is sampled often.
   const isSampledInTurns = isLargeCluster(sampler) && !sampler.onScreen.groups.isOpen(group)
-  return lagMs >= (isSampledInTurns ? fallingBehindLagMs : lateMs)
+  return oldestRecordAgeMs >= (isSampledInTurns ? lateWithRareSamplesMs : lateMs)
 }
 
-/** Whether the group has rebalanced. In a large cluster, a rebalance counts only if it is within `churnWindowMs` of the last sample. */
-function hasRebalanced(sampler: Sampler, group: string, { asOfMs }: GroupLag): boolean {
+/** Whether the group has rebalanced. In a large cluster, only a rebalance shortly before the group's last sample counts. */
+function hasRebalanced(sampler: Sampler, group: string, { asOfMs: sampledAtMs }: GroupLag): boolean {
   const rebalancedMs = sampler.recentRebalances(group)?.at(-1)?.atMs
   if (rebalancedMs === undefined) return false
-  return !isLargeCluster(sampler) || rebalancedMs > (asOfMs ?? 0) - churnWindowMs
+  return !isLargeCluster(sampler) || rebalancedMs > (sampledAtMs ?? 0) - recentRebalanceMs
 }
 
 /** Whether the group's offsets, or those of one of its partitions, could not be read in the last poll. */

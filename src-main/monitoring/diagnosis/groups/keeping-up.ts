@@ -1,6 +1,8 @@
 // Decides whether a group keeps up with its producers.
 // Example: 100 records arrive per second, and 400 are waiting. That is less than 5 s of traffic, so "The group is keeping up."
-// Such a sentence is a `Verdict`: the headline of the group's page. `waitingRecords` is the lag, or 0 if only transaction markers are left.
+// Such a sentence is a `Verdict`: the headline of the group's page, with a tone (`good` or `info`) and some details.
+// A `GroupContext` has the state of the group, its members and its partitions. In it, `waitingRecords` is the lag, except that it is 0 if
+// only transaction markers are left. A partition's *stall* (`stalledMs`) is how long its waiting records have gone without a commit.
 import type { Verdict } from '../../../contract/views/findings.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
@@ -11,7 +13,7 @@ import type { Committer } from './commit-interval.ts'
 import { describeLag, formatRecordRate } from './group-draft.ts'
 import { describeUnknownLag, explainEmptyLag, hasUnknownLag } from './lag-text.ts'
 import { findLongestStallMs } from './partition-state.ts'
-import { fewRecords } from './progress.ts'
+import { fewRecords as negligibleLag } from './progress.ts'
 import { minStallThresholdMs } from './stalled-partitions.ts'
 
 /** A lag of fewer records than are produced in this time is normal. */
@@ -19,7 +21,7 @@ const normalLagSeconds = 5
 /** A commit interval this long is worth mentioning, since most clients commit every 5 s. */
 export const rareCommitIntervalMs = 10_000
 
-/** A commit is still on schedule if it takes this many times the usual interval, plus `commitSlackMs`. */
+/** A commit is still on time if it takes up to this many times the usual interval, plus `commitSlackMs`. */
 export const commitJitterFactor = 1.25
 const commitSlackMs = 2_000
 
@@ -37,6 +39,7 @@ export function judgeKeepingUp(context: GroupContext): Verdict | undefined {
 
 /** How a group commits. If its members differ, the slowest one counts. */
 interface CommitSchedule {
+  /** The longest time that records have waited for one of the recent commits, and for the very last one. 0 if no commit was seen. */
   readonly usualIntervalMs: number
   readonly lastIntervalMs: number
   /** True if the last commits have covered all waiting records, and no commit is overdue. */
@@ -45,32 +48,35 @@ interface CommitSchedule {
   readonly isRare: boolean
 }
 
-function findCommitSchedule({ members, unassigned, progress }: GroupContext): CommitSchedule {
-  // The partitions that no member owns may be committed by a consumer outside the group.
+function findCommitSchedule({ members, unassigned, progress: offsetHistory }: GroupContext): CommitSchedule {
+  // A committer is whoever commits some of the partitions. `unassigned` stands for those that no member owns, because a consumer outside
+  // the group may commit them.
   const committers = [...members, unassigned]
   const usualIntervalMs = committers.reduce((most, it) => Math.max(most, it.commitIntervalMs ?? 0), 0)
   const lastIntervalMs = committers.reduce((most, it) => Math.max(most, it.lastCommitIntervalMs), 0)
   const isOnTime = committers.every(commitsOnTime)
-  const isRare = isOnTime && usualIntervalMs >= rareCommitIntervalMs && progress.commits > 0
+  const hasSeenCommit = offsetHistory.commits > 0
+  const isRare = isOnTime && usualIntervalMs >= rareCommitIntervalMs && hasSeenCommit
   return { usualIntervalMs, lastIntervalMs, isOnTime, isRare }
 }
 
 function commitsOnTime({ partitions, commitIntervalMs }: Committer): boolean {
-  return partitions.every(({ waitingRecords, stalledMs, progress }) => {
-    if (waitingRecords <= fewRecords) return true
-    // There is a backlog if the last commit left records behind that were already waiting. `stalledMs` is the current wait for a commit.
-    const hasNoBacklog = progress?.backlogSinceMs === null
-    return hasNoBacklog && commitIntervalMs !== null && stalledMs <= commitJitterFactor * commitIntervalMs + commitSlackMs
+  return partitions.every(({ waitingRecords, stalledMs, progress: offsetHistory }) => {
+    if (waitingRecords <= negligibleLag) return true
+    // There is a backlog if records have to wait for more than one commit.
+    const hasNoBacklog = offsetHistory?.backlogSinceMs === null
+    const isNextCommitOnTime = commitIntervalMs !== null && stalledMs <= commitJitterFactor * commitIntervalMs + commitSlackMs
+    return hasNoBacklog && isNextCommitOnTime
   })
 }
 
 /** Only a few records, or a few seconds of traffic, are waiting, and none for long. */
 function isLagSmall(context: GroupContext): boolean {
-  const normalLag = Math.max(fewRecords, (context.produceRate ?? 0) * normalLagSeconds)
+  const normalLag = Math.max(negligibleLag, (context.produceRate ?? 0) * normalLagSeconds)
   return context.waitingRecords <= normalLag && findLongestStallMs(context.partitions) < minStallThresholdMs
 }
 
-/** No more records are waiting than arrive between two commits. */
+/** No more records are waiting than arrive between two commits, plus the normal lag. */
 function fitsCommitInterval(
   { waitingRecords, produceRate }: GroupContext,
   { isOnTime, usualIntervalMs }: CommitSchedule,
@@ -97,12 +103,15 @@ function describeConsumption(context: GroupContext): string {
   return `Its lag is ${describeLag(context)}.`
 }
 
-/** Applies if the group has consumed everything up to an open transaction. One that blocks for too long has a finding instead. */
+/**
+ * Returns a verdict if the group's only lag is in partitions where it is waiting for an open transaction. Another check reports a
+ * transaction that stays open for too long.
+ */
 function judgeTransactionWait(context: GroupContext): Verdict | undefined {
   const { partitions } = context
   const transaction = partitions.find(it => it.openTransaction !== undefined)?.openTransaction
   if (transaction === undefined) return undefined
-  const hasOtherLag = partitions.some(it => it.openTransaction === undefined && it.waitingRecords > fewRecords)
+  const hasOtherLag = partitions.some(it => it.openTransaction === undefined && it.waitingRecords > negligibleLag)
   if (hasOtherLag) return undefined
   if (hasUnknownLag(partitions)) return describePartlyUnknownLag(context)
   // Without a transactional id, nothing shows that a producer is going to end the transaction.
@@ -116,7 +125,7 @@ function judgeTransactionWait(context: GroupContext): Verdict | undefined {
 }
 
 function describePartlyUnknownLag(context: GroupContext): Verdict {
-  const main =
+  const headline =
     context.detail.summary.lag.kind === 'at-least' ? `The lag is ${describeLag(context)}.` : 'The lag is partly unknown.'
-  return plainVerdict('info', main, describeUnknownLag(context.partitions))
+  return plainVerdict('info', headline, describeUnknownLag(context.partitions))
 }

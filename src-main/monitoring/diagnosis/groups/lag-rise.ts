@@ -1,12 +1,19 @@
 // Measures the growth of a lag that has not fallen at all in a series of samples, for example because the consumers have stopped.
-// It is growing if it keeps rising at its usual intervals, and steady if it has not risen for much longer than those.
-// In between, and whenever the timing of the samples could have faked the rise, the result is unknown.
-// A rise is a sample with more lag than the previous one. A healthy lag forms a sawtooth: it climbs, and drops at each commit.
-import { averageCommitRate, computeSlope, computeSpanMs, estimateHiddenAmplitude, type LagPoint } from './lag-points.ts'
+// A `LagPoint` is one sample, with the lag (`records`) and its change since the previous sample (`lagDelta`). A *rise* is a sample in which
+// the lag has increased. Example: a lag has had a rise every 10 s. If the last one was 5 s ago, it is growing. If the last one was 3
+// minutes ago, it is steady. In between, the result is unknown.
+// A healthy lag forms a *sawtooth*: it climbs, and drops at each commit. If the samples may have missed those drops, the result is unknown.
+import {
+  averageCommitRate,
+  computeSlope,
+  computeSpanMs as computeDurationMs,
+  estimateHiddenAmplitude,
+  type LagPoint,
+} from './lag-points.ts'
 
-/** A rise must exceed what the sawtooth explains, in duration or in height, by this factor. */
+/** To count as growth, a climb must be this many times as long, or as high, as that of a normal sawtooth. */
 export const sawtoothMargin = 1.5
-/** A rise must last at least this long to count: two usual commit intervals. */
+/** The lag must climb for at least this long to count as growing: two usual commit intervals. */
 export const riseMinMs = 10_000
 /** A lag is steady once it has not moved for this long. Until then, it may be waiting for the next record of a slow producer. */
 const quietMinMs = 120_000
@@ -18,7 +25,7 @@ const rateOverMs = 30_000
 export function measureRise(points: readonly LagPoint[]): number | null {
   const rises = points.filter(it => it.lagDelta > 0)
   const lastRise = rises.at(-1)
-  if (lastRise === undefined) return computeSpanMs(points) >= quietMinMs ? 0 : null
+  if (lastRise === undefined) return computeDurationMs(points) >= quietMinMs ? 0 : null
   // One rise by a single record may be a very slow growth, or none.
   if (rises.length === 1 && lastRise.lagDelta === 1) return null
 
@@ -29,7 +36,7 @@ export function measureRise(points: readonly LagPoint[]): number | null {
   if (hasStoppedRising) return 0
 
   const isNextRiseLate = sinceLastRiseMs > 2 * longestPauseMs
-  const isTooBrief = computeSpanMs(rises) < riseMinMs
+  const isTooBrief = computeDurationMs(rises) < riseMinMs
   if (isNextRiseLate || isTooBrief || mayBeAliased(points)) return null
   return computeSlope(latestRises[0] as LagPoint, lastRise)
 }
@@ -42,11 +49,11 @@ function findLongestPauseMs(rises: readonly LagPoint[]): number {
   return Math.max(0, ...pausesMs)
 }
 
-/** This many irregularly timed samples rule out a sawtooth: the chance that they all rise is 1 in 40,320. */
+/** This many irregularly timed samples rule out a sawtooth: the chance that they are in rising order is 1 in 8!, or 40,320. */
 const irregularSamplesMin = 8
 
 /**
- * Whether the rise may be an artefact of sampling (aliasing). For example, samples every 61 s of a group that commits every 60 s
+ * Whether the climb may be an artefact of sampling (aliasing). For example, samples every 61 s of a group that commits every 60 s
  * each land a second later after a commit, so a healthy lag seems to rise steadily.
  */
 function mayBeAliased(points: readonly LagPoint[]): boolean {
@@ -57,25 +64,30 @@ function mayBeAliased(points: readonly LagPoint[]): boolean {
   const samplingIntervalMs = Math.max(first.sincePreviousMs, last.sincePreviousMs)
   // The height of the largest sawtooth that could go unnoticed at this sampling interval.
   const sawtoothHeight = estimateHiddenAmplitude(commitRate, samplingIntervalMs)
-  // The largest single rise is left out, because one burst on top of an aliased line is no growth either.
-  const burst = points.reduce((most, it) => Math.max(most, it.lagDelta), 0)
-  const totalRise = last.records - first.records
-  const fitsIntoSawtooth = totalRise - burst < sawtoothMargin * sawtoothHeight
+  // The largest rise is left out, so that a single burst of records cannot make an aliased climb look real.
+  const largestRise = points.reduce((most, it) => Math.max(most, it.lagDelta), 0)
+  const totalClimb = last.records - first.records
+  const fitsIntoSawtooth = totalClimb - largestRise < sawtoothMargin * sawtoothHeight
   if (!fitsIntoSawtooth) return false
   const mayRiseByChance = points.length < irregularSamplesMin
   return mayRiseByChance || isPeriodic(points)
 }
 
 /**
- * Whether three quarters of the intervals between samples are within 10% of a multiple of one interval, which allows for skipped
- * samples. The newest sample is left out, because it may have been taken early.
+ * Whether the samples were taken at a fixed period. The shortest and the median interval are each tried as that period. Three quarters of
+ * the intervals must be close to it, or to a multiple, since samples may be skipped. The newest sample may be early, and is left out.
  */
 function isPeriodic(points: readonly LagPoint[]): boolean {
   const intervalsMs = points.slice(1, -1).map(it => it.sincePreviousMs)
   const shortestMs = intervalsMs.reduce((least, ms) => Math.min(least, ms))
   const medianMs = intervalsMs.toSorted((one, other) => one - other)[Math.floor(intervalsMs.length / 2)] as number
-  const isMultiple = (ms: number, baseMs: number) => Math.abs(ms - Math.round(ms / baseMs) * baseMs) <= 0.1 * baseMs
-  return [shortestMs, medianMs].some(
-    baseMs => intervalsMs.filter(ms => isMultiple(ms, baseMs)).length >= 0.75 * intervalsMs.length,
-  )
+  return [shortestMs, medianMs].some(periodMs => {
+    const fittingIntervals = intervalsMs.filter(ms => isNearMultiple(ms, periodMs))
+    return fittingIntervals.length >= 0.75 * intervalsMs.length
+  })
+}
+
+function isNearMultiple(ms: number, periodMs: number): boolean {
+  const nearestMultipleMs = Math.round(ms / periodMs) * periodMs
+  return Math.abs(ms - nearestMultipleMs) <= 0.1 * periodMs
 }

@@ -1,10 +1,13 @@
-// Creates a sample message for a Protobuf schema, as JSON. `Nesting` stops recursive types and limits the size.
-// `SampleValues` makes all choices, either for one fixed example (`isExample`) or for random records; `exampleOrRandom(example, min, max)`
-// covers both. A field's name guides its value, so that `email` gets an address. An empty name gives no such guidance.
+// Creates a sample message for a Protobuf schema, as JSON. A sample is either one fixed example (`isExample`), or a random record.
+// `SampleValues` makes all choices. For instance, `exampleOrRandom(50, 0, 100)` returns 50 for the example, and otherwise a random number
+// from 0 to 100. It also looks at a field's name, so that `email` gets an address. `Nesting` stops recursive types and limits the size.
 import type { ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
 import { infiniteRecursionReason, Nesting } from './nesting.ts'
 import { isUnsetSymbol, type SampleValues } from './sample-values.ts'
+
+/** For a value that has no field name to guide it, such as a map key. */
+const noFieldName = ''
 
 /** Creates a message for the Protobuf encoder. Throws an Error if required fields make the type infinitely recursive. */
 export function createProtobufSample(type: MessageType, values: SampleValues): unknown {
@@ -44,15 +47,20 @@ class ProtobufSampler {
   /** Chooses one field of each oneof, and which optional fields are set. */
   #chooseFields(fields: readonly FieldType[]): readonly FieldType[] {
     const oneofs = new Set(fields.flatMap(field => field.oneof ?? []))
-    const chosenOneofFields = [...oneofs].map(oneof => this.#values.chooseOrder(fields.filter(field => field.oneof === oneof))[0])
+    const chosenOneofFields = [...oneofs].map(oneof => {
+      const alternatives = fields.filter(field => field.oneof === oneof)
+      const [firstChoice] = this.#values.chooseOrder(alternatives)
+      return firstChoice
+    })
     return fields.filter(field => {
       // Extensions, whose names are in brackets, are omitted because other applications may not know them.
       if (field.name.startsWith('[')) return false
       if (field.oneof !== undefined) return chosenOneofFields.includes(field)
-      // A field with an implied default, such as a plain proto3 scalar, has a value even if it is left out.
       const isMap = field.keyType !== undefined
+      // A field with an implied default, such as a plain proto3 scalar, has a value even if it is left out.
       const isOptional = field.implied === undefined && !field.isRequired && !field.isRepeated && !isMap
-      return !(isOptional && this.#values.shouldOmit())
+      const isOmitted = isOptional && this.#values.shouldOmit()
+      return !isOmitted
     })
   }
 
@@ -67,7 +75,7 @@ class ProtobufSampler {
   }
 
   #createMapKey(type: ScalarType): string {
-    return type === 'string' ? this.#values.key() : String(createScalar(type, '', this.#values))
+    return type === 'string' ? this.#values.key() : String(createScalar(type, noFieldName, this.#values))
   }
 
   #createValue({ type, name, isRequired }: FieldType): unknown {
@@ -100,7 +108,7 @@ function createScalar(type: ScalarType, name: string, values: SampleValues): unk
   }
 }
 
-/** Avoids the value that means "not set", which is usually the first one, unless there is no other. */
+/** Avoids the value that means "not set", unless there is no other. The example skips the first value, and random records go by name. */
 function pickEnumValue({ numbers }: EnumType, values: SampleValues): string | undefined {
   const names = [...numbers.keys()]
   return values.pick(values.isExample ? names.slice(1) : names.filter(name => !isUnsetSymbol(name))) ?? names[0]
@@ -113,9 +121,9 @@ const createFraction = (values: SampleValues): number => values.exampleOrRandom(
 /** Types with their own JSON form, or with rules that their fields do not show. */
 const wellKnownTypes: ReadonlyMap<string, CreateMessage> = new Map<string, CreateMessage>([
   ...['Double', 'Float', 'Int64', 'UInt64', 'Int32', 'UInt32'].map(
-    name => [`google.protobuf.${name}Value`, (values: SampleValues) => values.integer('')] as const,
+    name => [`google.protobuf.${name}Value`, (values: SampleValues) => values.integer(noFieldName)] as const,
   ),
-  ['google.protobuf.StringValue', values => values.text('')],
+  ['google.protobuf.StringValue', values => values.text(noFieldName)],
   ['google.protobuf.BytesValue', values => `0x${values.hex()}`],
   ['google.protobuf.BoolValue', values => values.boolean()],
   ['google.protobuf.Timestamp', values => values.instant()],
@@ -133,7 +141,7 @@ const wellKnownTypes: ReadonlyMap<string, CreateMessage> = new Map<string, Creat
   ['google.type.PostalAddress', values => ({ region_code: values.text('country'), locality: values.text('city') })],
   ['google.type.TimeZone', values => ({ id: values.pick(['Europe/Berlin', 'America/New_York', 'Asia/Tokyo']) })],
   ['confluent.type.Decimal', values => ({ value: values.float('price').toFixed(2), scale: 2 })],
-  // An empty dictionary, and a value of the type int8.
+  // In the Variant encoding, this metadata is an empty dictionary of field names, and `0c` starts an int8.
   ['confluent.type.Variant', values => ({ metadata: '0x010000', value: `0x0c${values.hex(1)}` })],
 ])
 

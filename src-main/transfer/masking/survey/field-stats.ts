@@ -1,6 +1,8 @@
-// Statistics about the values of one field. Masking uses them to decide whether the field looks private, whether it holds the
-// same ids as another field, and whether a JSON object is a map. They are collected by the survey, which reads a topic's records
-// before any are masked.
+// Statistics about the values of one field, such as `value.email`. Masking replaces private values with pseudonyms. Before that, a first
+// pass over the topic, the *survey*, collects these statistics. They answer three questions:
+// - Does the field look private?
+// - Does it hold the same ids as another field? The two must then get the same pseudonyms, so that records can still be joined.
+// - Is it a JSON object whose member names are data (a *map*), as in `{"ada": 3, "bob": 5}`?
 import { quote } from '../../../formats/json/json-bytes.ts'
 import { digitNine, digitZero, dot, hyphen, isDigitCode, letterF, letterN, letterT } from '../ascii.ts'
 import { detachString } from '../detach-string.ts'
@@ -22,9 +24,9 @@ const exampleChars = 200
 const smallIncrementMax = 100
 const utf8BytesPerCharMax = 3
 
-/** The JSON type of a member that has only been null so far. */
+/** The code for the JSON type of a field that has only been null so far. See `toJsonType` for the usual codes. */
 export const noJsonType = 0
-/** The JSON type of a member that has had several types. */
+/** The code for a field that has had several JSON types. */
 const mixedJsonTypes = -1
 
 /** Identifies the JSON type of a value by a byte: `{`, `[`, `"`, `t` for both booleans, and `0` for all numbers. */
@@ -70,12 +72,13 @@ export class SurveyedFieldStats {
   lowEntropyValues = 0
   /** Whether a schema limits the values, so that their pseudonyms must not be longer. */
   hasSchemaLimits = false
-  /** How many texts in the first records suggest a hexadecimal field, as `3fa9` does. */
+  /** How many texts suggest a hexadecimal field, as `3fa9` does. Only the topic's first records are counted. */
   hexLikeValues = 0
-  /** How many other texts in the first records have letters, as `AB123` does. */
+  /** How many of the other texts in those records have letters, as `AB123` does. */
   nonHexValues = 0
   /** Whether a schema declares this field. */
   isDeclared = false
+  /** The hashes of some distinct values, up to `distinct.limit`. They show whether two fields have values in common. */
   readonly distinct = new DistinctSample()
   readonly examples: string[] = []
   /** The values that looked safe to keep unmasked. It holds up to `safeValuesMax` + 1, so that a caller can tell that there are more. */
@@ -88,6 +91,7 @@ export class SurveyedFieldStats {
   #lastNumber = Number.NaN
   /** How many of the checked values showed each sign of being private, such as the form of an email address. */
   readonly privacySigns = new Map<PrivacySign, number>()
+  /** The number of checked values. */
   privacyChecks = 0
   /** The last checked value and its result, because consecutive values are often equal. */
   #lastChecked = ''
@@ -164,7 +168,7 @@ export class SurveyedFieldStats {
     return undefined
   }
 
-  /** Adds the statistics of another field, which turned out to be an entry of the same map. */
+  /** Adds the statistics of another field. For example, `visits.ada` is merged into `visits.*` once `visits` turns out to be a map. */
   merge(other: SurveyedFieldStats): void {
     for (const name of summedCounts) this[name] += other[name]
     this.membersMax = Math.max(this.membersMax, other.membersMax)

@@ -1,3 +1,8 @@
+// The UI's state of a scan, which is a search through a topic's records. The main process streams *items*: matches ("hits"), progress
+// reports, and finally `done`.
+// A scan consists of one or more *runs*. A run ends at the match limit or when it is stopped, and the next one continues with the remaining
+// offset ranges. Example: a scan of offsets 0 to 1,000 is stopped at 400 and continued. In `ScanState`, `whole` is still 0 to 1,000,
+// `remaining` is 400 to 1,000, and the first run's counts move from `now` to `before`.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import { compareByTime } from '../../../../src-main/shared/fields/view-order.ts'
@@ -15,13 +20,6 @@ import type { ReadContext } from '../reading/read-context.ts'
 import { texts } from './texts.ts'
 import { type Coverage, findLastingGaps, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
 
-/**
- * The state of a scan, which is a search through a topic's records. A scan consists of one or more runs: a run ends at the match
- * limit or when it is stopped, and the next run continues with the remaining offset ranges. Example: a scan of offsets 0 to 1,000
- * is stopped at 400 and continued. `whole` is still 0 to 1,000, `remaining` is 400 to 1,000, and the first run's counts move from
- * `now` to `before`.
- */
-
 const scanTexts = texts.scanState
 
 /** The most matches of a scan, even if it is continued. After that, the filter has to be narrower. */
@@ -29,6 +27,7 @@ export const rowsKeptMax = 100_000
 
 export type ScanRequest = ReadContext & Pick<InputOf<'records.scan'>, 'filter' | 'hitsMax' | 'fields'>
 
+/** A scan's request, together with its state. */
 export interface ScanRun {
   readonly request: ScanRequest
   readonly state: ScanState
@@ -36,10 +35,12 @@ export interface ScanRun {
 
 export interface ScanCounts {
   readonly offsetsDone: number
+  /** The number of records. It is below `offsetsDone` if some offsets have no record, as after compaction. */
   readonly scanned: number
   readonly matched: number
   readonly bytes: number
   readonly tookMs: number
+  /** What the scan has learned about the query, for example that no record has a field which it names. */
   readonly explanation: QueryExplanation
 }
 
@@ -109,6 +110,7 @@ export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
 
 /** Starts the next run. The counts so far move to `before`, as do the gaps that the new run will not retry. */
 function withNewRun(state: ScanState): ScanState {
+  // Without a progress report, the whole scan is repeated, so every gap is retried.
   const lastingGaps = state.remaining === null ? [] : findLastingGaps(toScanCoverage(state), state.remaining)
   return {
     ...state,
@@ -152,7 +154,7 @@ function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): S
   }
 }
 
-/** Returns the scan's coverage: the gaps of all runs, combined. */
+/** Combines the gaps of all runs into a `Coverage`, which tells the user what was not searched. */
 export const toScanCoverage = ({ gaps }: ScanState): Coverage => toCoverage(gaps.before, gaps.now)
 
 /** Counts the rows that are real matches. The other rows represent damaged batches, which are listed because they may contain matches. */
@@ -174,7 +176,7 @@ export function totals({ before, now, rows }: ScanState): ScanCounts {
 /** From 0 to 1, or null until the range is known. */
 export function computeProgress(state: ScanState): number | null {
   if (state.remaining === null) return null
-  // An empty range is complete, unless the scan ended before its range was known.
+  // A total of 0 usually means an empty range, which is complete. But the scan may also have ended before it had looked up its range.
   const hasEndedEarly = state.phase.kind === 'ended' && state.phase.reason !== 'range-done'
   if (state.offsetsTotal === 0) return hasEndedEarly ? null : 1
   return Math.min(1, totals(state).offsetsDone / state.offsetsTotal)
@@ -199,28 +201,35 @@ export function describeScanFailure({ phase, gaps }: ScanState): string | null {
   if (phase.kind === 'failed') return scanTexts.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
   if (phase.kind === 'running') return null
   if (phase.reason === 'filter-failed') return scanTexts.failed(phase.message ?? scanTexts.filterFailed)
-  const isExplainedByCoverage = gaps.now.some(isFailedRead)
-  return phase.reason === 'cluster-failed' && !isExplainedByCoverage
-    ? scanTexts.failed(phase.message ?? scanTexts.clusterFailed)
-    : null
+  const isShownAsGap = gaps.now.some(isFailedRead)
+  return phase.reason === 'cluster-failed' && !isShownAsGap ? scanTexts.failed(phase.message ?? scanTexts.clusterFailed) : null
 }
 
 const countOffsets = (ranges: readonly OffsetRange[]): number =>
   ranges.reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
 
-/** Describes why the scan ended and how much is left. */
+/** Says how much is left to search, and why the scan has ended if it has. */
 export function progressText(state: ScanState): string {
-  const { phase, rows, lostRows } = state
-  const remainingText = describeRemainder(state)
-  if (phase.kind === 'running') return remainingText || scanTexts.running
-  if (phase.kind === 'failed') return `${scanTexts.stopped} ${remainingText}`.trim()
-  const hasReachedMatchLimit = phase.reason === 'hits-reached'
-  const isComplete = phase.reason === 'range-done' || (hasReachedMatchLimit && countRemainingOffsets(state) === 0)
-  if (isComplete) return state.offsetsTotal === 0 ? scanTexts.nothing : scanTexts.done(totals(state).scanned, phase.message)
-  if (hasReachedMatchLimit) return rows.length >= rowsKeptMax ? scanTexts.limit(rowsKeptMax) : remainingText
-  const reasonText = phase.reason === 'reloaded' ? scanTexts.reloaded(lostRows) : scanTexts.stopped
-  return `${reasonText} ${remainingText}`.trim()
+  const { phase } = state
+  if (phase.kind === 'running') return describeRemainder(state) || scanTexts.running
+  if (phase.kind === 'failed') return appendRemainder(scanTexts.stopped, state)
+  switch (phase.reason) {
+    case 'range-done':
+      return describeCompletion(state, phase.message)
+    case 'hits-reached':
+      if (countRemainingOffsets(state) === 0) return describeCompletion(state, phase.message)
+      return state.rows.length >= rowsKeptMax ? scanTexts.limit(rowsKeptMax) : describeRemainder(state)
+    case 'reloaded':
+      return appendRemainder(scanTexts.reloaded(state.lostRows), state)
+    default:
+      return appendRemainder(scanTexts.stopped, state)
+  }
 }
+
+const describeCompletion = (state: ScanState, message: string | null): string =>
+  state.offsetsTotal === 0 ? scanTexts.nothing : scanTexts.done(totals(state).scanned, message)
+
+const appendRemainder = (reasonText: string, state: ScanState): string => `${reasonText} ${describeRemainder(state)}`.trim()
 
 const countRemainingOffsets = ({ remaining }: ScanState): number => countOffsets(remaining ?? [])
 
