@@ -18,7 +18,10 @@ export type YamlEntry = Readonly<Record<string, unknown>>
 const listFieldsOf = (part: string): string[] => [`${part}Encoding`, `${part}Schema`, `${part}Version`, `${part}Message`, part]
 const deliveryFields = ['partition', 'acks', 'compression', 'placeholders']
 
-/** `entry` reads typed fields, and throws for invalid ones: `word` takes the allowed values and a default, and `whole` an integer range. */
+/**
+ * Reads a saved record, and throws if a field is invalid. The methods of `entry` each read one type: `text` a string, `flag` a boolean,
+ * `whole` an integer in a range, and `word` one of the listed values, with a default. `only` rejects unknown fields, and `refuse` throws.
+ */
 export function readRecord(entry: YamlFields, name: string): SavedRecord {
   entry.only(['name', 'topic', ...listFieldsOf('key'), 'headers', ...listFieldsOf('value'), 'tombstone', ...deliveryFields])
   const topic = entry.text('topic')
@@ -27,6 +30,7 @@ export function readRecord(entry: YamlFields, name: string): SavedRecord {
   const hasEitherValueOrTombstone = entry.has('value') !== entry.flag('tombstone')
   if (!hasEitherValueOrTombstone) entry.refuse('value', 'A record needs either "value" or "tombstone: true".')
   const acks = entry.word('acks', ['all', '1', '0'], 'all')
+  const compressionTypes = produceOne.shape.compression.unwrap().options
   return {
     name,
     topic,
@@ -38,7 +42,8 @@ export function readRecord(entry: YamlFields, name: string): SavedRecord {
     }),
     partition: entry.has('partition') ? entry.whole('partition', 0, partitionMax) : null,
     acks: acks === 'all' ? acks : (Number(acks) as 0 | 1),
-    compression: entry.word('compression', produceOne.shape.compression.unwrap().options, 'none'),
+    compression: entry.word('compression', compressionTypes, 'none'),
+    // Placeholders such as `{{uuid}}` are filled in unless the entry says `placeholders: false`.
     fillPlaceholders: !entry.has('placeholders') || entry.flag('placeholders'),
   }
 }
@@ -48,6 +53,7 @@ function readKeyOrValue(entry: YamlFields, part: 'key' | 'value'): KeyOrValue {
   const text = entry.text(part)
   const encoding = entry.word(`${part}Encoding`, partEncodings, 'text')
   const schemaField = `${part}Schema`
+  // The name of a Protobuf message in the schema.
   const message = entry.has(`${part}Message`) ? { message: { name: entry.text(`${part}Message`) } } : {}
   const version = entry.has(`${part}Version`) ? { version: entry.whole(`${part}Version`, 1, schemaVersionMax) } : {}
   // Depending on the encoding, the schema field names a registry subject, a schema file or a custom decoder.

@@ -111,6 +111,7 @@ class Loader implements MetadataLoader {
   }
 
   #loadSnapshot(values: readonly Uint8Array[], position: { offset: number; epoch: number }): void {
+    // A draft collects the changes to an image. `finish` returns them as a delta, whose `next` is the new image.
     const draft = draftImage(emptyImage(this.#options.clusterId))
     applyValues(draft, values, this.#options)
     this.resetSnapshotCounters()
@@ -118,7 +119,6 @@ class Loader implements MetadataLoader {
   }
 
   #applyBatch(batch: RaftBatch): void {
-    // A draft collects the changes to an image. `finish` returns them as a delta, whose `next` is the new image.
     const draft = draftImage(this.#image)
     applyValues(draft, batch.values, this.#options)
     for (const value of batch.values) this.#appliedSinceSnapshot.bytes += value.length
@@ -183,20 +183,22 @@ class SnapshotWriter {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
     this.#loader.resetSnapshotCounters()
-    this.#encodeNextRecords(image, eachImageRecord(image), [])
+    this.#encodeAndWrite(image)
   }
 
-  /**
-   * Appends the next encoded records to `values`, and schedules itself until all are done. The image is immutable, so new batches
-   * may be applied meanwhile.
-   */
-  #encodeNextRecords(image: MetadataImage, records: Generator<MetadataRecord>, values: Uint8Array[]): void {
-    for (let count = 0; count < recordsPerStep; count++) {
-      const next = records.next()
-      if (next.done === true) return this.#write(image, values)
-      values.push(encodeMetadataRecord(next.value, metadataVersionOf(image)))
+  /** Encodes the image over several turns of the event loop. The image is immutable, so new batches may be applied meanwhile. */
+  #encodeAndWrite(image: MetadataImage): void {
+    const records = eachImageRecord(image)
+    const values: Uint8Array[] = []
+    const encodeNextRecords = (): void => {
+      for (let count = 0; count < recordsPerStep; count++) {
+        const next = records.next()
+        if (next.done === true) return this.#write(image, values)
+        values.push(encodeMetadataRecord(next.value, metadataVersionOf(image)))
+      }
+      this.#options.timers.soon(encodeNextRecords)
     }
-    this.#options.timers.soon(() => this.#encodeNextRecords(image, records, values))
+    encodeNextRecords()
   }
 
   #write(image: MetadataImage, values: readonly Uint8Array[]): void {

@@ -49,6 +49,7 @@ interface Move {
 const timeSliceMs = 5
 /** The pause when all moves are waiting for the controller or the throttle. */
 const idleMs = 100
+/** If the metadata still does not name the target after this time, the target is reported again. */
 const reportAgainMs = 30_000
 const stepBytesMax = 1024 * 1024
 /** How many requested directories are remembered for replicas that do not exist yet. The oldest are dropped first. */
@@ -57,6 +58,7 @@ const requestedPathsMax = 10_000
 export class ReplicaMoves {
   readonly #options: ReplicaMovesOptions
   readonly #moves = new Map<Partition, Move>()
+  /** The directory that was requested for each replica that does not exist yet, by `topic-partition`. */
   readonly #requestedPaths = new Map<string, string>()
   #cancelTimer: CancelTimer | undefined
   #isStopped = false
@@ -70,7 +72,7 @@ export class ReplicaMoves {
     const replica = this.#options.replicas.get(topic, partition)
     const decision = this.#decide(path, { topic, partition, replica })
     if (replica !== undefined && decision.cancelsOngoingMove) this.#abort(replica)
-    // The replica does not exist yet. When it is created, `takeRequestedPath` returns this directory.
+    // `remember` means that the replica does not exist yet. When it is created, `takeRequestedPath` returns this directory.
     if (decision.action === 'remember') setNewest(this.#requestedPaths, `${topic}-${partition}`, path, requestedPathsMax)
     if (decision.action !== 'begin' || replica === undefined) return decision.error
     const target = this.#options.directories.online.find(directory => directory.path === path)
@@ -83,13 +85,13 @@ export class ReplicaMoves {
     { topic, partition, replica }: { topic: string; partition: number; replica: Partition | undefined },
   ): MoveDecision {
     const { directories } = this.#options
-    const existingState = replica?.isOffline ? 'offline' : 'online'
+    const stateIfPresent = replica?.isOffline ? 'offline' : 'online'
     return decideMove({
       target: targetPath,
       configured: directories.paths,
       online: directories.online.map(directory => directory.path),
       cordoned: directories.cordoned,
-      replica: replica === undefined ? 'absent' : existingState,
+      replica: replica === undefined ? 'absent' : stateIfPresent,
       current: directories.directoryOf(topic, partition),
       future: replica === undefined ? undefined : this.#moves.get(replica)?.target.path,
       isNameTooLong: !futureNameFits(topic, partition),
@@ -112,7 +114,7 @@ export class ReplicaMoves {
     this.#begin(replica, target)
   }
 
-  /** The directory that the metadata should name: the present one, or the one that the replica is about to move to. */
+  /** The directory that the metadata should name: the target of a move once it has been reported, and otherwise the current directory. */
   directoryIdOf(replica: Partition): string | undefined {
     const move = this.#moves.get(replica)
     return move?.reportedMs === undefined
@@ -240,7 +242,10 @@ export class ReplicaMoves {
     this.#abort(replica)
   }
 
-  /** Copies as much as the throttle allows, and then reports or swaps if the future log has caught up. Returns true if it has not. */
+  /**
+   * Copies as much as the throttle allows. Once the future log has caught up, this reports the target to the controller, and later swaps
+   * the logs. Returns true if there is more to copy right away.
+   */
   #advance(move: Move): boolean {
     const { throttle } = this.#options
     const allowedBytes = throttle.roomBytes()

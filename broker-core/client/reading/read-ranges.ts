@@ -2,7 +2,10 @@
 // 1. The unfinished ranges are grouped by leader, and each leader gets its own loop of Fetch requests (`readLeader`).
 // 2. Each response advances the ranges. The next request is sent at once, while the caller is still processing the chunks.
 // 3. A partition that is damaged, or that continues after the last stable offset, is fetched on its own, which is slower.
-// 4. If a leader fails, the metadata is refreshed, and the remaining ranges start again at step 1.
+// 4. If a leader fails, the metadata is refreshed, and the remaining ranges are grouped by leader again.
+// Since fetching runs ahead of the caller, each range has two cursors, which are updated in place:
+// - `next` moves as soon as a response arrives (`advanceOverBatches`, `skipTo`). The result is a `Step`, which holds the chunk.
+// - `done` moves once the caller has processed that chunk (`processStep`).
 import { type IsolationLevel, offsetRanges } from '../admin/offsets.ts'
 import { type CancelSignal, pause, throwIfCancelled } from '../cancel.ts'
 import { isCurable as needsOperator, KafkaClientError } from '../client-error.ts'
@@ -16,7 +19,7 @@ import {
   partitionBytesMax,
   fetchResponseBytesMax,
 } from './fetch-size.ts'
-import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
+import { type AnswerBatch, isDamaged, readAnswer as parseBatches } from './fetched-batch.ts'
 import { isOtherTopic, type KnownTopic, type PartitionAnswer, topicRecreated, readPartition } from './read-partition.ts'
 import type { SpareBatches } from './spare-batches.ts'
 
@@ -63,7 +66,7 @@ export interface RangeReading {
   readonly idleTimeoutMs?: number
 }
 
-const waitMs = 100
+const fetchMaxWaitMs = 100
 const backoffMs = 250
 const idleTimeoutDefaultMs = 30_000
 /** These fetches have their own connection to each broker. */
@@ -87,7 +90,7 @@ export async function readRanges(reading: RangeReading): Promise<void> {
   try {
     for (const range of ranges) {
       // Batches that were received for an adjacent range are delivered first, without a request.
-      if (startsWithSpareBatches(range)) await processStep(advance(reading, range, emptyResponse), reading, state)
+      if (startsWithSpareBatches(range)) await processStep(advanceOverSpareBatches(reading, range), reading, state)
     }
     while (ranges.some(isUnfinished)) {
       throwIfCancelled(signal)
@@ -104,18 +107,17 @@ export async function readRanges(reading: RangeReading): Promise<void> {
       await client.refresh([topic], { signal, timeoutMs: idleTimeoutMs })
     }
   } finally {
-    // The connections are normally kept for the next read. They are closed if this one ends early, with responses still on their way.
-    // An access error is no such case, because it is thrown only after every leader has responded.
+    // The connections are kept for the next read, unless responses may still be on their way. That is the case if this read has ended
+    // early, except after an access error, which is thrown only once every leader has responded.
     const hasEndedEarly = state.isStoppedByCaller || ranges.some(isUnfinished)
-    if (hasEndedEarly && accessError === undefined) client.closeConnections(scanConnectionName)
+    const mayHavePendingResponses = hasEndedEarly && accessError === undefined
+    if (mayHavePendingResponses) client.closeConnections(scanConnectionName)
   }
 }
 
 const isUnfinished = ({ next, to }: ReadRange): boolean => next < to
 
 const startsWithSpareBatches = ({ spare, next }: ReadRange): boolean => spare !== undefined && spare.from(next).length > 0
-
-const emptyResponse = { batches: [], bytes: 0, startOffset: 0 }
 
 function createStallError(topic: string, leaderless: readonly ReadRange[]): KafkaClientError {
   const [first] = leaderless
@@ -137,7 +139,9 @@ async function groupByLeader({ client, topic, signal, known }: RangeReading, ran
 }
 
 interface ReadingState {
+  /** Whether `onChunk` has returned false. */
   isStoppedByCaller: boolean
+  /** When the caller last finished processing a chunk. */
   progressAtMs: number
   /** The batch sizes seen in this topic, from which the size of each fetch is chosen. `noteSizes` updates them. */
   readonly sizes: BatchSizes
@@ -151,25 +155,26 @@ async function readLeader(
   isStalled: () => boolean,
 ): Promise<Error | undefined> {
   const { topic, ranges, signal } = reading
-  // The ranges that have reached the last stable offset, but continue after it. They are read one by one at the end.
+  // The shared requests use read_committed, so they stop at the last stable offset. With read_uncommitted, a range may continue after
+  // that offset. Such an "unstable" range is set aside, and is finished on its own at the end.
   const unstableRanges = new Set<ReadRange>()
   const requestNext = createRequester(reading, nodeId, state.sizes, () =>
     ranges.filter(it => isUnfinished(it) && !unstableRanges.has(it)),
   )
   try {
-    let pending = requestNext()
-    while (pending !== undefined && !state.isStoppedByCaller) {
-      const fetchedPartitions = await pending
-      // A step says how far this response has advanced one range, and has the chunk for the caller.
-      const steps = await advanceRanges(reading, fetchedPartitions, unstableRanges)
-      noteSizes(
-        state.sizes,
-        steps.flatMap(({ chunk }) => chunk?.batches ?? []),
-      )
-      const failed = fetchedPartitions.find(it => !recoverableErrors.has(it.error))
-      pending = failed === undefined ? requestNext() : undefined
+    let pendingResponse = requestNext()
+    while (pendingResponse !== undefined && !state.isStoppedByCaller) {
+      const fetchedPartitions = await pendingResponse
+      const { steps, newUnstableRanges } = await advanceRanges(reading, fetchedPartitions)
+      for (const range of newUnstableRanges) unstableRanges.add(range)
+      const receivedBatches = steps.flatMap(({ chunk }) => chunk?.batches ?? [])
+      noteSizes(state.sizes, receivedBatches)
+      const failedPartition = fetchedPartitions.find(it => !recoverableErrors.has(it.error))
+      // The next request is sent before the chunks of this response are passed to the caller.
+      pendingResponse = failedPartition === undefined ? requestNext() : undefined
       for (const step of steps) await processStep(step, reading, state)
-      if (failed !== undefined) return new KafkaClientError(failed.error, { api: 'Fetch', topic, partition: failed.partition })
+      if (failedPartition !== undefined)
+        return new KafkaClientError(failedPartition.error, { api: 'Fetch', topic, partition: failedPartition.partition })
       // Only a throttled response has no partitions.
       const wasThrottled = fetchedPartitions.length === 0
       if (isStalled()) return new KafkaClientError(wasThrottled ? 'THROTTLING_QUOTA_EXCEEDED' : 'TIMED_OUT', { topic })
@@ -186,28 +191,28 @@ async function readLeader(
 /** The partition errors that `advanceRanges` can handle. Any other error stops reading from the leader. */
 const recoverableErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
 
-/** Returns a function that sends the next request, or undefined if nothing is left. */
+/** Creates a function that sends the next Fetch request to one leader. That function returns undefined if no range is left to fetch. */
 function createRequester(
   reading: RangeReading,
   nodeId: number,
   sizes: BatchSizes,
   listRangesToFetch: () => readonly ReadRange[],
 ) {
-  let turn = 0
+  let requestCount = 0
   return (): Promise<readonly FetchedPartition[]> | undefined => {
     const rangesToFetch = listRangesToFetch()
     if (rangesToFetch.length === 0) return undefined
-    turn += 1
+    requestCount += 1
     // The order rotates, so that the first partitions do not fill every response.
-    const firstIndex = turn % rangesToFetch.length
+    const firstIndex = requestCount % rangesToFetch.length
     const rotatedRanges = [...rangesToFetch.slice(firstIndex), ...rangesToFetch.slice(0, firstIndex)]
     const positions = rotatedRanges.map(range => {
       return { topic: reading.topic, partition: range.partition, offset: range.next, bytesMax: chooseFetchBytes(range, sizes) }
     })
-    // Only read_committed responses contain the aborted transactions. Records after the last stable offset are read afterwards.
     const options = {
+      // Used whatever the caller's isolation level is, because only such a response says which transactions were aborted.
       isolation: 'read_committed',
-      waitMs,
+      waitMs: fetchMaxWaitMs,
       bytesMax: fetchResponseBytesMax,
       connectionName: scanConnectionName,
       signal: reading.signal,
@@ -240,39 +245,43 @@ async function processStep({ range, chunk, done }: Step, reading: RangeReading, 
   range.done = done
 }
 
-/** Advances the ranges by one Fetch response. Adds those that continue after the last stable offset to `unstableRanges`. */
+/** Advances the ranges by one Fetch response. Also returns those that have reached the last stable offset and continue after it. */
 async function advanceRanges(
   reading: RangeReading,
   fetchedPartitions: readonly FetchedPartition[],
-  unstableRanges: Set<ReadRange>,
-): Promise<readonly Step[]> {
+): Promise<{ readonly steps: readonly Step[]; readonly newUnstableRanges: readonly ReadRange[] }> {
   const steps: Step[] = []
+  const newUnstableRanges: ReadRange[] = []
   const isAllEmpty = fetchedPartitions.every(({ records }) => records.length === 0)
   const ranges = new Map(reading.ranges.map(range => [range.partition, range]))
   for (const fetched of fetchedPartitions) {
     const range = ranges.get(fetched.partition)
-    if (range === undefined || (fetched.error !== 'NONE' && fetched.error !== 'CORRUPT_MESSAGE')) continue
-    const { batches, unclear: damagedStart } = readAnswer(fetched, range.next, reading.client.env)
-    const startsWithDamage = damagedStart !== undefined || fetched.error === 'CORRUPT_MESSAGE'
+    const isOkOrDamaged = fetched.error === 'NONE' || fetched.error === 'CORRUPT_MESSAGE'
+    if (range === undefined || !isOkOrDamaged) continue
+    const { batches, unclear: damagedBytesAtStart } = parseBatches(fetched, range.next, reading.client.env)
+    const startsWithDamage = damagedBytesAtStart !== undefined || fetched.error === 'CORRUPT_MESSAGE'
     const hasStableRecordsLeft = range.next < fetched.lastStableOffset
     const needsUnstableRecords = reading.isolation === 'read_uncommitted' && range.next < fetched.highWatermark
     if (startsWithDamage) {
       steps.push(await fetchAloneOnce(reading, range))
     } else if (batches.length > 0) {
-      steps.push(advance(reading, range, { batches, bytes: fetched.records.length, startOffset: fetched.logStartOffset }))
+      steps.push(
+        advanceOverBatches(reading, range, { batches, bytes: fetched.records.length, startOffset: fetched.logStartOffset }),
+      )
     } else if (hasStableRecordsLeft) {
-      // Other partitions may have filled the response. If it is completely empty, this partition has to be read separately.
+      // The partition has records, but none were returned. If other partitions have filled the response, the next request tries again.
+      // If the whole response is empty, repeating it would not help, so the partition is fetched on its own.
       if (isAllEmpty) steps.push(await fetchAloneOnce(reading, range))
     } else if (needsUnstableRecords) {
-      unstableRanges.add(range)
+      newUnstableRanges.push(range)
     } else {
       // The readable part of the log ends before the range does.
       steps.push(skipTo(reading, range, range.to))
     }
   }
   const outOfRange = fetchedPartitions.filter(fetched => fetched.error === 'OFFSET_OUT_OF_RANGE')
-  if (outOfRange.length > 0) steps.push(...(await adjustToLog(reading, outOfRange)))
-  return steps
+  if (outOfRange.length > 0) steps.push(...(await skipMissingOffsets(reading, outOfRange)))
+  return { steps, newUnstableRanges }
 }
 
 const getFirstOffset = (batch: AnswerBatch): number => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset)
@@ -282,13 +291,13 @@ function findOffsetAfter(batches: readonly AnswerBatch[]): number | undefined {
   return lastBatch === undefined ? undefined : lastBatch.lastOffset + 1
 }
 
-/** Moves the range forward by the received batches, and by the spare ones that follow them. */
-function advance(
+/** Moves `range.next` past the received batches, and past the spare ones that follow them. */
+function advanceOverBatches(
   reading: RangeReading,
   range: ReadRange,
   response: Pick<PartitionAnswer, 'batches' | 'bytes' | 'startOffset'>,
 ): Step {
-  const { batches: received, bytes, startOffset } = response
+  const { batches: received, bytes, startOffset: logStartOffset } = response
   const { partition, to, next: from, spare } = range
   const offsetAfterReceived = findOffsetAfter(received) ?? from
   const batches = spare === undefined ? received : [...received, ...spare.from(offsetAfterReceived)]
@@ -296,16 +305,21 @@ function advance(
   const [first] = batches
   const firstOffset = first === undefined ? to : getFirstOffset(first)
   // Only offsets before the start of the log count as deleted. A gap after it comes from compaction.
-  const deletedTo = Math.min(startOffset, firstOffset, to)
+  const deletedTo = Math.min(logStartOffset, firstOffset, to)
   if (from < deletedTo) reading.onDeleted?.(partition, from, deletedTo)
   range.next = Math.min(findOffsetAfter(batches) ?? to, to)
   return { range, chunk: { partition, from, to, batches, bytes }, done: range.next }
 }
 
-/** Skips to `to`, because there is nothing readable before it. */
-function skipTo({ onDeleted }: RangeReading, range: ReadRange, to: number): Step {
+function advanceOverSpareBatches(reading: RangeReading, range: ReadRange): Step {
+  const emptyResponse = { batches: [], bytes: 0, startOffset: 0 }
+  return advanceOverBatches(reading, range, emptyResponse)
+}
+
+/** Moves `range.next` to `offset`, and reports the skipped offsets as deleted. */
+function skipTo({ onDeleted }: RangeReading, range: ReadRange, offset: number): Step {
   const from = range.next
-  range.next = Math.min(to, range.to)
+  range.next = Math.min(offset, range.to)
   if (from < range.next) onDeleted?.(range.partition, from, range.next)
   return { range, chunk: undefined, done: range.next }
 }
@@ -315,16 +329,18 @@ async function fetchAloneOnce(reading: RangeReading, range: ReadRange): Promise<
   const { client, topic, isolation, known, signal, idleTimeoutMs: timeoutMs = idleTimeoutDefaultMs } = reading
   const request = { topic, partition: range.partition, offset: range.next, isolation, bytesMax: partitionBytesMax }
   const response = await readPartition(client, { ...request, known, signal, timeoutMs })
-  if (response.batches.length > 0) return advance(reading, range, response)
-  return skipTo(reading, range, range.next < response.startOffset ? response.startOffset : range.to)
+  if (response.batches.length > 0) return advanceOverBatches(reading, range, response)
+  // There are no batches if the offset is before the start of the log, or if the log ends before the range does.
+  const isBeforeLogStart = range.next < response.startOffset
+  return skipTo(reading, range, isBeforeLogStart ? response.startOffset : range.to)
 }
 
 async function fetchAloneToEnd(reading: RangeReading, range: ReadRange, state: ReadingState): Promise<void> {
   while (isUnfinished(range) && !state.isStoppedByCaller) await processStep(await fetchAloneOnce(reading, range), reading, state)
 }
 
-/** Adjusts the range after records were deleted or the log was truncated, because the error does not contain the new range. */
-async function adjustToLog(reading: RangeReading, outOfRange: readonly FetchedPartition[]): Promise<readonly Step[]> {
+/** Handles OFFSET_OUT_OF_RANGE: looks up where each log now starts and ends, and skips the offsets that were deleted or truncated. */
+async function skipMissingOffsets(reading: RangeReading, outOfRange: readonly FetchedPartition[]): Promise<readonly Step[]> {
   const { client, topic, isolation, signal, ranges } = reading
   const affectedRanges = ranges.filter(range => outOfRange.some(({ partition }) => partition === range.partition))
   const partitions = affectedRanges.map(({ partition }) => ({ topic, partition }))

@@ -25,10 +25,14 @@ import type { SharedWorker } from '../workers/shared-worker.ts'
 import { oncePer } from '../../base/once.ts'
 import { watched } from '../../base/scheduling/watch.ts'
 
-/** Handlers for the app itself: settings, connections, custom decoders, and the user's notes on topics. */
+/**
+ * Handlers for the UI's calls about the app itself: settings, connections, custom decoders, and the user's notes on topics.
+ * A `watch` call returns a stream: `read(signal)` yields the current value, and then each change until the signal aborts.
+ */
 export function appHandlers(
   workbench: Workbench,
 ): HandlersOf<'app' | 'settings' | 'schemas' | 'connections' | 'decoders' | 'marks' | 'drafts'> {
+  // `connections` stores the settings of each connection, and `clusters` holds the Kafka client for each.
   const { notices, settings, connections, clusters } = workbench
   const { schemaFolder, sharedWorker } = getWorkerPool(workbench)
   const info = describeApp(workbench)
@@ -37,7 +41,7 @@ export function appHandlers(
   const getDrafts = oncePer(({ dataDirectory, reportProblem }: Workbench) =>
     openProduceDrafts(join(dataDirectory, 'drafts.json'), reportProblem),
   )
-  // The name under which the data of a connection's cluster is stored.
+  // Notes and drafts are stored under this name, which stays the same across restarts. For a saved connection, it is the id.
   const getClusterName = (id: string) => historyName(connections.get(id))
   return {
     ...decoderHandlers(workbench.decoders, sharedWorker),
@@ -59,10 +63,11 @@ export function appHandlers(
       return next
     },
     'schemas.watch': (_input, { signal }) => schemaFolder.view.read(signal),
+    // The practice cluster is a temporary second cluster that the app runs for learning. It is listed only on request.
     'connections.watch': (input, { signal }) =>
       input?.includesPractice === true ? connections.list.read(signal) : watchWithoutPractice(connections, signal),
-    'connections.add': async ({ secrets, isKept, ...profile }) =>
-      connections.add(profile, (await withDecryptedKey(secrets)) ?? null, isKept),
+    'connections.add': async ({ secrets, isKept: outlastsRestart, ...profile }) =>
+      connections.add(profile, (await withDecryptedKey(secrets)) ?? null, outlastsRestart),
     async 'connections.update'({ connection, secrets, ...patch }) {
       const view = connections.update(connection, omitUndefined(patch), await withDecryptedKey(secrets))
       const clientSettings = [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue]
@@ -77,13 +82,14 @@ export function appHandlers(
       getDrafts(workbench).forget(connection)
       return null
     },
+    // A connection is blocked if its address leads to another cluster id than before. With this call, the user accepts the new cluster.
     'connections.acceptCluster': ({ connection, clusterId }) => clusters.accept(connection, clusterId).then(() => null),
     ...connectionImportHandlers,
     async *'connections.audit'({ connection }, { signal }) {
       yield* (await workbench.auditLog()).read(connection, signal)
     },
     async 'connections.test'(input, { signal }) {
-      // The connection is null if it has not been saved yet.
+      // Testing a saved connection also lets it log in again if it was blocked. `connection` is null if it has not been saved yet.
       if (input.connection !== null) await clusters.retry(input.connection)
       return await testAllServices(input, connections, signal)
     },
@@ -99,7 +105,6 @@ function changesClientSecrets(secretsPatch: object | null | undefined): boolean 
   return removesAllSecrets || Object.keys(secretsPatch ?? {}).some(name => !name.startsWith('connect'))
 }
 
-/** Leaves out the practice cluster, a temporary second cluster that the app runs for learning. */
 async function* watchWithoutPractice({ list }: Connections, signal: AbortSignal) {
   for await (const all of list.read(signal)) yield all.filter(it => it.kind !== 'practice')
 }
@@ -113,7 +118,7 @@ async function testAllServices(
   const { bootstrap, security, secrets, connection, registry, connect, glue } = input
   const savedSecrets = connection === null ? noSecrets : connections.secrets(connection)
   const allSecrets = mergeSecrets(savedSecrets, (await withDecryptedKey(secrets)) ?? undefined)
-  // `route` has the tunnel's settings. If the caller omits them, use the saved ones: the saved password must not bypass the tunnel.
+  // `route` has the tunnel's settings. If the caller omits them, the saved ones apply, so that a saved password is never sent directly.
   const savedTunnelSettings = connections.list.value.find(it => it.id === connection)?.route
   const tunnelSettings = input.route === undefined ? savedTunnelSettings : input.route
   const tunnel = tunnelSettings ? openTunnel(tunnelSettings, allSecrets, { bootstrap }) : undefined
@@ -132,7 +137,15 @@ async function testAllServices(
   }
 }
 
-function describeApp({ host, dataDirectory, version, door, runtime, startedAtMs, connections }: Workbench): AppInfo {
+function describeApp({
+  host: localCluster,
+  dataDirectory,
+  version,
+  door: desktopOrBrowser,
+  runtime,
+  startedAtMs,
+  connections,
+}: Workbench): AppInfo {
   const allConnections = connections.list.value
   // The app was started either with its local cluster, or with a cluster or log directory that the command line names.
   const startupConnection = allConnections.find(it => it.id === localConnection || it.id === openedConnection)
@@ -140,13 +153,12 @@ function describeApp({ host, dataDirectory, version, door, runtime, startedAtMs,
   return {
     name: 'Brokerbench',
     version,
-    // Whether the UI is in the desktop app or in a browser.
-    door,
+    door: desktopOrBrowser,
     runtime,
     startedAtMs,
     platform: process.platform,
-    dataDirectory: host === undefined ? null : dataDirectory,
-    hasLocalCluster: host !== undefined,
+    dataDirectory: localCluster === undefined ? null : dataDirectory,
+    hasLocalCluster: localCluster !== undefined,
     firstConnection: firstConnection?.id ?? null,
   }
 }
@@ -211,8 +223,8 @@ const readCommonName = (pem: string): string =>
 const isPractice = (connection: string): boolean => connection.startsWith(practiceConnectionPrefix)
 
 /**
- * The user's favourite topics and notes on topics. They are stored locally, so they also work on read-only connections. `getClusterName`
- * throws NOT_FOUND.
+ * The user's favourite topics and notes on topics, together called marks. They are stored locally, so they also work on read-only
+ * connections. Both handlers throw NOT_FOUND for an unknown connection.
  */
 function favouriteAndNoteHandlers(
   store: TopicMarkStore,

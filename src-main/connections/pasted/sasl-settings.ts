@@ -1,5 +1,6 @@
-// Handlers for SASL: the mechanism, the credentials, and the login modules in `sasl.jaas.config`. A handler writes one pasted
-// value into the draft of the connection. It returns an error message, or undefined on success.
+// The user can fill in the connection form by pasting a client's configuration. This file has the handlers for its SASL settings: the
+// mechanism, the credentials, and the login modules in `sasl.jaas.config`. A handler writes one pasted value into the *draft*, which
+// collects the form's values. It returns an error message, or undefined on success. `createSetter` makes a handler that cannot fail.
 // Example: `PlainLoginModule required username="alice" password="s3cret";` sets the user and the password, and also the mechanism
 // PLAIN unless one is already set.
 import { type ConnectionDraft, type SettingHandler, createSetter } from './connection-draft.ts'
@@ -10,7 +11,7 @@ import { oauthSettings } from './oauth-settings.ts'
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'AWS_MSK_IAM', 'GSSAPI'] as const
 
-/** The last part of a constant such as `SaslMechanism.Plain`. Also converts full-width letters of Asian keyboards. */
+/** Returns `PLAIN` for `SaslMechanism.Plain`. NFKC normalization converts the full-width letters of Asian keyboards to ASCII. */
 export const readConstantName = (text: string): string =>
   (text.normalize('NFKC').replace(/\.$/, '').split('.').at(-1) ?? '').toUpperCase()
 
@@ -32,6 +33,7 @@ const applyMechanism: SettingHandler = (value, { security }) => {
 const applyScramMechanism: SettingHandler = (value, draft, setting) =>
   applyMechanism(/^sha/i.test(value) ? `SCRAM-${value}` : value, draft, setting)
 
+/** Applies the login module in `sasl.jaas.config`, and adds a warning for each of its options that is not supported. */
 export function applyJaas(value: string, draft: ConnectionDraft): string | undefined {
   draft.hasLoginModule = true
   const jaas = parseJaas(value)
@@ -55,20 +57,33 @@ const handledOptions = [
   /^(extension_|oauth\.sasl\.extension\.|unsecuredLogin|azure\.|awsRole|awsProfileName$|awsAddDefaultProviders$)/,
   /^ssl\.truststore\.(location|password|certificates|type)$/,
 ]
-/** Options for logging, retries, renewal, prompts and servers, and the STS region, which only matters with `awsRoleArn`. */
+/**
+ * The JAAS options that can safely be ignored: those for logging, retries, ticket renewal and prompts, those that only a broker reads, and
+ * the STS region. That region only matters together with `awsRoleArn`, which is rejected.
+ */
 const harmlessOptions =
   /^(debug|awsDebugCreds|awsMaxRetries|awsMaxBackOffTimeMs|awsStsRegion|renewTGT|renewTicket|refreshKrb5Config|doNotPrompt|storeKey|client|user_.*)$/
 
 function isKnownOption(name: string): boolean {
   if ([...handledOptions, harmlessOptions].some(names => names.test(name))) return true
   const isOauthSetting = Object.hasOwn(oauthSettings, name.replaceAll('-', '.'))
-  // `isWithoutEffect` takes a name with and without the application's prefix. A JAAS option never has one.
+  // A pasted setting may have an application's prefix, as in `app.kafka.acks`, so `isWithoutEffect` needs the name both with and without
+  // it. A JAAS option has no prefix, so both are the same.
   const nameWithoutPrefix = name
   return isOauthSetting || isWithoutEffect(name, nameWithoutPrefix)
 }
 
-/** Whether the whole value is a placeholder: `{name}`, `{{name}}`, `${name}`, `<name>` or `$(name)`. */
-export const isPlaceholder = (value: string): boolean => /^\s*(\$?\{\{?[^{}]*\}\}?|<[^<>\n]+>|\$\([^()]+\))\s*$/.test(value)
+const placeholderPatterns = [
+  // `{name}`, `{{name}}` and `${name}`
+  /^\$?\{\{?[^{}]*\}\}?$/,
+  // `<name>`
+  /^<[^<>\n]+>$/,
+  // `$(name)`
+  /^\$\([^()]+\)$/,
+]
+
+/** Whether the whole value is a placeholder from a template, which the user still has to replace. */
+export const isPlaceholder = (value: string): boolean => placeholderPatterns.some(pattern => pattern.test(value.trim()))
 
 type LoginModuleHandler = (jaas: LoginModule, draft: ConnectionDraft) => string | undefined
 
@@ -100,7 +115,10 @@ const applyOauthModule: LoginModuleHandler = ({ options }, draft) => {
   return isUnsecured ? 'sasl.jaas.config creates an unsigned token itself. Enter a command that prints one instead.' : undefined
 }
 
-/** Applies a SASL extension directly. Stores the options of Strimzi, Azure and the trust store, which are resolved together later. */
+/**
+ * A SASL extension, such as `extension_logicalCluster`, is applied at once. The options of Strimzi's OAuth library (`oauth.…`), of Azure
+ * and of the trust store depend on each other. They are only collected in `oauthOptions`, which is evaluated after all settings are read.
+ */
 function storeOauthModuleOption(name: string, value: string, { oauth, oauthOptions }: ConnectionDraft): void {
   const extension = /^(?:extension_|oauth\.sasl\.extension\.)(?<extension>.*)$/.exec(name)?.groups?.['extension']
   if (extension !== undefined) {
@@ -136,6 +154,7 @@ const loginModuleHandlers: Readonly<Record<string, LoginModuleHandler>> = {
   Krb5LoginModule: applyKerberosModule,
 }
 
+/** Amazon's two callback handlers select MSK's IAM login. Any other class is only noted in the draft. */
 const applyCallbackHandler: SettingHandler = (value, draft) => {
   if (/\.IAM(Client|OAuthBearerLogin)CallbackHandler$/.test(value)) draft.security.mechanism = 'AWS_MSK_IAM'
   else if (value !== '') draft.callbackHandlerClass = value

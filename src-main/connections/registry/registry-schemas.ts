@@ -1,6 +1,7 @@
 // Fetches the schemas that records refer to from a schema registry, and caches them. A lookup is described by a `SchemaKey`, which is
 // usually the path of the request, such as `/schemas/ids/7?subject=orders-value`. The subject in it is named after the record's topic.
-// If the id is not found there, the registry's other contexts (separate namespaces of ids and subjects) are searched too.
+// The functions `idIn`, `globalIdIn`, `subjectIn` and `pathIn` extract the parts of such a key, and `idKey` builds one.
+// If the id is not found under that subject, the registry's other contexts (separate namespaces of ids and subjects) are searched too.
 import { z } from 'zod'
 import type { HttpAddress } from '../http/http-address.ts'
 import { isApicurio, registryClient, type RegistryClient } from './client.ts'
@@ -29,7 +30,8 @@ import { schemaStore } from './schema-store.ts'
 export function registrySchemas(address: HttpAddress, nowMs = (): number => performance.now()): Schemas {
   const client = registryClient(address)
   const registry: Registry = { client, reader: schemaReader(client), listContexts: createContextLookup(client, nowMs) }
-  return { ...schemaStore(key => readSchema(registry, key), nowMs), hasGlobalIds: isApicurio(address) }
+  const cachedSchemas = schemaStore(key => readSchema(registry, key), nowMs)
+  return { ...cachedSchemas, hasGlobalIds: isApicurio(address) }
 }
 
 interface Registry {
@@ -40,7 +42,7 @@ interface Registry {
 
 /**
  * Apicurio has two kinds of id. Its content id is like Confluent's schema id, but its global id needs Apicurio's own API. Some records
- * don't say which of the two kinds they have.
+ * don't say which of the two kinds they have. Their keys are marked, which `isEitherId` detects.
  */
 function readSchema(registry: Registry, key: SchemaKey): Promise<RegisteredSchema> {
   if (isEitherId(key)) return readAsBothIdKinds(registry, key)
@@ -49,7 +51,10 @@ function readSchema(registry: Registry, key: SchemaKey): Promise<RegisteredSchem
   return readInAnyContext(registry, key)
 }
 
-/** Tries the id as a content id and as a global id. The kind that `key` names is the likelier one, and wins if both schemas fit. */
+/**
+ * Looks up the id both as a content id and as a global id. If that gives two schemas, the one under the topic's subject wins. If that does
+ * not decide it, the likelier kind wins, which is the one that `key` was built for.
+ */
 function readAsBothIdKinds(registry: Registry, key: SchemaKey): Promise<RegisteredSchema> {
   const topicSubject = subjectIn(key)
   const globalId = globalIdIn(key)
@@ -60,6 +65,7 @@ function readAsBothIdKinds(registry: Registry, key: SchemaKey): Promise<Register
   return readByEitherId(readAs, likelierKind, topicSubject)
 }
 
+/** Reads a schema together with its subject and version. Tries the key as it is, and then the other contexts. */
 async function readInAnyContext({ client, reader, listContexts }: Registry, key: SchemaKey): Promise<RegisteredSchema> {
   const readWithSubject = async (keyToTry: SchemaKey): Promise<RegisteredSchema> => {
     const schema = await reader.read(pathIn(keyToTry))
@@ -71,7 +77,8 @@ async function readInAnyContext({ client, reader, listContexts }: Registry, key:
   } catch (error) {
     const mayBeInOtherContext = isNotFound(error) && hasContexts(key)
     if (!mayBeInOtherContext) throw error
-    return await readFromFirstContext(await listContexts(), context => readWithSubject(keyInContext(key, context)), error)
+    const readInContext = (context: string) => readWithSubject(keyInContext(key, context))
+    return await readFromFirstContext(await listContexts(), readInContext, error)
   }
 }
 
@@ -124,7 +131,7 @@ async function readFromFirstContext<T>(
 const contextsMax = 5
 const contextsCacheMs = 60_000
 
-/** Returns the contexts other than the default one, which is called `.`. Empty if the registry does not support contexts. */
+/** Creates a function that lists the contexts other than the default one, `.`. The list is empty if the registry has no contexts. */
 function createContextLookup(client: RegistryClient, nowMs: () => number): () => Promise<readonly string[]> {
   let cachedContexts: { readonly names: Promise<readonly string[]>; readonly untilMs: number } | undefined
   const request = async (): Promise<readonly string[]> => {

@@ -51,28 +51,37 @@ const createFinalReader = (
   part: Part,
   chosen: SingleDecoder,
   registryHints: RegistryHints | undefined,
-): PartReader =>
-  isCustom(chosen)
-    ? customReader(choice, part, chosen, createSingleReader({ choice, part, chosen: 'auto', registryHints }))
-    : createSingleReader({ choice, part, chosen, registryHints })
+): PartReader => {
+  if (!isCustom(chosen)) return createSingleReader({ choice, part, chosen, registryHints })
+  const builtInReader = createSingleReader({ choice, part, chosen: 'auto', registryHints })
+  return customReader(choice, part, chosen, builtInReader)
+}
 
 interface ReaderOptions {
   readonly choice: DecodingChoice
   readonly part: Part
   readonly chosen: Exclude<SingleDecoder, `custom:${string}`>
-  /** Collects warnings to the user about doubtful schemas. Undefined for headers. */
+  /** Collects warnings to the user about doubtful schemas. Also holds the schemas of the topic's `subject`. Undefined for headers. */
   readonly registryHints: RegistryHints | undefined
   readonly sampledFormat?: SampledFormat
 }
 
-/** Reads with a single decoder, chosen or detected: neither a chain nor a custom decoder. */
+/**
+ * Reads with a single decoder, chosen or detected: neither a chain nor a custom decoder. A reader returns a value in several forms:
+ * - `preview`: one line for a table;
+ * - `text`: the whole text, formatted for reading, and `compact`: the same without formatting;
+ * - `whole`: the whole text with its metadata;
+ * - `spans`: which bytes each field comes from.
+ * A value `isBinary` unless it is simply shown as UTF-8 text. It `isUnreadable` if an export has to keep its bytes instead of its text.
+ */
 function createSingleReader(options: ReaderOptions): PartReader {
+  // An internal topic, such as __consumer_offsets, always has a binary format.
   const isInternalTopic = hasInternalDecoder(options.choice.topic)
   const isText = (bytes: Uint8Array, context: RecordContext | undefined) =>
     !isInternalTopic && !hasSchemaOrGuess(options, bytes, context) && isTextFormat(bytes, resolveDecoder(options))
   return {
+    // Only a chain converts the bytes before they are decoded.
     preprocess: bytes => bytes,
-    // `preview` is one line for a table, `whole` has the text with its metadata, and `spans` maps the fields to their bytes.
     preview: (bytes, context) =>
       withHint(options, decodePreview(bytes, resolveDecoder(options), listTopicDecoders(options, bytes, context))),
     whole: (bytes, context) =>
@@ -102,7 +111,7 @@ function listTopicDecoders(options: ReaderOptions, bytes: Uint8Array, context: R
   warnIfSchemaIsAmbiguous(options, schemaDecoders[0], bytes)
   // `connect` reads Avro, and also converts Kafka Connect's logical types.
   if (chosen === 'connect') return schemaDecoders.map(decoder => withConnectTypes(decoder, bytes))
-  // A content-type header that says Avro overrides the guesses.
+  // If a content-type header says Avro, the decoder `declaredAvro` is tried instead of the guesses.
   if (hasAvroContentType(options, context)) return [...schemaDecoders, declaredAvro]
   const hasGuesses = sampledFormat !== undefined && sampledFormat.decoders.length > 0
   return hasGuesses ? [...schemaDecoders, ...sampledFormat.decoders] : schemaDecoders
@@ -179,6 +188,7 @@ function findLocalSchemaDecoder(local: LocalSchemas | undefined, name: string): 
   const throwMissingSchema = () => {
     throw new DecodeError(`the schema folder has no schema ${name}`)
   }
+  // This decoder never returns any text, so it just borrows the name and language of `hex`.
   return {
     name: 'hex',
     language: hex.language,

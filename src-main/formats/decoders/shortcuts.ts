@@ -26,7 +26,7 @@ export const noShortcuts: PartShortcuts = {
   isTextInBatch: () => false,
 }
 
-/** `usesDetection` returns false if the user has chosen a decoder, or if the schema folder has one for the topic. */
+/** `usesDetection` says whether the format is detected automatically. It is not if the user has supplied a decoder or a schema file. */
 export function createShortcuts(envelopes: KnownEnvelopes, format: SampledFormat, usesDetection: () => boolean): PartShortcuts {
   let batch: BatchState | undefined
   return {
@@ -38,7 +38,7 @@ export function createShortcuts(envelopes: KnownEnvelopes, format: SampledFormat
       if (!batch.usesDetection) return false
       // Bytes that look like text may still be a number, or Avro whose schema is named in a header.
       if (format.mayBeNumber(to - from) || envelopes.hasSchemaHeader(cursor)) return false
-      // Text with other characters than ASCII can be a binary format by chance, unless it starts like a JSON object.
+      // Binary data can be valid UTF-8 by chance. So only printable ASCII counts as text, or any UTF-8 that starts like a JSON object.
       const looksLikeJsonObject = bytes[from] === openBrace
       return looksLikeJsonObject ? isUtf8Range(batch.view, bytes, from, to) : isPrintableAscii(bytes, from, to)
     },
@@ -76,13 +76,19 @@ export const unlessWrapped = (shortcuts: PartShortcuts, isWrapped: () => boolean
   isTextInBatch: (cursor, from, to) => !isWrapped() && shortcuts.isTextInBatch(cursor, from, to),
 })
 
-/** The preview of a larger value detects the format from the first bytes only. It takes the slow path, so that both paths agree. */
+/**
+ * The normal preview of a larger value detects its format from the first bytes only, so it may differ from the cached decoder's result.
+ * Such values skip the fast path, so that a record looks the same whether or not its envelope is cached.
+ */
 const fastPreviewBytesMax = 2_048
 const int64Bytes = 8
 const uuidBytes = 16
 const noHeaders: readonly LogHeader[] = []
 
-/** Speeds up a reader: a value with a cached envelope goes straight to the cached decoder. All other values are left to `reader`. */
+/**
+ * Speeds up a reader: a value with a cached envelope goes straight to the cached decoder. All other values are left to `reader`.
+ * `findHint` returns the note to the user about a doubtful format, if there is one.
+ */
 export function withEnvelopes(
   reader: PartReader,
   envelopes: KnownEnvelopes,
@@ -101,6 +107,7 @@ export function withEnvelopes(
       const hasCachedDecoder = bytes.length <= fastPreviewBytesMax && findCachedDecoder(bytes, context) !== undefined
       return !hasCachedDecoder && reader.isUnreadable(bytes, context)
     },
+    // `compact` returns the decoded text as it is, `text` formats it for reading, and `preview` returns one line for a table.
     compact(bytes, context) {
       const decoder = findCachedDecoder(bytes, context)
       return decoder === undefined ? reader.compact(bytes, context) : decodeCompact(bytes, decoder)
@@ -112,8 +119,10 @@ export function withEnvelopes(
     preview(bytes, context) {
       const decoder = bytes.length > fastPreviewBytesMax ? undefined : findCachedDecoder(bytes, context)
       if (decoder === undefined) return reader.preview(bytes, context)
-      // With `auto`, the cached decoder is passed as a candidate, so that the preview gives its reason instead of "chosen for this topic".
-      const preview = decodePreview(bytes, usesDetection ? 'auto' : decoder, [decoder])
+      // A preview also says why its decoder was used. Passing the decoder directly would give the reason "chosen for this topic". So if
+      // the format is detected, `auto` is passed, and the decoder is the first candidate to try.
+      const candidates = [decoder]
+      const preview = decodePreview(bytes, usesDetection ? 'auto' : decoder, candidates)
       const hint = findHint()
       return hint === undefined ? preview : { ...preview, hint }
     },

@@ -40,13 +40,16 @@ interface KeyVersions<Version> {
 }
 
 export function createKeyRows({ client, topic, keys, decoding, signal }: RowsSource): KeyRows {
+  // The scan has already applied the user's isolation level, so the records at its offsets are fetched without restriction.
   const readRecords = createCachedReader(new TopicReader(client, { topic, isolation: 'read-uncommitted' }), signal)
   return {
     async rows(ids, fields) {
       const positions = ids.map(id => findPositions(keys, id))
       const records = await readRecords(positions.flatMap(({ now, before }) => (before === undefined ? [now] : [now, before])))
+      // Decoding needs the records' schemas, and the topic's usual formats so that it can point out records that differ from them.
       await Promise.all([decoding.prepare(records.values()), decoding.loadUsualFormats()])
-      const columns = rowColumns({ fields, batchFacts: false }, decoding)
+      const includesBatchMetadata = false
+      const columns = rowColumns({ fields, batchFacts: includesBatchMetadata }, decoding)
       const findRecord = (at: PartitionOffset | undefined) => (at === undefined ? undefined : records.get(toPositionId(at)))
       return ids.map((id, index) => {
         const { now, before } = positions[index]!
@@ -80,7 +83,7 @@ function buildKeyRow(
   const { table, changes, keyRanges } = keys
   const partition = table.partitions[id]!
   const toRow = (record: LogRecord) => recordRow(partition, record, decoding, columns)
-  const existsIn = (otherPartition: number) => table.findInPartition(otherPartition, id) !== noKeyId
+  const isKeyInPartition = (otherPartition: number) => table.findInPartition(otherPartition, id) !== noKeyId
   const changedFields = now === undefined || before === undefined ? undefined : listChangedFields(before, now, decoding)
   // If the record has been deleted since the scan, the row shows what the table knows about it.
   const placeholder = { ...toKeyRecord(table.key(id)), offset: table.offsets[id]!, timestampMs: table.timestampsMs[id]! }
@@ -90,7 +93,7 @@ function buildKeyRow(
     versions: table.versions[id]!,
     before: before === undefined ? null : toRow(before),
     ...(changedFields === undefined ? {} : { changes: changedFields }),
-    otherPartitions: keyRanges.partitions.filter(other => other !== partition && existsIn(other)),
+    otherPartitions: keyRanges.partitions.filter(other => other !== partition && isKeyInPartition(other)),
     isGone: now === undefined,
   }
 }
@@ -102,9 +105,10 @@ function createCachedReader(reader: TopicReader, signal: AbortSignal) {
     const missing = positions.filter(it => !cachedRecords.has(toPositionId(it)))
     const fetched = await fetchRecords(reader, missing, signal)
     const records = new Map([...cachedRecords, ...fetched])
-    for (const [name, record] of fetched) {
+    for (const [positionId, record] of fetched) {
       const sizeBytes = (record.key?.length ?? 0) + (record.value?.length ?? 0)
-      if (sizeBytes <= cachedRecordBytesMax) setNewest(cachedRecords, name, copyRecord(record), cachedRecordsMax)
+      // `setNewest` evicts the oldest entry when the cache is full.
+      if (sizeBytes <= cachedRecordBytesMax) setNewest(cachedRecords, positionId, copyRecord(record), cachedRecordsMax)
     }
     return records
   }

@@ -1,6 +1,7 @@
 // Scans a topic into a table with the newest record of every key, as compaction would leave it.
 // The scan ends at the point in time `request.at`. With an earlier point in time, `request.since`, it also tracks which keys were added,
 // changed or removed between the two.
+// The table gives each key of a partition a numeric id, and has one array per property: `table.offsets[id]` is the key's newest offset.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
@@ -25,9 +26,10 @@ const recordsAtOnce = 16_384
 export interface KeyScanOptions {
   readonly client: KafkaClient
   readonly request: KeysRequest
+  /** The user's search filter. The table marks the keys whose newest record matches it. */
   readonly filter: KeyFilter | undefined
   readonly signal: AbortSignal
-  /** The hash seed. */
+  /** The seed of the hash function for keys and values. */
   readonly seed: number
   /** Default: `keysMax`. */
   readonly keysMax?: number
@@ -43,7 +45,7 @@ export interface TopicKeys {
   readonly counts: KeyCounts
   /** Scans the topic once, calling `onChunk` after each fetched chunk. */
   read(onChunk: () => void | Promise<void>): Promise<void>
-  /** Lists what is missing from the table, and why. */
+  /** Lists the "gaps" of the result: which records are missing from the table, and why. */
   readonly coverage: () => Coverage
 }
 
@@ -63,9 +65,10 @@ export async function openKeys(options: KeyScanOptions): Promise<TopicKeys> {
   const keyRanges = await resolveKeyRanges(reader, { client, request, signal })
   const tableCapacity = Math.max(1, Math.min(options.keysMax ?? keysMax, keyRanges.offsetsTotal))
   const table = new KeyTable({ keysMax: tableCapacity, keyBytesMax }, seed)
-  const changes = keyRanges.sinceOffsets && new KeyChanges(tableCapacity, seed)
+  const { sinceOffsets } = keyRanges
+  const changes = sinceOffsets === undefined ? undefined : new KeyChanges(tableCapacity, seed)
   const counts: KeyCounts = { records: 0, withoutKey: 0, leftOut: 0, bytes: 0, damaged: createDamageCount() }
-  const scan: KeyScan = { options, table, changes, counts, filter, sinceOffsets: keyRanges.sinceOffsets }
+  const scan: KeyScan = { options, table, changes, counts, filter, sinceOffsets }
   return {
     table,
     changes,
@@ -83,7 +86,8 @@ export async function openKeys(options: KeyScanOptions): Promise<TopicKeys> {
     coverage() {
       const detail = `the table is limited to ${plural(table.count, 'key')}, so the keys of ${plural(counts.leftOut, 'record')} are missing`
       const limitGaps = counts.leftOut === 0 ? [] : [createGap('limit', { records: counts.leftOut, detail })]
-      return reader.coverage(filter?.counting.gaps() ?? [], counts.damaged.gaps(), limitGaps)
+      const filterErrorGaps = filter?.counting.gaps() ?? []
+      return reader.coverage(filterErrorGaps, counts.damaged.gaps(), limitGaps)
     },
   }
 }
@@ -92,6 +96,7 @@ interface KeyScan {
   readonly options: KeyScanOptions
   readonly table: KeyTable
   readonly changes: KeyChanges | undefined
+  /** For each partition, the offset that corresponds to the time `request.since`. Undefined unless two points in time are compared. */
   readonly sinceOffsets: ReadonlyMap<number, number> | undefined
   readonly counts: KeyCounts
   readonly filter: KeyFilter | undefined
@@ -114,14 +119,17 @@ async function scanChunk(fetched: FetchedChunk, scan: KeyScan): Promise<void> {
   await yieldToEventLoop()
 }
 
+/** Where a batch starts in its `bytes`, which hold only that batch. */
+const batchStart = 0
+
 const isVisible = ({ bytes, outcome }: FetchedBatch, isolation: KeysRequest['isolation']): boolean =>
-  !batchIsControl(bytes, 0) && (isolation === 'read-uncommitted' || outcome !== 'aborted')
+  !batchIsControl(bytes, batchStart) && (isolation === 'read-uncommitted' || outcome !== 'aborted')
 
 const yieldToEventLoop = () => new Promise<void>(resolve => void setImmediate(resolve))
 
 async function scanBatch(batch: FetchedBatch, chunk: FilteredChunk, scan: KeyScan): Promise<void> {
   try {
-    const cursor = openRecords(batch.bytes, 0, scan.options.client.env.compression)
+    const cursor = openRecords(batch.bytes, batchStart, scan.options.client.env.compression)
     const handleRecord = createRecordHandler(batch, cursor, chunk, scan)
     while (scanNextRecords(cursor, handleRecord)) await yieldToEventLoop()
   } catch (error) {
@@ -144,7 +152,7 @@ function scanNextRecords(cursor: RecordCursor, handleRecord: () => void): boolea
 function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: FilteredChunk, scan: KeyScan): () => void {
   const { table, changes, counts, filter, sinceOffsets } = scan
   const { baseOffset, baseTimestampMs, maxTimestampMs } = batch.header
-  const isAppendTime = batchIsLogAppendTime(batch.bytes, 0)
+  const isAppendTime = batchIsLogAppendTime(batch.bytes, batchStart)
   const { partition, from, to, matches } = chunk
   const sinceOffset = sinceOffsets?.get(partition) ?? 0
   const { bytes } = cursor
@@ -155,9 +163,10 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     if (cursor.keyLength < 0) counts.withoutKey += 1
     const timestampMs = isAppendTime ? maxTimestampMs : baseTimestampMs + cursor.timestampDelta
     const isMatch = matches?.has(offset) ?? true
+    // If the filter tests only the key, then a key that does not match needs no entry in the table.
     const canSkip = !isMatch && filter?.canSkipOtherKeys === true
-    // A key that is already stored is updated anyway. A query such as `key = a` also matches a value that contains the text "key = a",
-    // so an earlier record with this key may have matched although this one does not.
+    // But a key that already has an entry must stay up to date. It can have one because the query `key = a` is also searched for as plain
+    // text, so an earlier record with this key may have matched by its value.
     if (canSkip && !table.has(partition, bytes, cursor.keyAt, cursor.keyLength)) return
     const id = table.findOrAdd(partition, bytes, cursor.keyAt, cursor.keyLength)
     const isTableFull = id === noKeyId
@@ -171,11 +180,12 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
     table.isDeleted[id] = cursor.valueLength < 0 ? 1 : 0
     table.isMatch[id] = isMatch ? 1 : 0
     const isBeforeSince = offset < sinceOffset
+    // This tracks whether the key's value differs between the two points in time.
     changes?.note(id, offset, isBeforeSince, bytes, cursor.valueAt, cursor.valueLength)
   }
 }
 
-/** Counts the part of a batch that cannot be read. */
+/** Counts the part of a batch that cannot be read. `recordsOfBatch` returns that part as a record with the field `damage`. */
 function noteDamage(batch: AnswerBatch, { partition, from }: FetchedChunk, { options, counts }: KeyScan): void {
   for (const records of recordsOfBatch(batch, { compression: options.client.env.compression, from }))
     for (const record of records) if (record.damage !== undefined) counts.damaged.add(partition, record)

@@ -1,7 +1,8 @@
 // A scan (a search of a range) and a tail (a live view) run in a worker process, which may crash or be killed. A new worker then resumes
 // the work. This file merges the items of such successive workers, so that the UI sees one uninterrupted stream.
 // Example: the first worker reports 600 of 1,000 offsets and dies. The second is given the other 400, and its 100 are reported as 700.
-// A "gap" is a note that something could not be searched, and "coverage" is the list of a result's gaps.
+// A "gap" is a note that something could not be searched, and "coverage" is the list of a result's gaps. An "explanation" tells the user
+// how the query was understood, with hints such as that no record has a field which the query names.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { RecordRow, Cut as PartitionOffsets } from '../../contract/views/records.ts'
 import type { DamageSummary, ScanEnd, ScanItem, ScanProgress, TailItem } from '../../contract/views/search.ts'
@@ -37,12 +38,16 @@ const noProgress: Progress = {
   explanation: noExplanation,
 }
 
+const countOffsets = (ranges: Progress['remaining']): number =>
+  ranges.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
+
 /** Creates the last item of a scan, whose coverage also names the offsets that were not searched. */
 export function endScan(progress: Progress, reason: ScanEnd, message: string | null): ScanItem {
   const { remaining, coverage } = progress
   const failedPartitions = new Set(coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions))
+  // A partition whose read has failed already has a gap, so it is not counted again.
   const unreadRanges = remaining.filter(({ partition }) => !failedPartitions.has(partition))
-  const records = unreadRanges.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
+  const records = countOffsets(unreadRanges)
   const notSearchedText = `up to ${plural(records, 'record has', 'records have')} not been searched`
   const detail =
     reason === 'hits-reached' ? `the search has reached its limit of matches, so ${notSearchedText}` : notSearchedText
@@ -90,12 +95,12 @@ export function createResumableScan(request: ParsedScan): ResumableScan {
 }
 
 /**
- * Adds the current worker's progress to that of the earlier ones. It rereads what its predecessor read after its last progress report,
- * so `matched` is passed in, already free of duplicates, and `offsetsDone` is derived from what remains.
+ * Adds the current worker's progress to that of the earlier ones. A new worker starts at the last progress report of the crashed one, so
+ * some records are read twice. Therefore the caller counts the distinct matches (`matched`), and `offsetsDone` is derived from the ranges
+ * that remain.
  */
 function combineProgress(earlier: Progress, current: Progress, matched: number): Progress {
-  const offsetsLeft = current.remaining.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
-  const offsetsDone = earlier.offsetsTotal - offsetsLeft
+  const offsetsDone = earlier.offsetsTotal - countOffsets(current.remaining)
   const damaged = combineDamage(earlier.damaged, current.damaged)
   return {
     partitions: earlier.partitions.map(range => ({
@@ -113,6 +118,7 @@ function combineProgress(earlier: Progress, current: Progress, matched: number):
     ...mergeExplanations(earlier, current),
     bytes: earlier.bytes + current.bytes,
     tookMs: earlier.tookMs + current.tookMs,
+    // Earlier gaps are dropped if the current worker is reading those offsets again.
     coverage: toCoverage(findLastingGaps(earlier.coverage, earlier.remaining), current.coverage.gaps),
   }
 }
@@ -136,7 +142,7 @@ interface TailTotals {
   readonly seenCount: number
   /** The reasons why some records are not shown. */
   readonly gaps: readonly Gap[]
-  /** Hints that explain the query's result, such as that no record has a field which it names. */
+  /** The query's explanation, with a count `scanned` that is positive if it is based on any record. */
   readonly hints: ExplainedPart
 }
 
@@ -154,7 +160,7 @@ export function createResumableTail(startOffsets: PartitionOffsets | null = null
     take(item) {
       if (item.kind === 'failure') return item
       if (item.kind === 'ready') {
-        // The UI needs to know about new partitions, but not about a restarted worker.
+        // A worker sends `ready` when it starts, and when partitions are added. The UI must see this only if there are new partitions.
         if (item.partitions.length <= knownPartitionCount) return undefined
         knownPartitionCount = item.partitions.length
         resumeOffsets = item.from
@@ -174,7 +180,9 @@ type RowsItem = Extract<TailItem, { kind: 'rows' }>
 function mergeWithEarlier(earlier: TailTotals, item: RowsItem): { readonly item: RowsItem; readonly totals: TailTotals } {
   const seenTotal = earlier.seenCount + item.seenTotal
   const coverage = toCoverage(earlier.gaps, item.coverage.gaps)
-  const scanned = countKnownScanned(item)
+  // A hint such as "no record has this field" is kept only if every worker that has read any record reports it. So `scanned` must be
+  // positive for such a worker. A tail does not count the records that it reads, but any match or hint proves that it has read one.
+  const scanned = item.seenTotal + item.explanation.hints.length
   const mergedExplanation = mergeExplanations(earlier.hints, { ...item, scanned })
   const hints = { scanned: earlier.hints.scanned + scanned, ...mergedExplanation }
   return {
@@ -185,9 +193,3 @@ function mergeWithEarlier(earlier: TailTotals, item: RowsItem): { readonly item:
 
 /** Gaps for failed reads and open transactions are not carried over, because the new worker reports them again if they persist. */
 const outlastsWorker = (gap: Gap): boolean => !isFailedRead(gap) && gap.reason !== 'open-transaction'
-
-/**
- * `mergeExplanations` needs a count that is positive if a worker has read any record. A tail does not count the records that it reads,
- * but any match or hint proves that it has read one.
- */
-const countKnownScanned = ({ seenTotal, explanation }: RowsItem): number => seenTotal + explanation.hints.length

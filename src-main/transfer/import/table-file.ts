@@ -1,4 +1,4 @@
-// Reads the records to import from a CSV file. Options that the user has not set, such as which column holds the key, are detected
+// Reads the records to import from a CSV file. Options that the user has not set (null), such as which column holds the key, are detected
 // from the start of the file: with the header `key,value,timestamp`, each row is one record.
 // If a guess is ambiguous, the import waits for the user's choice. Two such cases come from spreadsheets: a last row such as
 // `Total,1500` may be a sum rather than a record, and the apostrophe in `'=1+1` may only be there to disable a formula.
@@ -15,7 +15,7 @@ import { formatQuotedList } from '../../shared/text/lists.ts'
 /** Opens a CSV table, whose column names say what each column contains. `keep` says whether partitions and timestamps are imported. */
 export async function openTableRecords(file: TextFile, options: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
   const firstChunk = await readFirstChunk(file)
-  // Unless the user has chosen a separator, known column names such as "key" help to detect it.
+  // The layout is the separator and the first row. Unless the user has chosen a separator, known names such as "key" help to detect it.
   const layout = findLayout(firstChunk, countKnownNames, options.separator ?? undefined)
   const hasNames = options.hasNames ?? startsWithHeader(layout)
   const names = columnNames(layout, hasNames)
@@ -23,6 +23,7 @@ export async function openTableRecords(file: TextFile, options: ImportParseOptio
   const detected =
     options.fields === null ? detectFields(names, layout, firstChunk) : { fields: options.fields, ambiguity: null, unused: [] }
   const timestampColumn = findColumn(names, name => name === (detected.fields.timestamp ?? ''))
+  // Whether 01/02 has the day or the month first.
   const dateOrder =
     options.dateOrder ?? (timestampColumn === undefined ? null : detectDateOrder(firstChunk, layout, timestampColumn))
   const table = createTable({ layout, names, fields: dropUnusedFields(detected.fields, keep) }, { ...options, dateOrder })
@@ -47,6 +48,8 @@ export async function openTableRecords(file: TextFile, options: ImportParseOptio
     names,
     offsetOrder: rows.offsetOrder,
     records: () => rows.readRecords(),
+    // Reading the records updates `rows` and `table` with what it notices. So these two are complete only after all records were read.
+    // `unclear` returns the question that the user has to decide before the import, or null.
     unclear: () => detected.ambiguity ?? describeUnclearRows(options, table, rows),
     findings: () => ({
       warnings: [
@@ -56,6 +59,7 @@ export async function openTableRecords(file: TextFile, options: ImportParseOptio
         ...table.times.notes,
       ],
       totalRowLine: rows.totalRowLine,
+      // A guarded cell has an apostrophe before a formula.
       apostropheLine: table.traces.guardedLine ?? null,
     }),
   }
@@ -107,6 +111,7 @@ function describeMissingValues({ hasRecords, hasValues }: RowReader, names: read
 const describeUnclearTotal = ({ totalRowLine }: RowReader): string | null =>
   totalRowLine === null ? null : `line ${totalRowLine} looks like a total rather than a record`
 
+/** If only some formulas in a file have an apostrophe, it is unclear whether the apostrophes escape them or are part of the data. */
 const describeUnclearApostrophes = ({ guardedLine: apostropheLine, formulaLine }: SpreadsheetTraces): string | null =>
   apostropheLine === undefined || formulaLine === undefined
     ? null

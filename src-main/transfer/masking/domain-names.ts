@@ -1,19 +1,20 @@
 // Names the domains for masking. A domain is a set of fields in which equal values get equal pseudonyms (masked values).
-// Example: `value.customerId` of the topic orders has the values of the key of the topic customers. Its own domain would be
-// `orders:value.customerid`, but both fields get `customers:key`. A rule may also declare a domain by name, which gives `domain NAME`.
-// Two fields are "joined" if they were found to hold the same values, like a foreign key and its primary key.
+// Each field (a `FieldNode`) starts in its *own* domain, which is named `TOPIC:PATH`. Two fields are *joined* if they were found to hold
+// the same values, like a foreign key and its primary key. They then share one domain, so that they can still be matched after masking.
+// Example: `orders:value.customerid` is joined with `customers:key`, and both fields get the domain `customers:key`.
+// The user's masking rule for a field may also *declare* its domain, which is then named `domain NAME`.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { FieldPair } from './field-joins.ts'
 import type { FieldNode } from './survey/field-node.ts'
 import { normalizeName } from './survey/field-rules.ts'
 
 /**
- * Maps the name of a field's own domain to that of its shared domain. Having an entry also marks a domain as one of identifiers, so
- * a field that may be a primary key has one even if it is not joined. It is then mapped to itself.
+ * Maps the name of a field's own domain to that of its shared domain. Other code treats every field in this map as an identifier.
+ * A field that may be a primary key is therefore in the map even if it is not joined. Its domain is then mapped to itself.
  */
 export type Joins = ReadonlyMap<string, string>
 
-/** Names the domain of a field that is not joined. The secret key of a domain derives from its name, so names must never change. */
+/** Names a field's own domain. Pseudonyms are computed from the domain's name, so changing this scheme would change all of them. */
 export function nameOwnDomain(node: FieldNode): string {
   if (node.rule?.domain !== undefined) return `domain ${node.rule.domain}`
   const topic = node.rule?.appliesToAllTopics === true ? '*' : node.tree.topic
@@ -24,6 +25,7 @@ export function nameOwnDomain(node: FieldNode): string {
 }
 
 export const isDeclaredDomain = (name: string): boolean => name.startsWith('domain ')
+/** Whether the domain is that of a record's key, or of a field inside it. */
 export const isKeyDomain = (name: string): boolean => /^[^:]+:key/.test(name)
 
 export function findDomainName(node: FieldNode, joins: Joins): string {
@@ -54,7 +56,7 @@ function isPreferredName(name: string, other: string): boolean {
   return name < other
 }
 
-/** Merges the domains of each pair, with a union-find structure. */
+/** Merges the domains of each pair of joined fields, with a union-find structure. The root of each set is its preferred name. */
 export function mergeJoinedFields(fields: readonly FieldNode[], pairs: readonly FieldPair[]): Joins {
   const parents = new Map<string, string>()
   const findRoot = (name: string): string => {
@@ -66,8 +68,9 @@ export function mergeJoinedFields(fields: readonly FieldNode[], pairs: readonly 
     const left = findRoot(nameOwnDomain(leftField))
     const right = findRoot(nameOwnDomain(rightField))
     const [root, absorbedRoot] = isPreferredName(left, right) ? [left, right] : [right, left]
-    // A declared name is always preferred, so it could only be absorbed by another declared one. Those two stay apart.
-    if (root === absorbedRoot || isDeclaredDomain(absorbedRoot)) continue
+    if (root === absorbedRoot) continue
+    // Two domains that the user has declared under different names are never merged.
+    if (isDeclaredDomain(root) && isDeclaredDomain(absorbedRoot)) continue
     parents.set(root, root)
     parents.set(absorbedRoot, root)
   }

@@ -34,6 +34,7 @@ export function MapView(props: MapViewProps) {
   const layout = useMemo(() => layoutMap(collapsedMap), [collapsedMap])
   const [activeId, setActiveId] = useState<string | null>(null)
   const activeNode = collapsedMap.nodes.find(node => node.id === activeId)
+  // The active node is the one that is hovered over or focused. Without one, no arrow is faded.
   const isHighlighted = ({ application, topic }: MapArrow) =>
     activeNode === undefined || isSameNodeOrApplication(activeNode, application) || activeNode === topic
   const highlightedNodes = new Set(collapsedMap.arrows.filter(isHighlighted).flatMap(arrow => [arrow.application, arrow.topic]))
@@ -81,9 +82,12 @@ function buildColumns(widthPx: number, showsProducers: boolean): Columns {
   return { leftPx: { writers: 0, topics: topicsLeftPx, readers: readersLeftPx }, nodePx, straightPx: 132 }
 }
 
-/** Whether both are the same node, or the same application on the producer and the consumer side. */
-const isSameNodeOrApplication = (one: MapNode, other: MapNode): boolean =>
-  one.id === other.id || (one.side !== 'topics' && other.side !== 'topics' && one.members.join() === other.members.join())
+/** An application that both produces and consumes has two nodes, one in each outer column. They have the same members. */
+function isSameNodeOrApplication(one: MapNode, other: MapNode): boolean {
+  if (one.id === other.id) return true
+  const areBothApplications = one.side !== 'topics' && other.side !== 'topics'
+  return areBothApplications && one.members.join() === other.members.join()
+}
 
 interface ArrowsProps {
   readonly arrows: readonly PositionedArrow[]

@@ -27,9 +27,11 @@ import type { Messages } from './use-messages.ts'
 import { texts } from './texts.ts'
 
 /**
- * The table of the Messages view, with its banners and footer. Its rows come from one of three sources: the pager, which reads the
- * topic page by page; a scan, which is a submitted search; or the live view. A query that is typed but not yet submitted only filters
- * the loaded rows. A list that starts at the newest record is "following": it stays at that end until the user scrolls away.
+ * The table of the Messages view, with its banners and footer. Its rows come from one of three sources:
+ * - `pager` reads the topic page by page, while `isPaging` is true. `pager.window` is the part of the topic that is loaded.
+ * - `scan` is a submitted search, and `live` streams new records. Each is null while it is not in use.
+ * A query that is typed but not yet submitted only filters the loaded rows. `context` says which topic is read, and from which `start`.
+ * A list that starts at the newest record is "following": it stays at that end until the user scrolls away.
  */
 
 interface MessagesBodyProps {
@@ -42,28 +44,32 @@ interface MessagesBodyProps {
 }
 
 export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
-  const { context, loadedRows, formats, fields, highlight, pager, isPaging, live } = unsortedMessages
+  const { context, loadedRows, formats, fields, highlight, pager, isPaging, live, searching: queryBox } = unsortedMessages
   const columns = useMessageColumns({
     context,
     rows: loadedRows,
     formats,
     fields,
     setFields: unsortedMessages.setFields,
-    temporaryFields: unsortedMessages.searching.queryFields,
-    query: unsortedMessages.searching.search.draft.text,
+    // The fields that the submitted query names get columns too, as long as that query applies.
+    temporaryFields: queryBox.queryFields,
+    query: queryBox.search.draft.text,
     sortedBy: unsortedMessages.reading.sorting?.column ?? 'time',
     highlight,
+    // The pager's session knows the topic's timestamp type, which the time column explains.
     session: isPaging ? pager.session : null,
     isLive: live !== null,
   })
-  // `choice` says which of all columns are shown.
-  const { all, choice, automaticFields } = columns
-  const order = useRowOrder(unsortedMessages, choice.shown)
+  const { all: allColumns, choice: columnChoice, automaticFields } = columns
+  const order = useRowOrder(unsortedMessages, columnChoice.shown)
   const messages = { ...unsortedMessages, rows: order.rows }
   const selection = useRowSelection(messages)
   const hasMultiSelection = selection.keys !== null
   const [recordsToCopy, setRecordsToCopy] = useState<CopyOrigin['selected']>()
-  useEffect(() => onColumns({ all, choice, automaticFields }), [all, choice, automaticFields, onColumns])
+  useEffect(
+    () => onColumns({ all: allColumns, choice: columnChoice, automaticFields }),
+    [allColumns, columnChoice, automaticFields, onColumns],
+  )
   return (
     <>
       <FormatHints connection={context.connection} topic={context.topic} rows={loadedRows} />
@@ -93,10 +99,13 @@ export function MessagesBody({ messages: unsortedMessages, onColumns, onStats, o
 
 /** Whether the range has records, or matches, that are not in the table. */
 function hasMoreRows({ isPaging, pager, context, scan }: Messages): boolean {
+  // A scan that has stopped below 100% may have missed matches.
   if (scan !== null) return !scan.isRunning && computeProgress(scan.state) !== 1
-  const { atStart, atEnd } = pager.window
-  const hasOlderRows = !atStart && context.start.kind === 'newest'
-  return isPaging && !pager.isLoading && (!atEnd || hasOlderRows)
+  if (!isPaging || pager.isLoading) return false
+  const { atStart: isOldestLoaded, atEnd: isNewestLoaded } = pager.window
+  // Older records belong to the range only if it is read backwards from the newest record.
+  const lacksOlderRows = context.start.kind === 'newest' && !isOldestLoaded
+  return lacksOlderRows || !isNewestLoaded
 }
 
 interface RowsProps {
@@ -119,7 +128,7 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
   const { opensAt, rememberSelected } = useOpeningRow(messages, sourceId, appliedQuery, isNewestFirst)
   // A new key mounts the grid again, which resets its scroll position.
   const gridKey = `${sourceId} ${appliedQuery} ${isNewestFirst} ${isSortedByColumn && JSON.stringify(order.sorting)}`
-  const position = isSortedByColumn ? positionOfSortedRows : findPositionInTime(messages, opensAt, appliedQuery !== '')
+  const position = isSortedByColumn ? positionOfSortedRows : findPositionOfTimeOrderedRows(messages, opensAt, appliedQuery !== '')
   return (
     <MessageGrid
       key={gridKey}
@@ -159,7 +168,9 @@ function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsPr
 
 /** Returns the typed query whose rows are on screen. It stays the previous query until the new one has a result. */
 function useAppliedQuery({ matching, unsubmittedText }: Messages): string {
-  return useLast(matching.state === 'outdated' ? undefined : unsubmittedText) ?? ''
+  const areRowsOutdated = matching.state === 'outdated'
+  // While it gets undefined, `useLast` returns the last defined value.
+  return useLast(areRowsOutdated ? undefined : unsubmittedText) ?? ''
 }
 
 type GridPosition = Pick<MessageGridProps, 'firstIndex' | 'opensAt' | 'staysAtEnd' | 'newCount'>
@@ -167,7 +178,8 @@ type GridPosition = Pick<MessageGridProps, 'firstIndex' | 'opensAt' | 'staysAtEn
 /** Rows that are sorted by a column open at the top, and do not follow new records. */
 const positionOfSortedRows: GridPosition = { firstIndex: 0, opensAt: 'start', staysAtEnd: false, newCount: 0 }
 
-function findPositionInTime(messages: Messages, opensAt: GridPosition['opensAt'], isFiltered: boolean): GridPosition {
+/** The scroll position of rows in time order. `newCount` counts the records that have arrived since the user scrolled away. */
+function findPositionOfTimeOrderedRows(messages: Messages, opensAt: GridPosition['opensAt'], isFiltered: boolean): GridPosition {
   const { following, live } = messages
   const isLiveRunning = live !== null && !live.isPaused
   return {

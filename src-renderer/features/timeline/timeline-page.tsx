@@ -48,25 +48,27 @@ export interface TimelinePageProps extends TimelineChoice {
   readonly connection: string
 }
 
-/** Shows everything that happened in a cluster on one time axis. */
+/** Shows everything that happened in a cluster on one time axis. `filter` and `atMs`, a moment to scroll to, come from the URL. */
 export function TimelinePage({ connection, filter = noFilter, atMs }: TimelinePageProps) {
   // `view` holds and changes the visible period, which may move on every frame. `range` is a debounced copy of that period.
   const view = useAxisView(initialSpanMs)
   const range = useSettledRange(view)
-  const kind = useConnection(connection)?.kind
+  const connectionKind = useConnection(connection)?.kind
   // An opened log directory gets no new events, so its timeline ends in the past.
-  const endsInPast = kind === 'directory'
+  const endsInPast = connectionKind === 'directory'
+  // `stored` loads the events that the app has recorded for this cluster. `loadedPeriod` is undefined until the first response.
   const stored = useStoredEvents(connection, filter, { range, isPast: endsInPast })
   const cluster = useCall('cluster.overview', { connection }, { refreshMs })
   const { period: loadedPeriod, failure, reload } = stored
   const gapNotes = useCall('timeline.gaps', { connection }, { refreshMs }).data ?? []
-  const uncertain = loadedPeriod?.response.uncertain
   // The notes below the timeline say which events may be missing or imprecise.
   const notes: string[] = []
   // The events of a cluster that this app does not run (`foreign`) are known only from polling.
-  if (kind === 'foreign') notes.push(texts.foreign)
+  if (connectionKind === 'foreign') notes.push(texts.foreign)
   notes.push(...gapNotes)
-  if (uncertain !== undefined) notes.push(texts.uncertain(uncertain))
+  // An event that summarizes many others may not list all their topics or groups, so it is uncertain whether it matches the filter.
+  const uncertainCount = loadedPeriod?.response.uncertain
+  if (uncertainCount !== undefined) notes.push(texts.uncertain(uncertainCount))
   const setFilter = (next: TimelineFilter) => openPage({ kind: 'timeline', connection, filter: next })
   return (
     <Page label={texts.title}>
@@ -120,8 +122,8 @@ function TimelineBody({ connection, view, range, stored, endsInPast, filter, set
   const select = useCallback((chosen: readonly TimelineEvent[]) => setSelectedIds(new Set(chosen.map(({ id }) => id))), [])
   useLinkedMoment(view, events, atMs, select)
   useStoredPeriod(view, historyRange, endsInPast)
-  const unmarkPeriod = () => view.mark(null)
-  useScreenKeys([{ key: 'Escape', label: texts.event.close, run: () => (selected.length > 0 ? select([]) : unmarkPeriod()) }])
+  const clearSelection = () => select([])
+  useEscapeKey(view, selected.length > 0, clearSelection)
   // One symbol on a track can stand for several items. If none of them is loaded yet, zooming in on them loads them.
   const selectTrackSymbol = (symbol: TrackMark | null) => {
     const loadedEvents = symbol?.items.flatMap(({ event }) => event ?? []) ?? []
@@ -171,12 +173,18 @@ function TimelineBody({ connection, view, range, stored, endsInPast, filter, set
             selected={[firstSelected, ...otherSelected]}
             onSelect={selectAndReveal}
             onShow={() => view.show(fitPeriod(selected))}
-            onClose={() => select([])}
+            onClose={clearSelection}
           />
         )}
       </div>
     </>
   )
+}
+
+/** Escape clears the selected events. If there are none, it clears the period that the user has marked on the axis. */
+function useEscapeKey(view: AxisView, hasSelection: boolean, clearSelection: () => void): void {
+  const unmarkPeriod = () => view.mark(null)
+  useScreenKeys([{ key: 'Escape', label: texts.event.close, run: () => (hasSelection ? clearSelection() : unmarkPeriod()) }])
 }
 
 /** Limits the filter to the track's kinds of events, or removes that limit if it is already set. */
@@ -192,13 +200,18 @@ interface TimelineHeadProps {
   readonly filter: TimelineFilter
 }
 
-/** While the axis is live, shows the Overview's headline, so that past events are not mistaken for the current state. */
+/**
+ * Normally shows the headline of the visible period. While the axis is live (it follows the present) and has no filter, the cluster's
+ * current state comes first, so that past events are not mistaken for it.
+ * A headline has a `main` sentence and the `rest`, with details.
+ */
 function TimelineHead({ connection, view, periodHeadline, filter }: TimelineHeadProps) {
   const isLive = useStore(view.store, state => state.isLive)
   const showsWholeCluster = useConnection(connection)?.kind !== 'directory' && Object.values(filter).every(it => it === undefined)
-  // The verdict is the Overview's headline. It names the worst current `finding`, if there is one.
+  // The verdict is the headline of the Overview page. It names the worst current `finding`, if there is one.
   const verdict = useDiagnosis(connection)?.verdict ?? null
-  if (!isLive || !showsWholeCluster || verdict === null) return <PageHead {...periodHeadline} isOneLine />
+  const showsCurrentState = isLive && showsWholeCluster && verdict !== null
+  if (!showsCurrentState) return <PageHead {...periodHeadline} isOneLine />
   const { tone, main, rest, finding } = verdict
   if (finding === null) {
     const prefix = periodHeadline.tone === 'warn' ? 'Earlier: ' : ''
@@ -220,7 +233,7 @@ function useStoredPeriod(view: AxisView, historyRange: TimeRange, endsInPast: bo
     const isShort = historyRange.toMs - historyRange.fromMs < initialSpanMs
     if (isFirst && (endsInPast || isShort)) {
       view.showAll()
-      // Skips the animation.
+      // `showAll` starts an animated zoom, and `arrive` jumps to its end.
       view.arrive()
     }
     setFirst(false)

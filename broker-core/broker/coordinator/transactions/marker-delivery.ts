@@ -18,14 +18,14 @@ interface MarkerDeliveryPorts {
   readonly logger: Logger
 }
 
-/** A prepared transaction whose markers are being written, during one leadership of its coordinator partition. */
+/** The work of writing all markers of one prepared transaction. It is stopped if another broker becomes the coordinator. */
 interface Delivery {
   readonly transaction: Transaction
   readonly coordinatorEpoch: number
   /** The number of markers that are not confirmed yet. */
   outstanding: number
   isStopped: boolean
-  /** Has the coordinator log CompleteCommit or CompleteAbort. Resolves with false if that must be tried again later. */
+  /** Makes the coordinator write CompleteCommit or CompleteAbort to its log. Resolves with false if that must be tried again later. */
   readonly complete: () => Promise<boolean>
   /** Resolves the pending calls of `settled`. */
   readonly onFinished: (() => void)[]
@@ -45,7 +45,7 @@ type WriteResult = 'written' | 'retry' | 'fenced'
 
 const retryMs = 100
 /** A topic that stays unknown for so many attempts was deleted, so no marker is needed. */
-const unknownAttemptsMax = 5
+const lookupFailuresMax = 5
 const markersPerRequestMax = 5_000
 /** More than one, so that a partition with slow replication does not hold up the transactions on other partitions. */
 const requestsPerNodeMax = 5
@@ -124,9 +124,10 @@ export class MarkerDelivery {
       if (marker.delivery.isStopped) continue
       const leader = this.#ports.metadata.partitionLeader(marker.topic, marker.partition)
       if (leader === undefined) marker.lookupFailures += 1
-      const isTopicDeleted = leader === undefined && marker.lookupFailures >= unknownAttemptsMax
+      const isTopicDeleted = leader === undefined && marker.lookupFailures >= lookupFailuresMax
       if (isTopicDeleted) {
-        this.#handleResult(marker, 'written', toRetry)
+        // A deleted topic needs no marker, so it counts as written.
+        this.#handleFinalResult(marker, 'written')
       } else if (leader === undefined || leader < 0) {
         // The partition is not in the metadata yet, or has no leader.
         toRetry.push(marker)
@@ -148,9 +149,7 @@ export class MarkerDelivery {
     this.#requestsInFlight.set(nodeId, requestCount + 1)
     void this.#writeMarkers(nodeId, markers).then(results => {
       this.#requestsInFlight.set(nodeId, (this.#requestsInFlight.get(nodeId) ?? 1) - 1)
-      const toRetry: PartitionMarker[] = []
-      for (const [index, marker] of markers.entries()) this.#handleResult(marker, results[index] ?? 'retry', toRetry)
-      this.#retry(toRetry)
+      this.#handleResults(markers, results)
       this.#sendQueued(nodeId)
     })
   }
@@ -169,16 +168,21 @@ export class MarkerDelivery {
     }
   }
 
-  /** Adds the marker to `toRetry`, gives up a fenced transaction, or completes the transaction after its last marker. */
-  #handleResult(
-    { delivery, topic, partition, lookupFailures }: PartitionMarker,
-    result: WriteResult,
-    toRetry: PartitionMarker[],
-  ): void {
-    if (delivery.isStopped) return
-    if (result === 'retry') {
-      toRetry.push({ delivery, topic, partition, lookupFailures })
-    } else if (result === 'fenced') {
+  /** `results` has one entry for each marker, in the same order. */
+  #handleResults(markers: readonly PartitionMarker[], results: readonly WriteResult[]): void {
+    const toRetry: PartitionMarker[] = []
+    for (const [index, marker] of markers.entries()) {
+      if (marker.delivery.isStopped) continue
+      const result = results[index] ?? 'retry'
+      if (result === 'retry') toRetry.push(marker)
+      else this.#handleFinalResult(marker, result)
+    }
+    this.#retry(toRetry)
+  }
+
+  /** Gives up the delivery if a newer producer or coordinator has fenced it. Otherwise completes the transaction after its last marker. */
+  #handleFinalResult({ delivery, topic, partition }: PartitionMarker, result: 'written' | 'fenced'): void {
+    if (result === 'fenced') {
       const { transactionalId, producerId, producerEpoch } = delivery.transaction
       this.#ports.logger.write('warn', 'transaction.markers-fenced', {
         transactionalId,

@@ -1,6 +1,7 @@
-// Describes an application by what it did in one run without faults: which topics it consumes and produces, whether it uses a group or
-// transactions, and whether each input record leads to exactly one output record. The run's `evidence` consists of the clients' requests
-// (`history`), the topics' records (`logs`) and the application's output (`result`). A "feed" produces a scenario's input records.
+// A scenario tests the user's application by injecting faults. To learn the correct behaviour, it first runs the application without any.
+// This file describes the application by what it did in such a run: which topics it consumes and produces, whether it uses a group or
+// transactions, and whether each input record leads to exactly one output record.
+// The run's `evidence` consists of the clients' requests (`history`), the topics' records (`logs`) and the application's output (`result`).
 import type { Scenario } from '../scenario.ts'
 import { isOnlyProducing } from './judge-baseline.ts'
 import { type RequestHistory, listLoggedRecords, isFromApplication, isTransactional } from '../verdicts/run-evidence.ts'
@@ -11,6 +12,7 @@ import { type BaselineRun, findSteadyFeeds, type ScenarioBaseline } from './base
 
 /** What one run shows about the application. */
 export interface Observation {
+  /** The application's topics, its type of group and so on. */
   readonly traits: Omit<ScenarioBaseline, 'result'>
   /** Whether each input record had exactly one output record in this run. */
   readonly seemsOneToOne: boolean
@@ -24,45 +26,65 @@ export interface Observation {
 const stillProducingMs = 5_000
 
 export function observeRun(scenario: Scenario, { evidence, lines: resultCommandLines }: BaselineRun): Observation {
-  const { history, result, endMs, nowMs, isApplicationGone } = evidence
+  const { history, result, endMs: inputEndMs, nowMs, isApplicationGone } = evidence
+  // A feed is the scenario's own producer of input records. A steady feed produces regular records, not poison or aborted ones.
   const [feed] = findSteadyFeeds(scenario)
-  const input = isOnlyProducing(history) ? undefined : feed?.topic
-  const output = findOutputTopic(evidence, scenario)
-  const { areOutputsTraceable, hasOneOutputPerInput, isIdReliable } = traceOutputs(input, output, scenario, evidence)
-  // If the user has given a --result command, the application is judged by what that command prints, not just by its output topic.
+  const inputTopic = isOnlyProducing(history) ? undefined : feed?.topic
+  const outputTopic = findOutputTopic(evidence, scenario)
+  const { areOutputsTraceable, hasOneOutputPerInput, isIdReliable } = traceOutputs(inputTopic, outputTopic, scenario, evidence)
+  // With --result, the user names a command that prints the application's result, for example from a database. It is run before and
+  // after the input. The application is then judged by those lines, so it never counts as one-to-one.
   const seemsOneToOne = hasOneOutputPerInput && resultCommandLines === undefined
+  // The result has one part for each output topic.
   const hasSingleOutput = result?.parts.size === 1
-  const lastChangeAtMs = result?.changedMs ?? endMs
+  const lastChangeAtMs = result?.changedMs ?? inputEndMs
   return {
     seemsOneToOne,
     isCertainlyOneToOne: seemsOneToOne && isIdReliable && hasSingleOutput,
-    isEndlessProducer: input === undefined && !isApplicationGone && nowMs - lastChangeAtMs < stillProducingMs,
+    isEndlessProducer: inputTopic === undefined && !isApplicationGone && nowMs - lastChangeAtMs < stillProducingMs,
     traits: {
-      input,
-      output,
+      input: inputTopic,
+      output: outputTopic,
       keys: feed?.keys,
       group: findGroupType(history),
       commits: history.commits.length > 0,
       usesTransactions: history.produced.some(it => isFromApplication(it) && isTransactional(it)),
       areOutputsTraceable,
-      settleMs: lastChangeAtMs - endMs,
+      settleMs: lastChangeAtMs - inputEndMs,
       linesBefore: resultCommandLines?.before.length ?? 0,
       notes: [],
     },
   }
 }
 
-/** Tries to match each record of the output topic with an input record, by an id that both have. `link` names the id fields, if known. */
-function traceOutputs(input: string | undefined, output: string | undefined, { link }: Scenario, { logs, history }: Evidence) {
-  const sources = { from: input ?? '', to: output ?? '', link, inputLogs: logs, outputLogs: logs, history }
-  const { inputs, outputCount, areIdsUnique, field: idField } = linkRecords({ ...sources, isPoison: () => false })
+/** Tries to match each record of the output topic with an input record, by an id that both have. */
+function traceOutputs(
+  inputTopic: string | undefined,
+  outputTopic: string | undefined,
+  { link: userIdFields }: Scenario,
+  { logs, history }: Evidence,
+) {
+  // No topic has this name, so nothing is matched if the input or the output topic is missing.
+  const noTopic = ''
+  const linkedRecords = linkRecords({
+    from: inputTopic ?? noTopic,
+    to: outputTopic ?? noTopic,
+    // If the user has not named the id fields, the key is used. If keys repeat, a field with unique values is guessed.
+    link: userIdFields,
+    inputLogs: logs,
+    outputLogs: logs,
+    history,
+    // A run without faults has no poison records.
+    isPoison: () => false,
+  })
+  const { inputs, outputCount, areIdsUnique, field: idField } = linkedRecords
   const tracedCount = inputs.reduce((sum, it) => sum + it.outputs.length, 0)
   const areOutputsTraceable = areIdsUnique && outputCount > 0 && tracedCount === outputCount
   return {
     areOutputsTraceable,
     hasOneOutputPerInput: areOutputsTraceable && inputs.every(it => it.outputs.length === 1),
-    // If keys repeat and the id field was only guessed, an application that emits a running total per key would look one-to-one too.
-    isIdReliable: link !== undefined || idField === 'key',
+    // A guessed id is not reliable. With it, an application that emits a running total per key would look one-to-one too.
+    isIdReliable: userIdFields !== undefined || idField === 'key',
   }
 }
 
@@ -75,6 +97,7 @@ function findGroupType({ fetched, assignments }: RequestHistory): ScenarioBaseli
 /** Prefers an output topic that the scenario names, and otherwise the one with the most records. */
 function findOutputTopic({ logs }: Evidence, scenario: Scenario): string | undefined {
   const isOutput = (topic: string) => !scenario.feeds.some(it => it.topic === topic) && !isStreamsTopic(topic)
+  // A record is `visible` if a read_committed consumer would receive it.
   const countRecords = (topic: string) => listLoggedRecords(logs, 'visible', topic).length
   const topics = [...new Set(logs.map(it => it.topic))]
   const outputTopics = topics

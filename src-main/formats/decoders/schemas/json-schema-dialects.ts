@@ -22,10 +22,13 @@ const keywordsSince2019 = [
 const keywordsSinceDraft7 = [...keywordsSince2019, 'if']
 const keywordsSinceDraft6 = [...keywordsSinceDraft7, 'const', 'contains', 'propertyNames']
 
-/** A draft: the formats that it defines, and the keywords that only later ones have. */
+/** How to validate a schema that is written for one draft. */
 export interface Dialect {
+  /** The mode in which the validator library runs. */
   readonly draft: SchemaDraft
+  /** The values of the keyword `format` that are checked. */
   readonly formats: readonly string[] | 'all'
+  /** The keywords that are ignored, because only later drafts define them. */
   readonly unknownKeywords: readonly string[]
 }
 
@@ -44,12 +47,16 @@ const drafts: Readonly<Record<string, Dialect>> = {
   '2020-12': { draft: '2020-12', formats: draft2019Formats, unknownKeywords: [] },
 }
 
-/** Without `$schema`, falls back to the referring schema's draft or to Confluent's default, draft 7. Throws for drafts before 4. */
+/**
+ * Returns the dialect that a schema names in `$schema`. If it names none, it inherits that of the schema which refers to it, or else gets
+ * Confluent's default, draft 7. Throws for drafts before 4.
+ */
 export function findDialect(root: JsonSchemaNode, referringSchema?: JsonSchemaNode): Dialect {
   const uri: unknown = typeof root === 'object' && root !== null ? root.$schema : undefined
   if (typeof uri !== 'string') return referringSchema === undefined ? defaultDialect : findDialect(referringSchema)
   if (/draft-0[0-3]/.test(uri)) throw new Error('its draft is older than draft 4')
-  return Object.entries(drafts).find(([name]) => uri.includes(name))?.[1] ?? defaultDialect
+  for (const [name, dialect] of Object.entries(drafts)) if (uri.includes(name)) return dialect
+  return defaultDialect
 }
 
 /** Keywords that map names to schemas. These names are not keywords, so a property that is named `const` must be kept. */
@@ -57,12 +64,17 @@ const schemaMapKeywords = new Set(['$defs', 'definitions', 'properties', 'patter
 /** Keywords that contain data instead of schemas, and are therefore copied unchanged. */
 const valueKeywords = new Set(['const', 'enum', 'default', 'examples'])
 
+const backslashAndNextCharacter = /\\[^]/g
+const punctuationWithRejectedEscape = /[ !"#%&',:;<=>@_`~-]/
+
 /**
  * Java and Python allow escaping any punctuation, as in `\_`. The validator compiles patterns with JavaScript's `u` flag, which rejects
  * most of these escapes, so they are rewritten as hex escapes: `\x5f`.
  */
 const adaptToUnicodeFlag = (pattern: string): string =>
-  pattern.replace(/\\[^]/g, escape => (/[ !"#%&',:;<=>@_`~-]/.test(escape) ? `\\x${escape.charCodeAt(1).toString(16)}` : escape))
+  pattern.replace(backslashAndNextCharacter, escape =>
+    punctuationWithRejectedEscape.test(escape) ? `\\x${escape.charCodeAt(1).toString(16)}` : escape,
+  )
 
 /** Returns a copy without the formats and keywords that the draft does not define. Validators must ignore these. */
 export function restrictToDialect(node: unknown, dialect: Dialect): unknown {

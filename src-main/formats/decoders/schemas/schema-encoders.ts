@@ -1,5 +1,7 @@
 // Creates the encoders for keys and values whose schema is in a registry. An encoder turns JSON text into the payload (Avro, Protobuf or
 // JSON), and then adds the "envelope": the prefix or the headers that name the schema, such as Confluent's zero byte and 4-byte id.
+// An envelope's `framing` says whose convention it follows. A Protobuf schema may define several messages, so there the envelope also says
+// which `message` the payload is, and how that is written into the record (`messageNaming`).
 import type { Envelope, ProtobufMessage } from '../../../contract/envelope.ts'
 import { minifyJson } from '../../../shared/json/json-scanner.ts'
 import { AvroCursor } from '../avro/avro-cursor.ts'
@@ -29,14 +31,14 @@ export function createSchemaEncoder(
 ): PartEncoder {
   if (registered.rules !== undefined)
     throw rejectForRules(registered.rules, requestedEnvelope.subject ?? registered.registeredAs?.subject)
-  const { write, ...messageFields } = createPayloadWriter(requestedEnvelope, registered)
-  // The requested message fields are dropped. For Protobuf, the payload writer supplies the actual ones.
+  const { write, ...protobufMessageFields } = createPayloadWriter(requestedEnvelope, registered)
   const envelope = {
     ...requestedEnvelope,
     format: registered.type,
+    // Only Protobuf has these two fields, so they are cleared here, and set again by the next line if the schema is Protobuf.
     message: undefined,
     messageNaming: undefined,
-    ...messageFields,
+    ...protobufMessageFields,
   }
   const { wrap, headers } = createEnvelopeWriter(envelope, part)
   return { encode: text => wrap(write(text)), headers, envelope }
@@ -80,8 +82,11 @@ function withoutLength(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * How the serializers of each framing say which Protobuf message a value is: by its indexes in the file, by its name before the payload,
- * by its name in a header, by its position among all sorted names, or not at all.
+ * How the serializers of each framing say which Protobuf message a value is:
+ * - `indexes`: by its position in the file. For example, [1, 0] is the first message nested in the second top-level one.
+ * - `name` and `header`: by its name, which is written before the payload or in a header.
+ * - `position`: by its position among the sorted names of all messages.
+ * - `none`: not at all.
  */
 const defaultNamings: Readonly<Record<Envelope['framing'], Envelope['messageNaming']>> = {
   confluent: 'indexes',
@@ -95,18 +100,20 @@ const defaultNamings: Readonly<Record<Envelope['framing'], Envelope['messageNami
 }
 
 function createProtobufWriter({ framing, message, messageNaming }: Envelope, registered: RegisteredSchema): PayloadWriter {
-  const { type, path } = registeredMessage(registered, message)
+  const { type, path: indexesInFile } = registeredMessage(registered, message)
   const name = type.fullName
-  const isFirstMessage = path.length === 1 && path[0] === 0
+  const isFirstMessage = indexesInFile.length === 1 && indexesInFile[0] === 0
   // A value that does not name its message is read as the first one, so `none` cannot be used for any other message.
   const canUseRequestedNaming = messageNaming !== undefined && (messageNaming !== 'none' || isFirstMessage)
   const naming = canUseRequestedNaming ? messageNaming : defaultNamings[framing]
-  // AWS Glue identifies a message by its position among the sorted names of all messages.
-  const indexes = naming === 'position' ? [listGlueMessages(registered.schema).indexOf(name)] : path
+  const indexes = naming === 'position' ? [listGlueMessages(registered.schema).indexOf(name)] : indexesInFile
   return { write: (text: string) => writeProtobuf(type, text), message: { name, indexes }, messageNaming: naming }
 }
 
-/** Returns the type and indexes of the chosen message, or of the file's first, which is what producers usually send. Throws DecodeError. */
+/**
+ * Returns the type of the chosen message, and its indexes in the file (`path`). The default is the first message, which is what producers
+ * usually send. Throws DecodeError.
+ */
 export function registeredMessage(
   { schema, references }: RegisteredSchema,
   chosenMessage?: ProtobufMessage,

@@ -1,5 +1,8 @@
-// Samples the keys or values of a topic whose format cannot be recognised one by one, and guesses one format for each category of them.
+// Some formats cannot be recognised from a single value: 8 bytes may be an int64, a double or text. This file samples the keys or values
+// of a topic, sorts them into categories, such as "all values of 8 bytes", and guesses one format for each category.
 // Example: after 16 distinct 8-byte values like 00 00 00 00 00 00 04 d2, the guess for 8 bytes is int64, and sampling of them stops.
+// A `Guess` has a `decoder` unless the values are ordinary text or bytes, and an `ambiguity` if another format would fit too.
+// An uncertain guess gets one *recheck*: the topic's oldest records are sampled too, so that it depends less on the range being read.
 import { isUtf8 } from 'node:buffer'
 import type { DecoderName } from '../../../contract/decoders.ts'
 import { detectDecoder } from '../decode.ts'
@@ -9,14 +12,14 @@ import { type Ambiguity, type Guess, isSelfDescribing, isTextName, type SampledV
 import { guessEncoding } from './guess-encoding.ts'
 import { type FixedSize, fixedSizes, guessFixedSize } from './guess-fixed-size.ts'
 
-/** Values that share a guess: those with one size in bytes that a number or UUID can have, or all text that is not UTF-8. */
+/** There is one category for each size in bytes that a number or UUID can have, and one for text in another encoding than UTF-8. */
 export type Category = FixedSize | 'encoded-text'
 const categories: readonly Category[] = [...fixedSizes, 'encoded-text']
 
 /** Sampling of a category stops at whichever of these limits it reaches first. */
 const distinctValuesMax = 16
 const valuesPerCategoryMax = 200
-/** No more values are added for comparison once the sample has this many. */
+/** The sample also has other values of the topic, for comparison. Those are added only until the sample has this size. */
 const sampleSizeMax = 400
 /** If all sampled values of one size add up to fewer bytes than this, such as a single int32, their guess is rechecked. */
 const evidenceBytesMin = 7
@@ -56,7 +59,6 @@ export class CategorySampler {
   /** The sizes whose values were guessed to be numbers or UUIDs. A guess for ordinary text or bytes has no decoder. */
   #sizesWithDecoder = new SizeSet([])
   readonly #sampledCounts = new Map<Category, number>()
-  /** An uncertain guess is checked once against the topic's oldest records, so that it depends less on the range being read. */
   readonly #rechecks = new Map<Category, 'pending' | 'done'>()
   /** The distinct sampled values, by their bytes as Latin-1 text. */
   readonly #sample = new Map<string, SampledValue>()
@@ -65,7 +67,7 @@ export class CategorySampler {
     this.#part = part
   }
 
-  /** The sizes at which a value may be a number, because their guess has a decoder or there is no guess yet. It is a `SizeSet`'s mask. */
+  /** The sizes at which a value may be a number, as a bit mask. These sizes have a guess with a decoder, or no guess yet. */
   get possibleNumberSizes(): number {
     return new SizeSet(fixedSizes.filter(size => this.#sizesWithDecoder.has(size) || !this.#guesses.has(size))).mask
   }
@@ -77,6 +79,7 @@ export class CategorySampler {
   /** Returns the value's category, or undefined if it is in none that is still being sampled. */
   findCategoryToSample(bytes: Uint8Array): Category | undefined {
     if (this.#sizesBeingSampled.has(bytes.length)) return hasNonZeroByte(bytes) ? (bytes.length as FixedSize) : undefined
+    // A value that is shown as a number or UUID must not be sampled as text.
     if (this.#sizesWithDecoder.has(bytes.length)) return undefined
     return this.#isSamplingEncodedText && mayBeEncodedText(bytes) ? 'encoded-text' : undefined
   }
@@ -88,7 +91,10 @@ export class CategorySampler {
     this.#addToSample(bytes)
   }
 
-  /** Repeats the guesses of the changed categories. `comparisonValues` show what else the topic contains, such as text of other sizes. */
+  /**
+   * Guesses again for the categories that have got new values. `comparisonValues` show what else the topic contains: if its other values
+   * are text, then those of 8 bytes are probably text too.
+   */
   updateGuesses(changedCategories: ReadonlySet<Category>, comparisonValues: readonly Uint8Array[]): void {
     for (const bytes of comparisonValues) if (this.#sample.size < sampleSizeMax) this.#addToSample(bytes)
     for (const size of fixedSizes) if (changedCategories.has(size)) this.#guessSize(size)
@@ -178,6 +184,7 @@ export class CategorySampler {
       return
     }
     const format = detectDecoder(bytes)
+    // A self-describing format can be recognised from a single value. All of them are binary, except for JSON, XML and plain text.
     const isBinaryFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
     this.#sample.set(sampleKey, { bytes: excerpt, format, isEncodedText: !isBinaryFormat && mayBeEncodedText(bytes), count: 1 })
   }
@@ -190,8 +197,9 @@ const hasNonZeroByte = (bytes: Uint8Array): boolean => bytes.some(byte => byte !
 function mayBeEncodedText(bytes: Uint8Array): boolean {
   // Confluent's wire format starts with a zero byte.
   const mayHaveSchemaId = bytes[0] === 0
-  // For up to 24 bytes, a loop rules out ASCII faster than the native check below.
-  if (mayHaveSchemaId || (bytes.length <= 24 && isAscii(bytes))) return false
+  if (mayHaveSchemaId) return false
+  // This is only a shortcut: ASCII is valid UTF-8, and for up to 24 bytes a loop detects it faster than the native `isUtf8`.
+  if (bytes.length <= 24 && isAscii(bytes)) return false
   return !isUtf8(bytes) && !hasControlBytes(bytes)
 }
 
@@ -208,6 +216,7 @@ const contextBytes = 16
 export function copyExcerpt(bytes: Uint8Array): Buffer {
   if (bytes.length <= excerptBytes) return Buffer.from(bytes)
   const firstNonAsciiAt = bytes.findIndex(byte => byte >= 0x80)
+  // The index is -1 if all bytes are ASCII.
   const isAsciiOrNearStart = firstNonAsciiAt <= 2 * contextBytes
   if (isAsciiOrNearStart) return Buffer.from(bytes.subarray(0, excerptBytes))
   const from = firstNonAsciiAt - contextBytes

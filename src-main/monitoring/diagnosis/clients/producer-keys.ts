@@ -1,6 +1,8 @@
 // Checks how producers map keys to partitions, from the keys that the brokers have sampled. It reports producers of one topic with
 // different partitioners, a producer that spreads one key over several partitions, and a key that most records have.
-// Each check returns drafts of findings for the user. A row of `activity.produced` describes what one client has sent to one topic.
+// A row of `activity.produced` describes what one client has sent to one topic.
+// Each check returns drafts of findings for the user. Drafts with the same `id` are merged if they have the same `sharedCause`, or else if
+// they are about the same client and have the same qualifier `of`. A finding only counts as a problem if it has proof of `harm`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import { isSameKey, type SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
@@ -17,16 +19,18 @@ import { clientDraft, type Check, sumCounts } from './client-context.ts'
 import { findDisagreements, identifyPartitioner, type KeyedProducer } from './partitioners.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
+/** Reports the producers of a topic that would send the same key to different partitions. */
 export const differentPartitioners: Check = context =>
   [...groupedBy(context.activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     if (produced.length < 2) return []
     const producers = produced.flatMap(row => identifyPartitioner(row, context) ?? [])
-    const pairs = findDisagreements(producers.sort((a, b) => a.client.key.localeCompare(b.client.key)))
+    const sortedProducers = producers.sort((a, b) => a.client.key.localeCompare(b.client.key))
+    const disagreeingPairs = findDisagreements(sortedProducers)
     // The best example is a pair that has already sent one key to two partitions.
-    const examplePair = pairs.find(pair => findKeyInTwoPartitions(...pair) !== undefined) ?? pairs[0]
+    const examplePair = disagreeingPairs.find(pair => findKeyInTwoPartitions(...pair) !== undefined) ?? disagreeingPairs[0]
     if (examplePair === undefined) return []
     const [one, other] = examplePair
-    return [describeDisagreement(topic, one, other, pairs.flat())]
+    return [describeDisagreement(topic, one, other, disagreeingPairs.flat())]
   })
 
 /** The same key, as it was sampled from two producers. */
@@ -65,7 +69,7 @@ function describeDisagreement(
       id: misplacedKey === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
       sharedCause: topic,
       topics: [topic],
-      harm: Harm.fromState('records-misplaced', misplacedKey === undefined ? [] : [misplacedKey]),
+      harm: misplacedKey === undefined ? undefined : Harm.fromState('records-misplaced', [misplacedKey]),
       harmless: 'This is harmless if their keys never overlap.',
       sentence: `The producers of ${topic} use different partitioners.`,
       evidence: `${partitionerText} ${misplacedKeyText} Order, joins and compaction only work within a partition.`,
@@ -92,8 +96,10 @@ const isSpreadOverPartitions = (samplesOfOneKey: readonly SampledKey[]): boolean
 export const keySpread: Check = ({ activity, clientOf }) =>
   activity.produced.flatMap(row => {
     const client = clientOf(row)
+    if (row.sample.keys.length < 2) return []
     // Adding partitions to a topic moves keys with any partitioner, so such topics are skipped.
-    if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || isFrameworkProducer(client)) return []
+    const hasAddedPartitions = activity.grownTopics.includes(row.topic)
+    if (hasAddedPartitions || isFrameworkProducer(client)) return []
     // Samples are of the same key if both of their hashes are equal.
     const samplesByKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
     const spreadKeySamples = [...samplesByKey.values()].find(isSpreadOverPartitions)
@@ -120,22 +126,27 @@ const hotKeyRecordsPerSecondMin = 100
 /** A key is hot if it has this share of a topic's records. */
 const hotKeyShareMin = 0.6
 
-/** Estimates how many of a producer's records have the most common key of each partition. */
+/**
+ * For each partition, estimates how many of a producer's records have its most common key. Example: if 15 of 20 sampled records have that
+ * key, and the producer has sent 1,000 records to the partition, the estimate is 750.
+ */
 function estimateCommonKeys(row: ProducedTopic) {
-  return row.sample.partitions.flatMap(({ commonKey, count }) => {
+  return row.sample.partitions.flatMap(({ commonKey, count: recordCount }) => {
     if (commonKey === null) return []
     const { key, matches: samplesWithKey, of: sampleCount } = commonKey
     if (sampleCount < hotKeySamplesMin) return []
-    return [{ row, key, records: (count.total * samplesWithKey) / sampleCount }]
+    return [{ row, key, records: (recordCount.total * samplesWithKey) / sampleCount }]
   })
 }
 
-/** Reports a key that most records of a topic have. Producers are added up, because each one may well use a single key. */
+/** Reports a key that most records of a topic have. It counts all producers together, because one producer alone may well use one key. */
 export const hotKey: Check = ({ clientOf, topics, activity }) =>
   [...groupedBy(activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const partitions = topics.get(topic)?.partitions ?? 1
     const records = sumCounts(produced, it => it.counts.records)
-    const hasLittleTraffic = records.seconds < hotKeyActiveSecondsMin || perActiveSecond(records) < hotKeyRecordsPerSecondMin
+    // An active second is one in which at least one record was produced.
+    const { seconds: activeSeconds } = records
+    const hasLittleTraffic = activeSeconds < hotKeyActiveSecondsMin || perActiveSecond(records) < hotKeyRecordsPerSecondMin
     if (partitions < hotKeyPartitionsMin || hasLittleTraffic) return []
     const byKey = groupedBy(produced.flatMap(estimateCommonKeys), ({ key }) => `${key.partition} ${key.hashes.murmur2}`)
     return [...byKey.values()].flatMap(estimates => {

@@ -61,13 +61,15 @@ export function findStalledPartitions(context: GroupContext, member: MemberConte
   return sortByHighestLag(member.partitions.filter(isOverdue))
 }
 
-/** When the member last committed a part of a backlog, in any of its partitions. */
+/** When the member last made a commit that covered only a part of the waiting records, in any of its partitions. 0 if it never has. */
 const findLastBacklogCommitMs = ({ partitions }: MemberContext): number =>
   partitions.reduce((last, it) => Math.max(last, it.progress?.lastBacklogCommitMs ?? 0), 0)
 
+/** Whether the member has received the first uncommitted records again and again. */
 function keepsRefetching({ activity }: MemberContext, partition: PartitionState): boolean {
-  const position = activity?.position(partition)
-  return position?.offset === partition.nextOffset && position.deliveries >= refetchesMin
+  const { nextOffset: firstUncommittedOffset } = partition
+  const fetchPosition = activity?.position(partition)
+  return fetchPosition?.offset === firstUncommittedOffset && fetchPosition.deliveries >= refetchesMin
 }
 
 const isHeldByTransaction = (partition: PartitionState): boolean => partition.openTransaction !== undefined
@@ -104,7 +106,7 @@ export function describeStuckMembers(context: GroupContext, stuckMembers: readon
   const stalled = sortByHighestLag(concatenate(stuckMembers.map(it => it.stalled)))
   const stalledMs = stalled.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
   const names = stalled.map(it => it.name)
-  const records = stalled.map(toPartitionPosition)
+  const positions = stalled.map(toPartitionPosition)
   const members = stuckMembers.map(it => it.consumer)
   return [
     groupDraft(context, {
@@ -119,19 +121,19 @@ export function describeStuckMembers(context: GroupContext, stuckMembers: readon
         `No commits from ${formatList(members.map(it => it.name))} for ${formatSeconds(stalledMs)}, and ${formatWaiting(stalled)}.`,
         describeLiveness(context, firstStuck.consumer),
       ),
-      cure: `Check what the application is doing with ${formatPositions(records)}. It may have processed more than it has committed.`,
+      cure: `Check what the application is doing with ${formatPositions(positions)}. It may have processed more than it has committed.`,
       sinceMs: context.nowMs - stalledMs,
       members,
-      records,
+      records: positions,
     }),
   ]
 }
 
 /** For example "a, b, c and 7 more". Only the positions that are shown are formatted, because there may be thousands. */
-function formatPositions(records: readonly PartitionPosition[]): string {
-  if (records.length <= formattedPositionsMax) return formatList(records.map(formatPosition), formattedPositionsMax)
-  const shown = records.slice(0, formattedPositionsMax - 1).map(formatPosition)
-  return `${shown.join(', ')} and ${formatCount(records.length - shown.length)} more`
+function formatPositions(positions: readonly PartitionPosition[]): string {
+  if (positions.length <= formattedPositionsMax) return formatList(positions.map(formatPosition), formattedPositionsMax)
+  const shown = positions.slice(0, formattedPositionsMax - 1).map(formatPosition)
+  return `${shown.join(', ')} and ${formatCount(positions.length - shown.length)} more`
 }
 
 function describeLiveness(context: GroupContext, consumer: MemberContext): string {
@@ -140,13 +142,15 @@ function describeLiveness(context: GroupContext, consumer: MemberContext): strin
 }
 
 /**
- * Reports a record that no member of a share group has accepted for too long. A member may hold a record for the lock duration, which
- * only the local brokers report.
+ * Reports a record that no member of a share group has accepted for too long. A member may hold a record for the lock duration, so
+ * the limit is at least that long. The lock duration is known only for the brokers that this app runs.
  */
 export function checkUnaccepted(context: GroupContext): Draft[] {
   if (!isShareGroup(context.detail.summary) || context.members.length === 0) return []
   const lockMs = context.shareGroup?.partitions[0]?.lockDurationMs
-  const limitMs = Math.max(minStallThresholdMs, 2 * (context.unassigned.commitIntervalMs ?? 0), lockMs ?? 0)
+  // No member of a share group owns a partition, so `unassigned` covers all of them.
+  const groupCommitIntervalMs = context.unassigned.commitIntervalMs ?? 0
+  const limitMs = Math.max(minStallThresholdMs, 2 * groupCommitIntervalMs, lockMs ?? 0)
   const worstPartition = findHighestLag(context.partitions.filter(it => !isHeldByTransaction(it) && it.stalledMs >= limitMs))
   if (worstPartition === undefined) return []
   return [

@@ -1,6 +1,9 @@
 // Creates sample values for Avro fields whose type has a special meaning: Avro's logical types, and the types that Kafka Connect and
 // Debezium name in `connect.name`. Examples: `date` → "2026-01-31"; `io.debezium.time.Date` → days since 1970; bytes → "0x0513".
-// `SampleValues` supplies the raw material: fixed values for a single example, or random ones for many records.
+// `SampleValues` supplies the raw values, in one of two modes: fixed ones for a single example, or random ones for many records. For
+// instance, `values.exampleOrRandom(1, 0, 23)` returns 1 for an example, and otherwise a number from 0 to 23. Some of its methods take the
+// field's name as a hint, so that `values.integer('quantity')` is a plausible quantity.
+// A parsed type has `logical`, a converter for its values, only if its attribute `logicalType` names a valid logical type.
 import { isObject } from '../../../shared/json/is-object.ts'
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { encodeDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
@@ -48,12 +51,17 @@ function formatTime(logicalType: string, instant: string): string {
 type CreateString = (values: SampleValues, parameters: AvroAttributes) => string | undefined
 
 /** Debezium lists the values of an enum with commas between them, and escapes the commas within them. */
-const pickAllowed: CreateString = (values, { allowed }) =>
-  typeof allowed === 'string' ? values.pick(allowed.split(/(?<!\\),/))?.replaceAll('\\,', ',') : undefined
+const pickAllowed: CreateString = (values, { allowed }) => {
+  if (typeof allowed !== 'string') return undefined
+  const unescapedComma = /(?<!\\),/
+  return values.pick(allowed.split(unescapedComma))?.replaceAll('\\,', ',')
+}
+
+const noFieldName = ''
 
 const connectStrings: ReadonlyMap<unknown, CreateString> = new Map<unknown, CreateString>([
   ['io.debezium.data.Uuid', values => values.uuid()],
-  ['io.debezium.data.Json', values => JSON.stringify({ [values.key()]: values.integer('') })],
+  ['io.debezium.data.Json', values => JSON.stringify({ [values.key()]: values.integer(noFieldName) })],
   ['io.debezium.data.Xml', values => `<value>${values.key()}</value>`],
   ['io.debezium.data.Ltree', values => `top.${values.key()}`],
   ['io.debezium.data.Enum', pickAllowed],
@@ -107,11 +115,15 @@ function createBytes(
   if (type.logical !== undefined) {
     if (logicalType === 'big-decimal') return createBigDecimal(values)
     if (logicalType === 'decimal') return createUnscaled(values, type.logical, sizeBytes)
-    // That leaves `uuid` and `duration`, for which an example uses plain bytes.
+    // That leaves `uuid` and `duration`. For an example, the caller's default bytes are good enough.
     if (values.isExample) return undefined
     return logicalType === 'uuid' ? values.uuid().replaceAll('-', '') : createDuration(values)
   }
-  if (sizeBytes !== undefined) return undefined
+  return sizeBytes === undefined ? createConnectBytes(connectName, parameters, values) : undefined
+}
+
+/** Returns the hex digits of Debezium's bit string or Kafka Connect's decimal. Undefined for other types. */
+function createConnectBytes(connectName: unknown, parameters: AvroAttributes, values: SampleValues): string | undefined {
   if (connectName === 'io.debezium.data.Bits') {
     // One byte, in which only the lowest one or two bits are used.
     const hasSeveralBits = Number(parameters['length']) > 1
@@ -119,10 +131,14 @@ function createBytes(
   }
   if (connectName !== decimalName) return undefined
   const precision = Number(parameters['connect.decimal.precision'])
-  return createUnscaled(values, bytesLogical(undefined, { logicalType: 'decimal', precision }))
+  const noFixedSize = undefined
+  return createUnscaled(values, bytesLogical(noFixedSize, { logicalType: 'decimal', precision }))
 }
 
-/** Returns the hex digits of a decimal's unscaled value, such as 1299 for 12.99. It has as many of 4, 2 or 1 digits as the precision allows. */
+/**
+ * Returns a decimal's unscaled value, such as 1299 for 12.99, in hex. It tries a number with 4 digits, then 2, then 1, and takes the first
+ * that fits the precision of `decimal`. Without `decimal`, it takes the one with 4 digits. `sizeBytes` is the size of a `fixed` type.
+ */
 function createUnscaled(values: SampleValues, decimal?: BytesLogical, sizeBytes?: number): string {
   const candidates = [
     values.exampleOrRandom(1_299, 100, 9_999),
@@ -130,6 +146,7 @@ function createUnscaled(values: SampleValues, decimal?: BytesLogical, sizeBytes?
     values.exampleOrRandom(5, 1, 9),
   ]
   const hexCandidates = candidates.map(number => fitHex(encodeDecimal(BigInt(number)).toString('hex'), sizeBytes))
+  // `show` formats a decimal, and returns undefined if it has more digits than the precision allows.
   const fitsPrecision = (hex: string) => decimal?.show(Buffer.from(hex, 'hex')) !== undefined
   return hexCandidates.find(fitsPrecision) ?? (hexCandidates[0] as string)
 }
@@ -143,7 +160,7 @@ function createDuration(values: SampleValues): string {
   return bytes.toString('hex')
 }
 
-/** The number of digits after the point, where a value carries its own scale. */
+/** The number of digits after the point, for the types that store the scale in each value instead of in the schema. */
 const decimalScale = 2
 
 /** The unscaled value as Avro bytes, followed by the scale as an Avro int. */

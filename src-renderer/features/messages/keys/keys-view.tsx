@@ -36,9 +36,11 @@ import { useKeyList } from './use-key-list.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
 /**
- * The Keys view reads a whole topic, and lists the latest value of each key. It can also show the keys as they were at an earlier
- * time (`moments.at`), and how they have changed since another time (`moments.since`). Typing in the query box narrows down the
- * keys that have been read, and Enter reads the topic again with that query.
+ * The Keys view lists the latest value of each key. It can also show the keys as they were at an earlier time (`moments.at`), and how they
+ * have changed since another time (`moments.since`). It works in two stages:
+ * 1. The main process reads the whole topic into a table of keys. `reading` controls this, and `progress` is null until its first report.
+ * 2. `keys` loads the rows on screen from that table, into `keys.list`. The list is stale while it is being loaded again.
+ * Typing in the query box only narrows down the list (`narrowing`). Enter submits the query, and reads the topic again with it (`filter`).
  */
 
 /** The record that the inspector shows, and an earlier one to compare it with. */
@@ -60,10 +62,8 @@ export interface KeysViewProps {
 export function KeysView({ connection, topic, moments, onMoments, onInspect }: KeysViewProps) {
   const [isolation, setIsolation] = useState<Isolation>('read-committed')
   const query = useNarrowingQuery()
-  // `narrowing` is the text that is being typed. `filter` comes from the query that was last submitted with Enter.
   const { filter, narrowing, submitted } = query
   const request = useKeysRequest({ connection, topic, moments, isolation, filter })
-  // The main process reads the topic into a table of keys. `reading` tracks its progress, and `keys` loads the rows to show from it.
   const reading = useReadingKeys(request)
   const { progress } = reading
   const removalCause = useRemovalCause(request, moments, progress)
@@ -72,9 +72,11 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   const { list, find: keySearchText } = keys
   const records = useMemo(() => [...(list?.rows.values() ?? [])].map(({ record }) => record), [list])
   const isListUpToDate = list?.isStale === false
-  const suggestionRows = useSuggestionRows(records, isListUpToDate && keySearchText === '')
+  const areRecordsUnfiltered = isListUpToDate && keySearchText === ''
+  const suggestionRows = useSuggestionRows(records, areRecordsUnfiltered)
   const hasNothingToSummarize = progress !== null && hasNoKeys(progress) && !isPast(moments)
   const showsSummary = !hasNothingToSummarize && !isInterrupted(reading)
+  const submitTypedTextAsKeyQuery = () => query.submit({ ...narrowing, text: `key:*${formatOperand(keySearchText)}*` })
   return (
     <div className={styles.view}>
       {showsSummary && (
@@ -119,8 +121,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
           progress={progress}
           find={keySearchText}
           removal={removalCause}
-          // Turns the typed text into a query, and reads the topic again with it.
-          onReadFound={() => query.submit({ ...narrowing, text: `key:*${formatOperand(keySearchText)}*` })}
+          onReadFound={submitTypedTextAsKeyQuery}
         />
       )}
       <FormatHints connection={connection} topic={topic} rows={records} />
@@ -129,7 +130,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   )
 }
 
-/** Returns whether compaction or retention may have deleted values that keys had at an earlier time. Null if neither has. */
+/** Returns `compaction` or `retention` if that may have deleted values which keys had at the earlier time, and otherwise null. */
 function useRemovalCause({ connection, topic }: KeysRequest, moments: KeyMoments, progress: ReadingKeys['progress']) {
   const cleanupPolicy = useTopicSummary(connection, topic)?.cleanupPolicy ?? null
   return progress !== null && isPast(moments) ? detectRemoval(progress, cleanupPolicy) : null
@@ -142,13 +143,17 @@ function useSuggestionRows(records: readonly RecordRow[], areUnfiltered: boolean
 
 const isInterrupted = ({ isCancelled, failure }: ReadingKeys): boolean => isCancelled || (failure ?? null) !== null
 
-/** Returns why the summary does not count all keys: text is typed, a query was submitted, or part of the topic could not be read. */
+/** Returns why the summary does not count all keys of the topic. Undefined if it does. */
 function explainPartialCounts({ narrowing, filter }: NarrowingQuery, progress: ReadingKeys['progress']) {
-  if (narrowing.text !== '') return 'narrowed'
-  if (filter !== null) return 'partial'
-  return (progress?.coverage.gaps.length ?? 0) > 0 ? 'incomplete' : undefined
+  const hasTypedText = narrowing.text !== ''
+  if (hasTypedText) return 'narrowed'
+  const hasSubmittedQuery = filter !== null
+  if (hasSubmittedQuery) return 'partial'
+  const hasUnreadRecords = (progress?.coverage.gaps.length ?? 0) > 0
+  return hasUnreadRecords ? 'incomplete' : undefined
 }
 
+/** A button that reads the topic again, or cancels the reading while it is running. */
 function ReadAgain({ reading }: { readonly reading: ReadingKeys }) {
   const { progress } = reading
   const label = texts.toolbar.readAgain
@@ -162,7 +167,7 @@ function ReadAgain({ reading }: { readonly reading: ReadingKeys }) {
   )
 }
 
-/** The column options of the View menu. */
+/** The column options of the View menu. Splitting the value gives each of its JSON fields a column. */
 const ColumnChoices = ({ keys: { canSplitValue, splitsValue, setSplitsValue, columns } }: Pick<RowsProps, 'keys'>) => (
   <>
     {canSplitValue ? <Checkbox label={texts.asFields} checked={splitsValue} onChange={setSplitsValue} /> : texts.toolbar.columns}
@@ -194,12 +199,16 @@ function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
     onInspect(isGone ? null : { partition: record.partition, offset: record.offset, beforeOffset: before?.offset ?? null })
   const buildRowMenu = ({ record, isGone }: KeyRow) => {
     const setFields = (next: readonly string[]) => keys.setFields([...next])
+    // Some menu entries start a search, whose results are shown in the Messages view.
     const onScan = () => openPage({ kind: 'topic', connection, topic, view: 'messages' })
-    const options = { context: toReadContext(request), row: record, part: null, readOnlyReason, fields, setFields, onScan }
+    // The menu is for the whole row, not for a clicked field of its key or value.
+    const part = null
+    const options = { context: toReadContext(request), row: record, part, readOnlyReason, fields, setFields, onScan }
     return isGone ? [] : rowMenu(options)
   }
   return (
     <KeyGrid
+      // A new React key mounts the grid again, which resets its scroll position.
       key={JSON.stringify([keySearchText, keys.caseSensitive, keys.states, keys.sorting, request])}
       list={progress !== null && hasNoKeys(progress) ? null : list}
       choice={columns.choice}

@@ -3,6 +3,7 @@ import type { CopyPreview } from '../../../../src-main/contract/views/copy.ts'
 
 /** The texts of export, import and copy, in the order in which users see them. */
 export const texts = {
+  /** The menu and the export dialog. The other dialogs share some of these texts. Each format has a label and a hint. */
   transfer: {
     menu: 'Export and import',
     export: 'Export…',
@@ -130,22 +131,26 @@ export const texts = {
     reading: 'Reading the records…',
     noRecords: 'There are no records to copy. Records of aborted transactions are never copied.',
     summary(preview: CopyPreview, topic: string, keepTimestamp: boolean) {
-      // The preview of a large copy reads only the first records.
-      const { records, isWhole, offsetsTotal, target } = preview
-      const count = isWhole ? plural(records, 'record') : `Up to ${plural(offsetsTotal, 'record')}`
-      const where = target.exists ? topic : describeNewTopic(preview, topic, keepTimestamp)
-      const how = target.keepsPartitions ? 'Each record keeps its partition.' : 'Records are partitioned by key.'
-      return `${count} will go to ${where}. ${how}${isWhole ? '' : ` The first ${formatCount(records)} were checked.`}`
+      // The preview of a large copy checks only the first records. The size of the offset range is then an upper bound for the total.
+      const { records: checkedCount, isWhole: areAllChecked, offsetsTotal, target } = preview
+      const count = areAllChecked ? plural(checkedCount, 'record') : `Up to ${plural(offsetsTotal, 'record')}`
+      const destination = target.exists ? topic : describeNewTopic(preview, topic, keepTimestamp)
+      const partitioning = target.keepsPartitions ? 'Each record keeps its partition.' : 'Records are partitioned by key.'
+      const checkedNote = areAllChecked ? '' : ` The first ${formatCount(checkedCount)} were checked.`
+      return `${count} will go to ${destination}. ${partitioning}${checkedNote}`
     },
     from: 'From',
-    start: (records: number | undefined, isNew: boolean) =>
-      `${isNew ? 'Create topic and copy' : 'Copy'}${records === undefined || records === 0 ? '' : ` ${plural(records, 'record')}`}`,
+    start(records: number | undefined, isNewTopic: boolean) {
+      const action = isNewTopic ? 'Create topic and copy' : 'Copy'
+      return records === undefined || records === 0 ? action : `${action} ${plural(records, 'record')}`
+    },
     runTitle: (from: string, to: string, connection: string | undefined) =>
       `Copy ${from} to ${to}${connection === undefined ? '' : ` of ${connection}`}`,
     skipRefused: 'Skip them',
     open: 'Open target topic',
   },
 
+  /** The progress and the result of a running export, import or copy. */
   transferState: {
     names: { export: 'Export', import: 'Import', copy: 'Copy' },
     task: {
@@ -173,8 +178,9 @@ export const texts = {
     readFrom: 'Read from',
     copyPath: 'Copy path',
     copiedPath: 'Copied the path',
-    rest: (kind: string) =>
-      `You can ${kind} the rest. Brokerbench first checks which records have arrived, so none are duplicated or skipped.`,
+    /** Shown after a failure. `verb` is "import" or "copy". */
+    rest: (verb: string) =>
+      `You can ${verb} the rest. Brokerbench first checks which records have arrived, so none are duplicated or skipped.`,
     exported: (records: number, topic: string) => `Exported ${plural(records, 'record')} from ${topic}`,
     imported: (records: number, topic: string) => `Imported ${plural(records, 'record')} into ${topic}`,
     copied: (records: number, topic: string) => `Copied ${plural(records, 'record')} to ${topic}`,
@@ -193,8 +199,9 @@ export const texts = {
   },
 } as const
 
+/** Masking may shift the records' timestamps. The new topic then gets unlimited retention, so that they are not deleted as too old. */
 function describeNewTopic({ target, masking }: CopyPreview, topic: string, keepTimestamp: boolean): string {
-  const start = `the new topic ${topic}, which gets the ${plural(target.partitionCount, 'partition')}`
+  const prefix = `the new topic ${topic}, which gets the ${plural(target.partitionCount, 'partition')}`
   const hasShiftedTimestamps = masking?.times === 'shift' && keepTimestamp
-  return hasShiftedTimestamps ? `${start} of this one and unlimited retention` : `${start} and the retention of this one`
+  return hasShiftedTimestamps ? `${prefix} of this one and unlimited retention` : `${prefix} and the retention of this one`
 }
