@@ -173,7 +173,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     nextRound,
     untilRead: withinMs => waitForFirstRead({ now, nextRound, stopped: abort.signal }, clock, withinMs),
     sampleNow() {
-      // The user is waiting, so let the next poll send ListGroups even if earlier listings have exceeded the budget.
+      // ListGroups requests have their own share of the budget. The user is waiting, so reset that share if it has been overdrawn.
       budget.forgive('listing')
       loop.wakeUp.abort()
     },
@@ -207,7 +207,8 @@ async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: Sampl
 function choosePauseMs({ budget, intervalMs }: ClusterPoller, tookMs: number, isFirstPoll: boolean): number {
   // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
   if (isFirstPoll && budget.isLimited) return pollIntervalMs
-  // The first poll is slow because it opens the connections, and in a large cluster the budget already limits the load.
+  // A long backoff is not needed after the first poll, which is slow only because it opens the connections. Nor is it needed in a large
+  // cluster, where the budget already limits the load.
   const isBackoffShort = isFirstPoll || budget.isLimited
   return pauseAfter(tookMs, isBackoffShort, intervalMs)
 }
@@ -233,8 +234,8 @@ function pauseUntilWoken(timers: Timers, ms: number, signal: AbortSignal): Promi
 }
 
 /**
- * Marks the names as shown, and returns whether any was not shown in that way before. A name is either a row of a list (`isListed`), or
- * the subject of an open page, which is sampled more often.
+ * Marks groups and topics as being on screen. With `isListed`, they are rows of a list. Otherwise their own page is open, and they are
+ * sampled more often. Returns whether any of them is new on screen, or has just had its page opened.
  */
 function addToScreen(onScreen: OnScreen, { groups = [], topics = [], isListed = false }: ShowRequest): boolean {
   const isShown = (shownNames: ShownNames, name: string) => (isListed ? shownNames.has(name) : shownNames.isOpen(name))

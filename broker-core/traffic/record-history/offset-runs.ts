@@ -36,7 +36,7 @@ export interface PartitionKey {
   readonly partition: number
 }
 
-/** Consecutive offsets of a partition that one source has produced, fetched or committed. Plain data. */
+/** Consecutive offsets of a partition that one source has produced, fetched or committed. */
 export interface Run<Source> extends PartitionKey {
   readonly source: Source
   readonly firstOffset: number

@@ -10,7 +10,7 @@ import type { WorkerProcess } from './worker-process.ts'
 /** The main process's side. Returns a function that stops serving the worker. */
 export function serveCache(worker: WorkerProcess, access: CacheAccess): () => void {
   const postMessage = (message: unknown) => worker.post({ kind: 'cache', message } satisfies ToWorker)
-  // The port needs no `on`, because requests are passed to `handleRequest` below.
+  // `serveRpc` would normally listen for requests through `on`. Here they must be unwrapped first, so they are passed to it below instead.
   const handleRequest = serveRpc({ postMessage, on: () => undefined }, access)
   return worker.onMessage(raw => {
     const message = raw as FromWorker

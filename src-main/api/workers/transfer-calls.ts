@@ -1,7 +1,6 @@
 // The worker's handlers for moving records: produce, import, export, copy, slices and the replay of dead-letter records.
-// A "source" is the Kafka client and the schemas of a connection, whether it is read or written. Short calls use the shared one, from
-// `sources.open`. A long job gets its own from `sources.run`.
-// `emitted(signal, work, newest)` turns a job's progress reports into a stream, in which a newer report replaces an unread one.
+// `context.sources` provides the Kafka client and the schemas of each connection. That pair is an `OpenSource`, here named `cluster`.
+// Short calls share one pair, from `sources.open`. A long job gets its own from `sources.run`, which also takes the client id to use.
 import { setMaxListeners } from 'node:events'
 import { basename, isAbsolute } from 'node:path'
 import { emitted, newest } from '../../base/calls/emitted.ts'
@@ -34,27 +33,44 @@ import { type TakeOptions, writeSlice } from '../../transfer/slices/take-slice.t
 import { exportKeys } from './export-keys.ts'
 import { loadSourceSecret } from './masking-calls.ts'
 import type { OpenSource } from './sources.ts'
-import { autoDecoders, createRequestDecoding, newSeed, scanClientId, openSource, type WorkerContext } from './worker-context.ts'
+import {
+  autoDecoders,
+  createRequestDecoding,
+  newSeed as createHashSeed,
+  scanClientId,
+  openSource,
+  type WorkerContext,
+} from './worker-context.ts'
+
+/** Runs a job, and streams the progress reports that it emits. A newer report replaces one that has not been read yet. */
+const streamProgress = <Progress>(
+  signal: AbortSignal,
+  job: (emit: (progress: Progress) => void, runSignal: AbortSignal) => Promise<void>,
+): AsyncGenerator<Progress, void> => emitted<Progress>(signal, job, newest)
 
 /** Handlers that write records or files. The main process checks whether that is allowed, and passes absolute paths. */
 export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
+  // Paths are already absolute, so `pathOf` has nothing to resolve.
   const produceRuns = createProduceRuns({ nowMs: Date.now, pathOf: path => path })
-  /** A write check compares new records with the format and the schemas that the topic already uses (its "write side"). */
-  const openWriteCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, source: OpenSource) =>
-    WriteCheck.open({ ...describeWriteSide(context, connection, source), topic })
+  /**
+   * A write check compares new records with the format and the schemas that the topic already uses. `describeWriteSide` collects what
+   * such a check needs from a connection: its clients, its registry and its decoders.
+   */
+  const openWriteCheck = ({ connection, topic }: { readonly connection: string; readonly topic: string }, cluster: OpenSource) =>
+    WriteCheck.open({ ...describeWriteSide(context, connection, cluster), topic })
   return {
     async 'records.produce'(request, { signal }) {
-      const source = await sources.open(request.connection)
-      return await produceOne(source.client, request, { nowMs: Date.now, signal, check: await openWriteCheck(request, source) })
+      const cluster = await sources.open(request.connection)
+      return await produceOne(cluster.client, request, { nowMs: Date.now, signal, check: await openWriteCheck(request, cluster) })
     },
     async 'records.checkWrite'(request) {
       const check = await openWriteCheck(request, await sources.open(request.connection))
       return await checkRequest(check, request, Date.now())
     },
     'records.produceMany': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, async function* (source) {
-        yield* produceRuns.start(source.client, request, signal, await openWriteCheck(request, source))
+      sources.run(request.connection, scanClientId, async function* (cluster) {
+        yield* produceRuns.start(cluster.client, request, signal, await openWriteCheck(request, cluster))
       }),
     // Commits or aborts the open transaction of a `records.produceMany` run.
     async 'records.endProduce'(request) {
@@ -65,51 +81,48 @@ export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const { path, keys } = request
         const jobInput = { client, request, path, decoding: createRequestDecoding(context, request, schemas) }
-        return emitted<ExportProgress>(
-          signal,
-          async (emit, runSignal) => {
-            const exportJob = { ...jobInput, signal: runSignal, emit }
-            // With `keys`, only the latest record of each key is exported.
-            if (keys === undefined) await exportRecords(exportJob)
-            else await exportKeys(exportJob, keys, newSeed())
-          },
-          newest,
-        )
+        return streamProgress<ExportProgress>(signal, async (emit, runSignal) => {
+          const exportJob = { ...jobInput, signal: runSignal, emit }
+          // With `keys`, only the latest record of each key is exported.
+          if (keys === undefined) await exportRecords(exportJob)
+          else await exportKeys(exportJob, keys, createHashSeed())
+        })
       }),
     // The preview of an import.
     async 'transfer.preview'(request, { signal }) {
-      const source = await sources.open(request.connection)
-      const { client, schemas } = source
-      const check = await openWriteCheck(request, source)
+      const cluster = await sources.open(request.connection)
+      const { client, schemas } = cluster
+      const check = await openWriteCheck(request, cluster)
       const decoding = createRequestDecoding(context, autoDecoders(request.topic), schemas)
       const { timeZone } = sources.get(request.connection)
       return await previewImport({ client, request, path: request.path, timeZone, decoding, check, signal })
     },
     'transfer.import': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, async function* (source) {
+      sources.run(request.connection, scanClientId, async function* (cluster) {
         const { timeZone } = sources.get(request.connection)
         const jobInput = {
-          client: source.client,
+          client: cluster.client,
           request,
           path: request.path,
           timeZone,
-          check: await openWriteCheck(request, source),
+          check: await openWriteCheck(request, cluster),
         }
-        yield* emitted(signal, (emit, runSignal) => importRecords({ ...jobInput, signal: runSignal, emit }), newest)
+        yield* streamProgress(signal, (emit, runSignal) => importRecords({ ...jobInput, signal: runSignal, emit }))
       }),
   }
 }
 
 /** Handlers for copying records. The main process checks whether the target is writable. */
 export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
-  /** By the id of the copy, which its request has in `run`. */
+  /** The controller that stops each running copy, by the copy's id (`request.run`). */
   const stopControllers = new Map<string | undefined, AbortController>()
   return {
     async 'transfer.previewCopy'(request, { signal }) {
-      const previews = withBothClients(context, { ...request, ratePerSecond: null }, async function* (clients) {
+      const unthrottledRequest = { ...request, ratePerSecond: null }
+      // The preview is wrapped as a stream with one item, because `withBothClients` only runs streams.
+      const previews = withBothClients(context, unthrottledRequest, async function* (clients) {
         yield await previewCopy(await prepareCopy(context, clients, { signal, isPreview: true }))
       })
-      // The preview is wrapped as a stream with one item, because `withBothClients` only runs streams.
       for await (const preview of previews) return preview
       throw new Error('the preview ended without a response')
     },
@@ -122,7 +135,7 @@ export function copyWorkerCalls(context: WorkerContext): Partial<Handlers> {
             const copy = await prepareCopy(context, clients, { signal: combineSignals(runSignal, stop.signal), isPreview: false })
             await copyRecords(copy, { emit })
           }
-          return emitted(signal, runCopy, newest)
+          return streamProgress(signal, runCopy)
         })
       } finally {
         stopControllers.delete(request.run)
@@ -158,7 +171,7 @@ function withBothClients<Item>(
   )
 }
 
-/** Sets up masking, which replaces sensitive values with pseudonyms, if the request asks for it. They are derived from a secret. */
+/** Sets up masking if the request asks for it. Masking replaces sensitive values with pseudonyms, which are derived from a secret. */
 function prepareCopy(
   context: WorkerContext,
   { copy, sourceSchemas }: CopyClients,
@@ -194,27 +207,29 @@ export function sliceCalls(context: WorkerContext): Partial<Handlers> {
         signal,
       ),
     'slices.take': (request, { signal }) =>
-      sources.run(request.connection, 'brokerbench-slice', openedSource => {
+      sources.run(request.connection, 'brokerbench-slice', cluster => {
+        // The main process sets `stagingFolder` whenever the target is not a bundle, so the default is never used.
         const { target, masking, stagingFolder = '' } = request
         const destination = target.kind === 'bundle' ? target : { stagingFolder }
-        const createDecoding = (topic: string) => createRequestDecoding(context, autoDecoders(topic), openedSource.schemas)
+        const createDecoding = (topic: string) => createRequestDecoding(context, autoDecoders(topic), cluster.schemas)
         const takeSlice = async (emit: (progress: SliceProgress) => void, runSignal: AbortSignal) => {
-          const source = toSliceSource(request.connection, openedSource)
-          const maskFor: TakeOptions['maskFor'] = async scan => {
+          const source = toSliceSource(request.connection, cluster)
+          // `writeSlice` calls this before it writes anything. Through `scan`, masking can read the selected records in advance.
+          const prepareMask: TakeOptions['maskFor'] = async scan => {
             if (masking === null) return undefined
             const maskRequest = { masking, secret: loadSourceSecret(context, request.connection) }
-            return await createSliceMask(await openMaskSource(source, runSignal, openedSource.schemas), maskRequest, scan)
+            return await createSliceMask(await openMaskSource(source, runSignal, cluster.schemas), maskRequest, scan)
           }
-          const options = { signal: runSignal, onProgress: emit, decodingOf: createDecoding, maskFor }
+          const options = { signal: runSignal, onProgress: emit, decodingOf: createDecoding, maskFor: prepareMask }
           const { groups, bytesPerSecond } = request
           emit(await writeSlice({ ...toSliceSelection(request), groups, bytesPerSecond }, source, destination, options))
         }
-        return emitted(signal, takeSlice, newest)
+        return streamProgress(signal, takeSlice)
       }),
   }
 }
 
-/** Handlers for dead-letter records. The shared worker serves the short calls; reading, planning and replaying get a dedicated one. */
+/** Handlers that read dead-letter records, and replay them to their original topic or to another one. */
 export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
   const { sources } = context
   /** A reader is just the client, the topic and the signal with which dead-letter records are read. */
@@ -232,6 +247,7 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
     return new ReplayJournal(await journalPath(journalFolder, reader))
   }
   return {
+    // Checks whether a topic has dead-letter records. `inBackground` limits how much this may download from a remote cluster.
     'deadLetters.probe': async ({ connection, topic }, { signal }) =>
       await probeDeadLetters({ client: (await openSource(sources, { connection, inBackground: true })).client, topic, signal }),
     'deadLetters.detail': async (request, { signal }) =>
@@ -241,6 +257,7 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
     'deadLetters.read': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
+        // Each item carries records, so all items are streamed, and not just the newest.
         return emitted(signal, async (emit, runSignal) => {
           const reader = { ...request, client, signal: runSignal }
           // An unreadable journal is ignored here, because `deadLetters.sent` reports it.
@@ -255,12 +272,12 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
       return await planReplay({ ...request, ...reader, writeSide, journal: await openJournal(request.connection, reader) })
     },
     'deadLetters.send': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, async function* (source) {
+      sources.run(request.connection, scanClientId, async function* (cluster) {
         const { connection, topic } = request
-        const { client } = source
-        const writeSide = describeWriteSide(context, connection, source)
+        const { client } = cluster
+        const writeSide = describeWriteSide(context, connection, cluster)
         const replayJob = { ...request, client, writeSide, journal: await openJournal(connection, { client, topic, signal }) }
-        yield* emitted(signal, (emit, runSignal) => replayDeadLetters({ ...replayJob, signal: runSignal, emit }), newest)
+        yield* streamProgress(signal, (emit, runSignal) => replayDeadLetters({ ...replayJob, signal: runSignal, emit }))
       }),
   }
 }

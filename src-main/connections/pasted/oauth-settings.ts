@@ -63,6 +63,9 @@ export async function resolveOauth(draft: ConnectionDraft): Promise<void> {
   checkCallbackHandler(draft)
 }
 
+/** `findEntraHost` returns the host that issues the tokens for a broker of Azure Event Hubs, and undefined for any other broker. */
+const isEventHubsHost = (host: string): boolean => findEntraHost(host) !== undefined
+
 const hasAzureOptions = ({ oauthOptions }: ConnectionDraft): boolean =>
   [...oauthOptions.keys()].some(name => name.startsWith('azure.'))
 
@@ -70,15 +73,14 @@ const hasAzureOptions = ({ oauthOptions }: ConnectionDraft): boolean =>
 function inferMechanism(draft: ConnectionDraft, host: string): void {
   const { security, oauthOptions } = draft
   if (security.username !== undefined) return
-  // Only an Event Hubs host has a Microsoft Entra host, which issues its tokens.
-  if (hasAzureOptions(draft) && findEntraHost(host) !== undefined) {
+  if (hasAzureOptions(draft) && isEventHubsHost(host)) {
     security.mechanism ??= 'OAUTHBEARER'
     security.protocol ??= 'sasl-tls'
   }
   if (oauthOptions.has('oauth.token.endpoint.uri')) security.mechanism ??= 'OAUTHBEARER'
 }
 
-/** Tries each client's way of configuring a token source. If the text uses none of them, the source may follow from the cloud. */
+/** Tries each client's way of configuring a token source. If the text uses none, checks whether the cluster is on Google Cloud or Azure. */
 async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise<void> {
   const { oauth, oauthOptions, problems } = draft
   resolveEndpoint(draft)
@@ -98,6 +100,7 @@ function resolveLibrdkafkaConfig(draft: ConnectionDraft, host: string): void {
     resolveAzureImds(draft)
     return
   }
+  // The application's callback cannot be run here. It is not needed if tokens come from an endpoint, or from the login to a cloud.
   const canReplaceCallback = Boolean(oauth.tokenUrl) || isCloudHost(host)
   if (oauthOptions.has('sasl.oauthbearer.config') && !canReplaceCallback)
     problems.push(
@@ -176,7 +179,7 @@ async function resolveAssertion({ oauth, secrets, oauthOptions: options, problem
   oauth.file = file
   oauth.assertion = readAssertionSettings(getOption, problems)
   try {
-    // Without a file, the secret is the private key itself. With a file, it is the passphrase of that file.
+    // Without a file, the secret is the private key itself. With a file, it is the passphrase of the private key, if there is one.
     const secret = file === undefined ? await decryptPemKey(keyPem ?? '', passphrase ?? null) : passphrase
     if (secret !== undefined) secrets.oauthSecret = secret
   } catch (error) {
@@ -220,7 +223,7 @@ const findUnsupported = (options: ReadonlyMap<string, string>): string[] =>
     .filter(([name, value]) => Object.hasOwn(supportedValues, name) && supportedValues[name]?.test(value) === false)
     .map(([name, value]) => `${name}=${value} is not supported. Enter a command that prints a token instead.`)
 
-const isCloudHost = (host: string): boolean => isGoogleKafkaHost(host) || findEntraHost(host) !== undefined
+const isCloudHost = (host: string): boolean => isGoogleKafkaHost(host) || isEventHubsHost(host)
 
 /** Azure's instance metadata service (IMDS). */
 const imdsUrl = 'http://169.254.169.254/metadata/identity/oauth2/token'
@@ -246,7 +249,7 @@ function resolveCloud(draft: ConnectionDraft, host: string): void {
   if (security.mechanism !== 'OAUTHBEARER') return
   const isGoogle = isGoogleKafkaHost(host) || handler.endsWith('.GcpLoginCallbackHandler')
   if (isGoogle) oauth.method = 'gcloud'
-  else if (findEntraHost(host) !== undefined || azureCallbackClass.test(handler)) resolveAzure(draft, host)
+  else if (isEventHubsHost(host) || azureCallbackClass.test(handler)) resolveAzure(draft, host)
 }
 
 const azureCallbackClass = /\.(AzureEntraLogin|KafkaOAuth2Authenticate)CallbackHandler$/
@@ -256,9 +259,8 @@ function resolveAzure(draft: ConnectionDraft, host: string): void {
   const { oauthOptions: options } = draft
   const secret = options.get('azure.credential.client.secret')
   const enablesManagedIdentity = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
-  const isEventHubsHost = findEntraHost(host) !== undefined
   if (secret !== undefined) applyAzureSecret(draft, host, secret)
-  else if (enablesManagedIdentity && isEventHubsHost) applyManagedIdentity(draft, host)
+  else if (enablesManagedIdentity && isEventHubsHost(host)) applyManagedIdentity(draft, host)
   else applyAzureCli(draft)
 }
 

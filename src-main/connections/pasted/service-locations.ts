@@ -17,8 +17,10 @@ export function findKafkaLocations(
   knownSettings: readonly KnownSetting[],
   allSettings: readonly Setting[],
 ): readonly SettingLocation[] {
+  // The settings for connecting to brokers, as opposed to those of the schema registry. An `address` has the bootstrap servers.
   const clientSettings = knownSettings.filter(({ kind }) => kind === 'client' || kind === 'address')
   const addresses = clientSettings.filter(it => it.kind === 'address')
+  // The settings whose name alone shows that they are Kafka's, such as `KAFKA_USER` or `sasl.mechanism`.
   const kafkaSettings = clientSettings.filter(isKafkaSetting)
   const kafkaHosts = kafkaSettings.filter(it => it.knownName === 'host')
   // For example `spring.kafka.sasl.mechanism`, but not `audit.kafka.sasl.mechanism`, which names the service `audit`.

@@ -12,7 +12,10 @@ const applicationMap = onConnection.extend({
   topic: topicName.optional(),
   /** Only the entries whose application or topic contains this text. */
   search: z.string().max(1_000).optional(),
-  /** Limits the entries that come from committed offsets instead of observed requests. The groups with the highest lag are kept. */
+  /**
+   * Some entries are known from observed requests, and others only from a group's committed offsets. This is the maximum number of the
+   * latter. The groups with the highest lag are kept.
+   */
   usesMax: z.number().int().min(0).optional(),
 })
 
@@ -59,7 +62,7 @@ export const findingsCalls = {
   'findings.coverage': call<DiagnosisScope | null>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
   /** The current findings, as in `findings.watch`, but in a single response. */
   'findings.recent': call<readonly Finding[]>()(onConnection, { writes: false, transports: ['cli', 'mcp'] }),
-  /** The diagnosis of one group. Null if the cluster does not list the group. */
+  /** The diagnosis of one group, or null if the cluster does not list it. An abridged one covers only the partitions with the most lag. */
   'findings.group': call<GroupDiagnosis | null>()(onAbridgedGroup, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** The current findings about a topic and the groups that consume it. */
   'findings.topic': call<Diagnosis>()(onTopic, { writes: false }),

@@ -51,13 +51,13 @@ export interface Decoding extends PoisonCheck {
   compact(part: Part, bytes: Uint8Array, context?: RecordContext): string
   /** True when the decoded text differs from the bytes read as UTF-8. */
   isBinary(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
-  /** True when the bytes can only be shown in hex, or in a format that was guessed from a sample and that exports must not apply. */
+  /** True when the bytes can only be shown in hex. Also true if their format is a guess that is displayed, but not used for exports. */
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** Notes to the user about doubtful formats in the prepared records. */
   hints(): readonly FormatHint[]
   /**
-   * The bytes of a binary number can look like text by chance, so a search must decode the parts that may be numbers. Returns their
-   * sizes as a bit mask: for example, bit 8 is set if parts of 8 bytes may be shown as numbers.
+   * Returns the byte lengths at which a key or value may be shown as a number. The result is a bit mask: bit 8 is set for 8 bytes.
+   * A search must decode the parts with these lengths, even if their bytes happen to look like text.
    */
   numberSizes(part: 'key' | 'value'): number
   /**
@@ -113,7 +113,10 @@ export interface PartReader {
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
 }
 
-/** Stacks the three layers. Each layer gets a factory for the one below it, because it may need a second instance for sampling. */
+/**
+ * Stacks the three layers. Each layer gets a factory for the one below it, because it may need a second instance for sampling.
+ * `format` holds what the samples have shown about the topic's keys and values.
+ */
 export function newDecoding(choice: DecodingChoice): Decoding {
   const format = choice.topicFormat?.(choice.topic) ?? createTopicFormat()
   return addPoisonCheck(choice, format, createPartDecoding)
@@ -168,7 +171,8 @@ function createPartState(choice: DecodingChoice, part: 'key' | 'value', format: 
   const reader = createPartReader(choice, part, registryHints, sampledFormat)
   const state = { part, reader, envelopes, shortcuts: noShortcuts, registryHints, sampledFormat, findHint }
   if (!hasShortcuts(choice, part)) return state
-  // The format is detected unless the user's schema folder has a file for the topic. Such a file may appear at any time.
+  // With `auto`, the format is detected, unless the user's schema folder has a file for the topic. This is a function, because the user
+  // may add such a file at any time.
   const usesDetection = () => isAuto && choice.local?.ofTopic(choice.topic, part) === undefined
   return {
     ...state,

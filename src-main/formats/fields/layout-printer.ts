@@ -9,9 +9,10 @@ const printedBytesMax = 8_192
 let sharedOutput: JsonOutput | undefined
 
 /**
- * Returns a fast way to turn Avro or Protobuf values into compact JSON. The layout has their schema type, and the position at
- * which the payload starts after the schema id. The function returns the same text as the full decoder, or undefined for a
- * large or damaged value, which the caller then passes to that decoder.
+ * Creates a printer, which quickly turns the Avro or Protobuf values of one schema into compact JSON. The layout describes these values:
+ * `type` is their Avro type or Protobuf message, and `start` is the position of the payload, after the schema id.
+ * The printer returns the same text as the full decoder. For a large or damaged value it returns undefined, and the caller must then
+ * use the full decoder.
  */
 export function createLayoutPrinter(layout: SharedLayout): (bytes: Uint8Array) => string | undefined {
   // Compiled on first use. It writes the JSON into `output`, and returns whether it has succeeded.

@@ -57,14 +57,15 @@ export function plainEnd(bytes: Uint8Array, from: number): number {
 export const afterBlanks = (bytes: Uint8Array, at: number): number =>
   at < bytes.length && (bytes[at] as number) <= space ? afterSpace(bytes, at) : at
 
-/** Like `afterValue`, with a fast path for strings and numbers, which most fields are. */
+/** Skips the value of an object's member. Works like `afterValue`, with a fast path for strings and numbers, which most values are. */
 export function afterMember(bytes: Uint8Array, from: number): number {
   if (from >= bytes.length) return failed
   const first = bytes[from] as number
   if (first === openBrace || first === openBracket) return afterValue(bytes, from)
   if (first !== quote) return afterScalar(bytes, from)
   const end = plainEnd(bytes, from + 1)
-  return end < bytes.length && bytes[end] === quote ? end + 1 : afterString(bytes, from)
+  const endsWithoutEscapes = end < bytes.length && bytes[end] === quote
+  return endsWithoutEscapes ? end + 1 : afterString(bytes, from)
 }
 
 /**

@@ -8,13 +8,17 @@ export const interruptionCauses = [
   'missed-heartbeats',
   // The consumer was removed from its group, and it is not known after which timeout.
   'evicted',
+  // The coordinator rejected the consumer's commit.
   'commit-rejected',
   // The consumer commits the offset of the processed record instead of the next one.
   'off-by-one',
+  // The consumer crashed or was killed before it committed.
   'crash',
   // The consumer committed all but the last record that it received, and made no commit as it closed.
   'last-record-uncommitted',
+  // The consumer stopped, and has never committed an offset.
   'never-committed',
+  // The consumer stopped in an orderly way, but without committing this record.
   'exit-without-commit',
   // Two consumers that call `assign()` fetched the same partition.
   'concurrent',
@@ -32,11 +36,13 @@ export const interruptionCauses = [
   'reset',
   // The consumer sought back although the group had committed the record.
   'replay',
+  // The consumer gave up the partition in a rebalance without committing the record.
   'rebalance-without-commit',
   // Like `last-record-uncommitted`, but the consumer did commit as it closed.
   'last-record-at-clean-exit',
-  // Like `prefetch` below, and this record is the first after the committed offset.
+  // The record was probably only prefetched (see `prefetch`). But it is the first uncommitted one, so the consumer may have failed on it.
   'first-prefetched',
+  // The consumer sought back, and fetched the record again along with others.
   'seek-back',
   // The consumer committed as it closed or rebalanced, so its library had probably fetched the record ahead of the application.
   'prefetch',

@@ -25,15 +25,16 @@ interface OffsetChanges {
   readonly events: readonly HistoryEvent[]
   /** True if a tool moved the committed offset past the record, and no consumer is known to have committed past it. */
   readonly wasReset: boolean
-  /** The committed offset was not past the record before this time. Null if that is unknown. */
+  /** The earliest time at which the committed offset may have passed the record. Null if that is unknown. */
   readonly passedAfterMs: number | null
 }
 
 export function listPassingCommits({ evidence, offset }: ObservedRecord, commitSeries: readonly CommitSeries[]): PassingCommit[] {
-  // Commits from before the record was produced are ignored. A proxy can have such commits from before a restore, or before the topic
-  // was recreated unnoticed.
-  const producedMs = evidence.source === 'proxy' ? (evidence.row?.timestampMs ?? 0) : 0
-  return commitSeries.flatMap(series => findCommitPast(series, offset) ?? []).filter(it => it.time.toMs >= producedMs)
+  // A proxy may not notice that a topic was restored or recreated. It then remembers commits past an earlier record at the same offset.
+  // So if the commits come from a proxy, those that are older than the record are ignored.
+  const recordTimestampMs = evidence.row?.timestampMs ?? 0
+  const earliestCommitMs = evidence.source === 'proxy' ? recordTimestampMs : 0
+  return commitSeries.flatMap(series => findCommitPast(series, offset) ?? []).filter(it => it.time.toMs >= earliestCommitMs)
 }
 
 export function describeOffsetChanges(record: ObservedRecord, state: GroupState, traffic: GroupTraffic): OffsetChanges {
@@ -42,9 +43,10 @@ export function describeOffsetChanges(record: ObservedRecord, state: GroupState,
   const isReset = (commit: PassingCommit) => isResetByTool(record, commit, responses)
   const provenCommits = passingCommits.filter(it => isProvenToPassRecord(record, it, traffic))
   const rewinds = commitSeries.filter(it => isRewind(it, offset))
-  // The app also polls committed offsets, and notes their jumps. Those only matter if the record has not been lost, and the observed
-  // requests show no change.
-  const usesSamples = status.outcome !== 'lost' && provenCommits.length === 0 && rewinds.length === 0
+  // The app also polls committed offsets. A *jump* is a change between two polls that consuming cannot explain, such as a reset.
+  // Jumps are the fallback if the observed requests show no change. They are not used for a record that has been lost.
+  const hasNoObservedChange = provenCommits.length === 0 && rewinds.length === 0
+  const usesSamples = hasNoObservedChange && status.outcome !== 'lost'
   const sampledJumps = usesSamples ? state.jumps.filter(it => isJumpOverRecord(record, it)) : []
   const areAllCommitsProven = provenCommits.length === passingCommits.length
   const hasOnlyResets = passingCommits.length > 0 && areAllCommitsProven && provenCommits.every(isReset)
@@ -90,8 +92,8 @@ function isResetByTool(
   // A consumer that calls `assign()` also commits without joining. Unlike a tool, it fetches records.
   const hasNeverFetched = !traffic.fetchers.some(it => it.client.clientId === client.clientId)
   const wasRecordNeverSent = responses.length === 0
+  // Both of these are signs of a tool. A consumer that calls `assign()` is unlikely in a group that has members, so there one is enough.
   const hasMembers = traffic.members.some(it => it.groupId === groupId)
-  // In a group that has members, such a consumer is unlikely, so one of the two signs of a tool is enough.
   return hasMembers ? hasNeverFetched || wasRecordNeverSent : hasNeverFetched && wasRecordNeverSent
 }
 
@@ -102,7 +104,10 @@ const isRewind = ({ previousOffset, firstOffset }: CommitSeries, offset: number)
 /** Whether the committed offset jumped over the record, in either direction. */
 function isJumpOverRecord({ offset, evidence }: ObservedRecord, jump: OffsetJump): boolean {
   const crossesRecord = isPast(jump.from, offset) !== isPast(jump.to, offset)
-  return jump.cause !== 'deletion' && jump.fromMs >= evidence.createdMs && crossesRecord
+  // In a `deletion`, the committed offset did not move: the log start offset overtook it.
+  const hasCommitMoved = jump.cause !== 'deletion'
+  const isAfterTopicCreation = jump.fromMs >= evidence.createdMs
+  return crossesRecord && hasCommitMoved && isAfterTopicCreation
 }
 
 /** Returns the earliest time at which a commit may have passed the record, or null if the group may have been past it before. */

@@ -12,12 +12,13 @@ export const listNamedRecords = ({ about }: Finding): readonly PartitionPosition
 export const namesRecord = (finding: Finding, record: PartitionPosition): boolean =>
   listNamedRecords(finding).some(it => isSamePartition(it, record) && it.offset === record.offset)
 
-/** Hints, the lowest level, are left out. A finding about groups but no topic, such as a rejected join, may concern any topic. */
-const mayConcern = ({ level, topics, groups }: Finding, topic: string): boolean =>
-  level !== 'hint' && (topics.length === 0 ? groups.length > 0 : topics.includes(topic))
+/** A finding that names groups but no topic, such as a rejected join, may concern any topic. */
+const mayConcern = ({ topics, groups }: Finding, topic: string): boolean =>
+  topics.length === 0 ? groups.length > 0 : topics.includes(topic)
 
+/** Returns the findings that may concern this topic. Hints, the findings of the lowest level, are left out. */
 export const selectTopicFindings = (findings: readonly Finding[], topic: string): Finding[] =>
-  findings.filter(it => mayConcern(it, topic))
+  findings.filter(it => it.level !== 'hint' && mayConcern(it, topic))
 
 /** Returns the findings about this group and topic, except those that name only records of other partitions. */
 export function selectGroupFindings(findings: readonly Finding[], group: string, topicPartition: TopicPartition): Finding[] {

@@ -26,9 +26,9 @@ export interface SampledCluster {
 }
 
 export interface TimelineSources {
-  /** Polls what is due. */
+  /** Starts the polls whose interval has passed. They add their events to the timeline in the background. */
   read(): void
-  /** What the sources miss or see late, as sentences. */
+  /** Returns sentences that tell the user which events may be missing or late. */
   listGaps(): readonly string[]
 }
 
@@ -65,15 +65,15 @@ export function startSamplerSources(timeline: Timeline, cluster: SampledCluster,
       const isClusterResponding = latestSample.value.asOfMs > 0 && latestSample.value.failure === null
       if (isClusterResponding) for (const poll of polls) poll.runIfDue(nowMs(), timeline)
     },
-    // `turnMs` is the duration of one cycle through all transactional ids.
-    listGaps: () => [
-      ...describeSlowCycle(
-        'topic’s configs are',
-        Math.ceil(latestSample.value.cluster.topics.size / topicsPerConfigPoll) * configsEveryMs,
-      ),
-      ...describeSlowCycle('transactional id is', transactions.turnMs),
-      ...polls.flatMap(poll => poll.listGaps()),
-    ],
+    listGaps() {
+      const configCycleMs = Math.ceil(latestSample.value.cluster.topics.size / topicsPerConfigPoll) * configsEveryMs
+      const { turnMs: transactionCycleMs } = transactions
+      return [
+        ...describeSlowCycle('topic’s configs are', configCycleMs),
+        ...describeSlowCycle('transactional id is', transactionCycleMs),
+        ...polls.flatMap(poll => poll.listGaps()),
+      ]
+    },
   }
 }
 

@@ -1,4 +1,6 @@
 // The key list shows the newest record of each key in a topic. It is built by scanning the topic, and storing an entry for each key.
+// The user can filter the list. The scan normally stores the keys that don't match too, so that they are counted in the totals. It can save
+// memory by skipping them, but only if the filter tests nothing but the key: with `status:paid`, a key's next record may match after all.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { parseQuery } from '../../shared/query/parse-query.ts'
@@ -12,9 +14,9 @@ import { RecordSearch } from '../search/record-search.ts'
 
 /** Applies the user's search filter to the records of that scan. */
 export interface KeyFilter {
-  /** Whether the scan may ignore records that don't match. This is only safe if the filter tests nothing but the key. */
+  /** Whether the scan may skip the keys that don't match. */
   readonly canSkipOtherKeys: boolean
-  /** Counts the records on which the filter fails, and explains the result. */
+  /** The compiled filter. It also counts the records that it cannot be applied to, such as those that cannot be decoded. */
   readonly counting: CountingFilter
   /** Returns the offsets of the matching records. */
   findMatches(chunk: FetchedChunk): Promise<ReadonlySet<number>>
@@ -22,7 +24,7 @@ export interface KeyFilter {
 
 interface KeyFilterOptions {
   readonly isolation: Isolation
-  /** Skipped keys are missing from the totals, so a `query` filter only skips keys if this is set. Other filters don't need it. */
+  /** Allows skipping keys for a `query` filter, which is the text from the search box. Other kinds of filter always allow it. */
   readonly skipsOtherKeys?: boolean | undefined
 }
 
@@ -36,6 +38,7 @@ export function createKeyFilter(
   // Only the offsets of matches are needed, so neither their keys nor their values are decoded.
   const partsToDecode = [] as const
   const counting = new CountingFilter(filter, decoding, partsToDecode)
+  // The search is only given the chunks that the scan has fetched, so its own range excludes nothing.
   const range = { start: { kind: 'oldest' }, untilMs: null, isolation } as const
   const search = new RecordSearch({ filter: counting, range, clock: env.clock, compression: env.compression })
   const isSkippingAllowed = filter.kind !== 'query' || skipsOtherKeys === true
@@ -46,7 +49,8 @@ export function createKeyFilter(
       const offsets = new Set<number>()
       await search.read(chunk, {
         found(record) {
-          if (record.damage === undefined) offsets.add(record.offset)
+          const standsForCorruptBatch = record.damage !== undefined
+          if (!standsForCorruptBatch) offsets.add(record.offset)
         },
       })
       return offsets

@@ -1,7 +1,7 @@
 // Lets a search find a key however it is encoded. `key:42` finds the text "42", and also 42 as a 4-byte or 8-byte integer, whichever
 // format the key happens to be shown in.
-// A search skips most records after a quick check of their raw bytes, the `Screen`. A screen that looks for the text "42" would skip the
-// integer keys, so this file also extends it.
+// A search skips most records after a quick check of their raw bytes, the `Screen`. For example, a `needle` screen passes the records that
+// contain certain bytes. A screen for the text "42" could skip keys in other encodings, so this file also widens it to let them pass.
 import type { ValueTest } from '../../shared/query/query-node.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { listKeyEncodings } from '../../formats/decoders/key-encodings.ts'
@@ -10,9 +10,9 @@ import { anyScreen, type Screen } from './raw-screen.ts'
 
 export interface KeyMatcher {
   readonly matches: (key: Uint8Array | null) => boolean
-  /** Extends the screen for the key's text, so that it also passes the other encodings. */
+  /** Widens a screen for the searched text, so that it also passes every key that `matches` accepts. */
   readonly widen: (screen: Screen | undefined) => Screen | undefined
-  /** Like `widen`, but only for keys that name an Avro or Protobuf schema. */
+  /** Like `widen`, but it only adds the matching keys that have an Avro or Protobuf schema. */
   readonly widenForSchemaKeys: (screen: Screen | undefined) => Screen | undefined
 }
 
@@ -26,24 +26,32 @@ export function compileKeyMatcher(texts: readonly string[], decoding: Decoding, 
     .filter(text => text !== '')
     .map(text => createBytesTest(Buffer.from(text), { ignoresCase: !caseSensitive }))
   const bytesTests = [...textTests, ...encodings.map(bytes => createBytesTest(bytes, { ignoresCase: false }))]
-  // A `needle` screen passes the records that contain certain bytes. An encoding with a zero byte needs none, because such a key counts
-  // as binary, and a binary key without a schema passes every screen for text anyway.
-  const encodingScreens = encodings
-    .filter(bytes => !bytes.includes(0))
-    .map((bytes): Screen => ({ kind: 'needle', bytes, caseSensitive: true, decodedParts: [] }))
+  const encodingScreens = createEncodingScreens(encodings)
   const matches: KeyMatcher['matches'] = key => {
     if (key === null) return false
     for (const { length, isAt } of bytesTests) {
-      // Kafka Streams wraps a key in further bytes, such as the start of a window.
+      // A longer key may still match, because Kafka Streams adds bytes to a key, such as the start time of a window.
       const isMatch = key.length === length ? isAt(key, 0) : hasInnerKey(key, length, isAt)
       if (isMatch) return true
     }
     return false
   }
-  // With `matchesKey`, a `needle` screen also passes a key that has a schema, if that function accepts it.
+  // If a key has a schema, a `needle` screen searches its fields. When they lack the text, the key still passes if `matchesKey` accepts it.
   const widenForSchemaKeys: KeyMatcher['widen'] = screen =>
     screen?.kind === 'needle' ? { ...screen, matchesKey: matches } : screen
   return { matches, widen: screen => anyScreen([widenForSchemaKeys(screen), ...encodingScreens]), widenForSchemaKeys }
+}
+
+/**
+ * Returns a screen for the bytes of each encoding. An encoding with a zero byte needs none: such a key is binary, and a screen for text
+ * never skips a binary key that has no schema.
+ */
+function createEncodingScreens(encodings: readonly Uint8Array[]): Screen[] {
+  // These screens look only at the raw bytes, so neither the key nor the value has to be decoded for them.
+  const decodedParts = [] as const
+  return encodings
+    .filter(bytes => !bytes.includes(0))
+    .map((bytes): Screen => ({ kind: 'needle', bytes, caseSensitive: true, decodedParts }))
 }
 
 const upperA = 0x41
@@ -64,7 +72,8 @@ const createBytesTest = (bytes: Uint8Array, { ignoresCase }: { readonly ignoresC
     for (let at = 0; at < bytes.length; at += 1) {
       const keyByte = key[from + at] as number
       const wantedByte = bytes[at] as number
-      if (keyByte !== wantedByte && !(ignoresCase && toLowerCase(keyByte) === toLowerCase(wantedByte))) return false
+      const isEqual = keyByte === wantedByte || (ignoresCase && toLowerCase(keyByte) === toLowerCase(wantedByte))
+      if (!isEqual) return false
     }
     return true
   },

@@ -21,15 +21,18 @@ export function poisonFilter(decoding: Decoding, literalFilter: RecordFilter): R
   return {
     // A screen rules out records by their raw bytes, before they are decoded. That is not possible here.
     screen: undefined,
+    // The parts of a record that this filter may have to decode.
     parts: keyAndValue,
     matches(partition, record) {
       // Set if the format of the key or value could not be checked. Unless the record matches for another reason, an error is then
       // thrown, so that the search reports the record instead of silently skipping it.
       let uncheckedReason: string | undefined
       for (const part of keyAndValue) {
+        // The verdict is undefined if the part is fine. Otherwise it says what is wrong (`poison`), or why the check failed (`unknown`).
         const verdict = checkPart(record, part, decoding)
-        if (verdict !== undefined && 'poison' in verdict) return true
-        uncheckedReason ??= verdict?.unknown
+        if (verdict === undefined) continue
+        if ('poison' in verdict) return true
+        uncheckedReason ??= verdict.unknown
       }
       if (matchesLiterally(partition, record)) return true
       if (uncheckedReason !== undefined) throw new DecodeError(`the format could not be checked: ${uncheckedReason}`)

@@ -2,6 +2,7 @@
 // Example: order A-1 in `orders` is consumed by billing, which produces to `invoices`. If `invoices` has a later record with the key A-1,
 // the hop to `invoices` is found, and that record is followed next. If not, and billing has committed past the order, it may be missing.
 // The "link" is the field by which a record is recognized in other topics: its key, a trace ID, or a field that the user names.
+// A "row" is a record as the UI lists it. The "map" says which topics each application consumes and produces to.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { plural } from '../../shared/text/numbers.ts'
@@ -26,7 +27,10 @@ import { createFieldLink, traceLink } from './record-link.ts'
 
 type DownstreamRequest = ParsedOf<'trace.downstream'>
 
-/** Kafka Streams names its internal topics with its group id and one of these. Foreign-key joins repartition through the last two. */
+/**
+ * The internal topics of Kafka Streams start with its group id, and end with one of these suffixes. The two `subscription` topics belong
+ * to foreign-key joins, and count as repartition topics here.
+ */
 const internalTopicSuffix = /-(?<kind>changelog|repartition|subscription-registration-topic|subscription-response-topic)$/i
 const depthMax = 5
 const searchesMax = 20
@@ -45,7 +49,8 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
   // Unless the user has named a link, a trace ID is preferred to the key.
   const link = request.link === undefined && traceLink.read(row) !== undefined ? traceLink : requestedLink
   const value = link.read(row)
-  // The value comes from a row, whose text may be shortened. It can only be followed if a search for it finds the record itself.
+  // A row's text may be truncated, and a search for a truncated value would find nothing. To rule that out, the record is read again with
+  // the search as a filter. The value is followed only if that finds the record itself.
   const [refoundRow] =
     value === undefined ? [] : await readAround(scanner, request, { neighbours: 0, query: link.toQuery(value) })
   if (value === undefined || refoundRow?.offset !== offset)
@@ -56,7 +61,7 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
 
 async function listHops(context: DownstreamContext): Promise<DownstreamHop[]> {
   const walk: Walk = { followedRecords: [context.origin], hops: [], repartitionHops: new Set(), searches: 0 }
-  // The two search functions update `walk`. `searchOutput` appends records while this loop is running, which makes it breadth first.
+  // This is a breadth-first search: `searchOutput` appends each record that it finds to `followedRecords`, so this loop visits it later.
   for (const followed of walk.followedRecords)
     for (const { consumer, outputs, repartitions } of listConsumers(context.map, followed.topic)) {
       const unfinishedWork = await searchRepartitionTopics(context, walk, { followed, consumer }, repartitions)
@@ -103,7 +108,8 @@ async function searchRepartitionTopics(
   { followed, consumer }: Consumption,
   repartitions: readonly string[],
 ): Promise<UnfinishedWork | undefined> {
-  // The commit is checked before any search. If the consumer had committed by then, the search is certain to see its output.
+  // The committed offset must be checked first. If the consumer has already committed past the record, it has also produced its output,
+  // so a search that starts afterwards cannot miss it.
   let unfinishedWork = checkCommit(context, consumer, toRecordPosition(followed))
   for (const topic of repartitions) {
     if (isBeyondLimit(walk, followed) || walk.searches >= repartitionSearchesMax) return unfinishedWork ?? mayBeWaitingIn(topic)
@@ -132,16 +138,17 @@ async function searchOutput(
   walk.searches += 1
   const result = await searchTopic(context, followed, topic)
   const judgement = result.match ?? (await judgeAbsence(context, followed, consumer, result, unfinishedWork))
-  const row = judgement.rows.at(-1)
+  const lastMatch = judgement.rows.at(-1)
   const isNewTopic = !walk.followedRecords.some(it => it.topic === topic)
-  if (judgement.outcome === 'found' && row !== undefined && isNewTopic)
-    walk.followedRecords.push({ topic, row, path: [...followed.path, topic] })
+  if (judgement.outcome === 'found' && lastMatch !== undefined && isNewTopic)
+    walk.followedRecords.push({ topic, row: lastMatch, path: [...followed.path, topic] })
   return judgement
 }
 
 /**
  * Turns a missing hop into an unknown one if the same consumer produced the record to another topic, because it may route each record to
- * only one output. A hop with an aborted match stays missing: the consumer did choose that topic.
+ * only one output. A missing hop has `rows` only if the record was found in an aborted transaction. Such a hop stays missing, because the
+ * consumer did choose that topic.
  */
 function allowForRouting(hop: DownstreamHop, hops: readonly DownstreamHop[]): DownstreamHop {
   const hasAbortedMatch = hop.rows.length > 0

@@ -29,7 +29,9 @@ const groupSampleSchema = z
     lagMs: line.a,
     committedPerSecond: line.c,
     appendedPerSecond: line.e,
+    /** If sampling was interrupted before this sample, the time of the last poll before the interruption. */
     gapSinceMs: line.u,
+    /** Whether the group has more partitions than `partitionLags` lists, whose lag is unknown. */
     hasFurtherUnknownLags: line.m !== undefined,
   }))
 
@@ -37,12 +39,14 @@ const clusterTotalSchema = z
   .object({ t: timeSchema, total: lagSchema })
   .transform(line => ({ kind: 'cluster-total' as const, atMs: line.t, total: line.total }))
 
+/** Names a group's partitions, in the order in which its samples list their lags. */
 const partitionListSchema = z.object({ g: z.string(), p: z.array(z.tuple([z.string(), z.int()])) }).transform(line => ({
   kind: 'partition-list' as const,
   group: line.g,
   partitions: line.p.map(([topic, partition]) => ({ topic, partition })),
 }))
 
+/** A period in which a group was stuck at one offset. */
 const stallSchema = z
   .object({ g: z.string(), s: z.tuple([z.string(), z.int(), z.number(), timeSchema, timeSchema]) })
   .transform(line => {

@@ -88,7 +88,7 @@ async function writeSections(file: FileHandle, segment: LagSegment, pause: Yield
     addFrame(index)
   }
   await file.writeFile(Buffer.concat(unwrittenFrames))
-  await file.write(encodeHeader(sections), 0, headerBytes, 0)
+  await file.write(encodeHeader(sections), /* offset */ 0, headerBytes, /* position */ 0)
 }
 
 function encodeIndex(entries: readonly IndexEntry[]): Uint8Array {

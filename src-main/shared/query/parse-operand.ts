@@ -4,7 +4,8 @@
 // A comma is ambiguous. It may separate values, group the digits of a number (`1,000`), or be part of a value (`Smith,John`).
 // Where several interpretations are plausible, the test accepts all of them.
 // An item is the text between two commas, split at its wildcards into `Pieces`: `a*b,c` has the items ['a', 'b'] and ['c'].
-// A span is the operand's position in the query, to which an error points.
+// A span is the operand's position in the query, to which an error points. `field.root` is the part of the record that a field belongs
+// to, such as `value` or `offset`.
 import { parseSizeBytes } from '../text/amounts.ts'
 import { parseTime } from '../time/parse-time.ts'
 import type { RecordField } from '../fields/record-field.ts'
@@ -39,8 +40,7 @@ export function parseOperand(cursor: QueryCursor, field: RecordField, operator: 
 /** Parses the operand of any operator but the colon. Asterisks are literal there. */
 function parseComparison(cursor: QueryCursor, field: RecordField, operator: Exclude<Operator, ':'>): ValueTest {
   const from = cursor.at
-  // `takeItems` splits each item at its asterisks, so they are put back.
-  const items = takeItems(cursor, operator).map(pieces => pieces.join('*'))
+  const items = takeItems(cursor, operator).map(toItemText)
   const span = { from, to: cursor.at }
   const isExclusion = operator === '!=' || operator === '<>'
   if (!isExclusion) return createComparison(field, operator, items.join(','), span)
@@ -82,10 +82,12 @@ function matchList(items: readonly Pieces[], operandText: string): ValueTest {
   if (ungrouped !== undefined && zeroPaddedGroup.test(operandText))
     return matchAnyItem([toLiteralItem(operandText), toLiteralItem(ungrouped)])
   if (items.length === 1) return matchAnyItem(items)
-  const nonEmptyItems = items.filter(pieces => pieces.join('*') !== '')
+  const nonEmptyItems = items.filter(item => toItemText(item) !== '')
   const hasQuoteOrWildcard = /["'*]/.test(operandText)
+  if (hasQuoteOrWildcard) return matchAnyItem(nonEmptyItems)
   // The comma may also be part of one value, so `name:Smith,John` matches "Smith", "John" and "Smith,John".
-  return matchAnyItem(hasQuoteOrWildcard ? nonEmptyItems : [...nonEmptyItems, toLiteralItem(items.join(','))])
+  const wholeOperand = items.map(toItemText).join(',')
+  return matchAnyItem([...nonEmptyItems, toLiteralItem(wholeOperand)])
 }
 
 /** Throws QueryError if the operand does not suit the field, as in `offset>abc`. */
@@ -133,13 +135,16 @@ export function describeAmbiguousList(field: RecordField, fieldAndOperator: stri
   const hasOnlyOneReading = isNeverGrouped || hasLeadingZero || zeroPaddedGroup.test(operandText)
   if (ungrouped === undefined || hasOnlyOneReading) return undefined
   const isExclusion = !fieldAndOperator.endsWith(':')
-  // After `!=`, such an operand is read as one number, so there is nothing to warn of.
+  // `offset!=1,500` is read as one number and not as a list, so it needs no hint.
   if (isExclusion && isOneNumber(field, operandText)) return undefined
   const list = isExclusion ? operandText.replaceAll(',', ', ') : `${fieldAndOperator}(${operandText.replaceAll(',', ' OR ')})`
   return `${fieldAndOperator}${operandText} was read as the list ${list}. For one number, write ${fieldAndOperator}${ungrouped}.`
 }
 
 const toLiteralItem = (text: string): Pieces => [text]
+
+/** Puts the asterisks of an item back: ['a', 'b'] becomes `a*b`. */
+const toItemText = (item: Pieces): string => item.join('*')
 
 function matchItem(pieces: Pieces): ValueTest {
   const isOnlyWildcards = pieces.length > 1 && pieces.join('') === ''
@@ -151,27 +156,36 @@ const matchAnyItem = (items: readonly Pieces[]): ValueTest => combineAny(items.m
 const combineAny = (tests: readonly ValueTest[]): ValueTest =>
   tests.length === 1 && tests[0] !== undefined ? tests[0] : { kind: 'any', tests }
 
+/** An operand in its normal form, or the reason why it does not suit its field. */
+type CheckedOperand = string | { readonly problem: string }
+
+/** Matches `5`, `-1.5` and `2e10`. */
+const plainNumber = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i
+/** `<` and `>` can compare these fields only with a number. */
+const numberOnlyFields = ['partition', 'offset', 'leaderEpoch', 'producerId']
+
 /** Removes thousands separators and converts a size to bytes. Returns a problem if the operand does not suit the field. */
-function normalizeOperand(
-  field: RecordField,
-  operator: ComparisonOperator,
-  operand: string,
-): string | { readonly problem: string } {
+function normalizeOperand(field: RecordField, operator: ComparisonOperator, operand: string): CheckedOperand {
   const ungroupedOperand = ungroupDigits(operand) ?? operand
+  // `=` accepts any operand. Its commas are kept if the field may contain text, such as "1,000".
   if (operator === '=') return groupedNumberFields.includes(field.root) ? ungroupedOperand : operand
-  const isNumber = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(ungroupedOperand)
-  if (field.root === 'size' && !isNumber) {
-    const { value: bytes, ambiguity } = parseSizeBytes(ungroupedOperand, 'decimal')
-    return bytes === undefined
-      ? { problem: ambiguity ?? "size is the record's size, such as 10KB; for a field, write value.size" }
-      : String(bytes)
-  }
-  if (['partition', 'offset', 'leaderEpoch', 'producerId'].includes(field.root) && !isNumber)
+  return plainNumber.test(ungroupedOperand) ? ungroupedOperand : normalizeNonNumber(field, ungroupedOperand)
+}
+
+/** Checks an operand of `<` or `>` that is not a number, as in `size>10KB`, `timestamp>yesterday` or `name>M`. */
+function normalizeNonNumber(field: RecordField, operand: string): CheckedOperand {
+  if (field.root === 'size') return convertSizeToBytes(operand)
+  if (numberOnlyFields.includes(field.root))
     return { problem: `${field.root} is a number; for a field, write value.${field.root}` }
-  const timeOrProblem = parseTime(ungroupedOperand, validationTime)
-  const isValidTime = !('problem' in timeOrProblem)
-  if (isNumber || isValidTime) return ungroupedOperand
-  // Other text is still a valid operand, unless the field needs a time, or the text is an ambiguous date such as 03/04/2024.
-  const mustBeValidTime = field.root === 'timestamp' || timeOrProblem.isUnclear === true
-  return mustBeValidTime ? timeOrProblem : ungroupedOperand
+  const time = parseTime(operand, validationTime)
+  if (!('problem' in time)) return operand
+  // Text that is not a time is still a valid operand, unless the field needs a time, or the text is an ambiguous date such as 03/04/2024.
+  const mustBeValidTime = field.root === 'timestamp' || time.isUnclear === true
+  return mustBeValidTime ? time : operand
+}
+
+function convertSizeToBytes(operand: string): CheckedOperand {
+  const { value: bytes, ambiguity } = parseSizeBytes(operand, 'decimal')
+  if (bytes !== undefined) return String(bytes)
+  return { problem: ambiguity ?? "size is the record's size, such as 10KB; for a field, write value.size" }
 }

@@ -53,6 +53,7 @@ function showFailure({ record, target }: SendRequest, error: unknown): void {
 
 function toProduceInput({ record: { name: _name, ...record }, target }: SendRequest) {
   const parts = [record.key, record.value, ...record.headers.map(header => header.value)]
+  // Placeholders are filled in only if the saved record enables that, and actually has one.
   const fillPlaceholders = record.fillPlaceholders && parts.some(part => hasPlaceholder(part?.text ?? ''))
   return { ...record, fillPlaceholders, connection: target.id }
 }
@@ -90,6 +91,7 @@ export function ConfirmSend() {
   const request = usePendingSend(state => state.request)
   if (request === null) return null
   const { record, target } = request
+  const isTombstone = record.value === null
   return (
     <ConfirmDialog
       title={savedRecordTexts.send(record.name)}
@@ -98,7 +100,7 @@ export function ConfirmSend() {
       onClose={() => usePendingSend.setState({ request: null })}
       run={() => sendRecord(request)}
     >
-      {[savedRecordTexts.confirm(record.value === null, record.topic, target.name), ...request.warnings].join(' ')}
+      {[savedRecordTexts.confirm(isTombstone, record.topic, target.name), ...request.warnings].join(' ')}
     </ConfirmDialog>
   )
 }

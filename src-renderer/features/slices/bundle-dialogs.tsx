@@ -41,10 +41,9 @@ export function OpenBundleDialog({ pageConnection, onClose }: OpenBundleDialogPr
   const importBundle = () => {
     if (disabledReason !== undefined) return
     const source = { name: fileName, note: texts.run.readOnly }
-    // `bundlePath` is the file that a run saves to, and an import saves none.
-    startSlice({ pageConnection, source, bundlePath: null, localNames: localTopicNames }, signal =>
-      bridge.stream('slices.open', { path, names: localTopicNames }, signal),
-    )
+    // The progress page shows this description. Its `bundlePath` is the target file, and is null because the target is the local cluster.
+    const description = { pageConnection, source, bundlePath: null, localNames: localTopicNames }
+    startSlice(description, signal => bridge.stream('slices.open', { path, names: localTopicNames }, signal))
     onClose()
   }
   // Uploading another file with the same name yields the same path, so the preview must be reloaded.

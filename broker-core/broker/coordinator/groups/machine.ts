@@ -1,7 +1,7 @@
 // The state machine for one partition of `__consumer_offsets`. A *command* is a request or an expired timer. `decide` routes it
 // to the code for its type of group, and returns a *decision*: responses, timers and *facts* (state changes, most of which are
 // written to the log). `evolve` applies a fact to the state, also while the log is being loaded. Example: a `commit-offsets`
-// command yields one `offset` fact per partition, and a response for the request's `ticket`.
+// command yields one `offset` fact per partition, and a response. The command's `ticket` identifies the request that is waiting for it.
 
 import { unreachable } from '../../../kafka/base/assert.ts'
 import { answer, type Machine, nothing as emptyDecision, replyTo } from '../runtime/machine.ts'
@@ -134,8 +134,8 @@ function changeClassicGroup(
 }
 
 /**
- * A JoinGroup that gets MEMBER_ID_REQUIRED creates a group. If the member never returns and its id expires, this changes the
- * decision so that it removes the group.
+ * A JoinGroup request creates its group even if the response is MEMBER_ID_REQUIRED. If the member never joins again, its id expires and
+ * leaves a group that was never used. In that case, this changes the decision on the expiry so that it removes the group.
  */
 function removeUnusedGroup({ offsets }: GroupsState, decision: GroupDecision): GroupDecision {
   // A decision on a classic group has at most one fact, which holds the whole group.
@@ -148,7 +148,10 @@ function removeUnusedGroup({ offsets }: GroupsState, decision: GroupDecision): G
   return { ...decision, facts: [{ ...fact, group: undefined, stored: false }] }
 }
 
-/** Handles offset commits and classic-protocol requests for a consumer group (CG-11). Returns undefined for any other command. */
+/**
+ * Handles offset commits for a group with the consumer protocol (KIP-848). Such a group is "mixed" if some of its members still use the
+ * classic protocol, and their requests are handled here too (CG-11). Returns undefined for any other group or command.
+ */
 function decideForConsumerGroup(
   state: GroupsState,
   command: GroupCommand,
@@ -192,8 +195,8 @@ function decideForStreamsGroup(
 function decideCompleteTransaction(state: GroupsState, command: CompleteTransactionCommand): GroupDecision {
   const { producer, coordinatorEpoch, committed, ticket } = command
   const openEpoch = state.offsets.pendingEpoch(producer.producerId)
-  // From transaction version 2 on (KIP-890), a marker has the epoch of its transaction plus one. So a marker with the epoch of
-  // the open transaction belongs to the previous transaction.
+  // From transaction version 2 on (KIP-890), a marker has the epoch of its transaction plus one. If the open transaction has epoch 5,
+  // its marker has 6, and a marker with 5 is left over from the previous transaction.
   const epochBump = command.transactionVersion >= 2 ? 1 : 0
   const isStaleMarker = openEpoch !== undefined && producer.producerEpoch < openEpoch + epochBump
   if (isStaleMarker) return answer(ticket, 'INVALID_PRODUCER_EPOCH')

@@ -1,6 +1,6 @@
-// Computes the lag of each partition of a group as the UI does. That differs from Kafka's tool in two ways: unread records that retention
-// has deleted count as `removed` and not as lag, and the partitions of the group's topics that have neither a commit nor a member are
-// included.
+// Computes the lag of each partition of a group as the UI does. That differs from kafka-consumer-groups in two ways:
+// - Unread records that retention has deleted count as `removed`, and not as lag.
+// - All partitions of the group's topics are included, even the "unconsumed" ones, which have neither a commit nor a member.
 import type { GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
@@ -90,7 +90,8 @@ function toPartitionLag(offset: GroupOffset, startOffset: number | undefined): O
   const { lag, committed, end } = offset
   if (lag === 0) return { ...offset, removed: 0, isUnknown: false }
   // Without a commit or an end offset, the lag is unknown, unless the partition is empty.
-  if (lag === null || committed === null) return { ...offset, removed: 0, isUnknown: end !== startOffset }
+  const isEmpty = end === startOffset
+  if (lag === null || committed === null) return { ...offset, removed: 0, isUnknown: !isEmpty }
   // The lag is also unknown if the commit is past the end, or if deleted records cannot be subtracted because the start is unknown.
   if (lag < 0 || startOffset === undefined) return { ...offset, lag: null, removed: 0, isUnknown: true }
   const removed = Math.max(0, startOffset - committed)

@@ -9,8 +9,9 @@ import { glueKey } from './schema-keys.ts'
 import { isSchema, type SchemaLookup } from './schemas.ts'
 
 /**
- * Returns undefined if the schema is available, or if the bytes probably name none. `choice` has the chosen decoders for keys and values,
- * and the registries: `schemas` and AWS `glue`. The record's schemas must have been loaded from them.
+ * Returns undefined if the schema is available, or if the bytes probably name none. The record's schemas must have been loaded before.
+ * `choice.key` and `choice.value` are the decoders that the user has chosen. `choice.schemas` has what was loaded from the schema registry,
+ * and `choice.glue` what was loaded from AWS Glue. Each is undefined if that registry is not configured.
  */
 export function findSchemaProblem(
   choice: DecodingChoice,
@@ -23,21 +24,23 @@ export function findSchemaProblem(
   // `preprocess` applies the steps of a chain, such as the Base64 decoding in `base64>avro`.
   const bytes = reader.preprocess(storedBytes, record)
   if (bytes === undefined) return undefined
-  const isValueWithPlausibleId = part === 'value' && hasPlausibleId(bytes)
-  const hasNoOtherFormat = () => reader.isUnreadable(storedBytes, record)
   const reference = findSchemaReference(choice, part, bytes, record)
-  if (reference === undefined) {
-    const needsRegistry = choice.schemas === undefined && isValueWithPlausibleId && hasNoOtherFormat()
-    return needsRegistry ? 'no schema registry is configured' : undefined
-  }
-  const { name, lookup, isCertain } = reference
+  const lookup = reference?.lookup
   if (isSchema(lookup)) return undefined
   const hasFetchFailed = typeof lookup === 'object'
   if (hasFetchFailed) return lookup.problem
-  const isIdLikelyReal = isCertain || isValueWithPlausibleId
-  if (!isIdLikelyReal || !hasNoOtherFormat()) return undefined
-  // If the schema is not `missing`, it was never requested, because loading skips ids after many failures.
-  return lookup === 'missing' ? `the registry has no ${name}` : 'too many earlier lookups have failed'
+  // There is no schema for these bytes. That is only a problem if they were meant to have one.
+  const isValueWithPlausibleId = part === 'value' && hasPlausibleId(bytes)
+  const isIdLikelyReal = reference?.isCertain === true || isValueWithPlausibleId
+  const explanation = isIdLikelyReal ? explainAbsentSchema(choice, reference) : undefined
+  return explanation !== undefined && reader.isUnreadable(storedBytes, record) ? explanation : undefined
+}
+
+function explainAbsentSchema(choice: DecodingChoice, reference: SchemaReference | undefined): string | undefined {
+  if (reference === undefined) return choice.schemas === undefined ? 'no schema registry is configured' : undefined
+  if (reference.lookup === 'missing') return `the registry has no ${reference.name}`
+  // The schema was never requested, because loading stops requesting schemas after many failures.
+  return 'too many earlier lookups have failed'
 }
 
 /** Whether the decoder, or the last one of a chain such as `base64>avro`, may need a registry. Others, such as `int64`, never do. */
@@ -48,7 +51,7 @@ interface SchemaReference {
   readonly name: string
   /** The schema, an object with the `problem` of fetching it, `missing`, or undefined if it was not requested. */
   readonly lookup: SchemaLookup
-  /** True for a record header or Glue's header. Unlike a leading schema id, these are unlikely to be a coincidence. */
+  /** True if the schema is named in a record header, or by Glue's prefix. Unlike a leading schema id, these hardly occur by chance. */
   readonly isCertain: boolean
 }
 

@@ -2,6 +2,8 @@
 // repeatedly, because a Fetch request names no group. The group is inferred from the committed offsets of that client's groups.
 // Example: the client "rdkafka" has fetched offset 42 five more times. Of its groups, billing is committed at 42 and audit at 90, so
 // the retries are attributed to billing.
+// The brokers count requests in two ways: `total` is their number, and `seconds` is the number of distinct seconds in which they arrived.
+// This file uses `seconds` to count restarts, because one start of a consumer may send several requests at once.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
@@ -16,9 +18,9 @@ export const repeatsMin = 3
 export const autoCommitDelayMs = 10_000
 /** One restart may be a deployment. This many mean that the consumer keeps crashing. */
 const restartsMin = 2
-/** A consumer may seek back on purpose, to delay a record. It sleeps in between, so it gets fewer redeliveries than this. */
+/** A consumer may seek back on purpose, to delay a record. It sleeps between the attempts, so it gets fewer redeliveries than this. */
 export const intentionalRepeatsMax = 100
-/** An application that reloads a topic on purpose waits longer than this in between. */
+/** An application that reloads a topic on purpose waits longer than this between two reloads. */
 const reloadIntervalMinMs = 2_000
 
 /**
@@ -81,17 +83,19 @@ function mergeIntoLoop(context: ClientContext, redeliveries: readonly Attributed
   }
 }
 
-/** Whether a member has joined several times, and again well after the redeliveries began. Joins within one second count as one. */
-const keepsRejoining = ({ counts: { joins } }: ObservedMember, loopSinceMs: number): boolean =>
-  joins.seconds > repeatsMin && joins.lastMs > loopSinceMs + autoCommitDelayMs
+function keepsRejoining({ counts: { joins } }: ObservedMember, loopSinceMs: number): boolean {
+  const hasJoinedOften = joins.seconds > repeatsMin
+  const hasJoinedWellAfterLoopBegan = joins.lastMs > loopSinceMs + autoCommitDelayMs
+  return hasJoinedOften && hasJoinedWellAfterLoopBegan
+}
 
 /** Attributes a client's repeated fetches to the likeliest groups, and divides the counts between them. */
 function attributeRepeat(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): AttributedRepeat[] {
   const suspects = listSuspects(context, consumed, partition, repeat)
   const { blamed, alternativeGroups } = chooseBlamed(suspects, repeat)
   const times = Math.floor(repeat.times / blamed.length)
-  return blamed.map(({ offset, row: { groupId } }) => {
-    const hasCommitted = offset >= 0
+  return blamed.map(({ offset: committedOffset, row: { groupId } }) => {
+    const hasCommitted = committedOffset >= 0
     return {
       ...repeat,
       times,
@@ -108,11 +112,12 @@ function attributeRepeat(context: ClientContext, consumed: ConsumedTopic, partit
 }
 
 /**
- * Returns the client's groups that may have caused a repeat, the likeliest first. A group that has committed further is left out:
- * if it fetched the offset again, that was a deliberate replay.
+ * Returns the client's groups that may have caused a repeat. Those with the most clues come first, and then those with the highest
+ * committed offset. A group that has committed well past the offset is left out: if it fetched the offset again, that was a replay.
  */
 function listSuspects(context: ClientContext, consumed: ConsumedTopic, partition: number, repeat: Repeat): CommittedPartition[] {
-  // One entry for each of the client's groups. Its `row` has the client's commits and OffsetFetch requests for that group.
+  // One entry for each of the client's groups: its committed `offset` (negative if none), and a `row` that counts the client's
+  // OffsetCommit and OffsetFetch requests for that group.
   const groupCommits = listCommitted(context, consumed, partition)
   const suspects = groupCommits.filter(it => hasStoppedAt(it, repeat) && wasActiveDuring(context, it.row, repeat))
   return suspects.sort((one, other) => countClues(other, repeat) - countClues(one, repeat) || other.offset - one.offset)
@@ -125,23 +130,23 @@ function countClues({ offset, row }: CommittedPartition, repeat: Repeat): number
 }
 
 /** Whether a group's commits have stopped at the repeated offset or before it, by about the time that the repeats began. */
-function hasStoppedAt({ offset, sinceMs }: CommittedPartition, repeat: Repeat): boolean {
+function hasStoppedAt({ offset: committedOffset, sinceMs: lastChangeMs }: CommittedPartition, repeat: Repeat): boolean {
   // librdkafka stores the offset of a record when it hands the record over, so its automatic commit is one past the failing one.
-  if (offset > repeat.offset + 1) return false
-  const hasCommitted = offset >= 0
+  if (committedOffset > repeat.offset + 1) return false
+  const hasCommitted = committedOffset >= 0
   const allowedDelayMs = hasCommitted ? autoCommitDelayMs : 0
-  // `sinceMs` is when the committed offset last changed.
-  return sinceMs <= repeat.sinceMs + allowedDelayMs
+  return lastChangeMs <= repeat.sinceMs + allowedDelayMs
 }
 
 /** Whether the client was still acting for this group at the last repeat. */
 function wasActiveDuring({ activity }: ClientContext, row: OffsetActivity, repeat: Repeat): boolean {
   const members = rowsOfGroup(activity.members, row.groupId).filter(it => it.client === row.client)
+  // When the client's connection to the coordinator closed, and when each of its members was gone. Null if that has not happened yet.
   const endsMs = [row.closedMs, ...members.map(it => it.end?.atMs ?? it.disconnectedMs)]
-  // An end of null means that the connection or membership is still open.
   if (endsMs.some(endMs => endMs === null || endMs >= repeat.lastMs)) return true
   // A consumer that keeps crashing counts even if it happened to be down when another one caused the last repeat.
-  return isRestarting(row, repeat) && repeat.lastMs - row.lastMs < autoCommitDelayMs
+  const wasActiveShortlyBefore = repeat.lastMs - row.lastMs < autoCommitDelayMs
+  return isRestarting(row, repeat) && wasActiveShortlyBefore
 }
 
 /** Whether the group's consumer keeps restarting: it reconnects, and fetches its committed offsets again and again. */
@@ -151,8 +156,9 @@ function isRestarting({ counts: { lookups: offsetFetches } }: OffsetActivity, re
 }
 
 /**
- * Decides between the groups that have the same committed offset as the likeliest suspect. If two consumers received the
- * redeliveries, the first two groups are blamed. So is any group whose consumer keeps restarting.
+ * Chooses the groups to which a repeat is attributed, among those that have the same committed offset as the likeliest suspect.
+ * One group is blamed for each consumer that received the redeliveries, the likeliest first. A group whose consumer keeps restarting
+ * is blamed in any case.
  */
 function chooseBlamed(suspects: readonly CommittedPartition[], repeat: Repeat) {
   const { consumers: consumerCount } = repeat

@@ -50,14 +50,14 @@ const requestWaitMaxMs = 300
 const sampleFreshMs = 2_500
 /** The groups of an older sample count as unknown. This is longer than the sampler's longest pause between polls. */
 const groupsFreshMs = 35_000
-/** A large cluster's topics are rebuilt when their metadata changes, and this often for their configs and reassignments. */
+/** In a large cluster, the states of the topics are reused for this long, unless the metadata changes. */
 const topicsFreshMs = 30_000
 const probeTimeoutMs = 10_000
 const configsMaxAgeMs = 10_000
 const configsTimeoutMs = 10_000
 const emptyPermissionReport = { learning: [], isComplete: true, used: [], refused: [] }
 
-/** Whether all replicas are in sync. The result is cached for each version of the metadata. */
+/** Checks whether all replicas are in sync, once for each version of the metadata. The result is an object because `oncePer` needs one. */
 const checkReplicas = oncePer((topics: ClusterMetadata['topics']) => ({
   isInSync: [...topics.values()].every(topic => topic.partitions.every(it => it.isr.length >= it.replicas.length)),
 }))
@@ -65,7 +65,7 @@ const checkReplicas = oncePer((topics: ClusterMetadata['topics']) => ({
 /** Collects the state of a cluster, mostly from existing samples and caches. */
 export class ClusterStateCollector {
   readonly #sources: DiagnosisSources
-  /** Returns why a metadata request fails, or null. */
+  /** Sends a metadata request. Returns the reason if it fails, and otherwise null. */
   readonly #probeMetadata: () => Promise<string | null>
   readonly #refreshConfigs: () => Promise<unknown>
   /** The replicas that reassignments are adding, by partition key. */
@@ -146,22 +146,25 @@ export class ClusterStateCollector {
   }
 
   /**
-   * Returns the clients that the local brokers have rejected, or null if there are none in the scope. The brokers' permission
-   * report can be large, so it is only fetched after a rejection.
+   * Returns the local brokers' clients, and the requests that they have denied. Returns null if no client was rejected in the scope,
+   * which saves fetching the brokers' permission report. That report can be large.
    */
   async #collectAccess(scope: Scope, activity: ClientActivity | undefined): Promise<ClusterState['access']> {
     const { host, nowMs } = this.#sources
     if (host === undefined || activity === undefined) return null
     const sinceMs = scope === 'all' ? 0 : nowMs() - rejectionWindowMs
+    // Each broker lists the clients that have tried to authenticate with it. This merges the lists into one entry per client.
     const mergedAccess = mergeAccess(activity.access, nowMs())
     const wasAnyClientRejected = mergedAccess.clients.some(({ refusal }) => refusal !== null && refusal.lastMs > sinceMs)
     if (!wasAnyClientRejected) return null
     const report = { ...((await this.#fetchPermissions()) ?? emptyPermissionReport), ...mergedAccess }
+    // `isOwnClientId` only affects the list of plaintext clients, which is not used here.
     const context = { security: host.shape.security, injected: host.injectedFault(), isOwnClientId: () => false }
     const permissions = toLocalPermissions(report, context)
     // Resetting a test cluster clears its activity, but not the brokers' list of denied requests.
     const deniedSinceReset = permissions.refused.filter(it => it.lastMs >= activity.sinceMs)
-    return { clients: permissions.clients, refused: deniedSinceReset, rehearsal: permissions.rehearsal, sinceMs }
+    const { clients, rehearsal: lastInjectedFault } = permissions
+    return { clients, refused: deniedSinceReset, rehearsal: lastInjectedFault, sinceMs }
   }
 
   #listBrokersWithLostDisk({ brokers }: ClusterMetadata): number[] {
@@ -179,8 +182,8 @@ export class ClusterStateCollector {
   }
 
   /**
-   * Returns why the cluster cannot be reached, or null. A single broker can make the sampler's poll fail or hang, so for the
-   * local cluster that is confirmed with a plain metadata request.
+   * Returns why the cluster cannot be reached, or null. For a remote cluster, that is the error of the sampler's last poll. But a single
+   * broker can make a poll fail, so the local cluster counts as unreachable only if a plain metadata request fails too.
    */
   async #findFailure(): Promise<string | null> {
     const { host, monitor, nowMs } = this.#sources
@@ -188,12 +191,14 @@ export class ClusterStateCollector {
     if (host === undefined) return failure?.message ?? null
     const hasPollFailed = failure !== null
     const isPollLate = nowMs() - asOfMs >= sampleFreshMs
-    if (!hasPollFailed && !isPollLate) return null
-    if (!host.view.value.brokers.some(it => it.state === 'running')) return null
+    // If all local brokers are stopped, their states already explain why polls fail.
+    const isAnyBrokerRunning = host.view.value.brokers.some(it => it.state === 'running')
+    const needsProbe = isAnyBrokerRunning && (hasPollFailed || isPollLate)
+    if (!needsProbe) return null
     // A poll that is only late does not count as a failure. The request is sent anyway, to refresh the metadata for the diagnosis.
     const probeFailure = await this.#probeMetadata()
-    const hasFreshMetadata = monitor.client.metadataAgeMs() < sampleFreshMs
-    return hasPollFailed && !hasFreshMetadata ? probeFailure : null
+    const isMetadataStale = monitor.client.metadataAgeMs() >= sampleFreshMs
+    return hasPollFailed && isMetadataStale ? probeFailure : null
   }
 
   async #collectTopics({ topics }: ClusterMetadata): Promise<readonly TopicState[]> {
@@ -202,6 +207,7 @@ export class ClusterStateCollector {
     const isLargeCluster = monitor.sampler.budget.isLimited
     const isReusable = isLargeCluster && lastTopics?.metadata === topics && Math.abs(nowMs() - lastTopics.atMs) < topicsFreshMs
     if (isReusable) return lastTopics.states
+    // A reassignment in progress has replicas that are out of sync. Without any, the request for reassignments is not needed.
     const mayBeReassigning = !checkReplicas(topics).isInSync && kind !== 'directory'
     const addingByPartition = mayBeReassigning ? await this.#fetchAddingReplicas() : undefined
     const states = [...topics.values()].map(topic => this.#toTopicState(topic, addingByPartition))

@@ -71,7 +71,9 @@ export class ConnectionFindings {
   readonly #groupFindings: GroupFindings
   readonly #shareGroupCollector: ShareGroupCollector | undefined
   readonly #recordInspector: RecordInspector | undefined
+  /** The hints that `#holdHints` keeps reporting, and the time of the last reset of the client activity. */
   #hintState = { sinceMs: 0, steady: new SteadyHints() }
+  /** The cached result of `#loadCumulative`. */
   #cumulative: ClientContext | undefined
   #lastEvaluation:
     | { readonly atMs: number; readonly availability: Availability; readonly evaluation: Promise<Evaluation> }
@@ -145,8 +147,8 @@ export class ConnectionFindings {
   }
 
   async ofGroup(group: string): Promise<GroupDiagnosis | null> {
-    // The checks of groups run as part of an evaluation, so `of` calls `refresh` to bring them up to date.
-    const refresh = (isForced: boolean) => this.#evaluateRecent(isForced ? 0 : openGroupFreshMs)
+    // The checks of groups only run as part of an evaluation. `GroupFindings` calls this to start one, before it reads the group's result.
+    const refresh = (isForced: boolean) => this.#evaluateRecent(/* maxAgeMs */ isForced ? 0 : openGroupFreshMs)
     return await this.#groupFindings.of(group, refresh)
   }
 
@@ -179,8 +181,9 @@ export class ConnectionFindings {
       this.#clusterCollector.collect(scope, localActivity),
       this.#checkClients(scope, activity),
     ])
-    const steadyDrafts = scope === 'recent' && activity !== undefined ? this.#holdHints(currentDrafts, activity) : currentDrafts
-    const clientDrafts = dropDuplicateDenials(steadyDrafts, cluster)
+    const draftsWithHeldHints =
+      scope === 'recent' && activity !== undefined ? this.#holdHints(currentDrafts, activity) : currentDrafts
+    const clientDrafts = dropDuplicateDenials(draftsWithHeldHints, cluster)
     await pauseIfDue()
     const groupDrafts = await this.#checkGroups(scope, localActivity, clientDrafts)
     await pauseIfDue()
@@ -232,7 +235,8 @@ export class ConnectionFindings {
     await this.#recordInspector?.inspect(stopPositions, inspectionTimeoutMs[scope])
     const oddRecordsAtStops = stopPositions.flatMap(it => oddRecords.at(it) ?? [])
     const pauseIfDue = createTimeSlicer(this.#sources.monitor.client.env)
-    const draftLists = [checkRegistry(host?.traffic.registry.activity(scope, nowMs()) ?? [], topics, oddRecordsAtStops)]
+    const schemaRegistryActivity = host?.traffic.registry.activity(scope, nowMs()) ?? []
+    const draftLists = [checkRegistry(schemaRegistryActivity, topics, oddRecordsAtStops)]
     const cumulative = scope === 'recent' ? await this.#loadCumulative(context) : undefined
     for (const drafts of checkClients({ ...context, cumulative })) {
       draftLists.push(drafts)
@@ -241,7 +245,10 @@ export class ConnectionFindings {
     return draftLists.flat()
   }
 
-  /** All activity since the last reset. Only the check of topics that an application joins by key needs it. */
+  /**
+   * Returns a context like `recentContext`, but with all activity since the last reset. Only one check needs that: the one for
+   * applications that join topics by key. Returns undefined if there is no such application.
+   */
   async #loadCumulative(recentContext: ClientContext): Promise<ClientContext | undefined> {
     if (listJoins(recentContext).length === 0) {
       this.#cumulative = undefined
@@ -249,6 +256,7 @@ export class ConnectionFindings {
     }
     const { asOfMs, sinceMs } = recentContext.activity
     const cachedActivity = this.#cumulative?.activity
+    // The cache is valid if there has been no reset since, which would change `sinceMs`, and if it is recent enough.
     if (cachedActivity?.sinceMs === sinceMs && Math.abs(asOfMs - cachedActivity.asOfMs) < cumulativeFreshMs)
       return this.#cumulative
     const allActivity = await this.#findTraffic()
@@ -296,7 +304,10 @@ async function waitForFreshSample({ client, sampler }: DiagnosisSources['monitor
   }
 }
 
-/** The cluster's own finding names the permission that a client lacks, so that client's less precise authorization error is left out. */
+/**
+ * A denied request can lead to two findings: one about the cluster, which names the missing permission, and one about the client, which
+ * only names the error code. This drops the second.
+ */
 function dropDuplicateDenials(drafts: readonly Draft[], { access }: ClusterState): Draft[] {
   const deniedClientIds = new Set(access?.refused.map(it => it.clientId))
   const isAuthorizationError = ({ error, role }: Draft) => role === 'error' && error?.name.endsWith('_AUTHORIZATION_FAILED')

@@ -1,8 +1,8 @@
 // Encodes text, as from an imported file, in the format that a topic's keys or values usually have.
 // JSON does not say which schema it belongs to, so candidate encodings are tried in tiers, from the current schemas to older ones.
 // Example: a topic has the Protobuf messages Placed and Paid, and `{"paidAt": …}` fits only Paid → it is encoded as Paid.
-// An "envelope" is what a serializer adds to name the schema: the framing, the schema id and the message type. An export can store it
-// beside each record, and nothing needs to be guessed then.
+// An "envelope" is what a serializer adds to a record to name its schema, such as a zero byte and a schema id before the payload. An export
+// can store the envelope beside each record, and nothing needs to be guessed then. A "part" is the key or the value.
 import { isUtf8 } from 'node:buffer'
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { badInput } from '../../../base/failures.ts'
@@ -26,7 +26,7 @@ const exportedEnvelopesMax = 1_000
 
 /** A record whose key and value may be decoded text. */
 export interface TextRecord extends EncodedRecord {
-  /** The envelopes that an export wrote beside them, as JSON. */
+  /** The envelopes of the key and the value, as JSON, if the record comes from an export that stored them. */
   readonly envelopes?: Readonly<Record<'key' | 'value', string | undefined>>
 }
 
@@ -68,7 +68,7 @@ export class TopicEncoder {
   }
 
   /** Leaves binary data as it is. Throws BAD_INPUT for text that cannot be encoded. */
-  async encodeRecord<Record extends TextRecord>(record: Record): Promise<Record> {
+  async encodeRecord<Input extends TextRecord>(record: Input): Promise<Input> {
     const encoded = await this.#encodePart(record)
     if (encoded === undefined) return record
     return { ...record, [this.#part]: encoded.bytes, headers: withEnvelopeHeaders(record.headers, encoded.encoders) }
@@ -83,8 +83,10 @@ export class TopicEncoder {
       return await encode(Buffer.from(bytes).toString())
     }
     const text = readEncodable(bytes)
-    if (text === undefined || (await this.findDefault()) === undefined) return undefined
-    // Apicurio names the Protobuf message in a header.
+    if (text === undefined) return undefined
+    const hasEncoding = (await this.findDefault()) !== undefined
+    if (!hasEncoding) return undefined
+    // The serializer of Apicurio Registry names the Protobuf message in a header.
     const messageHeader = headers.findLast(it => it.key === envelopeHeaders[this.#part].message)?.value
     return await this.encodeText(text, messageHeader ? Buffer.from(messageHeader).toString() : undefined)
   }
@@ -98,21 +100,26 @@ export class TopicEncoder {
   }
 
   /**
-   * Returns the encoder for an envelope from an export. The export may come from another registry, whose ids mean other schemas here. In
-   * that case, only the envelope's subject and message name are used.
+   * Returns the encoder for an envelope from an export. The export may come from another registry, whose ids mean other schemas here.
+   * So there are three cases:
+   * 1. The envelope names the same schema here. It is used as it is.
+   * 2. It has no subject, or one that is named after the exported topic, such as `orders-value`. This topic's own schemas are used.
+   * 3. It has another subject, such as `com.shop.Order`. That subject is looked up here.
    */
   async #loadExportedEncoding(envelope: Envelope): Promise<EncodeText> {
     const { subject } = envelope
     const exactEncoding = toEncoding(envelope)
     if (await this.#resolvesToSameSchema(exactEncoding, envelope)) return text => this.#encode(exactEncoding, text)
     const message = envelope.message && { name: envelope.message.name }
-    // A subject such as `orders-value` belongs to the exported topic, so this topic's own schemas apply instead.
     if (subject === undefined || subject.endsWith(`-${this.#part}`)) return text => this.encodeText(text, message?.name)
     const subjectEncoding: PartEncoding = { encoding: 'registry', subject, message }
     return text => this.#encode(subjectEncoding, text)
   }
 
-  /** Whether an exported envelope names the same schema here. An id does if it still belongs to the same subject. */
+  /**
+   * Whether an exported envelope names the same schema here. That is the case if it names a file in the user's schema folder
+   * (`localSchema`), or if its schema id belongs to the same subject in this registry.
+   */
   async #resolvesToSameSchema(encoding: PartEncoding, { subject, localSchema }: Envelope): Promise<boolean> {
     try {
       const { schema } = await this.#load(encoding)
@@ -131,7 +138,8 @@ export class TopicEncoder {
       const candidates = tier.filter(
         it => messageName === undefined || toSimpleName(findTypeName(it)) === toSimpleName(messageName),
       )
-      const fittingTypes = await this.#listFitting(candidates, text, errors)
+      const { fittingTypes, mismatches } = await this.#tryEncodings(candidates, text)
+      errors.push(...mismatches)
       if (fittingTypes.length > 1)
         throw badInput(
           `the ${this.#part} fits several types: ${fittingTypes.map(it => it.type).join(', ')}`,
@@ -143,20 +151,25 @@ export class TopicEncoder {
     throw errors[0] ?? badInput(`the topic has no schema ${schemaDescription}`)
   }
 
-  /** Returns the first encoding of each type that fits the text, and adds to `errors` why others do not. */
-  async #listFitting(encodings: readonly PartEncoding[], text: string, errors: unknown[]): Promise<EncodedText[]> {
+  /** Encodes the text once for each type that fits it. `mismatches` has the errors of the encodings that don't fit. */
+  async #tryEncodings(
+    encodings: readonly PartEncoding[],
+    text: string,
+  ): Promise<{ readonly fittingTypes: readonly EncodedText[]; readonly mismatches: readonly unknown[] }> {
     const fittingTypes: EncodedText[] = []
+    const mismatches: unknown[] = []
     for (const encoding of encodings)
       try {
         const { type } = await this.#load(encoding)
         if (!fittingTypes.some(it => it.type === type)) fittingTypes.push(await this.#encode(encoding, text))
       } catch (error) {
-        // REFUSED means that the schema has data contract rules. That does not matter if another version of its subject already fits.
-        if (hasCode(error, 'REFUSED') && fittingTypes.some(it => it.encoding.subject === encoding.subject)) continue
+        // A schema with data contract rules cannot be used, and throws REFUSED. It is skipped if another version of its subject fits.
+        const hasFittingVersion = fittingTypes.some(it => it.encoding.subject === encoding.subject)
+        if (hasCode(error, 'REFUSED') && hasFittingVersion) continue
         if (!hasCode(error, 'BAD_INPUT')) throw error
-        errors.push(error)
+        mismatches.push(error)
       }
-    return fittingTypes
+    return { fittingTypes, mismatches }
   }
 
   async #encode(encoding: PartEncoding, text: string): Promise<EncodedText> {
@@ -171,11 +184,11 @@ export class TopicEncoder {
 
   #load(encoding: PartEncoding): Promise<LoadedEncoding> {
     const load = async (): Promise<LoadedEncoding> => {
-      // Encoders are loaded for a produce request. This one has only the part in question, and loading ignores its text.
-      const typed = { ...encoding, text: '' }
-      const request = { topic: this.#usage.target.topic, key: null, value: null, headers: [], [this.#part]: typed }
+      // Encoders can only be loaded for a produce request. So this builds one that has nothing but an empty part in this encoding.
+      const emptyPart = { ...encoding, text: '' }
+      const request = { topic: this.#usage.target.topic, key: null, value: null, headers: [], [this.#part]: emptyPart }
       const encoders = await loadRequestEncoders(request, this.#sources)
-      const schema = encoders.registeredSchema(typed)
+      const schema = encoders.registeredSchema(emptyPart)
       const recordName = schema?.type === 'AVRO' ? avroName(parseRegisteredAvro(schema)) : undefined
       return { encoding, encoders, schema, type: recordName ?? findTypeName(encoding) }
     }
@@ -189,7 +202,9 @@ export class TopicEncoder {
     let format = envelope?.format
     if (format === undefined && encoding === 'registry') format = (await this.#usage.findSubject(this.#part)).latest?.type
     if (format !== undefined) return format === 'JSON' ? 'JSON with its schema id' : formatNames[format]
-    return findDecoderInfo(schemalessEncodings.find(it => it === encoding) ?? 'hex')?.title ?? encoding
+    // An encoding without a schema, such as `cbor`, has the title of its decoder. Any other is shown as Hex.
+    const decoderName = schemalessEncodings.find(it => it === encoding) ?? 'hex'
+    return findDecoderInfo(decoderName)?.title ?? encoding
   }
 }
 

@@ -26,7 +26,10 @@ export interface Original {
 /** Whether the filter rejects any candidates. `expectedTries` is the average number of tries: 6 for a key in 6 partitions, else 1. */
 export const mustKeepPartition = ({ expectedTries }: PartitionFilter): boolean => expectedTries > 1
 
-/** Whether the text is zero, as in `0`, `0.00`, the nil UUID or MySQL's `0000-00-00`. The first test only saves running the regex. */
+/**
+ * Whether the text is zero, as in `0`, `0.00`, the nil UUID or MySQL's `0000-00-00`. The first character is tested only for speed: it
+ * rules out most texts without the regex.
+ */
 export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero && /^-?0[0.:-]*$/.test(text)
 
 /**
@@ -35,6 +38,7 @@ export const isZero = (text: string): boolean => text.charCodeAt(0) <= digitZero
  */
 const ff1TriesMax = 1_000
 
+/** Picks a pseudonym from the shape. With `mustBeUnique`, as for ids, different originals get different pseudonyms. */
 export function pickFromShape(
   original: Original,
   shape: TextShape,
@@ -52,7 +56,7 @@ export function pickFromShape(
 /** After this many times the expected number of tries, it is safe to assume that no candidate is acceptable. */
 export const triesFactor = 40
 
-/** Returns the first candidate that passes the filter and is neither the original nor zero, or the very first if none does. */
+/** Returns the first candidate that passes the filter, and is neither the original nor zero. If none qualifies, returns the first one. */
 export function findAcceptable(
   nextCandidate: Candidates,
   original: Original,
@@ -81,20 +85,24 @@ export function pickWidenedIfNeeded(original: Original, shape: TextShape, listAl
   return pickFromShape(original, createTextShape(widened, listAlphabets(widened)))
 }
 
-/** If fewer values of a shape hash to each partition, the partition of a masked key would nearly reveal the original. */
+/** If fewer values of a shape than this hash to each partition, the partition of a masked key would nearly reveal the original. */
 const valuesPerPartitionMin = 100
 
 /** Whether the shape of a key has too few values per partition, and no schema forbids a longer pseudonym. */
-export const isTooNarrow = ({ size }: TextShape, { partitionFilter, domain }: Original): boolean =>
-  mustKeepPartition(partitionFilter) &&
-  size < partitionFilter.expectedTries * valuesPerPartitionMin &&
-  domain.hasSchemaLimits !== true
+export function isTooNarrow({ size: valueCount }: TextShape, { partitionFilter, domain }: Original): boolean {
+  const hasTooFewValues = valueCount < partitionFilter.expectedTries * valuesPerPartitionMin
+  const mayGrow = domain.hasSchemaLimits !== true
+  return mustKeepPartition(partitionFilter) && hasTooFewValues && mayGrow
+}
 
-/** Nine digits fit into 32 bits. */
+/** A short key is widened to this many digits, because any number with nine digits still fits into 32 bits. */
 const widenedDigits = 9
 const addedDigitsMin = 3
 
-/** Appends digits. The last one says how many were added, which keeps `1` (`100000008`) and `10` (`100000007`) apart. */
+/**
+ * Appends zeros and a last digit, which says how many digits were added in all. That digit keeps different texts apart: `1` becomes
+ * `100000008`, and `10` becomes `100000007`.
+ */
 export function widen(text: string): string {
   const digitCount = text.replace(/\D/g, '').length
   const addedDigits = Math.max(addedDigitsMin, widenedDigits - digitCount)

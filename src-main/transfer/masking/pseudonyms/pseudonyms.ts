@@ -1,7 +1,9 @@
 // Creates pseudonyms and caches them for each domain. A domain is a group of fields in which equal values get equal pseudonyms.
 // Times are a special case. An event time, such as `createdAt`, is shifted by the same number of days as all other event times.
-// Any other time, such as a birthday, gets an unrelated pseudonym. If a domain recognizes its event times `by value`, the same
+// Any other time, such as a birthday, gets an unrelated pseudonym. `domain.eventTimes` says how event times are recognized: `by schema`,
+// `by name` of the field, or `by value`, which means that they are within 30 days of their record's timestamp. In the last case, the same
 // text can be either: `2026-03-09` is an event time in a record of March 2026, but not in a record of a year later.
+// A value's `LeafType` is `text`, `number`, `hex` (bytes), or the unit of a time, such as `days` or `millis`.
 import { createPseudonym } from './create-pseudonym.ts'
 import { isDateNear, mayBeTime } from './date-text.ts'
 import { deriveShiftDays, findUnitNear } from './dates.ts'
@@ -19,7 +21,7 @@ import { Keyring, type DomainKey } from './keyed.ts'
 import { isZero } from './pick-candidate.ts'
 import { PseudonymCache } from './pseudonym-cache.ts'
 
-/** Caches are cleared when together they exceed this size. Their buffers may be twice as large. */
+/** Caches are cleared when their entries together exceed this size. The memory that they have allocated may be twice as much. */
 const cachedBytesMax = 16_777_216
 
 const noTimestamp = -1
@@ -29,11 +31,11 @@ type Caches = Partial<Record<LeafType, PseudonymCache>>
 export interface DomainPseudonyms {
   /** The domain's cryptographic key, which is derived from the masking secret. */
   readonly secretKey: DomainKey
-  /** Creates the test of whether a pseudonym hashes to the partitions of its original. It is set only if record keys belong to the domain. */
+  /** Set only if record keys belong to the domain. The filter accepts the pseudonyms that hash to the same partitions as their original. */
   readonly createPartitionFilter: CreatePartitionFilter | undefined
-  /** Has the values whose pseudonym is the same in every record. */
+  /** Has the values whose pseudonym is the same in every record. For speed, the caller may look values up here without calling `get`. */
   caches: Caches
-  /** Has the values that look like times. They are kept apart, because their record's timestamp must be checked before each lookup. */
+  /** Has the values that may be event times. Only `get` looks them up, because it must first compare them with the record's timestamp. */
   timeCaches: Caches
 }
 
@@ -52,7 +54,7 @@ export class Pseudonyms {
     this.shiftDays = deriveShiftDays(this.#keyring.domain('time shift'))
   }
 
-  /** `timestampMs` is that of the value's record. A time near it is taken to be an event time. */
+  /** Returns the pseudonym of a value. `timestampMs` is the timestamp of the value's record. */
   get(text: string, declaredType: LeafType, fieldDomain: Domain, timestampMs = noTimestamp): string {
     const dependsOnTimestamp = fieldDomain.eventTimes === 'by value' && declaredType !== 'hex' && mayBeTime(text, declaredType)
     if (!dependsOnTimestamp) return this.#getCached('caches', text, declaredType, fieldDomain)
@@ -73,8 +75,10 @@ export class Pseudonyms {
     if (cachedPseudonym !== undefined) return cachedPseudonym
 
     const pseudonym = this.#create(text, type, fieldDomain)
-    // Callers count every cache hit as a masked value. So a text that is its own pseudonym is not cached, unless it is a zero.
-    if (pseudonym !== text || isZero(text)) {
+    // A caller that finds a value in the cache counts it as masked. So a value that masking could not change must not be cached.
+    // A zero is the exception, because it stays unchanged on purpose.
+    const countsAsMasked = pseudonym !== text || isZero(text)
+    if (countsAsMasked) {
       const addedBytes = cache.set(text, pseudonym)
       this.#limitCaches(fieldPseudonyms, addedBytes)
     }
@@ -132,7 +136,10 @@ function getCache(caches: Caches, type: LeafType): PseudonymCache {
   return caches[type]
 }
 
-/** Whoever guesses the shift learns all shifted dates. So only event times are shifted, since any other date may be a birthday. */
+/**
+ * Whether a time is shifted, rather than replaced with an unrelated one. Shifting is the weaker protection: whoever guesses the number of
+ * days can restore every shifted time. So it is not used for a date that may be a birthday.
+ */
 function isEventTime(type: LeafType, { eventTimes }: Domain, isRecentDate: boolean): boolean {
   if (eventTimes === undefined) return false
   // A schema's plain date may be a birthday, but its timestamps are taken to be event times.

@@ -18,8 +18,9 @@ interface ConnectSchema {
 const connectKeywords = new Set('type optional name version doc parameters default field fields items keys values'.split(' '))
 const connectTypes = /^(?:int(?:8|16|32|64)|float(?:32|64)?|double|boolean|string|bytes|array|map|struct)$/
 /**
- * The constraint for 8-bit and 16-bit integers. It accepts everything, because only its presence matters: masking may add digits to a short
- * key, which could overflow these types, but it never does so in a field with a constraint. Any other masked integer fits its type.
+ * Marks a field as an 8-bit or 16-bit integer. Masking may add digits to a short record key, to make it harder to guess, and that could
+ * overflow these types. It never adds digits in a field that has a constraint. So this constraint only has to exist: it accepts every
+ * pseudonym, and generates none itself.
  */
 export const smallInteger: Constraint = { accepts: () => true, generate: () => undefined }
 const connectDepthMax = 100
@@ -30,6 +31,7 @@ export function parseConnectSchema(json: unknown, depth = 0): JsonType | undefin
   const { type, name, fields = [], items, keys, values } = json
   const innerTypes = parseInnerSchemas([...fields, items, keys, values], depth + 1)
   if (innerTypes === undefined) return undefined
+  // Each entry of a struct's `fields` is a schema, whose `field` is the field's name.
   const fieldTypes = new Map((fields as ConnectSchema[]).map(schema => [schema.field, innerTypes.get(schema)]))
   // Connect writes a map whose keys are not strings as an array of `[key, value]` pairs.
   const pairType: JsonType = { field: () => undefined, item: index => innerTypes.get(index === 0 ? keys : values) }
@@ -37,6 +39,7 @@ export function parseConnectSchema(json: unknown, depth = 0): JsonType | undefin
     field: fieldName => fieldTypes.get(fieldName),
     mapValue: innerTypes.get(values),
     item: () => (type === 'map' ? pairType : innerTypes.get(items)),
+    // `name` is the logical type, if any. For example, `org.apache.kafka.connect.data.Date` has the unit `days`.
     unit: connectTimeUnits.get(name),
     bytes: type === 'bytes' ? { scale: findDecimalScale(json) } : undefined,
     symbols: listEnumSymbols(json),

@@ -8,7 +8,8 @@ import type { MeasuredFrame, ScrollMetrics } from './scroll-position.ts'
  * Connects the virtualized message list to its scrolling element, the "frame". It works out which rows to draw, keeps them in
  * place when rows are added or dropped, and requests more rows near the edges.
  * `topPx` is the distance scrolled from the first row. It equals `scrollTop`, except in a reversed list, which draws its first
- * row at the bottom: there, `topPx` is 0 when the list is scrolled all the way down.
+ * row at the bottom: there, `topPx` is 0 when the list is scrolled all the way down. In names, "bottom" always means the last row.
+ * The inspector is the panel that shows the selected record. Opening it makes the frame smaller.
  */
 
 /** How often new records are requested while the end of the list is on screen. */
@@ -20,7 +21,7 @@ const scrollTolerancePx = 1
 
 export interface ScrollInput {
   readonly rows: readonly RecordRow[]
-  /** Decreases by the number of rows that are added before the first row, and increases by the number dropped there. */
+  /** A running number of the first row. It falls by 200 when 200 rows are prepended, and rises when rows are dropped from the start. */
   readonly firstIndex: number
   readonly rowHeightPx: number
   /** The initial position: an edge, or the index of a row. */
@@ -35,7 +36,7 @@ export interface ScrollInput {
   /** The user scrolled away from the end, or back to it. */
   readonly onScrolledAway: () => void
   readonly onScrolledToEnd: () => void
-  /** Called regularly while the end is not on screen. */
+  /** Called regularly while the list is scrolled far from its end. */
   readonly onFarFromEnd: () => void
   /** Receives the row at the top of the screen. */
   readonly onTopRow: (row: RecordRow | undefined) => void
@@ -61,6 +62,7 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
   const { rows, rowHeightPx, staysAtEnd, isReversed } = input
   const frame = useRef<HTMLDivElement>(null)
   const [measured, setMeasured] = useState<MeasuredFrame>({ topPx: 0, heightPx: initialHeightPx, firstIndex: null })
+  // New rows change the scroll position, but only after they have been rendered. `expectedTop` predicts it, to save a second render.
   const metrics = {
     topPx: expectedTop(measured, { ...input, rowCount: rows.length }),
     heightPx: measured.heightPx,
@@ -103,7 +105,7 @@ export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDiv
       const element = frame.current
       if (element === null) return
       const topPx = measureTopPx(element, isReversed)
-      // Making the window taller also changes the scroll position, but the end of the list stays in view.
+      // A taller window also moves the position towards the start. The list is then still at its end, so the user has not scrolled away.
       const isAtEnd = isAtBottom({ ...metrics, topPx, heightPx: element.clientHeight })
       // Opening the inspector also moves the list, so only movement since the last measurement counts as the user's scrolling.
       const hasMovedTowardsStart = topPx < lastTopPx.current - scrollTolerancePx
@@ -148,10 +150,12 @@ function scrollForNewRows(element: HTMLElement, previous: RowsLayout, next: NewR
   if (!previous.isPositioned)
     return scrollTo(element, isReversed, openingTop(next.opensAt, rows.length, rowHeightPx, element.clientHeight))
   if (next.staysAtEnd) return scrollTo(element, isReversed, element.scrollHeight)
-  // Scroll by what was added above the visible rows: the prepended rows, or in a reversed list the appended ones.
+  // Rows that are added at the top of the element push the visible ones down, so scroll by their height. Normally those are the
+  // prepended rows, and in a reversed list the appended ones.
   const prependedPx = (previous.firstIndex - next.firstIndex) * rowHeightPx
   if (isReversed) {
-    const appendedPx = element.scrollHeight - previous.scrollHeightPx - prependedPx
+    const growthPx = element.scrollHeight - previous.scrollHeightPx
+    const appendedPx = growthPx - prependedPx
     element.scrollTop += appendedPx
   } else if (prependedPx !== 0) element.scrollTop += prependedPx
 }
@@ -202,7 +206,7 @@ function useLoadingAtEdges(
   }, [frame, rows, latest])
 }
 
-/** Requests more rows at each edge that is near. Returns whether the end of the list is near. */
+/** Requests more rows at each edge that is near. Returns the distance to the end of the list, or `hidden` if the list is not shown. */
 function loadAtEdges(
   element: HTMLElement,
   { rows, rowHeightPx, isReversed, onNearStart, onNearEnd }: LatestInput,
@@ -216,7 +220,7 @@ function loadAtEdges(
   return 'near'
 }
 
-/** When the inspector opens below the list, the end or the selected row stays visible. Call it before the new size is rendered. */
+/** Keeps the end or the selected row visible when the frame's height changes. `metrics` must still be those from before the change. */
 function keepInViewAfterResize(
   element: HTMLElement,
   { metrics: beforeResize, rowHeightPx, selectedIndex, isReversed }: LatestInput,

@@ -70,8 +70,8 @@ const fieldsShownMax = 16
 const trimClosingBrackets = (label: string): string => label.replace(/^[\]} ]+/, '')
 
 /**
- * Shows the fields that have no column of their own, or else the raw text. `data-text` and `data-at` say where in the raw text a span
- * starts, so that a click can be traced back to a field.
+ * Shows the fields that have no column of their own, or else the raw text. Each `<span>` says at which index of the raw text it starts:
+ * in `data-at` for a field, and in `data-text` for the raw text itself. With that, a click can be traced back to a field.
  */
 function ValueText({ row, highlight, fieldsWithColumns, redundantFields }: ValueCellProps) {
   if (row.value === null)

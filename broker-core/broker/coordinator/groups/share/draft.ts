@@ -1,5 +1,7 @@
 // The group coordinator never changes a group directly. Handling a request produces a *decision*: the changes to the group (*facts*, most
 // of which are written to the log), the responses, the timers, and the calls to make once the facts are committed (*effects*).
+// A share group keeps the state of each of its partitions in the share coordinators. The only effect here is the *state work*: calling
+// those coordinators to initialize or delete that state.
 import { replyTo, type Ticket, type TicketReply, type TimerChange } from '../../runtime/machine.ts'
 import type { GroupDecision, ShareCatchUp } from '../common/decision.ts'
 import type { ShareCommand } from './commands.ts'
@@ -14,7 +16,7 @@ export class ShareDraft {
   readonly #facts: ShareFact[] = []
   readonly #replies: TicketReply[] = []
   readonly #timers: TimerChange<ShareCommand>[] = []
-  /** The timers that also apply if the log rejects the facts, because the member has still been in contact. */
+  /** The timers that restart a member's session. They apply even if the facts cannot be written, because the member was in contact. */
   readonly #renewals: TimerChange<ShareCommand>[] = []
   readonly #effects: ShareCatchUp[] = []
 
@@ -35,7 +37,8 @@ export class ShareDraft {
   bumpEpoch(metadataHash = this.#group.metadataHash): void {
     const { groupId, epoch, members } = this.#group
     this.emit({ kind: 'share-epoch', groupId, epoch: epoch + 1, metadataHash })
-    // The next heartbeat normally computes the target assignment for the new epoch. An empty group gets none, so it is updated here.
+    // The next heartbeat normally computes the target assignment for the new epoch. An empty group has no heartbeats, so the epoch of its
+    // target assignment is raised here. The timestamp is 0 because no assignment has been computed.
     if (members.size === 0) this.emit({ kind: 'share-target-epoch', groupId, epoch: epoch + 1, timestampMs: 0 })
   }
 
@@ -61,17 +64,18 @@ export class ShareDraft {
     this.sessionTimer(memberId, undefined)
   }
 
-  /** Has the share coordinators initialize or delete the group's share partitions, and schedules a retry in case that fails. */
+  /** Requests the state work for this group, and schedules a retry in case it fails. */
   startStateWork(nowMs: number): void {
     this.#effects.push({ groupId: this.#group.groupId })
     this.retryLater(nowMs)
   }
 
-  /** The delay equals the time that the group has been waiting for the share coordinators so far, within the limits above. */
+  /** Schedules a retry of the state work. The delay is the time that the group has waited so far, so it doubles up to its limit. */
   retryLater(nowMs: number): void {
     const { groupId, stateWorkSinceMs } = this.#group
     if (stateWorkSinceMs === undefined) this.emit({ kind: 'share-waiting', groupId, sinceMs: nowMs })
-    const delayMs = Math.min(Math.max(nowMs - (stateWorkSinceMs ?? nowMs), retryDelayMsMin), retryDelayMsMax)
+    const waitedMs = nowMs - (stateWorkSinceMs ?? nowMs)
+    const delayMs = Math.min(Math.max(waitedMs, retryDelayMsMin), retryDelayMsMax)
     this.#timers.push({ key: retryKey(groupId), delayMs, command: { kind: 'share-retry', groupId } })
   }
 
