@@ -80,7 +80,7 @@ export class MarkerDelivery {
       outstanding: 0,
       isStopped: false,
       complete,
-      onFinished: earlier?.onFinished.splice(0) ?? [],
+      onFinished: [],
     }
     this.#deliveries.set(transaction.transactionalId, delivery)
     const markers: PartitionMarker[] = []
