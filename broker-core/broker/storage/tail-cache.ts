@@ -122,9 +122,7 @@ export class TailCache {
     while (this.startOffset < offset) this.dropOldest()
   }
 
-  /**
-   * Truncations are rare, so if any cached record is affected, the whole cache is cleared.
-   */
+  /** Truncations are rare, so if any cached record is affected, the whole cache is cleared. */
   truncateTo(offset: number): void {
     const newest = this.#findNewestBuffer()
     if (newest !== undefined && newest.lastOffset >= offset) this.clear()
@@ -205,9 +203,9 @@ function findReadEnd(
   // `batchEnd` returns -1 if no whole batch follows.
   for (let end = batchEnd(bytes, at, usedBytes); end !== -1; end = batchEnd(bytes, at, usedBytes)) {
     if (batchLastOffset(bytes, at) >= query.belowOffset) break
-    const isFirst = takenBytes === 0 && at === start
+    const isFirstBatch = takenBytes === 0 && at === start
     const exceedsMaxBytes = takenBytes + end - start > query.maxBytes
-    const mayExceedMaxBytes = isFirst && query.atLeastOneBatch
+    const mayExceedMaxBytes = isFirstBatch && query.atLeastOneBatch
     if (exceedsMaxBytes && !mayExceedMaxBytes) break
     at = end
   }

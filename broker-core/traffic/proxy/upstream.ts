@@ -2,6 +2,7 @@
 // rejects any address at which another cluster responds. It works in one of two modes:
 // - Normally it can send requests of its own, and checks the cluster id with a Metadata request before it hands a connection to a client.
 // - If the cluster requires authentication and only the clients have credentials, the check waits until the client has authenticated.
+// A connection to a broker is called a link (`BrokerLink`).
 
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import { endpointText } from '../../kafka/env/address-mapping.ts'
@@ -45,6 +46,8 @@ export const brokersMax = 1_000
 const timeoutMs = 10_000
 /** How long the Metadata response from an address is cached, so that new connections share one request. */
 const metadataCacheMs = 1_000
+/** A Metadata request for no topics returns only the brokers and the cluster id. */
+const noTopics: MetadataTopics = []
 
 /** The broker has closed the connection at the first request after ApiVersions. */
 class AuthenticationRequired extends ConnectionLost {}
@@ -65,7 +68,7 @@ export class Upstream {
   readonly #ownPorts: OwnPorts
   /** Addresses that are known not to lead back to the proxy. Used only while the proxy cannot send its own requests. */
   readonly #loopFreeAddresses = new Map<string, true>()
-  /** False if the cluster requires authentication and only the clients have credentials. */
+  /** Set by `discover`. It stays false if the cluster requires authentication and only the clients have credentials. */
   #canSendOwnRequests = false
 
   constructor(options: UpstreamOptions, budget: FrameBudget, ownPorts: OwnPorts, env: ProxyEnv) {
@@ -76,7 +79,10 @@ export class Upstream {
     this.#pin = options.pin ?? memoryPin('If this is intended, restart the proxy.')
   }
 
-  /** Returns undefined if the cluster requires credentials that the proxy does not have. Rejects if no bootstrap address responds. */
+  /**
+   * Makes the first contact with the cluster, and returns its brokers. Returns undefined if the cluster requires credentials that the
+   * proxy does not have. Rejects if no bootstrap address responds.
+   */
   async discover(): Promise<readonly BrokerAddress[] | undefined> {
     try {
       const { brokers } = await firstSuccess(this.#options.bootstrap.map(endpoint => this.#discoverAt(endpoint)))
@@ -88,7 +94,7 @@ export class Upstream {
     }
   }
 
-  /** Forgets the brokers, after the pin has moved to another cluster. */
+  /** Forgets the brokers. Call it when the proxy has been pinned to another cluster. */
   forget(): void {
     this.#addresses.clear()
     this.#metadataCache.clear()
@@ -105,24 +111,25 @@ export class Upstream {
   /** Opens a connection to exactly this broker, and authenticates it if the proxy has credentials. */
   async open(nodeId: number): Promise<BrokerLink> {
     if (nodeId === anyBroker) return await this.#openToAnyBroker()
-    if (!this.#addresses.has(nodeId)) await this.#refreshMetadata()
+    if (!this.#addresses.has(nodeId)) await this.#refreshAddresses()
     const triedAddress = this.#getAddress(nodeId)
     try {
       return await this.#openToBroker(nodeId)
     } catch (error) {
-      // The address may be outdated. Try once more if the broker has moved, or if another cluster was found at its address.
-      await this.#refreshMetadata().catch((cause: unknown) => {
+      // The address may be outdated, so refresh it. A failed refresh is ignored, unless it shows that the cluster has been replaced.
+      await this.#refreshAddresses().catch((cause: unknown) => {
         if (cause instanceof ClusterReplacedError) throw cause
       })
       const hasMoved = !isSameEndpoint(this.#getAddress(nodeId), triedAddress)
-      if (!hasMoved && !(error instanceof OtherClusterError)) throw error
+      const shouldRetry = hasMoved || error instanceof OtherClusterError
+      if (!shouldRetry) throw error
       return await this.#openToBroker(nodeId)
     }
   }
 
   /** Rejects unless a broker of this cluster responds. An advertised address such as `localhost:9092` may lead to another cluster. */
   async check(endpoint: Endpoint): Promise<void> {
-    if (this.#canSendOwnRequests) await this.#cachedMetadata(endpoint)
+    if (this.#canSendOwnRequests) await this.#getOrFetchMetadata(endpoint)
   }
 
   /** Fetches the metadata of some topics. Returns undefined if the proxy cannot send its own requests. */
@@ -139,7 +146,7 @@ export class Upstream {
   async #openToBroker(nodeId: number): Promise<BrokerLink> {
     const dialedAddress = this.#getAddress(nodeId)
     const link = await this.#openForClient(dialedAddress)
-    // Opening the link has refreshed the addresses. If this broker has moved, the link leads to another broker, and is replaced.
+    // The check of the cluster id also updates the addresses. If this broker has moved, the link leads to another broker, and is replaced.
     const address = this.#getAddress(nodeId)
     if (isSameEndpoint(address, dialedAddress)) return link
     link.end()
@@ -161,26 +168,28 @@ export class Upstream {
 
   /** Returns a bootstrap address that responds, or else a known broker that does. */
   async #findResponsiveAddress(): Promise<Endpoint> {
-    const firstOf = (endpoints: readonly Endpoint[]) => firstSuccess(endpoints.map(it => this.#cachedMetadata(it).then(() => it)))
+    const findFirstToRespond = (endpoints: readonly Endpoint[]) =>
+      firstSuccess(endpoints.map(it => this.#getOrFetchMetadata(it).then(() => it)))
     try {
-      return await firstOf(this.#options.bootstrap)
+      return await findFirstToRespond(this.#options.bootstrap)
     } catch (error) {
-      return await firstOf([...this.#addresses.values()]).catch(() => Promise.reject(error as Error))
+      return await findFirstToRespond([...this.#addresses.values()]).catch(() => Promise.reject(error as Error))
     }
   }
 
-  async #refreshMetadata(): Promise<void> {
+  /** The search for a responsive address fetches metadata, which updates the addresses of the brokers. */
+  async #refreshAddresses(): Promise<void> {
     if (this.#canSendOwnRequests) await this.#findResponsiveAddress()
   }
 
-  /** Failures are not cached, so that a broker is used as soon as it is back. */
-  #cachedMetadata(endpoint: Endpoint): Promise<Metadata> {
+  /** Returns recent metadata from this address, or fetches it. Failures are not cached, so that a broker is used as soon as it is back. */
+  #getOrFetchMetadata(endpoint: Endpoint): Promise<Metadata> {
     const { clock } = this.#env
     const key = endpointText(endpoint)
     const cached = this.#metadataCache.get(key)
     if (cached !== undefined && clock.monotonicMs() < cached.untilMs) return cached.response
     // The entry stays valid while its request is in flight. Afterwards it expires soon, or at once if the request has failed.
-    const entry = { response: this.#fetchMetadata(endpoint, []), untilMs: Number.POSITIVE_INFINITY }
+    const entry = { response: this.#fetchMetadata(endpoint, noTopics), untilMs: Number.POSITIVE_INFINITY }
     setNewest(this.#metadataCache, key, entry, brokersMax)
     entry.response.then(
       () => (entry.untilMs = clock.monotonicMs() + metadataCacheMs),
@@ -189,7 +198,7 @@ export class Upstream {
     return entry.response
   }
 
-  /** Uses a connection of its own. With an empty list of topics, the response has only the brokers and the cluster id. */
+  /** Fetches metadata on a temporary link. */
   async #fetchMetadata(endpoint: Endpoint, topics: MetadataTopics): Promise<Metadata> {
     const link = await this.#connect(endpoint)
     const response = await this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, topics))
@@ -218,11 +227,9 @@ export class Upstream {
     try {
       const version = connection.negotiatedVersion(metadata)
       if (version === undefined) throw new Error(`${endpointText(endpoint)} is a controller: name a broker`)
-      return this.#checkClusterId(
-        endpoint,
-        await connection.call(metadata, version, metadataRequest(version, [])),
-        sasl !== undefined,
-      )
+      const response = await connection.call(metadata, version, metadataRequest(version, noTopics))
+      const hasAuthenticated = sasl !== undefined
+      return this.#checkClusterId(endpoint, response, hasAuthenticated)
     } catch (error) {
       // A broker that requires SASL closes the connection at the first request after ApiVersions.
       throw error instanceof ConnectionLost ? new AuthenticationRequired(error.message, { cause: error }) : error
@@ -231,16 +238,20 @@ export class Upstream {
     }
   }
 
+  /** Opens a link for a client. The cluster id is checked now if possible, and otherwise once the client has authenticated. */
   async #openForClient(endpoint: Endpoint): Promise<BrokerLink> {
     if (!this.#canSendOwnRequests) await this.#rejectLoopToProxy(endpoint)
     const link = await this.#connect(endpoint)
-    const verifyCluster = () => this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, []))
+    const verifyCluster = () => this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, noTopics))
     if (this.#canSendOwnRequests) await verifyCluster()
     else link.checkAfterAuthentication(verifyCluster)
     return link
   }
 
-  /** Rejects if the address leads back to the proxy. Needs a separate connection: brokers allow only one ApiVersions before SASL. */
+  /**
+   * Sends ApiVersions to the address, and rejects if that request arrives at the proxy itself. This needs a temporary link, because a
+   * broker allows only one ApiVersions request before SASL, and the client will send its own.
+   */
   async #rejectLoopToProxy(endpoint: Endpoint): Promise<void> {
     if (this.#loopFreeAddresses.has(endpointText(endpoint))) return
     const link = await this.#connect(endpoint)
@@ -269,7 +280,7 @@ export class Upstream {
     const limitMs = sasl === undefined ? timeoutMs : 3 * timeoutMs
     const stepName = sasl === undefined ? 'the response' : 'the sign-in'
     const cancel = this.#env.timers.after(limitMs, () => link.giveUp(new Error(`${stepName} has taken too long`)))
-    // If this connection turns out to lead to one of the proxy's own ports, it is closed.
+    // If a request on this link arrives at one of the proxy's own ports, the link is a loop, and the request fails.
     const stopWatching = this.#ownPorts.watch(link)
     try {
       if (sasl !== undefined) await link.signIn(sasl)
@@ -301,7 +312,7 @@ export class Upstream {
     // Another cluster at a bootstrap address means that the cluster has been replaced.
     const isReplacement = this.#options.bootstrap.some(it => isSameEndpoint(it, endpoint))
     const mismatch = { address: endpointText(endpoint), expectedId, foundId, isReplacement }
-    // The mismatch is remembered, so that credentials are not sent to that address again.
+    // If credentials have gone to the wrong cluster, the mismatch is remembered, so that they are not sent there again.
     if (hasAuthenticated) this.#pin.mismatches?.add(mismatch)
     throw this.#toError(mismatch)
   }

@@ -1,7 +1,9 @@
 // The worker's handlers that read many records or run a filter. The main process runs each in a dedicated worker, and limits their number.
-// Most are streams with the same structure: `sources.run` or `runScan` gives the job its own Kafka client, and `emitted` turns the job's
-// `emit` calls into a stream. Its last argument says which items may be dropped if the caller reads slowly.
-import { emitted, newest } from '../../base/calls/emitted.ts'
+// Most of them return a stream, and have the same structure:
+// - `sources.run` gives the job its own Kafka client. `runScan` does too, and lets that client reuse batches from earlier scans.
+// - `createRequestDecoding` creates the key and value decoders that the request names.
+// - `emitted` turns the job's `emit` calls into a stream. If the caller reads slowly, its last argument merges the unread items.
+import { emitted, newest as keepNewestItem } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ComparisonItem } from '../../contract/views/comparison.ts'
@@ -17,14 +19,22 @@ import { computeStats } from '../../records/stats/compute-stats.ts'
 import { traceTopics } from '../../records/trace/trace-topics.ts'
 import { autoDecoders, createRequestDecoding, newSeed, runScan, scanClientId, type WorkerContext } from './worker-context.ts'
 
+const tailClientId = 'brokerbench'
+
 export const searchWorkerCalls = (context: WorkerContext) => {
   const { sources } = context
+  // A key table lists the distinct keys of a topic. `keys.read` builds one, and `keys.page` returns pages of it.
+  // The `busy` callback announces a slow synchronous step, during which the main process must not kill the worker as unresponsive.
   const keyTables = createKeyTables({ nowMs: Date.now, busy: context.announceSlowStep })
   return {
     'records.scan': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
-        return emitted(signal, (emit, runSignal) => scan({ client, request, decoding, signal: runSignal, emit }), newestProgress)
+        return emitted(
+          signal,
+          (emit, runSignal) => scan({ client, request, decoding, signal: runSignal, emit }),
+          dropOutdatedProgress,
+        )
       }),
     'records.stats': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) => {
@@ -32,7 +42,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
         return emitted<FieldStats>(
           signal,
           async (emit, runSignal) => emit(await computeStats({ ...source, signal: runSignal, onProgress: emit })),
-          newest,
+          keepNewestItem,
         )
       }),
     'records.compare': (request, { signal }) =>
@@ -45,7 +55,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
             const onProgress = (progress: number) => emit({ state: 'running', progress })
             emit(await compareTopics({ request, first, second, signal: runSignal, onProgress, busy: context.announceSlowStep }))
           }
-          return emitted(signal, run, newest)
+          return emitted(signal, run, keepNewestItem)
         }),
       ),
     async 'records.testFilter'(request, { signal }) {
@@ -59,7 +69,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
       return runFilter(() => filter.matches(request.partition, record))
     },
     'records.tail': (request, { signal }) =>
-      sources.run(request.connection, 'brokerbench', ({ client, schemas }) =>
+      sources.run(request.connection, tailClientId, ({ client, schemas }) =>
         tail({ client, request, signal, decoding: createRequestDecoding(context, request, schemas), from: request.from }),
       ),
     'trace.follow': (request, { signal }) =>
@@ -70,9 +80,11 @@ export const searchWorkerCalls = (context: WorkerContext) => {
         )
       }),
     'keys.read': (request, { signal }) =>
-      runScan(context, request, ({ client, schemas }) =>
-        keyTables.read({ client, request, decoding: createRequestDecoding(context, request, schemas), signal, seed: newSeed() }),
-      ),
+      runScan(context, request, ({ client, schemas }) => {
+        const decoding = createRequestDecoding(context, request, schemas)
+        const hashSeed = newSeed()
+        return keyTables.read({ client, request, decoding, signal, seed: hashSeed })
+      }),
     'keys.page': request => keyTables.page(request),
     'storage.compactionForecast': (request, { signal }) =>
       sources.run(request.connection, scanClientId, async function* ({ client, files }) {
@@ -82,14 +94,14 @@ export const searchWorkerCalls = (context: WorkerContext) => {
         yield* emitted(
           signal,
           (emit, runSignal) => runCompactionForecast(request, { ...logSource, signal: runSignal, emit }),
-          newest,
+          keepNewestItem,
         )
       }),
   } satisfies Partial<Handlers>
 }
 
-/** Replaces an unread progress report by a newer one. Hits are never dropped. */
-const newestProgress = (unreadItem: ScanItem, newItem: ScanItem): ScanItem | undefined =>
+/** Returns the new item if it supersedes an unread progress report. Returns undefined to keep both items, so hits are never dropped. */
+const dropOutdatedProgress = (unreadItem: ScanItem, newItem: ScanItem): ScanItem | undefined =>
   unreadItem.kind === 'progress' && newItem.kind !== 'hits' ? newItem : undefined
 
 /** Reports an error in the user's expression, or in decoding this record, as bad input. */

@@ -1,5 +1,5 @@
-// Creates and stores what a secured local cluster needs, in the folder `security` of its data directory: the settings and
-// passwords (security.json), a certificate authority (authority.pem), the brokers' key and certificate (brokers.pem), and files for clients.
+// Creates and stores what a secured local cluster needs, in the folder `security` of its data directory: the settings and passwords
+// (security.json), a certificate authority (authority.pem), the brokers' key and certificate (brokers.pem), and files for clients.
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -67,7 +67,8 @@ export const isSecured = (dataDirectory: string): boolean => existsSync(security
 
 /** Undefined for a cluster that was never secured. */
 export function savedSecurity(dataDirectory: string, onProblem: (problem: string) => void): SecurityFile | undefined {
-  return readJsonFile(securityFileOf(dataDirectory), securityFile.nullable(), null, onProblem) ?? undefined
+  const fallback = null
+  return readJsonFile(securityFileOf(dataDirectory), securityFile.nullable(), fallback, onProblem) ?? undefined
 }
 
 /** A change to the security settings. Omitted fields stay unchanged. */
@@ -136,8 +137,8 @@ async function prepareCertificates({ dataDirectory, nowMs, saved }: SecurityCont
   const authority = savedAuthority ?? (await newAuthority(nowMs))
   // Names are only ever added, so the same number means the same names.
   const hasSameNames = names.length === saved?.names.length
-  const isCertificateCurrent = savedAuthority !== undefined && hasSameNames
-  const savedCertificate = isCertificateCurrent ? readKeyAndCertificate(keyStore) : undefined
+  const mayReuseCertificate = savedAuthority !== undefined && hasSameNames
+  const savedCertificate = mayReuseCertificate ? readKeyAndCertificate(keyStore) : undefined
   if (savedCertificate === undefined || expiresSoon(savedCertificate, nowMs))
     writeKeyAndCertificate(keyStore, await newServerCertificate(authority, names, nowMs))
   if (savedAuthority === undefined) writeKeyAndCertificate(toAuthorityPath(dataDirectory), authority)

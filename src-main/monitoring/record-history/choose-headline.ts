@@ -1,6 +1,8 @@
 // Chooses the headline of a record's history. The history tells what happened to one record, from its producer to its consumers.
 // The headline is about the record itself if consumers cannot fetch it, as when it was aborted or deleted. Otherwise it is about the
 // group with the worst outcome. It consists of a `Wording`, which is the fixed text for an outcome, and a summary of this case.
+// Example: the wording "Aborted." with the summary "Consumers with read_committed never receive it."
+// A wording also has a `tone`, which is its severity and color: `bad`, `warn`, `info`, `muted` or `good`.
 import { isFailedRead, toSentence } from '../../contract/coverage.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
@@ -21,7 +23,7 @@ interface Conclusions {
   readonly status: RecordLogStatus
   /** Each group with its outcome for this record, the worst first. */
   readonly judgedGroups: readonly JudgedGroup[]
-  /** The consumers that none of the groups accounts for. */
+  /** The consumers without a known group, such as those that call `assign()`. */
   readonly consumers: readonly ConsumerHistory[]
   /** Set if the record was dead-lettered, but the headers of the dead-letter record name none of the groups. Describes that record. */
   readonly ungroupedDeadLetterText: string | undefined
@@ -30,10 +32,12 @@ interface Conclusions {
 export function chooseHeadline(conclusions: Conclusions): HistoryHeadline {
   const { evidence, status, judgedGroups, ungroupedDeadLetterText } = conclusions
   const worstGroup = judgedGroups[0]?.history
-  if (ungroupedDeadLetterText !== undefined && worstGroup?.tone !== 'bad')
+  const hasGroupWithBadOutcome = worstGroup?.tone === 'bad'
+  if (ungroupedDeadLetterText !== undefined && !hasGroupWithBadOutcome)
     return toHeadline(groupWordings['dead-lettered'], ungroupedDeadLetterText)
   // If the record was deleted before a group consumed it, the headline is about that group rather than about the deletion.
-  if (status.outcome !== 'visible' && worstGroup?.outcome !== 'deleted-unread')
+  const wasDeletedUnread = worstGroup?.outcome === 'deleted-unread'
+  if (status.outcome !== 'visible' && !wasDeletedUnread)
     return toHeadline(chooseRecordWording(status.outcome, conclusions), summarizeRecordOutcome(evidence, status))
   const headline = chooseConsumerHeadline(conclusions)
   const isReassuring = headline.tone !== 'bad' && headline.tone !== 'warn'
@@ -49,16 +53,21 @@ function toHeadline(
   return { tone, main, rest, group, fix: fix === undefined ? null : { text: fix, setting: setting ?? null } }
 }
 
+/** Some deliveries may have gone unobserved, so their number is a range from `atLeast` to `atMost`. */
 const hasCertainlyMissedRecord = ({ history }: JudgedGroup): boolean => history.deliveries.atMost === 0
+
+/** Instead of naming a position, the user can search for the record, for example by its key. Without a match, there is no position. */
+const hasSearchFoundNothing = ({ position }: RecordEvidence): boolean => position === null
+/** `matches` is the result of that search. A gap is a range that could not be searched. */
+const isSearchComplete = ({ matches }: RecordEvidence): boolean => matches?.coverage.gaps.length === 0
 
 function chooseRecordWording(outcome: keyof typeof recordWordings, { evidence, status, judgedGroups }: Conclusions): Wording {
   const wording = recordWordings[outcome]
-  // Deletion and compaction are routine once every group has moved on.
+  // Deletion and compaction are routine, unless a group is known to have missed the record.
   const isCleanedUp = outcome === 'deleted' || outcome === 'compacted'
   if (isCleanedUp && !judgedGroups.some(hasCertainlyMissedRecord)) return { tone: 'info', main: wording.main }
-  // `position` is null if the user searched for the record and none was found. A gap is a range that could not be searched.
-  const hasCompleteSearchFoundNothing = evidence.position === null && evidence.matches?.coverage.gaps.length === 0
-  if (outcome === 'not-found' && hasCompleteSearchFoundNothing) return recordCauseWordings['no-match']
+  if (outcome === 'not-found' && hasSearchFoundNothing(evidence) && isSearchComplete(evidence))
+    return recordCauseWordings['no-match']
   const receivers = judgedGroups.filter(it => it.history.deliveries.atLeast > 0).map(it => it.history.group)
   if (outcome === 'aborted' && receivers.length > 0)
     return { ...wording, consequence: `${formatList(receivers)} received it with read_uncommitted.` }
@@ -70,26 +79,35 @@ function chooseLossWording(evidence: RecordEvidence, status: RecordLogStatus): W
   if (status.acks === acksAll) return recordCauseWordings['lost-despite-acks']
   if (status.acks !== null) return wording
   // No acknowledgement was seen. If all producers use acks=all, the record was lost before it was acknowledged, which is harmless.
-  const acks = evidence.observed.brokers.flatMap(it => it.acks)
-  return acks.length > 0 && acks.every(it => it === acksAll) ? recordCauseWordings.unacknowledged : wording
+  const observedAcks = evidence.observed.brokers.flatMap(it => it.acks)
+  const allUseAcksAll = observedAcks.length > 0 && observedAcks.every(it => it === acksAll)
+  return allUseAcksAll ? recordCauseWordings.unacknowledged : wording
 }
 
 function chooseConsumerHeadline({ evidence, judgedGroups, consumers }: Conclusions): HistoryHeadline {
   const [worstGroup] = judgedGroups
-  if (worstGroup?.history.tone === 'good' && judgedGroups.length > 1)
+  const haveAllGroupsSucceeded = worstGroup?.history.tone === 'good'
+  if (haveAllGroupsSucceeded && judgedGroups.length > 1)
     return toHeadline(groupWordings.delivered, `All ${plural(judgedGroups.length, 'group')} received and committed it.`)
   if (worstGroup !== undefined) return toHeadline(worstGroup.wording, worstGroup.history.summary, worstGroup.history.group)
   const consumer = consumers.find(it => it.outcome === 'started-after') ?? consumers[0]
   if (consumer !== undefined) return toHeadline(chooseUngroupedWording(consumer), consumer.summary)
-  // No consumer is known. That may be because consumers cannot join, so that their group was never created. The cluster's diagnosis
-  // then has a problem that affects groups without being about an existing one.
-  const obstacle = evidence.findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
-  return toHeadline(withFinding(recordCauseWordings['no-consumer'], obstacle), `No group is known to consume ${evidence.topic}.`)
+  // No consumer is known. If the cause is that consumers cannot join their group, the headline quotes that finding.
+  const wording = withFinding(recordCauseWordings['no-consumer'], findJoinProblem(evidence))
+  return toHeadline(wording, `No group is known to consume ${evidence.topic}.`)
 }
+
+/**
+ * `findings` are the results of the cluster's diagnosis. If consumers cannot join, their group is never created. The finding then
+ * names the affected `groups`, but its subject (`about`) is not a group.
+ */
+const findJoinProblem = ({ findings }: RecordEvidence) =>
+  findings.find(it => it.level === 'problem' && it.groups.length > 0 && it.about.kind !== 'group')
 
 function chooseUngroupedWording({ outcome, events }: ConsumerHistory): Wording {
   if (outcome === 'started-after') return recordCauseWordings['no-group-started-after']
-  return recordCauseWordings[events.length > 1 ? 'no-group-repeated' : 'no-group']
+  const hasFetchedRepeatedly = events.length > 1
+  return recordCauseWordings[hasFetchedRepeatedly ? 'no-group-repeated' : 'no-group']
 }
 
 /** If the log has copies of the record, the user sees it twice although each copy is delivered once. The headline then says so. */
@@ -111,10 +129,9 @@ function describeNoMatch(evidence: RecordEvidence): string {
   const { topic, matches } = evidence
   // The partitions whose oldest records were deleted, each with its log start offset.
   const logStarts = evidence.logStarts ?? []
-  const failed = matches?.coverage.gaps.find(isFailedRead)
-  if (failed !== undefined) return toSentence(failed.message)
-  const result =
-    matches?.coverage.gaps.length === 0 ? `No record in ${topic} matches.` : 'Nothing matches, but the search is incomplete.'
+  const failedRead = matches?.coverage.gaps.find(isFailedRead)
+  if (failedRead !== undefined) return toSentence(failedRead.message)
+  const result = isSearchComplete(evidence) ? `No record in ${topic} matches.` : 'Nothing matches, but the search is incomplete.'
   const first = logStarts[0]
   if (first === undefined) return result
   const others =
@@ -131,16 +148,18 @@ function summarizeRecordOutcome(evidence: RecordEvidence, { outcome, events }: R
   return events.at(-1)?.text ?? ''
 }
 
+/** `log.content` says what the log has at the record's offset. */
 function explainMissingRecord(evidence: RecordEvidence, events: RecordLogStatus['events']): string {
   const { topic, position, log } = evidence
   if (position === null) return describeNoMatch(evidence)
   if (log === null) return 'The partition could not be read.'
   if (log.content === 'damaged') return 'The log is damaged at this offset.'
-  // A committed transaction stays at the last stable offset until its marker is replicated.
+  // After a commit, the last stable offset stays at the transaction's first record until the commit marker has been replicated.
   const isAwaitingMarker = log.content === 'committed' && position.offset === log.lastStableOffset
   if (log.content === 'ended' || isAwaitingMarker) return 'Its transaction has just ended.'
   if (log.content === 'missing') return 'The log has no record at this offset, for an unknown reason.'
   const isWithinLog = log.content !== 'outside'
+  // The offset has a record, but not the one that is meant: that one was written in another leader epoch.
   if (isWithinLog) return `The record at this offset is from leader epoch ${log.leaderEpoch}.`
   if (events.some(it => it.kind === 'produced')) return 'A leader has accepted it, but consumers cannot fetch it yet.'
   return `The high watermark of ${topic}-${position.partition} is ${formatCount(log.highWatermark)}.`

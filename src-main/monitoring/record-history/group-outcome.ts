@@ -29,7 +29,7 @@ export function judgeGroup(record: ObservedRecord, state: GroupState): JudgedGro
   const { observation } = context
   const deadLetters = evidence.deadLetters.filter(it => isConsumerOf(group, it.consumer))
   const outcome = deadLetters.length > 0 ? 'dead-lettered' : findOutcome(context)
-  const events = [...observation.events, ...deadLetters.map(createDeadLetterEvent), ...describeOffset(outcome, context)]
+  const events = [...observation.events, ...deadLetters.map(createDeadLetterEvent), ...describeCommittedOffset(outcome, context)]
   const wording = chooseGroupWording(outcome, context)
   const isWaitingNormally = outcome === 'pending' && wording.tone === 'info'
   const etaMs = isWaitingNormally ? estimateWaitMs(context) : null
@@ -56,6 +56,7 @@ function findOutcome(context: GroupHistoryContext): GroupOutcome {
   const { record, observation, isCommittedPast } = context
   const { status, evidence } = record
   const deliveryOutcome = findDeliveryOutcome(observation)
+  // A client library hides transaction markers from the application. With read_committed, it also hides aborted records (`isFiltered`).
   if (status.outcome === 'marker' || observation.isFiltered) return 'filtered'
   // Without a usable committed offset, or if the log could not be read, only the observed deliveries are known.
   if (!canJudgeByCommit(context) || evidence.log === null) return deliveryOutcome ?? 'unknown'
@@ -63,14 +64,18 @@ function findOutcome(context: GroupHistoryContext): GroupOutcome {
   return findStuckOutcome(context) ?? deliveryOutcome ?? findOutcomeWithoutDelivery(context, evidence.log.startOffset)
 }
 
-/** Returns whether a stalled group is stuck on this record or on an earlier one. Undefined if no stall keeps it from the record. */
+/**
+ * `stall` is set if the group's commit is overdue at this record or before it. Returns whether the group is stuck on this record or on an
+ * earlier one, or undefined if no stall keeps it from the record.
+ */
 function findStuckOutcome({
   record,
   state: { stall },
   observation,
   isCommittedPast,
 }: GroupHistoryContext): GroupOutcome | undefined {
-  if (stall === null || isCommittedPast || !isInLog(record.status.outcome)) return undefined
+  if (stall === null || isCommittedPast) return undefined
+  if (!isInLog(record.status.outcome)) return undefined
   // A group that is not authorized to fetch is held up by the ACLs, not by a record.
   if (observation.isDenied) return undefined
   // `earlier` describes the records between the committed offset and this record. With read_committed, aborted ones are skipped.
@@ -78,6 +83,7 @@ function findStuckOutcome({
   return isNextRecord ? 'stuck-on' : 'stuck-before'
 }
 
+/** Some deliveries may have gone unobserved, so their number is a range from `atLeast` to `atMost`. */
 function findDeliveryOutcome({ deliveries }: GroupObservation): GroupOutcome | undefined {
   if (deliveries.atLeast === 0) return undefined
   return deliveries.atLeast === 1 ? 'delivered' : 'redelivered'
@@ -85,34 +91,47 @@ function findDeliveryOutcome({ deliveries }: GroupObservation): GroupOutcome | u
 
 /** For a group that is not known to have received the record. */
 function findOutcomeWithoutDelivery(context: GroupHistoryContext, logStartOffset: number): GroupOutcome {
-  const { record, state, observation, isCommittedPast } = context
+  const { record, observation, isCommittedPast } = context
   const { status } = record
-  const firstFetchedOffset = observation.connectionStartedAfterRecord?.firstOffset
-  // A group that started at the beginning of the log has missed the record because of a deletion, and not because of its start.
-  const hasStartedAfter = firstFetchedOffset !== undefined && firstFetchedOffset > logStartOffset
-  if (hasStartedAfter && (isCommittedPast || state.committedOffset === null)) return 'started-after'
-  const isDeleted = status.deletedByMs !== null
-  if (isDeleted && (!isCommittedPast || wasDeletedBeforeCommit(context))) return 'deleted-unread'
-  // Deliveries are counted as a range, because some may have gone unobserved. An upper bound of 0 proves that there was none.
-  const isUndelivered = observation.deliveries.atMost === 0
-  if (isCommittedPast) return isUndelivered ? 'skipped' : 'committed'
+  if (hasStartedAfterRecord(context, logStartOffset)) return 'started-after'
+  if (wasDeletedUnread(context)) return 'deleted-unread'
+  const isCertainlyUndelivered = observation.deliveries.atMost === 0
+  if (isCommittedPast) return isCertainlyUndelivered ? 'skipped' : 'committed'
   const isFetchingPastRecord = observation.fetchOffsetPastRecord !== null && status.outcome === 'visible'
-  return isUndelivered && isFetchingPastRecord ? 'skipped' : 'pending'
+  return isCertainlyUndelivered && isFetchingPastRecord ? 'skipped' : 'pending'
 }
 
-/** Either polling saw the committed offset jump over deleted records, or the commit past the record came after its deletion. */
-function wasDeletedBeforeCommit({ record: { status, offset, evidence }, state, observation }: GroupHistoryContext): boolean {
-  const hasJumpedOverDeletion = state.jumps.some(
-    it => it.cause === 'deletion' && it.fromMs >= evidence.createdMs && it.from <= offset && offset < it.to,
-  )
+/** Whether the group had no committed offset, and therefore began to fetch after the record, as with auto.offset.reset=latest. */
+function hasStartedAfterRecord({ state, observation, isCommittedPast }: GroupHistoryContext, logStartOffset: number): boolean {
+  const firstFetchedOffset = observation.connectionStartedAfterRecord?.firstOffset
+  if (firstFetchedOffset === undefined) return false
+  // A group that started at the beginning of the log has missed the record because of a deletion, and not because of its start.
+  if (firstFetchedOffset <= logStartOffset) return false
+  return isCommittedPast || state.committedOffset === null
+}
+
+/** Whether the record was deleted before the group had committed past it. */
+function wasDeletedUnread({
+  record: { status, offset, evidence },
+  state,
+  observation,
+  isCommittedPast,
+}: GroupHistoryContext): boolean {
+  if (status.deletedByMs === null) return false
+  if (!isCommittedPast) return true
+  // The group has committed past the record by now, so the order matters. Polling may have seen the log start overtake the committed
+  // offset. Such a `jump` only counts if it happened after the topic was created, and not in an earlier topic of the same name.
+  const wasOvertakenByDeletion = state.jumps
+    .filter(jump => jump.cause === 'deletion' && jump.fromMs >= evidence.createdMs)
+    .some(jump => jump.from <= offset && offset < jump.to)
   // The committed offset passed the record at `passedAfterMs` at the earliest, and the record was deleted at `deletedByMs` at the latest.
   const { passedAfterMs } = observation
-  const wasCommittedAfterDeletion = passedAfterMs !== null && passedAfterMs >= (status.deletedByMs ?? Infinity)
-  return hasJumpedOverDeletion || wasCommittedAfterDeletion
+  const wasCommittedAfterDeletion = passedAfterMs !== null && passedAfterMs >= status.deletedByMs
+  return wasOvertakenByDeletion || wasCommittedAfterDeletion
 }
 
-/** Adds an event about the current committed offset, if the observed events don't explain it or the group is stuck. */
-function describeOffset(
+/** Returns an event about the current committed offset, if the observed events don't explain it or the group is stuck. */
+function describeCommittedOffset(
   outcome: GroupOutcome,
   { record, state, observation, isCommittedPast }: GroupHistoryContext,
 ): HistoryEvent[] {
@@ -124,12 +143,14 @@ function describeOffset(
     return [createEvent('committed', `The committed offset is ${offset}, which is past it.`, { link })]
   if (outcome !== 'stuck-on' && outcome !== 'stuck-before') return []
   const sinceMs = stall?.sinceMs ?? null
-  // The stall is only proven until the offset was read. That time is not recorded, but the log was read just before.
+  // The event should end when the committed offset was read. That time is not recorded, so the time of the log's read, just before it,
+  // is used instead.
   const time = sinceMs === null ? null : { fromMs: sinceMs, toMs: Math.max(sinceMs, record.evidence.log?.readAtMs ?? 0) }
   const text = committedOffset === null ? 'No offset has been committed.' : `The committed offset has stayed at ${offset}.`
   return [createEvent('stuck', text, { time, link })]
 }
 
+/** Estimates how long the group will take to commit past the record, at its current rate. Null if that cannot be known. */
 function estimateWaitMs({
   record,
   state: { hasMembers, offsetsPerSecond, committedOffset },

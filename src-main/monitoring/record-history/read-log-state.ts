@@ -15,28 +15,32 @@ import type { EarlierRecords, LogAtOffset } from './record-evidence.ts'
 
 /** The size of a fetch. A small one is enough, because brokers return the first batch in full, even if it is larger. */
 const bytesMax = 16_384
+const noLeader = -1
 
 /**
- * Finds out from the batch headers what an offset holds. `hasRecord` searches the batch, and is needed only if compaction has removed
- * some of its records. It returns undefined if it fails.
+ * Decodes the batch, and tells whether it has a record at the offset. Returns undefined if that fails. It is called only if compaction
+ * has removed some of the batch's records. In any other case, the batch header is enough.
  */
+type SearchBatch = () => Promise<boolean | undefined>
+
+/** Returns the partition's current offsets, and what the log has at the position (`content`). */
 export async function readLogState(
   client: KafkaClient,
   position: PartitionPosition,
-  hasRecord: () => Promise<boolean | undefined>,
+  searchBatch: SearchBatch,
   options: RetryOptions,
 ): Promise<LogAtOffset> {
-  const state = await readOnce(client, position, hasRecord, options)
+  const state = await readOnce(client, position, searchBatch, options)
   // A new leader's high watermark lags at first, so the offset may only seem to be beyond it. A second read is reliable, because the
   // first one has called `offsetRanges`, whose ListOffsets request succeeds only once the leader has caught up (KIP-207).
   const mayBeStale = state.highWatermark <= position.offset
-  return mayBeStale ? await readOnce(client, position, hasRecord, options) : state
+  return mayBeStale ? await readOnce(client, position, searchBatch, options) : state
 }
 
 async function readOnce(
   client: KafkaClient,
   position: PartitionPosition,
-  hasRecord: () => Promise<boolean | undefined>,
+  searchBatch: SearchBatch,
   options: RetryOptions,
 ): Promise<LogAtOffset> {
   const { topic, partition, offset } = position
@@ -48,33 +52,36 @@ async function readOnce(
   const [committedRange] = await offsetRanges(client, [{ topic, partition }], { ...options, isolation: 'read_committed' })
   assert(committedRange !== undefined, 'offsetRanges returns every partition or throws')
   const lastStableOffset = committedRange.endOffset
-  const leaderId = client.cluster().topics.get(topic)?.partitions[partition]?.leaderId ?? -1
+  const leaderId = client.cluster().topics.get(topic)?.partitions[partition]?.leaderId ?? noLeader
   const state = { readAtMs, startOffset, highWatermark, lastStableOffset, leaderId, leaderEpoch: null }
   const [batch] = fetched.batches
   if (offset < startOffset || offset >= highWatermark) return { ...state, content: 'outside' }
+  // `missing` means that no record was found, for an unknown reason.
   if (batch === undefined) return { ...state, content: 'missing' }
   if (isDamaged(batch)) return { ...state, content: 'damaged' }
-  const isInBatch = await containsOffset(batch, offset, hasRecord)
-  if (isInBatch === undefined) return { ...state, content: 'missing' }
-  if (!isInBatch) return { ...state, content: (await mayBeCompacted(client, topic, options)) ? 'compacted' : 'missing' }
-  const content = await classifyRecord(client, position, batch, options)
-  return { ...state, leaderEpoch: batch.header.leaderEpoch, content }
+  const isInBatch = await containsOffset(batch, offset, searchBatch)
+  if (isInBatch) {
+    const content = await classifyRecord(client, position, batch, options)
+    return { ...state, leaderEpoch: batch.header.leaderEpoch, content }
+  }
+  const isKnownToBeAbsent = isInBatch === false
+  const isCompactedAway = isKnownToBeAbsent && (await mayBeCompacted(client, topic, options))
+  return { ...state, content: isCompactedAway ? 'compacted' : 'missing' }
 }
 
 /** `batch` is the first one that ends at the offset or after it. Returns undefined if its records could not be searched. */
-async function containsOffset(
-  batch: FetchedBatch,
-  offset: number,
-  hasRecord: () => Promise<boolean | undefined>,
-): Promise<boolean | undefined> {
+async function containsOffset(batch: FetchedBatch, offset: number, searchBatch: SearchBatch): Promise<boolean | undefined> {
   const { baseOffset, recordCount } = batch.header
   if (offset < baseOffset) return false
   const hasAllOffsets = recordCount === batch.lastOffset - baseOffset + 1
   if (hasAllOffsets) return true
-  return recordCount > 0 ? await hasRecord() : false
+  return recordCount > 0 ? await searchBatch() : false
 }
 
-/** `batch.outcome` is the outcome of the batch's transaction, or `none`. The result `ended` means either committed or aborted. */
+/**
+ * Tells a transaction marker from a plain record. For a transactional record, returns the state of its transaction: `open`, `committed`,
+ * `aborted`, or `ended` if it is over and its outcome is unknown.
+ */
 async function classifyRecord(
   client: KafkaClient,
   position: PartitionPosition,
@@ -82,7 +89,8 @@ async function classifyRecord(
   options: RetryOptions,
 ): Promise<LogAtOffset['content']> {
   if (batchIsControl(batch.bytes, 0)) return 'marker'
-  if (batch.outcome === 'none') return 'record'
+  const isTransactional = batch.outcome !== 'none'
+  if (!isTransactional) return 'record'
   if (batch.outcome !== 'open') return batch.outcome === 'aborted' ? 'aborted' : 'committed'
   // `open` only means that `readPartition` found no commit or abort marker nearby. The leader knows if the transaction is still open.
   const producers = await describeProducers(client, position, options).catch(() => undefined)
@@ -132,8 +140,8 @@ export async function mayHaveTransactions(
 
 /** Returns true if the topic is compacted, or if its configuration cannot be read. */
 export async function mayBeCompacted(client: KafkaClient, name: string, options: RetryOptions): Promise<boolean> {
-  const [described] = await describeConfigs(client, [{ type: 'topic', name }], options).catch(() => [])
-  const cleanupPolicy = described?.configs.find(it => it.name === 'cleanup.policy')?.value
+  const [result] = await describeConfigs(client, [{ type: 'topic', name }], options).catch(() => [])
+  const cleanupPolicy = result?.configs.find(it => it.name === 'cleanup.policy')?.value
   return cleanupPolicy?.includes('compact') ?? true
 }
 
@@ -148,9 +156,12 @@ export async function wasTruncatedAt(
   options: RetryOptions,
 ): Promise<boolean> {
   const { topic, partition, offset } = position
+  // The two -1 values mean that the sender is not a replica, and that the leader need not check its current epoch.
   const body = { replicaId: -1, topics: [{ topic, partitions: [{ partition, currentLeaderEpoch: -1, leaderEpoch }] }] }
   const response = await client.send(offsetForLeaderEpoch, body, { to: 'leader', topic, partition }, options)
   const epochEnd = response.topics[0]?.partitions[0]
-  throwOnError(epochEnd?.errorCode ?? -1, { api: offsetForLeaderEpoch.name, topic, partition })
+  const unknownServerError = -1
+  throwOnError(epochEnd?.errorCode ?? unknownServerError, { api: offsetForLeaderEpoch.name, topic, partition })
+  // A negative end offset means that the leader does not know the epoch.
   return epochEnd !== undefined && epochEnd.endOffset >= 0 && epochEnd.endOffset <= offset
 }

@@ -1,6 +1,8 @@
 // Produces the timeline events of the local cluster. Elections, ISR changes, topics and configs come from the metadata log, and the rest
 // from the brokers' log events. Both are exact and complete, so the cluster need not be polled.
-// An ongoing event, such as a fault, has a span: a name by which a later report ends it.
+// The timeline takes reports. A report either adds an event, or ends an ongoing event, such as an injected fault. For that, an ongoing
+// event has an id, which is called its `span`: for example, `cluster off`.
+// `host` runs the local brokers. `host.view.value` is their current state, and `host.shape` has the cluster's id, ports and directory.
 import { join } from 'node:path'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { brokerDirectory } from '../../local-cluster/cluster-shape.ts'
@@ -10,7 +12,7 @@ import { type MetadataTail, tailMetadataLog } from './metadata-tail.ts'
 import { type EventEnd, newEvent, type ReportedEvent, type TimelineReport, isEventEnd } from './reported-event.ts'
 import type { Timeline } from './timeline.ts'
 
-/** How long after its start the cluster counts as settled. Unhealthy partitions get more time to catch up. */
+/** After a start, routine elections and ISR changes are not reported for this long. Then the cluster counts as settled. */
 const settleMs = { whenHealthy: 2_000, whenUnhealthy: 30_000 }
 
 /** How many broker events have been consumed, including by earlier timelines in this process. */
@@ -33,9 +35,9 @@ export function reportShutdown(timeline: Timeline, nowMs: () => number): void {
 /** Reports a crash of the app's previous run, if there was one, and ends the events of the faults that the user had injected in it. */
 function concludePreviousRun(timeline: Timeline, host: ClusterHost, nowMs: () => number): void {
   // `position` is how far the metadata log has been read. It is kept across runs of the app.
-  const hasReadLogBefore = timeline.position !== undefined
+  const hasRunBefore = timeline.position !== undefined
   // A clean exit leaves an ongoing event that says that the cluster is off.
-  const hasCrashed = hasReadLogBefore && !timeline.isOngoing(clusterOffSpan)
+  const hasCrashed = hasRunBefore && !timeline.isOngoing(clusterOffSpan)
   if (hasCrashed) {
     // The first log event of this run dates the restart best.
     const restartedMs = host.log.events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0
@@ -55,19 +57,25 @@ function createMetadataPoll(timeline: Timeline, host: ClusterHost, nowMs: () => 
     try {
       settleTracker.resetIfClusterIsDown()
       const { hasSettled } = settleTracker
-      const logged = tail.read()
-      if (logged !== undefined) {
-        const isPartOfRestart = (it: TimelineReport) => !hasSettled && !isEventEnd(it) && it.isRoutineInRestart === true
-        const reports = logged.reports.filter(it => !isFencingOfStoppedBroker(it, host) && !isPartOfRestart(it))
-        timeline.addLogged(reports, { cluster: clusterId, offset: logged.offset })
+      const changes = tail.read()
+      if (changes !== undefined) {
+        const reports = changes.reports.filter(it => isWorthReporting(it, host, hasSettled))
+        timeline.addLogged(reports, { cluster: clusterId, offset: changes.offset })
       }
-      const { unhealthyPartitions } = tail
-      for (const report of settleTracker.settleIfDue(nowMs(), () => unhealthyPartitions(nowMs()))) timeline.add(report)
+      const { unhealthyPartitions: reportUnhealthyPartitions } = tail
+      const unhealthyReports = settleTracker.settleIfDue(nowMs(), () => reportUnhealthyPartitions(nowMs()))
+      for (const report of unhealthyReports) timeline.add(report)
     } catch {
       // The log is being created, replaced or deleted. The next read tries again from the stored position.
       tail = undefined
     }
   }
+}
+
+function isWorthReporting(report: TimelineReport, host: ClusterHost, hasClusterSettled: boolean): boolean {
+  if (isFencingOfStoppedBroker(report, host)) return false
+  const isRoutineInRestart = !isEventEnd(report) && report.isRoutineInRestart === true
+  return hasClusterSettled || !isRoutineInRestart
 }
 
 /**
@@ -95,6 +103,7 @@ class SettleTracker {
     if (this.hasSettled || this.#host.view.value.state !== 'running') return []
     this.#runningSinceMs ??= nowMs
     const unhealthy = listUnhealthy()
+    // The list is undefined until the metadata log has been read.
     if (unhealthy === undefined) return []
     const graceMs = unhealthy.length === 0 ? settleMs.whenHealthy : settleMs.whenUnhealthy
     if (nowMs - this.#runningSinceMs < graceMs) return []
@@ -121,7 +130,13 @@ const endAllFaults = (timeline: Timeline, atMs: number): EventEnd[] =>
     .filter(span => span.startsWith(faultSpanPrefix))
     .map(span => ({ endedSpan: span, atMs }))
 
-/** Reports that the app was closed, and all brokers with it. */
+/**
+ * Each report has a rule, `similar`, by which the timeline combines a burst of events with the same key into one. The key is empty by
+ * default, because an ongoing event is never combined.
+ */
+const similarRestarts = { key: '', text: (count: number) => `The cluster started again ${count} times` }
+
+/** Reports that the app was closed, and all brokers with it. The event is ongoing (`isOpen`) until the cluster is running again. */
 function reportClusterOff(atMs: number): ReportedEvent {
   const eventFields = { atMs, isOpen: true, reason: 'Brokerbench was closed' }
   return { event: newEvent('cluster', 'The cluster was off', eventFields), similar: similarRestarts, span: clusterOffSpan }
@@ -134,9 +149,6 @@ function reportStartAfterCrash(atMs: number): ReportedEvent {
     similar: { ...similarRestarts, key: 'started again' },
   }
 }
-
-/** How repeated restarts are combined into one event. An ongoing event is never combined, so it needs no key. */
-const similarRestarts = { key: '', text: (count: number) => `The cluster started again ${count} times` }
 
 /** Every local broker is also a KRaft voter, and has a copy of the metadata log. Broker ids start at 1. */
 const listVoterLogs = ({ shape }: ClusterHost): string[] =>

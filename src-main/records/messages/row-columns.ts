@@ -83,44 +83,41 @@ function createColumnReader(fields: readonly string[], decoding: Decoding, forma
     else valueColumns.push({ columnIndex, name: field })
   }
   const recordFields = new RecordFields(decoding)
-  const writeKeyFields = createPartWriter('key', keyColumns, recordFields, format)
-  const writeValueFields = createPartWriter('value', valueColumns, recordFields, format)
+  const columnsByPart = { key: keyColumns, value: valueColumns }
+  const pathReaders = (['key', 'value'] as const)
+    .filter(part => columnsByPart[part].length > 0)
+    .map(part => ({ part, columns: columnsByPart[part], findTokens: createTokenFinder(part, columnsByPart[part], recordFields) }))
   return record => {
     const texts: (string | null)[] = fields.map(() => null)
     for (const { columnIndex, name } of headerColumns) {
       const bytes = record.headers.find(header => header.name === name)?.value ?? null
       if (bytes !== null) texts[columnIndex] = format.header(bytes, record, decoding)
     }
-    writeKeyFields(record, texts)
-    writeValueFields(record, texts)
+    for (const { part, columns, findTokens } of pathReaders) {
+      if ((record[part]?.length ?? 0) > format.valueBytesMax) continue
+      for (const [index, tokens] of findTokens(record).entries()) {
+        const { columnIndex } = columns[index] as FieldColumn
+        texts[columnIndex] = tokens.length === 0 ? null : format.text(tokens)
+      }
+    }
     return texts
   }
 }
 
-/** Returns a function that writes the fields of a key or value into the texts of a row. */
-function createPartWriter(
-  part: 'key' | 'value',
-  columns: readonly FieldColumn[],
-  recordFields: RecordFields,
-  format: FieldFormat,
-) {
-  if (columns.length === 0) return () => undefined
+/** Returns a function that finds the tokens of each column in a record's key or value, in the order of `columns`. */
+function createTokenFinder(part: 'key' | 'value', columns: readonly FieldColumn[], recordFields: RecordFields) {
   const paths = columns.map(({ name }) => parsePath(name))
-  const tree = buildPathTree(paths)
+  const pathTree = buildPathTree(paths)
+  // The fast reader is the one that queries use. It works on the raw bytes. `addPath` returns an id, by which `getValues` later finds
+  // the values at that path.
   const fastReader = recordFields[part]
-  // The fast reader works on the raw bytes. It returns the values of a path by the slot that it has assigned to it.
-  const slots = paths.map(path => fastReader.addPath(path))
-  // Returns the tokens of each path. If the fast reader finds no valid JSON object, a lenient scan of the text is tried: unlike a
-  // query, a column also shows the fields of invalid JSON.
-  function findTokens(record: LogRecord): readonly (readonly string[])[] {
-    if (fastReader.read(record) && fastReader.isObject) return slots.map(slot => fastReader.getValues(slot).map(String))
+  const pathIds = paths.map(path => fastReader.addPath(path))
+  return (record: LogRecord): readonly (readonly string[])[] => {
+    const isValidObject = fastReader.read(record) && fastReader.isObject
+    if (isValidObject) return pathIds.map(pathId => fastReader.getValues(pathId).map(String))
+    // Unlike a query, a column also shows the fields of invalid JSON. They are found by a lenient scan of the decoded text.
     const json = decodeJsonContainer(part, record, recordFields.decoding)
-    return json === undefined ? [] : findExactValues(json, tree, columns.length)
-  }
-  return (record: LogRecord, texts: (string | null)[]): void => {
-    if ((record[part]?.length ?? 0) > format.valueBytesMax) return
-    for (const [pathIndex, tokens] of findTokens(record).entries())
-      texts[(columns[pathIndex] as FieldColumn).columnIndex] = tokens.length === 0 ? null : format.text(tokens)
+    return json === undefined ? [] : findExactValues(json, pathTree, columns.length)
   }
 }
 

@@ -1,7 +1,8 @@
 // Lets a scan read offset ranges through the scan cache, so that a second search of a topic does not fetch the same batches again.
 // The scan runs in a worker, and the cache is in the main process. A "span" is a run of consecutive cached batches of one partition.
 // Example: offsets 0 to 999 are requested, and 0 to 599 are cached → those are passed on first, and only 600 to 999 are fetched and stored.
-// A range tracks its own progress: `next` is the next offset to request, and `done` the offset up to which the batches have been handled.
+// Reading updates each range in place: `next` is the next offset to request, and `done` is the offset up to which the batches have been
+// passed on. The functions here advance both for cached batches, and `fetchRanges` advances them for fetched ones.
 import { orCancelled } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -12,6 +13,7 @@ import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import type { CachedBatchSpan, CacheResult } from './scan-cache.ts'
 import { type RemoteCache, VerifiedLogs } from './verified-logs.ts'
 
+/** Reads ranges from the brokers, without the cache. */
 type FetchRanges = (reading: RangeReading) => Promise<void>
 
 const readersByClient = new WeakMap<KafkaClient, CachedRanges>()
@@ -84,10 +86,10 @@ class CachedRanges {
     let ranges = reading.ranges.filter(isUnfinished)
     let pendingLookup = this.#lookUp(ranges, logIds)
     while (ranges.length > 0) {
-      // This also advances `next` in each range that has cached batches.
-      const split = splitByCacheResult(ranges, await orCancelled(pendingLookup, reading.signal))
+      const cacheResults = await orCancelled(pendingLookup, reading.signal)
+      const split = advancePastCachedBatches(ranges, cacheResults)
       missingRanges.push(...split.missingRanges)
-      ranges = split.stillCachedRanges
+      ranges = split.rangesToLookUpAgain
       // The main process prepares the next batches while these are searched.
       pendingLookup = this.#lookUp(ranges, logIds)
       // Avoid an unhandled rejection if the reading ends before the lookup is awaited.
@@ -138,22 +140,24 @@ class CachedRanges {
 interface SplitRanges {
   readonly cachedChunks: { readonly range: ReadRange; readonly chunk: FetchedChunk; readonly endOffset: number }[]
   readonly missingRanges: ReadRange[]
-  /** The ranges that must be looked up again, because the cache may have more of them. */
-  readonly stillCachedRanges: ReadRange[]
+  /** The cache may have more of these ranges than fitted into its response. */
+  readonly rangesToLookUpAgain: ReadRange[]
 }
 
-/** Splits the ranges into cached and missing parts. It advances their `next` offsets at once, so that the next lookup can start. */
-function splitByCacheResult(ranges: readonly ReadRange[], results: readonly CacheResult[]): SplitRanges {
-  const split: SplitRanges = { cachedChunks: [], missingRanges: [], stillCachedRanges: [] }
+/** Moves each range's `next` offset past its cached batches, so that the next lookup can start. Returns those batches, and the rest. */
+function advancePastCachedBatches(ranges: readonly ReadRange[], results: readonly CacheResult[]): SplitRanges {
+  const split: SplitRanges = { cachedChunks: [], missingRanges: [], rangesToLookUpAgain: [] }
   for (const [index, range] of ranges.entries()) {
     const { spans, missingTo } = results[index] as CacheResult
-    if (spans.length > 0) {
-      const chunk = advanceOverSpans(range, spans)
+    const lastSpan = spans.at(-1)
+    if (lastSpan !== undefined) {
+      const chunk = toChunk(range, spans)
+      range.next = Math.min(lastSpan.to, range.to)
       split.cachedChunks.push({ range, chunk, endOffset: range.next })
     }
     // If the cache lacks the next offset, `missingTo` is where that hole ends.
     if (missingTo !== undefined) split.missingRanges.push(limitRange(range, missingTo))
-    else if (isUnfinished(range)) split.stillCachedRanges.push(range)
+    else if (isUnfinished(range)) split.rangesToLookUpAgain.push(range)
   }
   return split
 }
@@ -176,26 +180,26 @@ const limitRange = (range: ReadRange, to: number): ReadRange => ({
   },
 })
 
-/** Sets `range.next` to the end of the spans, and returns their batches as a chunk for which no bytes were fetched. */
-function advanceOverSpans(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
+/** Returns the cached batches from the range's `next` offset on, in the form of a fetch result. */
+function toChunk(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
   const { partition, next: from, to } = range
   const batches: FetchedBatch[] = []
   for (const span of spans) {
     for (const [index, bytes] of [...batchesIn(span.bytes)].entries()) {
       const lastOffset = batchLastOffset(bytes, 0)
-      if (lastOffset >= from)
-        batches.push({ header: readBatchHeader(bytes), lastOffset, bytes, outcome: span.outcomes[index] ?? 'none' })
+      const transactionOutcome = span.outcomes[index] ?? 'none'
+      if (lastOffset >= from) batches.push({ header: readBatchHeader(bytes), lastOffset, bytes, outcome: transactionOutcome })
     }
-    range.next = Math.min(span.to, to)
   }
-  return { partition, from, to, batches, bytes: 0 }
+  const fetchedBytes = 0
+  return { partition, from, to, batches, bytes: fetchedBytes }
 }
 
 /** Whether a batch is intact, and not part of a transaction whose outcome is still open or unknown. */
 const isFinal = (batch: AnswerBatch): batch is FetchedBatch =>
   !isDamaged(batch) && batch.outcome !== 'open' && batch.outcome !== 'unknown'
 
-/** Returns the batches before the first one that may look different when it is fetched again. */
+/** Returns the chunk's batches up to the first one that is not final, since that one may look different when it is fetched again. */
 function toCacheableSpan({ from, batches }: FetchedChunk): CachedBatchSpan | undefined {
   const finalBatches: FetchedBatch[] = []
   for (const batch of batches) {

@@ -1,6 +1,7 @@
 // Turns successive samples of a group's committed offsets and its topics' end offsets into its lag, rates and recent history.
 // Example: in 10 s, the committed offsets advance by 800 and the end offsets by 1,000 → 80 committed and 100 appended per second, so the
 // lag grows by 20 per second. `lag` counts records, and `lagMs` (the time lag) is the age of the oldest unconsumed record.
+// The samples come from the sampler, which polls the cluster. In a large cluster, it cannot poll all groups at once, so they take turns.
 import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 import { type Lag, knownRecords, secondsToCatchUp, sumLags, unknownLag } from '../../contract/lag.ts'
 import type { LagHistory, LagSample, PastEnd } from '../../contract/views/groups.ts'
@@ -29,7 +30,7 @@ export interface GroupTotals {
   /** The non-empty partitions of its topics that have no committed offset. Their lag is unknown. */
   readonly uncommitted: readonly TopicPartition[]
   readonly lag: Lag
-  /** True if the group could not be read the last time. `lags` then has the last known committed offsets. */
+  /** True if the group could not be read the last time. Its partitions then keep their last known committed offsets. */
   readonly isStale: boolean
   /** True if the start or end offset of one of its partitions could not be read. */
   readonly isPartlyRead: boolean
@@ -63,7 +64,7 @@ export interface GroupLag extends GroupTotals {
 export interface LagSampleOptions {
   /** True if the sampler has been serving other groups since the previous sample. */
   readonly wasQueued?: boolean
-  /** Saves memory in the recent history. */
+  /** Whether the recent history keeps fewer samples, to save memory. */
   readonly keepsFewerSamples?: boolean
   /** Assigned topics that this user may not describe. Kafka leaves their offsets out without an error. */
   readonly hiddenTopics?: readonly string[]
@@ -91,6 +92,7 @@ const noLag: GroupLag = {
   reset: null,
 }
 
+/** `PartitionLogs` looks up each partition's end offset, and its earlier end offsets. This one knows none of them. */
 const unknownLogs: PartitionLogs = { end: () => undefined, history: () => undefined }
 
 /**
@@ -104,14 +106,14 @@ export class GroupLagTracker {
   readonly #group: string
   readonly #history: LiveHistory
   readonly #resets = new ResetDetector()
-  #now = noLag
+  #current = noLag
   #rates = new RateWindow(rateWindowMs)
   /** The number of partitions whose end offset was known in the last sample. */
   #knownEndCount = 0
   /** The net distance by which resets have moved the offsets. It is excluded from the consume rate. */
   #resetDistance = 0
   /** When the committed offsets were last read. */
-  #readAtMs = 0
+  #offsetsReadAtMs = 0
 
   constructor(group: string, samplesMax: number) {
     this.#group = group
@@ -119,12 +121,17 @@ export class GroupLagTracker {
   }
 
   get now(): GroupLag {
-    return this.#now
+    return this.#current
   }
 
-  /** `partitions` keeps its identity while the list is unchanged. */
+  /** The recent samples. `partitions` remains the same array as long as the group has the same partitions. */
   get history(): LagHistory {
-    return { group: this.#group, partitions: this.#now.lags.partitions, samples: this.#history.listSamples(), restartsAtMs: [] }
+    return {
+      group: this.#group,
+      partitions: this.#current.lags.partitions,
+      samples: this.#history.listSamples(),
+      restartsAtMs: [],
+    }
   }
 
   /** The newest sample of `history`. */
@@ -133,15 +140,15 @@ export class GroupLagTracker {
   }
 
   get partitionCount(): number {
-    return this.#now.lags.partitions.length
+    return this.#current.lags.partitions.length
   }
 
-  /** Returns the recent total lags. For a group that is rarely sampled, they reach further back than `history`. */
+  /** Returns the recent samples without their lags per partition. For a rarely sampled group, they reach further back than `history`. */
   listTotals(): readonly Omit<LagSample, 'lags'>[] {
     return this.#history.listTotals()
   }
 
-  /** The most recent resets and deletions, oldest first. */
+  /** The recent offset resets, and the cases in which retention overtook a committed offset. Oldest first. */
   get jumps(): readonly OffsetJump[] {
     return this.#resets.jumps
   }
@@ -151,16 +158,16 @@ export class GroupLagTracker {
     this.#resets.expect(targets)
   }
 
-  /** Adds a sample. Returns its history entry, or undefined if the list of partitions has changed and with it the whole history. */
+  /** Adds a sample, and returns its history entry. If the partitions have changed, returns undefined: all earlier entries change too. */
   add(atMs: number, committed: readonly Committed[], logs: PartitionLogs, options: LagSampleOptions = {}): LagSample | undefined {
     const { lags, previousLags } = this.#computePartitionLags(atMs, committed, logs)
-    const havePartitionsChanged = !areSamePartitions(this.#now.lags.partitions, lags)
+    const havePartitionsChanged = !areSamePartitions(this.#current.lags.partitions, lags)
     const { partitions, topics } = havePartitionsChanged
       ? this.#switchPartitions(internPartitions(lags, logs))
-      : { partitions: this.#now.lags.partitions, topics: this.#now.topics }
+      : { partitions: this.#current.lags.partitions, topics: this.#current.topics }
 
-    const reset = this.#resets.compareSamples(previousLags, lags, { fromMs: this.#readAtMs, toMs: atMs })
-    this.#readAtMs = atMs
+    const reset = this.#resets.compareSamples(previousLags, lags, { fromMs: this.#offsetsReadAtMs, toMs: atMs })
+    this.#offsetsReadAtMs = atMs
 
     this.#restartRatesIfNeeded(lags, havePartitionsChanged)
     if (reset !== null) this.#excludeFromRates(reset)
@@ -183,7 +190,7 @@ export class GroupLagTracker {
 
   /** Adds a sample in which the committed offsets could not be read. */
   addFailure(atMs: number, options: LagSampleOptions = {}): void {
-    const { lags: lastLags, topics } = this.#now
+    const { lags: lastLags, topics } = this.#current
     const lags = lastLags.list().map(it => computePartitionLag(atMs, it, unknownLogs))
     const step = this.#describeStep(atMs, options)
     this.#storeSample(
@@ -193,11 +200,11 @@ export class GroupLagTracker {
     )
   }
 
-  /** Returns the lag of each partition, sorted, and in the same order its lag in the previous sample. */
+  /** Returns two parallel lists, sorted by partition: the new lags, and the lags of the same partitions in the previous sample. */
   #computePartitionLags(atMs: number, committed: readonly Committed[], logs: PartitionLogs) {
-    const previous = this.#now
+    const previous = this.#current
     const sortedOffsets = committed.toSorted(comparePartitions)
-    const previousLags = sortedOffsets.map((offset, likelyRow) => previous.lags.find(offset, likelyRow))
+    const previousLags = sortedOffsets.map((offset, likelyIndex) => previous.lags.find(offset, likelyIndex))
     const lags = sortedOffsets.map((offset, index) => {
       const committedRecordAtMs = recallAppendTime(offset, previousLags[index], previous.asOfMs)
       return computePartitionLag(atMs, offset, logs, committedRecordAtMs)
@@ -207,12 +214,12 @@ export class GroupLagTracker {
 
   /** Rearranges the history for a new list of partitions, and returns that list with its topics. */
   #switchPartitions(partitions: readonly TopicPartition[]) {
-    this.#history.reorder(this.#now.lags.partitions, partitions)
+    this.#history.reorder(this.#current.lags.partitions, partitions)
     return { partitions, topics: [...new Set(partitions.map(it => it.topic))] }
   }
 
   #describeStep(atMs: number, { wasQueued = false }: LagSampleOptions): Pick<GroupLag, 'asOfMs' | 'stepMs' | 'wasQueued'> {
-    return { asOfMs: atMs, stepMs: atMs - (this.#now.asOfMs ?? Number.NEGATIVE_INFINITY), wasQueued }
+    return { asOfMs: atMs, stepMs: atMs - (this.#current.asOfMs ?? Number.NEGATIVE_INFINITY), wasQueued }
   }
 
   /** The counters are sums over the partitions, so they jump when a partition or its end offset appears or disappears. */
@@ -237,21 +244,21 @@ export class GroupLagTracker {
   }
 
   /** Makes this the current lag, and adds it to the history. */
-  #storeSample(now: GroupLag, lags: readonly PartitionLag[], { keepsFewerSamples = false }: LagSampleOptions): LagSample {
-    const { asOfMs: previousMs, stepMs: previousStepMs } = this.#now
+  #storeSample(groupLag: GroupLag, lags: readonly PartitionLag[], { keepsFewerSamples = false }: LagSampleOptions): LagSample {
+    const { asOfMs: previousMs, stepMs: previousStepMs } = this.#current
     // A chart must not draw a line across an interruption, such as the computer's sleep.
-    const isAfterGap = previousMs !== null && !now.wasQueued && isSamplingGap(now.stepMs, previousStepMs)
+    const isAfterGap = previousMs !== null && !groupLag.wasQueued && isSamplingGap(groupLag.stepMs, previousStepMs)
     const sample = {
-      atMs: now.asOfMs as number,
-      lag: now.lag,
-      totalLag: knownRecords(now.lag),
-      lagMs: now.lagMs,
-      committedPerSecond: now.committedPerSecond,
-      appendedPerSecond: now.appendedPerSecond,
+      atMs: groupLag.asOfMs as number,
+      lag: groupLag.lag,
+      totalLag: knownRecords(groupLag.lag),
+      lagMs: groupLag.lagMs,
+      committedPerSecond: groupLag.committedPerSecond,
+      appendedPerSecond: groupLag.appendedPerSecond,
       lags: lags.map(it => it.lag),
     }
     const storedSample = isAfterGap ? { ...sample, gapSinceMs: previousMs } : sample
-    this.#now = now
+    this.#current = groupLag
     this.#history.add(storedSample, keepsFewerSamples)
     return storedSample
   }
@@ -266,7 +273,7 @@ export const createGroupLagTracker = (group: string, samplesMax: number): GroupL
  */
 export const fallingBehindLagMs = 10_500
 
-/** Whether a group that has waited long for its turn has only a small time lag. Its single partitions need not be tracked then. */
+/** Whether a group is rarely sampled, because it must wait for its turn, and has a small time lag. Such a group counts as healthy. */
 export function isKeepingUpInTurn({ wasQueued, stepMs, lagMs }: GroupTotals): boolean {
   const isRarelySampled = wasQueued && stepMs > closeSamplesMs
   return isRarelySampled && lagMs !== null && lagMs < fallingBehindLagMs
@@ -295,12 +302,15 @@ function recallAppendTime(
   previousAtMs: number | null,
 ): number | undefined {
   if (previousLag === undefined || previousAtMs === null) return undefined
-  const { offset, isBehind, removed, lagMs } = previousLag
-  const wasWaitingForSameRecord = isBehind && offset === committed.offset && removed === 0
+  const { offset, isBehind: hadWaitingRecord, removed: removedByRetention, lagMs } = previousLag
+  const wasWaitingForSameRecord = hadWaitingRecord && offset === committed.offset && removedByRetention === 0
   return wasWaitingForSameRecord && lagMs !== null ? previousAtMs - lagMs : undefined
 }
 
-/** A share group keeps consuming past an unfinished record, so its position is derived from its lag. */
+/**
+ * Returns how far a group has consumed, which is normally its committed offset. A share group's offset stays at its first unfinished
+ * record while it consumes later ones, so its progress is derived from the lag that the broker reports (`shareLag`).
+ */
 const findConsumedOffset = ({ offset, shareLag, endOffset }: PartitionLag): number =>
   shareLag === undefined || endOffset === null ? offset : Math.max(offset, endOffset - shareLag)
 
@@ -352,7 +362,7 @@ function findHighestLag(lags: readonly PartitionLag[]): PartitionLag | undefined
   return highest
 }
 
-/** Unknown if the age of one partition is unknown. */
+/** Returns the highest time lag, or null if that of any partition is unknown. */
 export function findHighestAgeMs(knownLags: readonly Pick<PartitionLag, 'lagMs'>[]): number | null {
   if (knownLags.length === 0 || knownLags.some(it => it.lagMs === null)) return null
   return knownLags.reduce((highest, it) => Math.max(highest, it.lagMs ?? 0), 0)

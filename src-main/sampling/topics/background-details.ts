@@ -2,6 +2,7 @@
 // (the configs of some topics, the sizes of all replicas on one broker, and the start offsets of some topics), and runs the one whose
 // values are the oldest. After connecting, nothing has been read yet, so they run in that order.
 // The `sampler` polls the cluster, and owns that budget. `budget.isLimited` means that it considers the cluster large.
+// The budget is divided by purpose, and these reads are charged to the purpose `topicDetails`.
 import { takeHighest } from '../../base/take-highest.ts'
 import {
   estimateConfigBytes,
@@ -14,6 +15,7 @@ import {
 import { countReplicas } from './replica-counts.ts'
 import { type DetailsSources, neverMs, type TopicDetailsReader, type TopicEntry } from './topic-details-reader.ts'
 
+/** A failed read of the configs, or of one broker's sizes, is not repeated for this long. */
 const retryAfterMs = 30_000
 /** The loop waits until the budget allows a batch of this size, because smaller ones would waste it on protocol overhead. */
 const batchBytesMin = 30_000
@@ -54,8 +56,8 @@ export class BackgroundDetails {
   }
 
   async #readWhileDue(): Promise<void> {
-    const { budget, now, stopped } = this.#sources.sampler
-    while (budget.isLimited && !stopped.aborted && now.value.failure === null) {
+    const { budget, now: latestPoll, stopped } = this.#sources.sampler
+    while (budget.isLimited && !stopped.aborted && latestPoll.value.failure === null) {
       const bytesMax = budget.available('topicDetails')
       if (bytesMax < batchBytesMin) return
       const possibleReads = [this.#planConfigs(bytesMax), this.#planBrokerSizes(), this.#planStartOffsets(bytesMax)]
@@ -116,6 +118,7 @@ export class BackgroundDetails {
     return { entries, urgency: first === undefined ? notDue : measureUrgency(first) }
   }
 
+  /** A value is due once it is older than the shortest refresh interval. */
   #toUrgency(readAtMs: number): number {
     const ageMs = this.#ageMs(readAtMs)
     return ageMs < intervalMinMs ? notDue : ageMs

@@ -1,5 +1,6 @@
 // The details of a large cluster's topics: their configs, sizes and start offsets. `refresh` reads those of the topics on screen every 10
 // to 20 s, within a traffic limit, and starts `BackgroundDetails`, which reads the others. The other methods return the cached values.
+// The `sampler` polls the cluster. It has the list of topics, knows which of them are on screen, and stores the start offsets.
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { BackgroundDetails } from './background-details.ts'
@@ -83,14 +84,16 @@ export class ScheduledTopicDetails implements TopicDetails {
     const sizesAtMs = this.#reader.entries.get(name)?.sizesAtMs
     const oldestStartMs = findOldestPartitionMs(partitions.length, partition => sampledTopic?.startAsOfMs(partition))
     const oldestSizeMs = findOldestPartitionMs(partitions.length, partition => sizesAtMs?.[partition])
-    // If one partition's value was never read, the UI shows no total for the topic, so the age of that total does not count.
+    // A time is not finite if some partition has never been read. The UI shows no such total for the topic, so its age does not count.
     const times = [oldestStartMs, oldestSizeMs].filter(Number.isFinite)
     return times.length === 0 ? undefined : Math.min(...times)
   }
 
   /** Returns a number that changes whenever a detail of the topic may have changed. */
   revision(topic: TopicMetadata): number {
-    return (this.#reader.entries.get(topic.name)?.revision ?? 0) + Number(this.#sources.transactional.has(topic))
+    const entryRevision = this.#reader.entries.get(topic.name)?.revision ?? 0
+    // Finding transactions in the topic counts as one more change.
+    return entryRevision + (this.#sources.transactional.has(topic) ? 1 : 0)
   }
 
   /** Reads the configs of these topics before those of others. */
@@ -99,8 +102,8 @@ export class ScheduledTopicDetails implements TopicDetails {
   }
 
   /**
-   * Reads the details that are older than `maxAgeMs`, and waits for them at most `withinMs`. `_topics` is ignored in favour of the topics
-   * of the sampler, which polls the cluster and stores the start offsets.
+   * Reads the details that are older than `maxAgeMs`, and waits for them at most `withinMs`. `_topics` is part of the interface,
+   * but this class uses the sampler's topics instead.
    */
   async refresh(_topics: Topics, maxAgeMs: number, withinMs: number): Promise<void> {
     const { sampler, timers } = this.#sources
@@ -157,6 +160,7 @@ export class ScheduledTopicDetails implements TopicDetails {
     if (entries.length === 0) return
     this.#onScreenBudget.setBalance(balance - bytes, clock.monotonicMs())
     for (const entry of entries) entry.readForScreenAtMs = clock.nowMs()
+    // `onScreen` marks this traffic, so that it is not charged to the budget of the background reads.
     await Promise.all([
       reader.readConfigs(entries, 'onScreen'),
       reader.readStarts(entries, 'onScreen'),

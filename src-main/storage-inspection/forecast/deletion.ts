@@ -31,7 +31,8 @@ export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, now
     const verdict = verdicts[index] as RetentionVerdict
     const expiresMs = verdict.afterMs
     if (lastToExpire === undefined || expiresMs >= lastToExpire.expiresMs) lastToExpire = { baseOffset, expiresMs }
-    const waitsForOlderSegment = lastToExpire.expiresMs > expiresMs && lastToExpire.expiresMs >= nowMs
+    const olderSegmentExpiresLater = lastToExpire.expiresMs > expiresMs
+    const waitsForOlderSegment = olderSegmentExpiresLater && lastToExpire.expiresMs >= nowMs
     const isDeletableAtAnyTime = lastToExpire.expiresMs === -Infinity
     return {
       baseOffset,
@@ -42,8 +43,9 @@ export function forecastSegmentDeletions(log: ReplicaLog, config: LogConfig, now
       isDeleted: index < deletedCount,
       waitsFor: waitsForOlderSegment ? lastToExpire.baseOffset : null,
       dueMs: isDeletableAtAnyTime ? nowMs : dueAfter(lastToExpire.expiresMs),
-      // How much the log must grow until `retention.bytes` deletes the segment; null if that limit does not apply.
+      // `missingBytes` is how much the log must grow until `retention.bytes` deletes the segment, or Infinity if that never happens.
       dueBytes: verdict.missingBytes === Infinity ? null : Math.max(0, verdict.missingBytes),
+      // The caller fills in these two for a compacted topic.
       compaction: null,
       cleanableMs: null,
     }

@@ -1,5 +1,5 @@
-// Reads the source of a copy, and hands the selected records over in rounds: portions that are written together. With each
-// round come the offset ranges that remain, so that an interrupted copy can resume there.
+// A copy transfers records from one topic to another. This file reads the source topic, and hands the selected records over in rounds:
+// portions that are written together. With each round come the remaining offset ranges, so that an interrupted copy can resume there.
 // Example: of the range 0 to 12,000, the first round has 5,000 records, and the range 5,000 to 12,000 remains. If retention
 // then deletes everything before 6,000, the second round reports 1,000 offsets as expired.
 import { listHintMessages, withoutValues } from '../../shared/query/explanation.ts'
@@ -26,19 +26,13 @@ import { type FetchedBatch, isDamaged } from '../../../broker-core/client/readin
 /** A copy reads committed records only. */
 const toSelection = ({ request }: CopyContext): RecordSelection => ({ ...request, isolation: 'read-committed' })
 
-/** Resolves the offsets to copy. `coverage` lists the parts of the user's selection that they don't cover. */
+/** Turns the user's selection into offset ranges. `coverage` lists what was selected but cannot be read, such as deleted records. */
 export async function resolveCopyRanges(context: CopyContext): Promise<CopyRanges & { readonly coverage: Coverage }> {
   const { source, request } = context
-  const {
-    ranges,
-    known: topicMetadata,
-    unreadable,
-    coverage,
-  } = await resolveSelection(toSelection(context), {
-    ...context,
-    client: source.client,
-  })
-  if (unreadable !== null) throw refused(`${request.topic} ${unreadable}`, 'Wait for a leader, or copy the other partitions.')
+  const resolvedSelection = await resolveSelection(toSelection(context), { ...context, client: source.client })
+  const { ranges, known: topicMetadata, unreadable: unreadablePartitionsText, coverage } = resolvedSelection
+  if (unreadablePartitionsText !== null)
+    throw refused(`${request.topic} ${unreadablePartitionsText}`, 'Wait for a leader, or copy the other partitions.')
   return { sourceId: topicMetadata.id ?? null, ranges: mergeRanges(ranges), coverage: coverage() }
 }
 
@@ -102,6 +96,7 @@ class RoundReader {
   readonly #context: CopyContext
   readonly #reader: TopicReader
   readonly #onRound: (round: Round) => Promise<boolean>
+  /** Applies the user's filter and time range to the fetched records. */
   readonly #search: RecordSearch
   /** For each range, the first offset that isn't part of a round yet. */
   readonly #nextOffsets: Map<OffsetRange, number>
@@ -113,8 +108,9 @@ class RoundReader {
     this.#context = context
     this.#reader = new TopicReader(context.source.client, { ...toSelection(context), topicId: sourceId ?? undefined })
     this.#onRound = onRound
-    // A copy passes on the raw bytes, so the search need not prepare the keys or values of its matches for decoding.
-    this.#search = createSearch(toSelection(context), { ...context, client: context.source.client }, [])
+    // A copy passes on the raw bytes, so it decodes neither the key nor the value of a match.
+    const partsToDecode = [] as const
+    this.#search = createSearch(toSelection(context), { ...context, client: context.source.client }, partsToDecode)
     this.#nextOffsets = new Map(ranges.map(it => [it, it.fromOffset]))
   }
 
@@ -122,7 +118,8 @@ class RoundReader {
   async read(rangeGroup: readonly OffsetRange[]): Promise<void> {
     if (this.#hasStopped) return
     const ranges = new Map(rangeGroup.map(range => [range.partition, range]))
-    // Several leaders respond concurrently, so each chunk waits until the previous one has been added to the round.
+    // A chunk has the fetched batches of one partition, for the offsets `from` to `to`. Several leaders respond concurrently, so each
+    // chunk waits until the previous one has been added to the round. The promise resolves with whether to continue.
     let lastChunkRead = Promise.resolve(true)
     try {
       await this.#reader.readRanges({
@@ -146,14 +143,14 @@ class RoundReader {
     if (!this.#hasStopped) await this.#endRound()
     const failure = this.#search.failure()
     if (failure !== null) throw badInput(failure)
-    // A gap describes records that could not be read or checked. Only those of the filter become notes, because a copy already counts
-    // damaged and deleted records in its progress.
-    const gaps = this.#search.filter.gaps().map(gap => toSentence(gap.message))
+    // A gap is a message about records that could not be read, or that the filter could not check. Only the second kind becomes a
+    // note, because a copy already counts damaged and deleted records in its progress.
+    const uncheckedRecordNotes = this.#search.filter.gaps().map(gap => toSentence(gap.message))
     const hasReadEverything = !this.#hasStopped
     const { explanation: fullExplanation } = this.#search.explain(hasReadEverything)
     // The explanation of the query may quote values, which a masked copy must not reveal.
     const explanation = this.#context.masker === undefined ? fullExplanation : withoutValues(fullExplanation)
-    const filterNotes = [...gaps, ...listHintMessages(explanation)]
+    const filterNotes = [...uncheckedRecordNotes, ...listHintMessages(explanation)]
     return { coverage: this.#reader.coverage(this.#search.gaps()), explanation, filterNotes }
   }
 
@@ -163,12 +160,13 @@ class RoundReader {
     await this.#skipTo(range, chunk.from)
     this.#updateLastRead(chunk)
     const matches: SourceRecord[] = []
+    const takeMatches = () => matches.splice(0)
     // The search reports each match to `found`, and calls `flush` whenever those so far should be processed.
-    const isChunkRead = await this.#search.read(chunk, {
+    const shouldContinue = await this.#search.read(chunk, {
       found: record => matches.push({ partition: chunk.partition, record }),
-      flush: () => this.#addToRound(range, matches.splice(0)),
+      flush: () => this.#addToRound(range, takeMatches()),
     })
-    if (!isChunkRead) return false
+    if (!shouldContinue) return false
     this.#nextOffsets.set(range, findOffsetAfter(chunk))
     const hasRoundTimedOut = performance.now() - this.#round.startMs >= roundMs
     return hasRoundTimedOut ? await this.#endRound() : true
@@ -197,7 +195,7 @@ class RoundReader {
 
   /**
    * Advances a range over offsets that a fetch has skipped. Those outside the log's current bounds count as expired. Those within the
-   * bounds don't, because they are only holes, such as compaction leaves.
+   * bounds don't: they simply have no record, for example because of compaction.
    */
   async #skipTo(range: OffsetRange, to: number): Promise<void> {
     const from = this.#nextOffsets.get(range) ?? to
@@ -223,7 +221,7 @@ class RoundReader {
   }
 }
 
-/** The last batch of a chunk may extend beyond `to`, the end of the requested range. */
+/** Returns the offset after a chunk's last batch. That batch may extend beyond the requested range, so the result is at most `to`. */
 function findOffsetAfter({ batches, to }: FetchedChunk): number {
   const lastBatch = batches.at(-1)
   return lastBatch === undefined ? to : Math.min(to, lastBatch.lastOffset + 1)

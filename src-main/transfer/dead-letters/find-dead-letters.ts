@@ -24,6 +24,12 @@ interface DeadLetterCopy extends PartitionPosition {
   readonly exception: string
 }
 
+/** Receives the copies from all topics as they are found, so that they are kept even if a search then times out. */
+interface CopyCollector {
+  add(copy: DeadLetterCopy): void
+  isFull(): boolean
+}
+
 /** Finds the dead-letter records that name a record as their origin. It searches only topics with the usual names, and only briefly. */
 export async function findDeadLetters(client: KafkaClient, cluster: ClusterMetadata, origin: Origin, stop: AbortSignal) {
   const candidateTopics = listCandidateTopics(cluster, origin.topic)
@@ -31,9 +37,10 @@ export async function findDeadLetters(client: KafkaClient, cluster: ClusterMetad
   const topicsToSearch = candidateTopics.slice(0, topicsMax)
   const incompleteTopics = candidateTopics.slice(topicsMax)
   const copies: DeadLetterCopy[] = []
+  const collector: CopyCollector = { add: copy => copies.push(copy), isFull: () => copies.length >= copiesMax }
   await Promise.all(
     topicsToSearch.map(async topic => {
-      const { isComplete } = await searchTopic({ client, topic, signal }, origin, copies).catch(() => ({ isComplete: false }))
+      const { isComplete } = await searchTopic({ client, topic, signal }, origin, collector).catch(() => ({ isComplete: false }))
       if (!isComplete) incompleteTopics.push(topic)
     }),
   )
@@ -50,8 +57,7 @@ function listCandidateTopics(cluster: ClusterMetadata, originTopic: string): str
   return [...candidates.filter(isRelated), ...candidates.filter(name => !isRelated(name))]
 }
 
-/** Adds what it finds to `copies`, which the concurrent searches share. Those results are kept even if the search then times out. */
-async function searchTopic(source: DeadLetterReader, origin: Origin, copies: DeadLetterCopy[]): Promise<{ isComplete: boolean }> {
+async function searchTopic(source: DeadLetterReader, origin: Origin, collector: CopyCollector): Promise<{ isComplete: boolean }> {
   const { client, topic } = source
   const selection = await selectCommitted(source, {
     start: { kind: 'time', timestampMs: Math.max(0, origin.timestampMs - toleratedClockSkewMs) },
@@ -59,16 +65,17 @@ async function searchTopic(source: DeadLetterReader, origin: Origin, copies: Dea
   const onChunk = createChunkHandler(client, async (partition, records) => {
     for (const record of records) {
       const deadLetter = parseDeadLetter(record.headers)
-      if (deadLetter === undefined || !namesOrigin(deadLetter, origin) || copies.length >= copiesMax) continue
+      const isCandidate = deadLetter !== undefined && namesOrigin(deadLetter, origin)
+      if (!isCandidate || collector.isFull()) continue
       const isConfirmed = await isCopy(source, { ...deadLetter, record })
       if (!isConfirmed) continue
       const { exception } = describeCause(deadLetter)
-      copies.push({ topic, partition, offset: record.offset, consumer: deadLetter.reader, exception })
+      collector.add({ topic, partition, offset: record.offset, consumer: deadLetter.reader, exception })
     }
   })
   await selection.read(selection.ranges.map(readRange), onChunk)
-  // `unreadable` names the partitions that could not be read.
-  return { isComplete: selection.unreadable === null }
+  const { unreadable: unreadablePartitions } = selection
+  return { isComplete: unreadablePartitions === null }
 }
 
 const namesOrigin = ({ origin }: DeadLetter, { topic, partition, offset }: Origin): boolean =>
@@ -82,7 +89,8 @@ async function isCopy(source: DeadLetterReader, deadLetter: DeadLetterRecord): P
   const original = await findOriginal(source, deadLetter)
   if (original === undefined) return false
   if (hasSameKeyAndValue(original, deadLetter.record)) return true
-  // The bytes differ if the framework has serialized the value again. The headers are then trusted, unless they may have been passed on.
+  // The bytes also differ if the framework has serialized the value again. So the headers are trusted if the original is older, except
+  // with Spring's retry topics (`mayInheritOrigin`), which keep the origin headers that an application has passed on.
   const isOriginalOlder = original.timestampMs <= deadLetter.record.timestampMs
   return isOriginalOlder && !deadLetter.mayInheritOrigin
 }

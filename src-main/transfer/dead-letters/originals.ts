@@ -43,11 +43,11 @@ export async function* withOriginals<T extends DeadLetterRecord>(
 }
 
 /**
- * A candidate is the original if it is older than the dead-letter record, or has the same key and value. In a recreated topic, it would be
- * newer. Equal bytes alone are too strict a test, because Spring serializes the value again.
+ * A candidate is the original if it has the same key and value as the dead-letter record. Spring serializes the value again, so the bytes
+ * may differ. A candidate is therefore also accepted if it is older than the dead-letter record: in a recreated topic, it would be newer.
  */
 function isOriginal(candidate: LogRecord, deadLetter: DeadLetterRecord): boolean {
-  // A share group copies the key and value exactly, if it copies them at all.
+  // If a share group has copied the key and value, it has copied them exactly. Only the bytes count then.
   if (isFromShareGroup(deadLetter) && hasOwnContent(deadLetter)) return hasSameKeyAndValue(candidate, deadLetter.record)
   const isOlder = candidate.timestampMs <= deadLetter.record.timestampMs + toleratedClockSkewMs
   return isOlder || (hasOwnContent(deadLetter) && hasSameKeyAndValue(candidate, deadLetter.record))
@@ -56,7 +56,7 @@ function isOriginal(candidate: LogRecord, deadLetter: DeadLetterRecord): boolean
 /** A share group's dead-letter record lacks the original headers, and may lack the key and value too. A replay needs the original. */
 export const isFromShareGroup = ({ writer: framework }: DeadLetter): boolean => framework === 'Share group'
 
-/** Whether the dead-letter record itself has a key or value to replay. */
+/** Whether the dead-letter record has a copy of the original's key and value. Only a share group may leave both out. */
 export const hasOwnContent = (deadLetter: DeadLetterRecord): boolean =>
   !isFromShareGroup(deadLetter) || deadLetter.record.key !== null || deadLetter.record.value !== null
 

@@ -62,7 +62,7 @@ function copyActiveLink(): void {
   else copyLink(route)
 }
 
-/** The action for a link that was pasted into the palette. With `isElsewhere`, the link's connection is unknown, and another is used. */
+/** The action for a link that was pasted into the palette. `isElsewhere` means that its connection is unknown, so another is used. */
 export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPage): Action =>
   navigateAction(
     {
@@ -100,13 +100,14 @@ export const rareAppActions: readonly Action[] = [
 export function topicPaletteActions({ connection, isWritable }: Target, topic: string, isFavourite: boolean): Action[] {
   const route = { kind: 'topic', connection, topic, view: 'messages' } as const
   const partitionsRoute = { ...route, view: 'partitions' } as const
+  const offeredViews = topicViews.filter(view => view !== 'messages' && view !== 'dead-letters')
+  const viewActions = offeredViews.map(view => {
+    const name = actionTexts.viewOf(texts.topic.views[view], topic, actionTexts.viewHints[view])
+    return navigateAction(name, { ...route, view })
+  })
   return [
     ...onlyIf(isWritable, navigateAction(actionTexts.produceTo(topic), { kind: 'produce', connection, topic })),
-    ...topicViews
-      .filter(view => view !== 'messages' && view !== 'dead-letters')
-      .map(view =>
-        navigateAction(actionTexts.viewOf(texts.topic.views[view], topic, actionTexts.viewHints[view]), { ...route, view }),
-      ),
+    ...viewActions,
     { ...actionTexts.favourite(topic, isFavourite), run: () => setFavourite(connection, topic, !isFavourite) },
     pageAction(actionTexts.noteOn(topic), route, 'edit-note'),
     pageAction(actionTexts.exportOf(topic), route, 'export-topic'),
@@ -203,9 +204,10 @@ function readLabel(button: HTMLButtonElement): string {
   return text.trim().split('\n')[0] ?? ''
 }
 
-/**
- * Presses a button once the palette has closed and returned the focus. Menus get a key press, because they do not open on a click event.
- */
+/** Leaves the palette time to close and to return the focus. */
+const pressAfterMs = 50
+
+/** A menu button gets a key press, because it does not open on a click event. */
 function press(button: HTMLButtonElement): void {
   setTimeout(() => {
     button.focus()
@@ -213,4 +215,3 @@ function press(button: HTMLButtonElement): void {
     else button.click()
   }, pressAfterMs)
 }
-const pressAfterMs = 50

@@ -120,6 +120,7 @@ const forms = {
 export type FormName = keyof typeof forms
 export const faultForms: Readonly<Record<FormName, FaultForm>> = forms
 
+/** The local cluster supports all faults. For any other cluster, only those that the proxy can inject are offered. */
 export const formsFor = (isLocal: boolean): FormName[] =>
   (Object.keys(forms) as FormName[]).filter(name => isLocal || faultForms[name].isClientOnly === true)
 
@@ -167,10 +168,14 @@ export function faultAsCode(fault: FaultFields): string {
   return `await cluster.faults.add({ ${fields.join(', ')} })`
 }
 
+const isPlainWord = (text: string): boolean => /^\w[\w.,-]*$/.test(text)
+/** For example, `it's` becomes `'it'\''s'`. */
+const quoteForShell = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`
+
 /** Formats the fault as a POSIX shell command. Client ids are untrusted, so nothing in them may be expanded or parsed as an option. */
 export function faultAsCommand(fault: FaultFields): string {
   const formatOption = (name: string, text: string) =>
-    /^\w[\w.,-]*$/.test(text) ? `--${name} ${text}` : `--${name}='${text.replaceAll("'", String.raw`'\''`)}'`
+    isPlainWord(text) ? `--${name} ${text}` : `--${name}=${quoteForShell(text)}`
   const options = Object.entries(fault).map(([name, value]) => (value === true ? `--${name}` : formatOption(name, String(value))))
   return `brokerbench faults add ${options.join(' ')}`
 }

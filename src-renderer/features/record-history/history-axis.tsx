@@ -26,31 +26,28 @@ interface HistoryAxisProps {
 
 /**
  * Draws what has happened to one record on a time axis: when it was produced, delivered and committed. There is a lane for the record,
- * one for each consumer group and one for each other consumer. The lists below the chart have the same information as text.
+ * one for each consumer group, and one for each consumer without a group. The lists below the chart repeat it as text.
  */
 export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
   const timeZone = useTimeZone()
   const layout = layOutHistory(history)
   if (layout === null) return null
-  // `start` is when a broker appended the record. If that was not observed, it is the record's timestamp.
-  const { range, start, inLog: timeInLog } = layout
+  // `produced.atMs` is when a broker appended the record. If that was not observed (`isObserved`), it is the record's timestamp.
+  const { range, start: produced, inLog: timeInLog } = layout
   const toPercent = (ms: number) => `${(ms / (range.toMs - range.fromMs)) * 100}%`
   const toPositionStyle = ({ fromMs, toMs }: TimeRange): CSSProperties => ({
     left: toPercent(fromMs - range.fromMs),
     width: toPercent(toMs - fromMs),
   })
-  // A group that has yet to commit the record gets a bar up to the present.
+  // The bar reaches up to the present, and says whether the group is stuck or just has not committed the record yet.
+  const drawWaitingBar = (group: GroupHistory, fromMs: number) => (
+    <span className={styles.waiting} data-tone={group.tone} style={toPositionStyle({ fromMs, toMs: history.asOfMs })}>
+      {group.outcome === 'pending' ? words.notCommitted : words.kinds.stuck}
+    </span>
+  )
   const drawGroupStatus = (group: GroupHistory) => {
-    if (start === null || !hasYetToCommit(group)) return lacksDeliveryTimes(group) && <em>{words.noTimes}</em>
-    return (
-      <span
-        className={styles.waiting}
-        data-tone={group.tone}
-        style={toPositionStyle({ fromMs: start.atMs, toMs: history.asOfMs })}
-      >
-        {group.outcome === 'pending' ? words.notCommitted : words.kinds.stuck}
-      </span>
-    )
+    if (produced !== null && hasYetToCommit(group)) return drawWaitingBar(group, produced.atMs)
+    return lacksDeliveryTimes(group) && <em>{words.noTimes}</em>
   }
   const drawEvents = (events: readonly HistoryEvent[]) =>
     events.map(
@@ -72,7 +69,7 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
       <Lane name={words.record} note={history.row?.key?.text}>
         {timeInLog && (
           <span className={styles.inLog} style={toPositionStyle(timeInLog)}>
-            {start?.isObserved ? words.inLog : words.sinceTimestamp}
+            {produced?.isObserved ? words.inLog : words.sinceTimestamp}
           </span>
         )}
         {drawEvents(history.events)}
@@ -80,7 +77,7 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
       {groups.map(group => (
         <Lane key={group.group} name={applicationName({ name: group.group })} note={words.deliveries(group.deliveries)}>
           {drawGroupStatus(group)}
-          {drawEvents(group.events.filter(({ kind }) => kind !== 'stuck'))}
+          {drawEvents(group.events.filter(event => !isShownByWaitingBar(event)))}
         </Lane>
       ))}
       {consumers.map(({ clientKey, clientId, deliveries, events }) => (
@@ -98,6 +95,8 @@ export function HistoryAxis({ history, groups, consumers }: HistoryAxisProps) {
     </div>
   )
 }
+
+const isShownByWaitingBar = ({ kind }: HistoryEvent): boolean => kind === 'stuck'
 
 /** Returns the time and the label of each tick. */
 function listTicks(range: TimeRange, timeZone: string) {

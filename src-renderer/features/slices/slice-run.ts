@@ -1,5 +1,6 @@
 // The state of the one slice that is running or has just finished. A slice takes records, with their offsets and schemas, from a
 // source to the local cluster or to a file, which is called a bundle.
+// `run.phase` is the state of the task: running, done, failed or cancelled. `progress.phase` is the current step, such as reading.
 import { create } from 'zustand'
 import { plural } from '../../../src-main/shared/text/numbers.ts'
 import type { SliceProgress } from '../../../src-main/contract/views/slices.ts'
@@ -21,6 +22,7 @@ const runTexts = texts.run
 export interface SliceDescription {
   /** The connection whose page shows the progress. */
   readonly pageConnection: string
+  /** The name and color with which the source is shown. */
   readonly source: SliceSide
   /** Null if the target is the local cluster. */
   readonly bundlePath: string | null
@@ -38,11 +40,14 @@ export interface SliceRun extends SliceDescription, TaskState<SliceProgress> {
 /** Only one slice runs at a time. Its result stays until the user closes it. */
 export const useSliceRun = create<{ readonly run: SliceRun | null }>(() => ({ run: null }))
 
+/** Dismisses the result. Does nothing while a slice is running. */
 export const closeSliceRun = (): void => useSliceRun.setState(({ run }) => ({ run: run?.phase === 'running' ? run : null }))
+/** Returns why no other slice can start now, or undefined if one can. */
 export const useBusyReason = (): string | undefined =>
   useSliceRun(({ run }) => (run?.phase === 'running' ? texts.problems.busy : undefined))
 
-// The report of a finished slice would link to topics that no longer exist. A failure stays, because it says why the slice stopped.
+// When the local cluster is replaced, the report of a successful slice is closed, because its topics no longer exist.
+// A failure stays open, because it says why the slice stopped.
 onLocalReplaced(() => {
   if (useSliceRun.getState().run?.phase === 'done') closeSliceRun()
 })
@@ -52,34 +57,34 @@ export function startSlice(
   streamProgress: (signal: AbortSignal) => AsyncIterable<SliceProgress>,
 ): void {
   if (useSliceRun.getState().run?.phase === 'running') return
-  let previousRun: SliceRun | undefined
+  let previousState: SliceRun | undefined
   void runTask({
     title: runTexts.task(description.source.name),
     run: streamProgress,
     status: ({ fraction, records }) => ({ fraction, detail: plural(records, 'record') }),
     onChange(task) {
-      const run = { ...description, ...checkOutcome(task), ...mergeProgress(task.progress, previousRun) }
-      previousRun = run
+      const run = { ...description, ...correctOutcome(task), ...mergeProgress(task.progress, previousState) }
+      previousState = run
       useSliceRun.setState({ run })
       if (run.phase === 'done' || run.phase === 'failed') notifyIfHidden(run)
     },
   })
 }
 
-/** Adds what a progress update doesn't repeat: the most recently copied record, and when the current step began. */
+/** Carries two things over from the previous state: when the current step began, and the last copied record if the update has none. */
 function mergeProgress(
   update: SliceProgress | null,
-  previousRun: SliceRun | undefined,
+  previousState: SliceRun | undefined,
 ): Pick<SliceRun, 'progress' | 'stepStartMs'> {
-  const previousProgress = previousRun?.progress
+  const previousProgress = previousState?.progress
   const isSameStep = update?.phase === previousProgress?.phase
-  const stepStartMs = (isSameStep ? previousRun?.stepStartMs : update?.tookMs) ?? 0
+  const stepStartMs = (isSameStep ? previousState?.stepStartMs : update?.tookMs) ?? 0
   if (update === null) return { progress: null, stepStartMs }
   return { progress: { ...update, recent: update.recent ?? previousProgress?.recent ?? null }, stepStartMs }
 }
 
 /** A slice has succeeded if and only if its report arrived, however its stream ended. */
-function checkOutcome(task: TaskState<SliceProgress>): TaskState<SliceProgress> {
+function correctOutcome(task: TaskState<SliceProgress>): TaskState<SliceProgress> {
   if (task.phase === 'running') return task
   if (task.progress?.report) return { ...task, phase: 'done', failure: null }
   return task.phase === 'done' ? { ...task, phase: 'failed', failure: failureOf(new Error(runTexts.endedEarly)) } : task
@@ -123,8 +128,8 @@ export function summarizeRun(run: SliceRun): RunSummary {
 
 /** For example `Importing the newest records of orders from production.` */
 function describeActivity({ form, bundlePath, source }: SliceDescription): string {
-  // `span` is the range of records that the form selects.
-  const records = form?.span === 'newest' ? runTexts.newestOf : runTexts.records
+  const takesNewestRecords = form?.span === 'newest'
+  const records = takesNewestRecords ? runTexts.newestOf : runTexts.records
   const subject = form?.topics.length === 1 ? `${records} of ${form.topics[0]}` : records
   return bundlePath === null ? runTexts.importing(subject, source.name) : runTexts.saving(subject, source.name)
 }
@@ -135,12 +140,12 @@ function describeMasking(form: SliceForm | undefined): string {
 }
 
 /** Returns the most important note about a finished slice: records that were left out, or else how it was masked. */
-function describeCaveat({ leftOut, masking, masked }: NonNullable<SliceProgress['report']>): string {
+function describeCaveat({ leftOut, masking: maskReports, masked: maskedFields }: NonNullable<SliceProgress['report']>): string {
   const leftOutCount = sumRecords(leftOut)
   if (leftOutCount > 0) return runTexts.wereLeftOut(leftOutCount)
-  const unmaskedPrivateFields = masking?.flatMap(it => it.looksPrivate) ?? []
+  const unmaskedPrivateFields = maskReports?.flatMap(it => it.looksPrivate) ?? []
   if (unmaskedPrivateFields.length > 0) return runTexts.keptPrivate(unmaskedPrivateFields.length)
-  return masked.length === 0 ? runTexts.notMasked : runTexts.masked(masked.length)
+  return maskedFields.length === 0 ? runTexts.notMasked : runTexts.masked(maskedFields.length)
 }
 
 /** Estimates the time left in the current step, rounded up to seconds. Null during its first second. */

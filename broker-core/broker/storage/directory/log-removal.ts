@@ -1,7 +1,11 @@
 // Everything that removes records from a log: truncation, retention, and the replacement of segments after compaction. If a truncation
 // removes committed records, they are backed up in a `-stray` directory. For example, a follower with high watermark 120 must truncate
 // to 100. Offsets 100 to 119 were committed, so the removed records are backed up, and an error is logged.
-// Ids such as DISK-44 refer to docs/rules.
+// Removing records also updates the state that goes with them in `LogState`:
+// - `epochs` is the leader epoch cache, and `tail` is an in-memory cache of the newest batches.
+// - `producers` is the producer state, which is rebuilt from the producer `snapshots` and the segments.
+// - `durability` tracks the recovery point, and `copying` tracks a move of the log to another log directory.
+// - `generation` is a counter. Incrementing it tells long-running work, such as compaction, that the segments have changed.
 
 import { isDiskFull } from '../../../kafka/env/disk.ts'
 import { cleanedSuffix, deletedSuffix, swapSuffix } from '../../../kafka/model/file-names.ts'
@@ -15,7 +19,7 @@ import { deleteSegmentFiles, loadSegment, startSegment } from '../segments/segme
 import type { Segment } from '../segments/segment.ts'
 
 /**
- * Removes the records from `offset` on. DISK-44: committed records are backed up and reported, unless the user has accepted
+ * Removes the records from `offset` on. Committed records are backed up and reported (DISK-44 in docs/rules), unless the user has accepted
  * their loss by enabling unclean elections. Throws DiskError `busy`, and changes nothing, if a file that it needs is locked.
  */
 export function truncateTo(log: LogState, offset: number): void {
@@ -28,7 +32,8 @@ export function truncateTo(log: LogState, offset: number): void {
   const directory = truncateWithBackup(log, offset)
   if (directory === undefined) return
   const { topic, partition } = log
-  const offsets = describeRanges([{ kind: 'end', ...committedRange }])
+  const lostEndOfLog = { kind: 'end', ...committedRange } as const
+  const offsets = describeRanges([lostEndOfLog])
   log.context.env.logger.write('error', 'log.committed-records-removed', { topic, partition, offsets, directory })
 }
 
@@ -40,19 +45,25 @@ export function truncateWithBackup(log: LogState, offset: number): string | unde
   const { first: firstSegment } = log.segments
   const containingSegment = log.segments.from(offset)[0] ?? firstSegment
   const isWholeLog = offset <= firstSegment.baseOffset
+  // A segment that is removed only in part has that part copied to the backup. Segments that are removed entirely are moved there.
   const firstRemovedBatch = isWholeLog ? undefined : containingSegment.locate(offset)
   if (firstRemovedBatch !== undefined)
     backup.copyTail(containingSegment, firstRemovedBatch.position, firstRemovedBatch.baseOffset)
-  backup.moveSegments(log.segments.all.filter(segment => isWholeLog || segment.baseOffset > offset).reverse())
+  const removedSegments = log.segments.all.filter(segment => isWholeLog || segment.baseOffset > offset)
+  backup.moveSegments(orderNewestFirst(removedSegments))
   removeFrom(log, offset)
   return backup.directory
 }
+
+/** Segments are removed in this order, so that a crash leaves no gap in the middle of the log. */
+const orderNewestFirst = (segments: readonly Segment[]): Segment[] => [...segments].reverse()
 
 /** Opens the files from which the producer state is rebuilt after a truncation, so that a locked file fails before any change. */
 function openFilesForReload(log: LogState, offset: number): void {
   log.snapshots.openForReload(log.segments, Math.min(offset, log.highWatermark))
 }
 
+/** Removes the records from `offset` on, without a backup. */
 function removeFrom(log: LogState, offset: number): void {
   assertOpen(log)
   if (offset >= log.logEndOffset) {
@@ -66,14 +77,8 @@ function removeFrom(log: LogState, offset: number): void {
     return
   }
   openFilesForReload(log, offset)
-  // A new generation tells long-running work, such as compaction, that the log has changed under it.
   log.generation++
-  // The newest first, so that a crash leaves no gap in the middle.
-  deleteSegments(log, log.segments.all.filter(segment => segment.baseOffset > offset).reverse())
-  log.segments.active.truncateTo(offset)
-  syncTruncation(log)
-  log.segments.active.activate(log.config.segmentIndexBytes)
-  // The tail is the in-memory cache of the newest batches.
+  truncateSegments(log, offset)
   log.tail.truncateTo(offset)
   // The log ends after its last batch, as it would after a restart. That can be below `offset` if compaction has left a gap.
   log.logEndOffset = log.segments.active.nextOffset()
@@ -88,11 +93,20 @@ function removeFrom(log: LogState, offset: number): void {
   log.snapshots.reload(log.producers, log.segments, range)
 }
 
+/** Deletes the segments after `offset`. The last remaining one is cut at `offset`, and prepared for appends as the active segment. */
+function truncateSegments(log: LogState, offset: number): void {
+  const laterSegments = log.segments.all.filter(segment => segment.baseOffset > offset)
+  deleteSegments(log, orderNewestFirst(laterSegments))
+  log.segments.active.truncateTo(offset)
+  syncTruncation(log)
+  log.segments.active.activate(log.config.segmentIndexBytes)
+}
+
 /** Removes all records, and continues with an empty log at `offset`. */
 export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   assertOpen(log)
   log.generation++
-  deleteSegments(log, [...log.segments.all].reverse())
+  deleteSegments(log, orderNewestFirst(log.segments.all))
   log.tail.clear()
   log.segments.add(startSegment(log.context, log.directory, offset, log.config))
   syncTruncation(log)
@@ -101,7 +115,7 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   log.logStartOffset = offset
   log.logEndOffset = offset
   log.highWatermark = offset
-  // Tells a running move to another directory that nothing it has copied is valid any more.
+  // If the log is being moved to another directory, its copy must start over. A truncation to offset 0 discards all of it.
   log.copying.truncated(0)
   log.snapshots.removeAll()
   log.producers.clear()
@@ -109,8 +123,8 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
 }
 
 /**
- * Deletes old segments (RET-01 to RET-06), and returns their size in bytes. With `below-start`, it ignores the retention settings
- * and deletes only segments below the log start offset, which is all that a future log does (REPL-18).
+ * Deletes old segments (RET-01 to RET-06), and returns their size in bytes. The scope `due` applies the retention settings. The scope
+ * `below-start` is for future logs (REPL-18): it ignores those settings, and deletes only the segments below the log start offset.
  */
 export function applyRetention(log: LogState, scope: 'due' | 'below-start'): number {
   const count = countToDelete(log.segments.summaries(log.logEndOffset), {
@@ -139,6 +153,7 @@ export function applyRetention(log: LogState, scope: 'due' | 'below-start'): num
  */
 function rewriteEpochCheckpoint({ context, durability, logEndOffset }: LogState): void {
   try {
+    // `toleratingFullDisk` only keeps the directory online. The write still throws.
     context.files.toleratingFullDisk(() => durability.writeEpochs(logEndOffset))
   } catch (error) {
     if (!isDiskFull(error)) throw error
@@ -174,6 +189,7 @@ function syncTruncation(log: LogState): void {
 function lowerOffsetsTo(log: LogState, offset: number): void {
   log.copying.truncated(offset)
   log.epochs.truncateFromEnd(offset)
+  // The journal stores each log's end offset. If it kept the higher one, this truncation would look like data loss after a restart.
   log.context.journal.noteTruncated(log.name, offset)
   if (log.highWatermark > offset) {
     log.highWatermark = offset

@@ -1,6 +1,7 @@
 // Cleans up a partition directory after a crash during compaction or deletion (DISK-30 in docs/rules), as Kafka does. Compaction writes
 // new segments as `.cleaned`, renames them to `.swap`, renames the old ones to `.deleted`, and then gives the new ones their final
 // names. A replacement is undone if any of its files is still `.cleaned`, and is otherwise finished.
+// A parsed name such as `00000000000000000100.index.swap` has the `offset` 100, the `kind` `.index` and the `suffix` `.swap`.
 
 import {
   cleanedSuffix,
@@ -42,7 +43,7 @@ export function cleanUpLeftoverFiles(files: DirectoryFiles, directory: string): 
 /** Deletes the old segments in the offset range of the `.swap` files, and gives those files their final names. */
 function finishReplacement(files: DirectoryFiles, directory: string, swapNames: readonly string[]): void {
   const swapLogs = swapNames.flatMap(name => parseSegmentFileName(name) ?? []).filter(file => file.kind === '.log')
-  // Without any `.swap` log, this range is empty.
+  // Without any `.swap` log, the range is from Infinity to -Infinity, so no segment is deleted.
   const from = Math.min(...swapLogs.map(file => file.offset))
   const to = Math.max(...swapLogs.map(file => findSwapEndOffset(files, directory, file.offset)))
   for (const name of files.list(directory)) {
@@ -57,7 +58,8 @@ function finishReplacement(files: DirectoryFiles, directory: string, swapNames: 
 function findSwapEndOffset(files: DirectoryFiles, directory: string, baseOffset: number): number {
   const path = `${directory}/${segmentFileName(baseOffset, '.log')}${swapSuffix}`
   let endOffset = baseOffset + 1
-  scanBatchHeaders(files, path, 0, files.sizeOf(path), (bytes, batchStart) => {
+  const fileStart = 0
+  scanBatchHeaders(files, path, fileStart, files.sizeOf(path), (bytes, batchStart) => {
     endOffset = batchLastOffset(bytes, batchStart) + 1
   })
   return endOffset

@@ -14,7 +14,7 @@ import type { MaskSource } from '../../../transfer/masking/open-masker.ts'
 import { previewMasking, proposeMasking } from '../../../transfer/masking/preview-masking.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { findSourceRegistry } from '../../connection/command-registry.ts'
-import { row, widthOf } from '../../shell/columns.ts'
+import { row as formatRow, widthOf } from '../../shell/columns.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -52,22 +52,27 @@ export const mask = command({
       await (masking === undefined ? propose(context, source, topic) : preview(context, source, topic, masking))
     } catch (error) {
       if (!(error instanceof FailureError)) throw error
-      throw new CommandFailure(error.failure.message, undefined, error.failure.hint === undefined ? [] : [error.failure.hint])
+      throw toCommandFailure(error)
     }
   },
 })
 
+function toCommandFailure({ failure: { message, hint } }: FailureError): CommandFailure {
+  const defaultExitStatus = undefined
+  const notes = hint === undefined ? [] : [hint]
+  return new CommandFailure(message, defaultExitStatus, notes)
+}
+
 async function propose(context: Context, source: MaskSource, topic: string): Promise<void> {
   const proposal = await proposeMasking(source, { name: topic })
-  await print(context, proposal, formatProposal(proposal))
+  await printJsonOrLines(context, proposal, formatProposal(proposal))
   saveRulesFile(context, { rules: proposedRules(topic, proposal) })
 }
 
 async function preview(context: Context, source: MaskSource, topic: string, masking: Masking): Promise<void> {
-  const maskPreview = await previewMasking(source, { topic, masking, otherTopics: [], records: previewedRecords }, () =>
-    readMaskingSecret(context.io),
-  )
-  await print(context, maskPreview, formatPreview(maskPreview))
+  const request = { topic, masking, otherTopics: [], records: previewedRecords }
+  const maskPreview = await previewMasking(source, request, () => readMaskingSecret(context.io))
+  await printJsonOrLines(context, maskPreview, formatPreview(maskPreview))
   assertRequiredFieldsExist(masking, maskPreview)
   const confirmsNames = context.given['confirm-names']
   saveRulesFile(context, confirmsNames ? confirmNames(topic, masking, maskPreview.names) : masking)
@@ -75,13 +80,16 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
 }
 
 /** A rule that matches nothing is probably a typo, which would leave a private field unmasked. */
-function assertRequiredFieldsExist(masking: Masking, { unmatched }: MaskPreview): void {
+function assertRequiredFieldsExist(masking: Masking, { unmatched: unmatchedFields }: MaskPreview): void {
   const requiredRules = [...masking.rules, ...(masking.keep ?? [])].filter(rule => !rule.isOptional)
-  const missingFields = unmatched.filter(field => requiredRules.some(rule => rule.field === field))
+  const missingFields = unmatchedFields.filter(field => requiredRules.some(rule => rule.field === field))
   if (missingFields.length > 0) throw new CommandFailure(`no sampled record has the field ${missingFields.join(', ')}`)
 }
 
-/** A `NameGroup` has the property names that appear to be of one kind. Every kind but `data` may consist of field names. */
+/**
+ * Masking guesses what each property name is, and groups the names by that guess: a `field` name, `data`, `doubtful`, or `unconfirmed`
+ * (replaced only because the user has not confirmed it).
+ */
 const mayBeFieldNames = (group: NameGroup): boolean => group.kind !== 'data'
 
 function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[]): void {
@@ -105,12 +113,13 @@ function confirmNames(topic: string, masking: Masking, nameGroups: readonly Name
   }
 }
 
-const print = ({ given, io }: Context, result: unknown, lines: readonly string[]) =>
+const printJsonOrLines = ({ given, io }: Context, result: unknown, lines: readonly string[]) =>
   io.write(`${given.json ? JSON.stringify(result) : lines.map(withoutControls).join('\n')}\n`)
 
 function saveRulesFile({ given: { out }, io }: Context, masking: Masking): void {
   if (out === undefined) return
   const ruleCount = masking.rules.length + (masking.keep?.length ?? 0)
+  // Without any rule, `anonymize` still masks every field, and `proposed` masks those that look private.
   const masksNothing = ruleCount === 0 && !masking.anonymize && !masking.proposed
   if (masksNothing) throw new CommandFailure(`no field looks private, so ${out} was not written`)
   try {
@@ -130,8 +139,9 @@ function formatTable(rows: readonly (readonly string[])[]): string[] {
   const readColumn = (column: number) => cells.map(it => it[column] ?? '')
   const headings = cells[0] ?? []
   const gapWidth = 1
-  const widths = headings.map((_, column) => gapWidth + widthOf(readColumn(column), 0))
-  return cells.map(it => row(it, widths).trimEnd())
+  const widthMin = 0
+  const widths = headings.map((_, column) => gapWidth + widthOf(readColumn(column), widthMin))
+  return cells.map(it => formatRow(it, widths).trimEnd())
 }
 
 const truncateCell = (value: string): string =>
@@ -154,7 +164,7 @@ const formatSafeValueLines = (heading: string, safeValues: readonly SafeValues[]
 /** Matches a text in which the same separator occurs twice, as in a row of CSV. */
 const delimitedText = /(?<separator>[,;\t|])\S.*\k<separator>/
 
-function formatProposal({ records, fields, names, safeValues, unread }: MaskProposal): string[] {
+function formatProposal({ records, fields, names, safeValues, unread: unreadable }: MaskProposal): string[] {
   const isValueDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
   const rows = fields.map(({ field, examples, as: kind, privateBecause }) => [
     field,
@@ -168,7 +178,7 @@ function formatProposal({ records, fields, names, safeValues, unread }: MaskProp
     ...formatSafeValueLines('With --anonymize, --keep-safe would guess that these values are safe to keep:', safeValues),
     ...(isValueDelimited ? ['With --anonymize, this command lists the columns or segments of the value, and what to keep.'] : []),
     ...formatNameLines('Names, with --anonymize:', names),
-    ...unread.map(it => `${formatCount(it.records)} could not be read because ${it.reason}.`),
+    ...unreadable.map(it => `${formatCount(it.records)} could not be read because ${it.reason}.`),
   ]
 }
 

@@ -25,7 +25,7 @@ export interface SampleGenerator {
   normalize(text: string): string
 }
 
-/** Throws an Error if the schema is invalid. */
+/** `message` selects one of the message types of a Protobuf schema. Throws an Error if the schema is invalid. */
 export function createSampleGenerator(schema: RegisteredSchema, message?: ProtobufMessage): SampleGenerator {
   switch (schema.type) {
     case 'AVRO': {
@@ -66,7 +66,7 @@ export function createSchemaSample(schema: RegisteredSchema, nowMs: number, mess
   return prettyPrintJson(generator.normalize(generator.generate(new SampleValues({ nowMs }))))
 }
 
-/** Creates a sample value for the newest schema of a subject. Throws BAD_INPUT with the reason if there is none. */
+/** Creates a sample value for a version of a subject, by default the newest. Throws BAD_INPUT with the reason if that fails. */
 export async function createSubjectSample(
   registry: HttpAddress,
   { subject, version, message }: Pick<ParsedOf<'records.sample'>, 'subject' | 'version' | 'message'>,

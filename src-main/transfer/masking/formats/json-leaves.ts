@@ -3,7 +3,8 @@
 // are `7` at `value.id` and `"a"` at `value.tags[]`.
 // A name in an object is either a member, which is a field of its own, or a map key, which is data. A map key is a leaf too,
 // and all values of a map share one node: in `{"visits":{"ada@example.com":3}}`, the `3` is at `value.visits.*`.
-// Scanning also updates the nodes, which collect statistics and the order of their members across all records of the topic.
+// Scanning also updates the nodes. Across all records of the topic, they collect statistics from which masking later decides which
+// objects are maps. They also remember the order of their members, so that the scanner can predict the next name.
 import { isUtf8 } from 'node:buffer'
 import {
   afterBlanks,
@@ -25,8 +26,10 @@ import { invalidJson, findValue, hasBytesAt } from './json-positions.ts'
 
 /** Limits the time for one record: masking a name takes 0.1 ms, and masking cannot be stopped within a record. */
 const maskedNamesMax = 100_000
+/** Precedes each document in a JSON text sequence (RFC 7464). */
 const recordSeparator = 0x1e
 const byteOrderMark = Uint8Array.of(0xef, 0xbb, 0xbf)
+/** Has 1 for each byte that is plain: an ASCII character that a JSON string can contain without an escape. */
 const isPlainAsciiByte = Uint8Array.from({ length: 256 }, (_, byte) =>
   Number(byte >= space && byte < firstNonAscii && byte !== quote && byte !== backslash),
 )
@@ -38,7 +41,7 @@ export function afterPlainAscii(bytes: Buffer, from: number): number {
   return at
 }
 
-/** Returns the position of the first byte that is not whitespace, a byte order mark or the separator of RFC 7464. */
+/** Returns the position of the first byte that is not whitespace, a byte order mark or a record separator. */
 export function findJsonStart(bytes: Buffer, from: number): number {
   const hasByteOrderMark = hasBytesAt(bytes, from, byteOrderMark)
   const at = afterBlanks(bytes, hasByteOrderMark ? from + byteOrderMark.length : from)
@@ -55,16 +58,17 @@ export class JsonLeaves {
   readonly types: (JsonType | undefined)[] = []
   readonly starts: number[] = []
   readonly ends: number[] = []
-  /** False for a string with escapes or other characters than ASCII. */
+  /** False for a string that has escapes or non-ASCII characters, and true for every other leaf. */
   readonly isPlain: boolean[] = []
   /** Set once the document may have bytes beyond ASCII. It is then validated as UTF-8 at the end. */
   #needsUtf8Check = false
-  /** Whether the string that was read last is ASCII without escapes. */
+  /** The second result of `#scanString`: whether the string is plain. Returning it with the position would allocate an object. */
   #lastStringWasPlain = true
 
   /**
    * Fills the arrays. `node` is the field of the whole document, and `type` its type in the schema, if any. Without a schema, several
-   * objects or arrays may follow each other, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable.
+   * objects or arrays may follow each other, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable
+   * if it exceeds a limit, such as the nesting depth.
    */
   scan(bytes: Buffer, start: number, node: FieldNode, depth: number, type: JsonType | undefined): boolean {
     this.count = 0
@@ -80,7 +84,8 @@ export class JsonLeaves {
     }
   }
 
-  /** Each scan method returns the position after what it has read, or `invalidJson`. */
+  // Each of the following scan methods returns the position after what it has read, or `invalidJson`.
+
   #scanDocument(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     // Kafka Connect may wrap a value in `{"schema":…,"payload":…}`. Only the payload is data.
     const envelope = type === undefined ? findEnvelope(bytes, from) : undefined
@@ -97,10 +102,11 @@ export class JsonLeaves {
     const firstByte = bytes[from]
     if (firstByte === openBrace) return this.#scanObject(bytes, from, node, depth, type)
     if (firstByte === openBracket) return this.#scanArray(bytes, from, node.element(), depth, type)
-    this.#lastStringWasPlain = true
-    const end = firstByte === quote ? this.#scanString(bytes, from) : afterScalar(bytes, from)
+    const isString = firstByte === quote
+    const end = isString ? this.#scanString(bytes, from) : afterScalar(bytes, from)
+    const isPlain = isString ? this.#lastStringWasPlain : true
     const isNull = firstByte === letterN
-    if (!isNull) this.#add(node, type, from, end)
+    if (!isNull) this.#addLeaf(node, type, from, end, isPlain)
     return end
   }
 
@@ -108,6 +114,7 @@ export class JsonLeaves {
     const at = afterPlainAscii(bytes, from + 1)
     this.#lastStringWasPlain = bytes[at] === quote
     if (this.#lastStringWasPlain) return at + 1
+    // The slow path scans the string again from its opening quote.
     this.#needsUtf8Check = true
     return afterScalar(bytes, from)
   }
@@ -138,7 +145,7 @@ export class JsonLeaves {
       const isPlainName = predicted === undefined && this.#lastStringWasPlain
       const name = predicted?.name ?? decodeString(bytes, at, nameEnd, isPlainName)
 
-      // Decide whether the name is a member or a map key. With a schema, that is the schema's decision, whatever was predicted.
+      // Decide whether the name is a member or a map key. A predicted name is a member. With a schema, the prediction is not used.
       const declaredType = type?.field(name)
       const canUsePrediction = predicted !== undefined && type === undefined
       const member = canUsePrediction ? predicted : findMember(node, name, declaredType, type)
@@ -165,12 +172,13 @@ export class JsonLeaves {
     return bytes[from] === quote ? this.#scanString(bytes, from) : invalidJson
   }
 
-  /** Adds a map key as a leaf, unless it stays unmasked because most of these maps have it, as with a status code. */
+  /** Adds a map key as a leaf. A key that most objects have, such as `200` in a map of status codes, is kept and needs no leaf. */
   #addMapKey(map: FieldNode, name: string, from: number, to: number, isPlain: boolean): void {
-    if (!map.keptMapKeys.has(name)) this.#add(map.mapKey(), undefined, from, to, isPlain)
+    const noSchemaType = undefined
+    if (!map.keptMapKeys.has(name)) this.#addLeaf(map.mapKey(), noSchemaType, from, to, isPlain)
   }
 
-  #add(node: FieldNode, type: JsonType | undefined, from: number, to: number, isPlain = this.#lastStringWasPlain): void {
+  #addLeaf(node: FieldNode, type: JsonType | undefined, from: number, to: number, isPlain: boolean): void {
     const index = this.count
     this.count += 1
     this.nodes[index] = node
@@ -208,8 +216,8 @@ function countName(object: FieldNode, field: FieldNode, nameCount: number, first
 }
 
 /**
- * A name is reviewed once a schema, a masking rule or the user has confirmed it. Any other name may itself be private data, so it is
- * collected, and later compared with the masked values of the record.
+ * A name is reviewed if a schema, a masking rule or the user has confirmed it as a field name. Other names are collected, because they
+ * may reveal a masked value of the same record, as the name `ada` does in `{"user":"ada","visits":{"ada":3}}`.
  */
 function noteUnreviewedName(object: FieldNode, field: FieldNode, name: string): void {
   if (!field.isReviewed) object.tree.unreviewedNamesInRecord?.add(name)
@@ -220,10 +228,10 @@ function findMember(
   node: FieldNode,
   name: string,
   declaredType: JsonType | undefined,
-  type: JsonType | undefined,
+  objectType: JsonType | undefined,
 ): FieldNode | undefined {
   if (declaredType !== undefined) return node.member(name)
-  const isMapInSchema = type?.mapValue !== undefined
+  const isMapInSchema = objectType?.mapValue !== undefined
   return isMapInSchema ? undefined : node.memberUnlessMapKey(name)
 }
 

@@ -2,7 +2,7 @@
 // Each value is reported to its `node` in the topic's tree of fields, such as `value.customer.name`. `node.visitValue` returns
 // the pseudonym, or undefined to keep the value. A boolean or an enum is masked by resetting it to its default.
 // For example, "Ada" in field 1 (0a 03 41 64 61) may become "Lena" (0a 04 4c 65 6e 61).
-// All `mask…` functions below the exported one return undefined if nothing has changed.
+// Except for `maskProtobuf`, all `mask…` functions return undefined if nothing has changed.
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
 import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
 import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
@@ -34,8 +34,8 @@ export function maskProtobuf(type: MessageType, bytes: Buffer, start: number, no
 /** Adds all fields of a schema to the tree. Messages omit their empty fields, so records alone may not reveal them all. */
 export function declareProtobuf(type: MessageType, node: FieldNode, enclosingTypes: ReadonlySet<MessageType> = new Set()): void {
   // A type may contain itself. It is then only followed as deep as the path of a masking rule goes.
-  const isRecursive = enclosingTypes.has(type) && !node.hasMaskRuleInside
-  if (isRecursive || node.tree.nodeCount > declaredNodesMax) return
+  const isNeedlessRecursion = enclosingTypes.has(type) && !node.hasMaskRuleInside
+  if (isNeedlessRecursion || node.tree.nodeCount > declaredNodesMax) return
   for (const field of type.fields) {
     const valueNode = findValueNode(field, node.member(field.name))
     if (isMessage(field.type) && !isWrapper(field.type)) declareProtobuf(field.type, valueNode, new Set(enclosingTypes).add(type))
@@ -45,7 +45,9 @@ export function declareProtobuf(type: MessageType, node: FieldNode, enclosingTyp
 
 /** Returns the node for a field's values: those of a map, the elements of a list, or else the field itself. */
 function findValueNode(field: FieldType, fieldNode: FieldNode): FieldNode {
-  if (field.keyType !== undefined) return fieldNode.mapValue('*')
+  const isMap = field.keyType !== undefined
+  const anyKey = '*'
+  if (isMap) return fieldNode.mapValue(anyKey)
   return field.isRepeated ? fieldNode.element() : fieldNode
 }
 
@@ -54,14 +56,20 @@ const isMessage = (type: FieldType['type']): type is MessageType => typeof type 
 /** A field's tag is its number, followed by three bits for its wire type. */
 const encodeTag = (number: number, wireType: number): Uint8Array => encodeVarint(number * 8 + wireType)
 
-/** Well-known types such as `StringValue` are shown as their content, so a rule names `value.note`, not `value.note.value`. */
+/**
+ * A wrapper is a well-known type that JSON shows as its content: `StringValue` and the like, `Struct` and `Timestamp`. Its inner fields
+ * get no nodes of their own, so a masking rule names `value.note`, not `value.note.value`.
+ */
 const isWrapper = ({ fullName }: MessageType): boolean => /^google\.protobuf\.(?:Struct|Timestamp|\w*Value)$/.test(fullName)
 
 const removed = Symbol('removed')
 /** The new value of a field, or `removed` to leave the field out, or undefined to keep it. */
 type Replacement = Piece | typeof removed | undefined
 
-/** Calls `replace` after each tag, which may read the value and return a replacement. Returns undefined if nothing was replaced. */
+/**
+ * Calls `replace` for each field of a message, with the reader at the field's value. If `replace` returns a replacement, it must have
+ * read that value. Returns the new message, or undefined if nothing was replaced.
+ */
 function rewriteFields(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBytes) => Replacement): Buffer | undefined {
   const reader = new ProtobufBytes(bytes)
   // `splices.put(from, to, ...pieces)` replaces a range of the bytes with the pieces, or deletes it if there are none.
@@ -119,8 +127,10 @@ function maskMessage(type: MessageType, bytes: Buffer, node: FieldNode, depth: n
     const field = type.numbered(tag.number)
     if (field === undefined) return maskUnknownField(node, reader, tag)
     if (isInWrapper && tag.wireType === varintWireType) {
-      // A null has nothing to mask, and the fraction of a second is kept, as it is in the record's timestamp.
-      if (field.name === 'null_value' || field.name === 'nanos') return undefined
+      // A JSON null in a `Struct` has nothing to mask.
+      if (field.name === 'null_value') return undefined
+      // Of a `Timestamp`, only the seconds are masked. The fraction of a second is kept.
+      if (field.name === 'nanos') return undefined
       if (isTimestamp) return maskInteger('int64', reader, node, 'seconds')
     }
     const fieldNode = isInWrapper ? node : node.member(field.name)
@@ -167,7 +177,8 @@ function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, no
 
 function maskBoolean(reader: ProtobufBytes, node: FieldNode): Uint8Array | undefined {
   const isTrue = reader.unsigned() !== 0
-  return node.visitEnumOrBoolean(String(isTrue), 'false') ? encodeVarint(0) : undefined
+  const defaultText = 'false'
+  return node.visitEnumOrBoolean(String(isTrue), defaultText) ? encodeVarint(0) : undefined
 }
 
 /** A masked enum gets its first value. */
@@ -178,6 +189,7 @@ function maskEnum({ names }: EnumType, reader: ProtobufBytes, node: FieldNode): 
   return isMasked ? encodeVarint(BigInt(firstNumber)) : undefined
 }
 
+/** `leafType` says what the integer means: a plain `number`, or a time in a unit such as `seconds`. */
 function maskInteger(type: ScalarType, reader: ProtobufBytes, node: FieldNode, leafType: LeafType): Uint8Array | undefined {
   const masked = node.visitValue(readIntegerText(type, reader), leafType)
   if (masked === undefined) return undefined
@@ -208,6 +220,7 @@ function maskMapEntry(field: FieldType, bytes: Buffer, map: FieldNode, depth: nu
   return rewriteFields(bytes, (tag, reader) => {
     if (tag.number > entryField.value) return maskUnknownField(map, reader, tag)
     if (tag.number === entryField.value) return maskValue(field, tag, reader, valueNode, depth)
+    // The remaining field is the key.
     if (keyType === 'bool') return undefined
     if (keyType === 'string') return map.mapKey().visitValue(readString(reader), 'text')
     return maskInteger(keyType, reader, map.mapKey(), 'number')

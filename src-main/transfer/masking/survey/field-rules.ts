@@ -1,4 +1,4 @@
-// Matches the paths of masking rules against fields, one name at a time, as the tree of fields grows.
+// A masking rule tells whether to mask or to keep the field at a path. This file matches that path against nested fields, name by name.
 // Example: the rule `value.user.email` starts with its whole path remaining. After the name `value`, `user.email` remains. After
 // `user` and `email`, nothing remains, so the rule applies to that field.
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
@@ -24,7 +24,7 @@ export interface PendingRule {
   readonly remainingPath: string
 }
 
-/** `firstName` also matches `first_name`, and `items.note` matches `items[].note`. */
+/** Drops case, underscores and `[]`, so that `firstName` matches `first_name`, and `items.note` matches `items[].note`. */
 export const normalizeName = (name: string): string =>
   name
     .normalize()
@@ -35,8 +35,9 @@ export const startMatching = (rule: FieldRule): PendingRule[] =>
   listDottedPaths(rule.field).map(remainingPath => ({ rule, remainingPath }))
 
 /**
- * Returns the dotted paths that a rule matches. Array steps are dropped, so an index masks every element. The text of the rule also
- * matches literally, because flattened JSON has names such as `user[email]` or `items[0].note`.
+ * Returns the paths that a rule matches. For `items[0].note`, there are two:
+ * - `items[0].note`, as it was written, because flattened JSON can have a field with exactly this name.
+ * - `items.note`, without the array index. A rule for one element therefore applies to all elements.
  */
 function listDottedPaths(field: string): readonly string[] {
   const steps = tryParsePath(field)
@@ -48,7 +49,7 @@ function listDottedPaths(field: string): readonly string[] {
   return [...new Set([normalizeName(field), normalizeName(names.join('.'))])]
 }
 
-/** Matches the next part of a rule against a name, which takes several steps if it has dots. Undefined if they don't match. */
+/** Removes a field's name from the start of the remaining path, where `*` matches any name. Returns undefined if it does not match. */
 export function advanceRule({ rule, remainingPath }: PendingRule, name: string): PendingRule | undefined {
   if (remainingPath === '*' || remainingPath === name) return { rule, remainingPath: '' }
   // A rule that masks `user` also masks the flattened name `user.email`.

@@ -27,11 +27,11 @@ export const tableOfContents = sliceContents.extend({ pieces: z.array(piece).max
 export type BundlePiece = z.output<typeof piece>
 export type TableOfContents = z.output<typeof tableOfContents>
 
-/**
- * Matches an object without nested objects in the indented JSON, if its first key is `from` (a partition's offset range), `path` (a piece)
- * or `topic` (such as a group's offset). It cannot match inside a string, because JSON strings have no raw line breaks.
- */
-const flatObjectPattern = /\{\n +"(?:from|path|topic)":.*\n(?: +".*\n)+ +\}/g
+/** Starts an object that is put on one line: a partition's offset range (`from`), a piece (`path`), or a group's offset (`topic`). */
+const firstProperty = String.raw` +"(?:from|path|topic)":.*\n`
+const furtherProperty = String.raw` +".*\n`
+/** Matches such an object in indented JSON, with one property on each line. It cannot match inside a string, which has no line breaks. */
+const flatObjectPattern = new RegExp(String.raw`\{\n${firstProperty}(?:${furtherProperty})+ +\}`, 'g')
 
 /** Formats the table as indented JSON, with only one line per piece and partition, since there may be thousands. */
 export function formatContents(contents: SliceContents, pieces: readonly BundlePiece[]): string {

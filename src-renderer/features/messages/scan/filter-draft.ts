@@ -1,12 +1,11 @@
+// Presents a search filter to the user: as a short description, and as the text to highlight in the matching rows.
 import { parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
-import { listTerms, type ValueTest } from '../../../../src-main/shared/query/query-node.ts'
+import { type Condition, listTerms, type ValueTest } from '../../../../src-main/shared/query/query-node.ts'
 import { escapeRegExp } from '../../../../src-main/shared/query/query-text.ts'
 import { formatFieldValue } from '../../../../src-main/shared/wording/stats-text.ts'
 import type { SearchScope } from '../../../../src-main/shared/text/text-search.ts'
 import { texts } from './texts.ts'
 import { type ScanFilter, filterToDraft } from '../../../common/query-box/query-draft.ts'
-
-// Presents a search filter to the user: as a short description, and as the text to highlight in the matching rows.
 
 const words = texts.filterText
 
@@ -57,6 +56,7 @@ export function buildHighlight(filter: ScanFilter): RegExp | null {
   return patterns.length === 0 ? null : new RegExp(patterns.join('|'), caseSensitive ? 'gu' : 'giu')
 }
 
+/** One part of a query, such as `timeout`, `/time.?out/` or the condition `status:NEW`. */
 type Term = ReturnType<typeof listTerms>[number]['term']
 
 function listTermPatterns(term: Term): string[] {
@@ -64,12 +64,19 @@ function listTermPatterns(term: Term): string[] {
   if (term.kind === 'poison') return []
   if (term.kind === 'words') return term.words.map(escapeRegExp)
   if (term.kind === 'regex') return listPatterns(term)
-  // A condition such as `status:NEW` gets its own column. Highlighting its value would also mark other fields, such as `New York`.
-  // So only the condition's own text (`literals`) is highlighted, in case a record contains it.
-  const hasColumn = 'steps' in term.field && term.field.steps.length > 0
-  if (hasColumn && testsWholeValue(term.test)) return term.literals.map(literalWords => escapeRegExp(literalWords.join(' ')))
-  const isAboutContent = ['key', 'value', 'header'].includes(term.field.root)
-  return isAboutContent ? listPatterns(term.test) : []
+  return listConditionPatterns(term)
+}
+
+/**
+ * For `key:order*`, the text `order` is highlighted. For `status:NEW`, the text `NEW` is not: that would also mark `New York` in another
+ * field, and the list shows `status` in a column of its own anyway. A record can also match by containing the text `status:NEW`, as a
+ * log line may. The `spellings` of that text are highlighted instead.
+ */
+function listConditionPatterns({ field, test, literals: spellings }: Condition): string[] {
+  const hasJsonPath = 'steps' in field && field.steps.length > 0
+  if (hasJsonPath && testsWholeValue(test)) return spellings.map(parts => escapeRegExp(parts.join(' ')))
+  const isAboutContent = ['key', 'value', 'header'].includes(field.root)
+  return isAboutContent ? listPatterns(test) : []
 }
 
 function testsWholeValue(test: ValueTest): boolean {
@@ -82,6 +89,7 @@ function testsWholeValue(test: ValueTest): boolean {
 const valueCharsMin = 3
 
 function listPatterns(test: ValueTest): string[] {
+  // A list of values or a range consists of several tests.
   if ('tests' in test) return test.tests.flatMap(listPatterns)
   if (test.kind === 'regex') return runsInLinearTime(test.pattern) ? [test.pattern] : []
   return listSearchedTexts(test)

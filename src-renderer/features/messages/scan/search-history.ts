@@ -1,3 +1,5 @@
+// Keeps the user's recent searches in the preferences, and migrates the searches that earlier releases have stored.
+// The field names in this file are part of the stored format.
 import type { SavedSearch } from '../../../../src-main/contract/calls/saved.ts'
 import { isObject } from '../../../../src-main/shared/json/is-object.ts'
 import { filterToQuery, type QueryDraft } from '../../../../src-main/shared/query/query-text.ts'
@@ -5,11 +7,6 @@ import { isStringList } from '../../../preferences/use-remembered.ts'
 import { isSameDraft } from '../../../common/query-box/query-draft.ts'
 import { filterText } from './filter-draft.ts'
 import { readReleasedDraft } from './released-drafts.ts'
-
-/**
- * The user's recent searches, which are stored in the preferences, and the migration of the searches that earlier releases
- * stored. The field names are part of the stored format.
- */
 
 interface StoredQuery {
   readonly query: string
@@ -90,7 +87,7 @@ export const shortenLabel = (text: string): string =>
 export const isPinnedTo = ({ pins }: SearchHistory, name: string, topic: string): boolean =>
   pins.some(pin => pin.name === name && pin.topic === topic)
 
-/** Converts the searches of earlier releases, each of which has a `draft` instead of the query. */
+/** Converts the searches of earlier releases. Instead of a query text, each of them stored the fields of a filter form, as `draft`. */
 export function migrateSearches(stored: unknown): { readonly saved: readonly SavedSearch[]; readonly history: SearchHistory } {
   const migrateList = (name: string) => (isObject(stored) && Array.isArray(stored[name]) ? stored[name].map(migrateEntry) : [])
   const saved = migrateList('saved').filter(isSaved)
@@ -105,7 +102,7 @@ function migrateEntry(entry: unknown): unknown {
   const { draft, ...otherFields } = isObject(entry) ? entry : {}
   const filter = readReleasedDraft(draft)
   if (filter === null) return null
-  // Only a search with an invalid path has no query. It never ran, but its text is kept.
+  // A filter with an invalid JSON path cannot be converted to a query. Its description is stored instead, so that the text is not lost.
   const query = filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }
   return { ...otherFields, ...toStored(query) }
 }

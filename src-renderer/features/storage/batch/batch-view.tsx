@@ -1,3 +1,4 @@
+// Shows one record batch of a log segment: its header as a hex dump, the list of its records, and the bytes of the selected record.
 import { useEffect, useRef, useState } from 'react'
 import type { BatchDetail, BytesField, StoredRecord } from '../../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../../bridge/use-call.ts'
@@ -20,10 +21,6 @@ import { headerMeanings, recordMeanings } from './field-meanings.ts'
 import type { Replica } from '../use-batches.ts'
 import styles from '../storage.module.css'
 
-/**
- * Shows one record batch of a log segment: its header as a hex dump, the list of its records, and the bytes of the selected record.
- */
-
 const words = batchTexts.batch
 const recordsPerPage = 200
 
@@ -38,7 +35,6 @@ interface BatchPanelProps {
   readonly onRecord: (record: number) => void
 }
 
-/** Shows a batch: its header fields, their bytes, and its records. */
 export function BatchPanel({ replica, segment, position, record, onRecord }: BatchPanelProps) {
   const pageOfSelectedRecord = Math.floor((record ?? 0) / recordsPerPage)
   // The page that the user has chosen only applies to the batch for which it was chosen.

@@ -13,10 +13,10 @@ type SizedTopic = Pick<TopicSummary, 'name' | 'sizeBytes'>
 const partsMax = 8
 const shareMin = 0.01
 /**
- * In a large cluster, each poll gets the sizes of only some topics. The summary waits until this share is known, since the largest
- * topic may be among the others.
+ * In a large cluster, each poll gets the sizes of only some topics. The summary waits until this fraction of the topics has been
+ * measured, since the largest topic may be among the others.
  */
-const knownShareMin = 0.9
+const measuredFractionMin = 0.9
 
 const sumBytes = (topics: readonly SizedTopic[]): number => topics.reduce((sum, it) => sum + (it.sizeBytes ?? 0), 0)
 
@@ -32,7 +32,7 @@ interface SpaceSummary {
 /** Summarizes disk usage: a headline, and the largest topics with their share. */
 export function summarizeTopicSpace(topics: readonly SizedTopic[], isLargeCluster = false): SpaceSummary {
   const measuredTopics = topics.filter(it => it.sizeBytes !== null).sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0))
-  if (isLargeCluster && measuredTopics.length < knownShareMin * topics.length) {
+  if (isLargeCluster && measuredTopics.length < measuredFractionMin * topics.length) {
     const rest = `Known for ${formatCount(measuredTopics.length)} of ${plural(topics.length, 'topic')}.`
     return { main: 'Not all sizes are known yet.', rest, parts: [] }
   }

@@ -1,11 +1,14 @@
 // Handles StreamsGroupHeartbeat (KIP-1071). It validates the sender and its topology, stores the member's details, updates the group
-// epoch and the target assignment, and moves the member one step towards its target. The steps work on a *draft*, a working copy of the
-// group. It collects the *decision*: the state changes (*facts*), the timers to set, and the response for the request's `ticket`.
+// epoch and the target assignment, and moves the member one step towards its target.
+// Nothing is written here. The steps work on a `draft`, which is a working copy of the group. `draft.emit` applies a change, called a
+// fact, to that copy. `draft.setInMemory` does the same for state that is never written to `__consumer_offsets`.
+// The result is a decision for the coordinator to carry out: the facts, the timers to set, and the response. A `ticket` identifies the
+// request that the response belongs to.
 
 import { encodeRecordValue } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import { streamsGroupTopologyRecord } from '../../../../kafka/protocol/persisted/group/streams-group.ts'
 import { bytes } from '../../../../kafka/protocol/schema/primitives.ts'
-import { answer } from '../../runtime/machine.ts'
+import { answer as respondWithoutChange } from '../../runtime/machine.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { checkMember, type Rejection } from '../common/member-checks.ts'
@@ -40,7 +43,7 @@ export function decideStreamsHeartbeat(
   context: GroupContext,
 ): GroupDecision {
   const { groupId, memberEpoch, ticket } = command
-  const reject = (rejection: Rejection): GroupDecision => answer(ticket, rejectHeartbeat(rejection))
+  const reject = (rejection: Rejection): GroupDecision => respondWithoutChange(ticket, rejectHeartbeat(rejection))
   const draft = startDraft(existingGroup, command)
   if (draft === undefined) return reject(describeMissingGroup(groupId, existingGroup))
   // Tasks are converted to the form of a consumer's partitions, so that both types of group can share checks and reconciliation.
@@ -56,6 +59,7 @@ export function decideStreamsHeartbeat(
   if (rejection !== undefined) return reject(rejection)
   if (command.shutdownApplication && draft.group.shutdownMemberId === undefined)
     draft.setInMemory({ shutdownMemberId: command.memberId })
+  // A member leaves by sending the epoch -1, or -2 if it is a static member that will return.
   const isLeaving = memberEpoch < 0
   if (isLeaving) leave(draft, command, nowMs, context)
   else {
@@ -65,13 +69,20 @@ export function decideStreamsHeartbeat(
   return draft.decision()
 }
 
-/** GRP-17: a joining member creates the group, or takes over an empty classic group with its offsets. */
+/**
+ * Returns a draft of the streams group, or undefined if there is none and this heartbeat cannot create one. GRP-17: a joining member
+ * creates the group, or takes over an empty classic group with its offsets.
+ */
 function startDraft(existingGroup: Group | undefined, { groupId, memberEpoch }: StreamsHeartbeat): StreamsDraft | undefined {
   if (existingGroup?.type === 'streams') return new StreamsDraft(existingGroup)
   const isGroupIdAvailable = existingGroup === undefined || (existingGroup.type === 'classic' && isEmptyGroup(existingGroup))
-  if (!isGroupIdAvailable || memberEpoch !== joinEpoch) return undefined
+  const mayCreateGroup = isGroupIdAvailable && memberEpoch === joinEpoch
+  if (!mayCreateGroup) return undefined
   const draft = new StreamsDraft(emptyStreamsGroup(groupId))
-  if (existingGroup !== undefined) draft.include({ facts: groupTombstones(existingGroup), replies: [], timers: [] })
+  if (existingGroup !== undefined) {
+    const classicGroupDeletion = { facts: groupTombstones(existingGroup), replies: [], timers: [] }
+    draft.include(classicGroupDeletion)
+  }
   return draft
 }
 
@@ -90,6 +101,7 @@ function leave(draft: StreamsDraft, command: StreamsHeartbeatCommand, nowMs: num
     draft.putProgress(memberId, { ...initialProgress, epoch: staticLeaveEpoch, previousEpoch: epoch, assigned })
     draft.sessionTimer(memberId, streamsSetting(context, groupId, 'session.timeout.ms'))
   } else {
+    // Fencing removes the member and bumps the group epoch.
     draft.fence(memberId, nowMs)
   }
   draft.reply(command.ticket, acceptLeave(command))
@@ -107,12 +119,13 @@ function handleJoinOrHeartbeat(
   if (topology === null) return { error: 'UNKNOWN_MEMBER_ID', message: 'The group has no topology. Join it again.' }
   if (command.topology !== null && isTopologyChange(topology, command.topology)) return describeTopologyChange(groupId)
   if (draft.group.topology === undefined) draft.emit({ kind: 'streams-topology', groupId, topology })
+  // The first member starts the initial rebalance delay.
   if (draft.group.members.size === 0) draft.setInMemory({ initialDelaySinceMs: nowMs })
   const previousMember = draft.group.members.get(memberId)
-  const hasChangedMember = updateMember(draft, command)
+  const needsAssignment = updateMember(draft, command)
   updateTaskOffsets(draft, command, topology)
   // Bumps the group epoch if necessary, and resolves the topology against the cluster's topics, which yields its task counts.
-  const resolvedTopology = refreshStreamsEpoch(draft, { topology, hasChangedMember }, nowMs, context)
+  const resolvedTopology = refreshStreamsEpoch(draft, { topology, hasChangedMember: needsAssignment }, nowMs, context)
   const taskRejection = checkTasks(resolvedTopology, reportedTasks)
   if (taskRejection !== undefined) return taskRejection
   // Computes a new target assignment if one is due. If that has to wait, the result is the name of the setting that delays it.
@@ -141,11 +154,8 @@ function handleJoinOrHeartbeat(
 function isTopologyChange(groupTopology: Topology, sentTopology: Topology): boolean {
   const encode = (topology: Topology): Uint8Array =>
     encodeRecordValue(streamsGroupTopologyRecord, { epoch: topology.epoch, subtopologies: sortSubtopologies(topology) })
-  return (
-    sentTopology !== groupTopology &&
-    sentTopology.epoch >= groupTopology.epoch &&
-    !bytes.equals(encode(groupTopology), encode(sentTopology))
-  )
+  if (sentTopology === groupTopology) return false
+  return sentTopology.epoch >= groupTopology.epoch && !bytes.equals(encode(groupTopology), encode(sentTopology))
 }
 
 const describeTopologyChange = (groupId: string): Rejection => ({
@@ -174,13 +184,14 @@ function checkTasks({ problem, subtopologies }: ResolvedTopology, reportedTasks:
 function updateMember(draft: StreamsDraft, command: StreamsHeartbeat): boolean {
   const { groupId, memberId } = command
   const memberWithSameId = draft.group.members.get(memberId)
+  // A static member that has restarted sends a new member id, but is recognized by its instance id.
   const previousMember = findInstance(draft.group, command.instanceId) ?? memberWithSameId
   const metadata = mergeMetadata(previousMember, command)
   const changedFields = listChangedFields(previousMember, metadata)
   const replacesOtherMember = previousMember !== undefined && previousMember !== memberWithSameId
   if (replacesOtherMember) {
     replaceInstance(draft, previousMember, memberId, metadata)
-    // If the sender was already a member, two members have become one.
+    // If the sender already had an entry of its own as well, the group now has one member fewer.
     const hasGroupShrunk = memberWithSameId !== undefined
     return hasGroupShrunk || needsNewAssignment(metadata, changedFields)
   }
