@@ -30,7 +30,7 @@ export class OffsetHistory {
   /** Stores `ends` without copying it. */
   add(atMs: number, ends: EndOffsets): void {
     const hasClockGoneBack = atMs < (this.#times.at(-1) ?? atMs)
-    if (hasClockGoneBack) this.#filterSamples(() => false)
+    if (hasClockGoneBack) this.#clear()
     // While a topic is idle, only the first and the latest sample of that period are needed, so the latest one just gets the new time.
     const isStillIdle = haveSameEnds(this.#samples.at(-1), ends) && haveSameEnds(this.#samples.at(-2), ends)
     if (isStillIdle) {
@@ -97,7 +97,8 @@ export class OffsetHistory {
     const estimateMs = fromMs + fraction * (untilMs - fromMs)
     if (untilMs - fromMs <= closeSamplesMs) return estimateMs
 
-    // The samples are far apart, so only the later one proves anything. The estimate may add just a little to the age that it proves.
+    // The samples are far apart, so the record may have arrived at any time between them. All that is proven is that it existed at
+    // `untilMs`. The estimate is accepted if it makes the record at most 10 s, or at most a quarter, older than that.
     const provenAgeMs = (this.#times.at(-1) as number) - untilMs
     const unprovenAgeMs = untilMs - estimateMs
     return unprovenAgeMs <= Math.max(toleranceMs, provenAgeMs / 4) ? estimateMs : undefined
@@ -114,6 +115,11 @@ export class OffsetHistory {
       if (isKept) lastKeptMs = atMs
       return isKept
     })
+  }
+
+  #clear(): void {
+    this.#times = []
+    this.#samples = []
   }
 
   #filterSamples(isKept: (index: number) => boolean): void {

@@ -56,6 +56,7 @@ function changeView(text: string, before: SavedView | null, after: SavedView | n
 function assertReadable(view: SavedView): void {
   try {
     // The view is formatted as a YAML entry and read back, with the same validation as when the file is loaded.
+    // `formatView` writes `caseSensitive` as text, but `readView` expects the boolean that loading the file would make of it.
     const entry = { ...formatView(view), caseSensitive: view.caseSensitive }
     const pathInFile: string[] = []
     readView(new YamlFields(entry, pathInFile, 'A view'), view.name)
@@ -66,14 +67,16 @@ function assertReadable(view: SavedView): void {
 
 type YamlLists = Readonly<Record<keyof Lists, readonly YamlEntry[]>>
 
+/** Replaces the entry `before` in a list with `after`. As in a `Change`, one of them is null to add or delete an entry. */
 function changeEntry(text: string, list: keyof Lists, before: YamlEntry | null, after: YamlEntry | null): string {
   const parsed = parseAsText(text)
   const lists = formatAll(readLists(parsed))
   const entries = lists[list]
+  const isAddition = before === null
   // Adding an entry that the file already has changes nothing.
-  const addsNothing = after === null || entries.some(entry => isDeepStrictEqual(entry, after))
-  if (before === null && addsNothing) return text
-  const index = before === null ? entries.length : findUnchangedEntry(entries, before)
+  const hasNothingToAdd = after === null || entries.some(entry => isDeepStrictEqual(entry, after))
+  if (isAddition && hasNothingToAdd) return text
+  const index = isAddition ? entries.length : findUnchangedEntry(entries, before)
   assertNameIsFree(lists, list, entries[index], after)
   if (index >= entriesMax) throw refused(`The file already has ${entriesMax} ${list}, which is the limit.`, 'Delete one first.')
 

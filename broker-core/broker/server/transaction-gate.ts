@@ -44,7 +44,8 @@ export function transactionGate(
   isVerificationEnabled: () => boolean = () => true,
 ): TransactionGate {
   const verifications = new Verifications()
-  // If a batch fails with a retriable error, this rejects the producer's later batches until it is retried, to keep their order.
+  // A batch that fails with a retriable error is "awaited". Until its retry arrives, the producer's later batches are rejected, so that
+  // they cannot overtake it.
   const awaitedBatches = new AwaitedBatches()
   const skipsVerification = (mode: GateRequest['mode']): boolean => mode === 'verify' && !isVerificationEnabled()
 
@@ -62,6 +63,7 @@ export function transactionGate(
     for (const [index, { verification, target }] of unsent.entries()) {
       verification.result = response.then(errors => {
         const error = errors[index] ?? 'UNKNOWN_SERVER_ERROR'
+        // If the verification has been removed or replaced in the meantime, the response must not change the stored state.
         if (!verifications.isCurrent(target, claim.producerId, verification)) return error
         if (error === 'NONE') verification.isConfirmed = true
         else verifications.remove(target, claim.producerId)
@@ -83,7 +85,9 @@ export function transactionGate(
         const error = errors[index] ?? 'UNKNOWN_SERVER_ERROR'
         // A marker may have been written while the responses were pending. The transaction has then ended, and the client must retry.
         const isOutdated = error === 'NONE' && !verifications.isCurrent(target, claim.producerId, verification)
-        return awaitedBatches.resolveError(toIncomingBatch(target, claim), isOutdated ? 'CONCURRENT_TRANSACTIONS' : error)
+        const verificationError = isOutdated ? 'CONCURRENT_TRANSACTIONS' : error
+        // This starts or stops awaiting the batch. It turns NONE into OUT_OF_ORDER_SEQUENCE_NUMBER if an earlier batch is still awaited.
+        return awaitedBatches.resolveError(toIncomingBatch(target, claim), verificationError)
       })
     },
     invalidate(topic, partition, producerId) {

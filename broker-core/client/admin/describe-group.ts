@@ -67,10 +67,11 @@ export async function describeGroup(
       return await client.retry(() => describe(client, groupId, options), options)
     } catch (error) {
       if (!(error instanceof KafkaClientError) || !wrongTypeErrors.has(error.code)) throw error
-      // The broker's message says only that the group is not of this type, which would mislead someone who has misspelled its name.
+      // If every type fails, GROUP_ID_NOT_FOUND is thrown in preference to other errors. It gets a new message, because the broker's says
+      // only that the group is not of this type, which would mislead someone who has misspelled its name.
       if (error.code === 'GROUP_ID_NOT_FOUND')
         failure = new KafkaClientError(error.code, { group: groupId }, `Group ${groupId} not found.`)
-      failure ??= error
+      else failure ??= error
     }
   }
   throw failure

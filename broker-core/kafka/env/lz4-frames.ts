@@ -49,8 +49,9 @@ export function compressLz4(bytes: Uint8Array): Uint8Array {
     viewOf(frame).setUint32(at, isSmaller ? compressedBytes : block.length + uncompressedBit, littleEndian)
     at += wordBytes + (isSmaller ? compressedBytes : block.length)
   }
-  // The end mark.
-  return frame.fill(0, at, at + wordBytes).slice(0, at + wordBytes)
+  const frameEnd = at + wordBytes
+  frame.fill(endMark, at, frameEnd)
+  return frame.slice(0, frameEnd)
 }
 
 /**

@@ -1,5 +1,6 @@
 // Builds what the UI and the CLI show of a group: its configs, a summary for lists, and the details with every member and partition.
-// Summaries use the values that the sampler has polled in the background. For the details, the offsets are fetched from the brokers.
+// The sampler polls every group in the background, and keeps each group's latest lag in a `GroupLagTracker`. Summaries use those
+// values. For the details, the offsets are fetched from the brokers.
 import { describeGroup, type GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
@@ -52,10 +53,10 @@ export function summarizeGroup(
   lagTracker: GroupLagTracker | undefined,
   memberCount: number | null = null,
 ): GroupSummary {
-  const sample = lagTracker?.now
-  const worstPartition = sample?.worst
-  const uncommittedCount = sample?.uncommitted.length ?? 0
-  const totalLag = sample?.lag ?? unknownLag
+  const lastSample = lagTracker?.now
+  const worstPartition = lastSample?.worst
+  const uncommittedCount = lastSample?.uncommitted.length ?? 0
+  const totalLag = lastSample?.lag ?? unknownLag
   return {
     group: group.group,
     state: group.state === '' ? 'Unknown' : group.state,
@@ -71,12 +72,12 @@ export function summarizeGroup(
       worstPartition === undefined
         ? null
         : { topic: worstPartition.topic, partition: worstPartition.partition, lag: worstPartition.lag ?? 0 },
-    lagGrowthPerSecond: sample?.growthPerSecond ?? null,
-    lagMs: sample?.lagMs ?? null,
-    secondsToCatchUp: sample?.secondsToCatchUp ?? null,
-    committedPerSecond: sample?.committedPerSecond ?? null,
-    pastEnd: sample?.pastEnd ?? null,
-    removed: sample?.removed ?? 0,
+    lagGrowthPerSecond: lastSample?.growthPerSecond ?? null,
+    lagMs: lastSample?.lagMs ?? null,
+    secondsToCatchUp: lastSample?.secondsToCatchUp ?? null,
+    committedPerSecond: lastSample?.committedPerSecond ?? null,
+    pastEnd: lastSample?.pastEnd ?? null,
+    removed: lastSample?.removed ?? 0,
   }
 }
 
@@ -99,11 +100,12 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   // The other partitions of the same topics are listed too, so that a partition that nobody consumes is not overlooked.
   const partitionsOfTopics = await fetchPartitionsOfTopics(client, committedOrAssigned, options)
   const partitionsOfGroup = sortDistinct([...committedOrAssigned, ...partitionsOfTopics])
-  // Collects a message for each request that fails. The UI shows them in a banner.
+  // The UI lists the offsets that could not be fetched in a banner.
   const missing: string[] = []
+  const reportMissing = (description: string) => missing.push(description)
   const [startOffsets, endOffsets] = await Promise.all([
-    fetchLogOffsets(sources, partitionsOfGroup, 'earliest', missing),
-    fetchLogOffsets(sources, partitionsOfGroup, 'latest', missing),
+    fetchLogOffsets(sources, partitionsOfGroup, 'earliest', reportMissing),
+    fetchLogOffsets(sources, partitionsOfGroup, 'latest', reportMissing),
   ])
   const commitsByPartition = new Map(committed.map(it => [toPartitionKey(it.topic, it.partition), it]))
   const ages = { sample: sources.lagTracker?.now, findHistory: sources.findHistory, nowMs: sources.nowMs() }
@@ -157,31 +159,31 @@ async function fetchPartitionsOfTopics(
   return names.flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
 }
 
-/** Returns the start or end offsets by partition key, and adds to `missing` what could not be read. */
+/** Returns the start or end offsets by partition key, and calls `reportMissing` with a description of those that failed. */
 async function fetchLogOffsets(
   { client, signal }: GroupSources,
   partitions: readonly TopicPartition[],
   at: 'earliest' | 'latest',
-  missing: string[],
+  reportMissing: (description: string) => void,
 ): Promise<ReadonlyMap<string, number>> {
   if (partitions.length === 0) return new Map()
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
   const offsetsLabel = `${at === 'latest' ? 'end' : 'start'} offsets`
   const timeoutMs = 3_000 + Math.round(queries.length * timeoutMsPerPartition)
   const results = await listOffsets(client, queries, { signal, timeoutMs }).catch((error: unknown) => {
-    missing.push(`${offsetsLabel} (${reasonOf(error)})`)
+    reportMissing(`${offsetsLabel} (${reasonOf(error)})`)
     return []
   })
   const failed = results.filter(it => it.error !== 'NONE')
-  const names = formatList(failed.map(it => partitionName(it.topic, it.partition)))
+  const failedNames = formatList(failed.map(it => partitionName(it.topic, it.partition)))
   // A partition usually fails both requests, so it is reported only for the end offsets.
-  if (failed[0] !== undefined && at === 'latest') missing.push(`${offsetsLabel} of ${names} (${failed[0].error})`)
+  if (failed[0] !== undefined && at === 'latest') reportMissing(`${offsetsLabel} of ${failedNames} (${failed[0].error})`)
   return new Map(results.filter(it => it.error === 'NONE').map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
 }
 
 interface PartitionState extends Pick<GroupPartition, 'startOffset' | 'endOffset' | 'memberId'> {
   readonly commit: Committed | undefined
-  /** From the sampler's last poll, which may be older than `commit`. */
+  /** Set if the sampler's last poll found the group stuck at an offset of this partition. The group may have moved on since. */
   readonly stall: Stall | undefined
 }
 
@@ -208,8 +210,8 @@ function toGroupPartition({ topic, partition }: TopicPartition, state: Partition
 }
 
 /**
- * The lag is negative if the committed offset is past the end offset. Such a commit really is out of range, because the end offset was
- * fetched after it.
+ * The lag is negative if the committed offset is past the end offset. That cannot be an effect of timing, because the end offset was
+ * fetched after the committed offset.
  */
 function countLag(resumeOffset: number, { commit, endOffset }: PartitionState): number | null {
   if (endOffset === null) return null
@@ -218,18 +220,20 @@ function countLag(resumeOffset: number, { commit, endOffset }: PartitionState): 
   return Math.min(offsetLag, commit?.shareLag ?? offsetLag)
 }
 
-/** Summarizes the group from the values that were just fetched instead of the last sample. */
+/** Summarizes the group from the values that were just fetched. Only the rates, which need several polls, come from the sampler. */
 function summarizeFreshGroup(
   description: GroupDescription,
   partitions: readonly GroupPartition[],
   lagTracker: GroupLagTracker | undefined,
 ): GroupSummary {
   const { groupId, state, type, protocolType, coordinatorId } = description
+  // Most of its fields are replaced below, including `topics`.
   const sampledSummary = summarizeGroup({ group: groupId, state, type, protocolType, coordinatorId, topics: [] }, lagTracker)
   const partitionsWithKnownLag = partitions.filter(it => it.lag !== null)
   // An empty partition needs no commit, so it is not counted.
   const uncommittedCount = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
-  const lag = partitions.some(it => it.committed !== null) ? sumLags(partitions.map(toPartitionLag)) : unknownLag
+  const hasAnyCommit = partitions.some(it => it.committed !== null)
+  const lag = hasAnyCommit ? sumLags(partitions.map(toPartitionLag)) : unknownLag
   const partitionsWithinLog = partitionsWithKnownLag.filter(it => countOffsetsPastEnd(it) === 0)
   return {
     ...sampledSummary,
@@ -251,8 +255,8 @@ const countOffsetsPastEnd = ({ lag }: GroupPartition): number => (lag !== null &
 
 function findWorstLag(partitions: readonly GroupPartition[]): GroupSummary['worstLag'] {
   if (partitions.length === 0) return null
-  // A partition with a negative lag is replaced by any later one, even by one without lag.
-  const worst = partitions.reduce((highest, it) => (nonNegativeLag(it) > (highest.lag ?? 0) ? it : highest))
+  // The highest lag so far keeps its sign in this comparison. So if it is negative, the next partition wins, even with a lag of 0.
+  const worst = partitions.reduce((highest, next) => (nonNegativeLag(next) > (highest.lag ?? 0) ? next : highest))
   return { topic: worst.topic, partition: worst.partition, lag: nonNegativeLag(worst) }
 }
 
@@ -260,7 +264,7 @@ function findWorstLag(partitions: readonly GroupPartition[]): GroupSummary['wors
 const countRemovedRecords = (partitions: readonly GroupPartition[]): number =>
   partitions.reduce((sum, it) => sum + Math.max(0, findResumeOffset(it) - (it.committed ?? 0)), 0)
 
-/** Where a consumer would resume, given that retention may have deleted the committed offset. */
+/** A consumer resumes at the committed offset, or at the start of the log if retention has deleted the record at that offset. */
 const findResumeOffset = ({ committed, startOffset }: Pick<GroupPartition, 'committed' | 'startOffset'>): number =>
   Math.max(committed ?? 0, startOffset ?? 0)
 

@@ -14,7 +14,7 @@ const partitionsAtOnce = 4
 const bytesPerRequest = 1_048_576
 /** At most this much is read from each partition, since other producers may have written much more than this one. */
 const bytesPerPartitionMax = 16_777_216
-/** This total is divided among the partitions, but each of them gets at least one request. */
+/** This total is divided evenly among the partitions. It can be exceeded, because each partition is fetched at least once. */
 const totalBytesMax = 67_108_864
 const batchesMax = 2_000
 
@@ -31,7 +31,7 @@ export async function fetchTransactionBatches(
     // A negative offset means that the partition has no record since that time.
     start.offset < 0
       ? Promise.resolve({ batches: [], isCut: false })
-      : fetchProducerBatches(client, { ...request, ...start, bytesMax: bytesPerPartition }, signal),
+      : fetchProducerBatches(client, { ...start, producerId: request.producerId, bytesMax: bytesPerPartition }, signal),
   )
   const batches = partitionResults.flatMap(it => it.batches).toSorted((a, b) => a.atMs - b.atMs || a.baseOffset - b.baseOffset)
   return { batches: batches.slice(0, batchesMax), isCut: batches.length > batchesMax || partitionResults.some(it => it.isCut) }
@@ -76,9 +76,10 @@ function batchView(
   batch: FetchedBatch,
 ): TransactionBatch {
   const { header, bytes } = batch
+  const batchStart = 0
   return {
     ...topicPartition,
-    kind: batchIsControl(bytes, 0) ? readMarkerType(client, batch) : 'records',
+    kind: batchIsControl(bytes, batchStart) ? readMarkerType(client, batch) : 'records',
     baseOffset: header.baseOffset,
     records: header.recordCount,
     bytes: bytes.length,
@@ -86,8 +87,9 @@ function batchView(
   }
 }
 
+/** A control batch has a single record, which is the transaction marker. */
 function readMarkerType(client: KafkaClient, batch: FetchedBatch): 'commit' | 'abort' {
-  for (const [record] of recordsOfBatch(batch, { compression: client.env.compression, from: batch.header.baseOffset }))
-    if (record?.control === 'commit') return 'commit'
+  const chunksOfRecords = recordsOfBatch(batch, { compression: client.env.compression, from: batch.header.baseOffset })
+  for (const [marker] of chunksOfRecords) if (marker?.control === 'commit') return 'commit'
   return 'abort'
 }

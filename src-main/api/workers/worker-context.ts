@@ -13,7 +13,7 @@ import type { RemoteCache } from '../../records/reading/verified-logs.ts'
 export interface WorkerContext {
   /** The settings and Kafka clients of the connections. */
   readonly sources: Sources
-  /** Returns the precautions against values whose decoding crashes the worker. */
+  /** Decoding a value can crash the worker. The guard lists the values that have done that, and they are not decoded again. */
   readonly guard: () => DecodeGuard
   /** Returns the cache of records that earlier scans of the same topic have fetched, if the current job has one. */
   readonly cache: () => RemoteCache | undefined
@@ -72,7 +72,11 @@ function announceLargeValues(decoding: Decoding, { announceSlowStep }: WorkerCon
 export const autoDecoders = (topic: string): DecoderSelection => ({ topic, keyDecoder: 'auto', valueDecoder: 'auto' })
 
 /** Returns the download-limited version of a client. It is created once per client. */
-const getBackgroundClient = oncePer((client: KafkaClient) => createBackgroundClients(client)('worker'))
+const getBackgroundClient = oncePer((client: KafkaClient) => {
+  // Each purpose of background reads has its own download limit.
+  const createClientForPurpose = createBackgroundClients(client)
+  return createClientForPurpose('worker')
+})
 
 export interface SourceRequest {
   readonly connection: string
@@ -88,8 +92,8 @@ export async function openSource(sources: Sources, { connection, inBackground }:
 
 /** Returns a client with a download budget, except for the local cluster and log directories, which are read from this machine. */
 export function chooseBackgroundClient(sources: Sources, connection: string, client: KafkaClient): KafkaClient {
-  const { localData, directory } = sources.get(connection)
-  const isRemote = localData === null && directory === null
+  const { localData: localClusterData, directory: logDirectory } = sources.get(connection)
+  const isRemote = localClusterData === null && logDirectory === null
   return isRemote ? getBackgroundClient(client) : client
 }
 

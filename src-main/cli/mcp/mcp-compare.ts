@@ -30,7 +30,7 @@ export const compareTopicsTool = tool({
   effect: 'reads',
   async run({ topic, toTopic, link, toLink, content, settled, ...selectionArguments }, context) {
     const source = await openSource(context, topic, toTopic)
-    // Both topics are in this server's cluster. The request needs a connection id, which only the running app looks up.
+    // The running app finds both topics by the connection id `local`. Without the app, the id is unused, because `source` has the client.
     const to = { connection: 'local', topic: toTopic, link: toLink }
     const input = {
       connection: 'local',

@@ -16,8 +16,9 @@ export interface PastedClusterSettings {
 }
 
 /**
- * A setting's section, followed by the words before its known name, such as `[prod]`, `spring`, `kafka`. A section is the part of
- * the text that contains the setting: an ini section or Spring profile (`[prod]`), or a variable, container or command (`command 2`).
+ * Says where a setting is: its section, if it has one, followed by the words that precede the name that Kafka's clients know. For
+ * `spring.kafka.bootstrap.servers` in the section `[prod]`, the path is `['[prod]', 'spring', 'kafka']`. A section is the part of the text
+ * that contains the setting: an ini section or Spring profile (`[prod]`), or a variable, container or command (`command 2`).
  */
 type Path = readonly string[]
 
@@ -27,6 +28,7 @@ interface LocatedSetting {
   /** The end of the name that Kafka's clients know, such as `bootstrap.servers`. Undefined if the setting is unknown or has no effect. */
   readonly knownName: string | undefined
   readonly isAddress: boolean
+  /** True if the name alone shows that the setting is Kafka's. A known name such as `username` could also be another service's. */
   readonly belongsToKafka: boolean
   /** True for a SASL or security setting in a Spring profile or ini section. It indicates a cluster even without an address. */
   readonly isProfileLogin: boolean
@@ -107,7 +109,8 @@ function findNamespace(path: Path, clusterPaths: readonly Path[]): Path {
 
 /** Returns the longest namespace that contains the setting, or undefined if the setting is outside of every namespace. */
 function findInnermostNamespace(namespaces: readonly Path[], { path, setting }: LocatedSetting): Path | undefined {
-  // Outside of sections, all words of the name are compared with the namespace, not only those before the known name.
+  // For a setting without a section, the namespace may reach into the known name. For example, `kafka.ssl.key.password` is in the
+  // namespace `kafka.ssl`, although its path is only `kafka`.
   const settingPath = setting.section === undefined ? splitSettingName(setting) : path
   const enclosing = namespaces.filter(namespace => startsWith(settingPath, namespace))
   return enclosing.toSorted((a, b) => b.length - a.length)[0]
@@ -120,7 +123,10 @@ function createCluster(namespace: Path, ownSettings: readonly LocatedSetting[]):
   return { name: mayContainSecret(name) ? 'cluster' : name, ownSettings }
 }
 
-/** Finds a setting such as `clusters.0.name`. It must be beside or above the address, because elsewhere it may name a topic or a user. */
+/**
+ * Finds a setting such as `clusters.0.name` for the address `clusters.0.kafka.bootstrap.servers`. The address's path must start with the
+ * path of the name. Any other `name`, such as `clusters.0.topic.name`, may be that of a topic or a user.
+ */
 function findExplicitName(settings: readonly LocatedSetting[], addressPath: Path): string | undefined {
   const nameSettings = settings.filter(({ setting }) => splitName(setting.name).at(-1) === 'name')
   return nameSettings.find(({ path }) => startsWith(addressPath, path))?.setting.value
@@ -161,7 +167,7 @@ function haveSameValues(one: Cluster, other: Cluster): boolean {
   return sharedSettings.every(({ knownName, setting }) => values.get(knownName) === setting.value)
 }
 
-/** A cluster inherits the common settings that it does not override, unless they are in another section. */
+/** A cluster inherits the common settings that it does not override. A setting in a section must be in that of the cluster's address. */
 function selectInherited(
   commonSettings: readonly LocatedSetting[],
   ownSettings: readonly LocatedSetting[],

@@ -11,7 +11,8 @@ const secondsMax = 8_640_000_000_000
  * whole seconds have none. Undefined for times that a Date cannot represent, and for invalid nanoseconds.
  */
 export function formatInstant(seconds: number, nanos: number, fractionDigitsMin: 0 | 3 = 3): string | undefined {
-  if (!(Math.abs(seconds) <= secondsMax) || !(nanos >= 0 && nanos <= 999_999_999)) return undefined
+  const isValid = Math.abs(seconds) <= secondsMax && nanos >= 0 && nanos <= 999_999_999
+  if (!isValid) return undefined
   return `${formatSecond(seconds)}${formatFraction(nanos, fractionDigitsMin)}Z`
 }
 
@@ -149,6 +150,7 @@ export function decimalText(mantissa: bigint, exponent: number): string {
   const digits = String(mantissa < 0n ? -mantissa : mantissa)
   const decimalPlaces = -exponent
   const zerosAfterPoint = decimalPlaces - digits.length
+  // A tiny number, such as 0.00000001, is written with an exponent too.
   if (exponent > 0 || zerosAfterPoint > 6) return `${mantissa}e${exponent}`
   // At least one digit must precede the point.
   const paddedDigits = digits.padStart(decimalPlaces + 1, '0')
@@ -156,7 +158,7 @@ export function decimalText(mantissa: bigint, exponent: number): string {
   return `${mantissa < 0n ? '-' : ''}${paddedDigits.slice(0, pointIndex)}.${paddedDigits.slice(pointIndex)}`
 }
 
-/** Like `numberText`, but keeps an ordinary number as it is. */
+/** Returns the JSON text for NaN, the infinities and -0. Any other number is returned unchanged, without being formatted. */
 export const toNumberToken = (value: number): string | number =>
   Number.isFinite(value) && !Object.is(value, -0) ? value : numberText(value)
 

@@ -1,5 +1,6 @@
 // A record's history shows which consumer groups have received it. For each group that consumes the record's topic, this file collects
-// its committed offset, its rate, and whether it is stuck before the record. A "finding" is a problem that Brokerbench has detected.
+// its committed offset, its rate, and whether it is stuck before the record.
+// The "sampler" polls all groups in the background. A "diagnosis" analyzes one group, and each problem that it detects is a "finding".
 // A committed offset is null if the group has none in the partition, and undefined if it is unknown.
 import { resultWithin } from '../../base/scheduling/time.ts'
 import { plural } from '../../shared/text/numbers.ts'
@@ -14,17 +15,20 @@ export interface GroupStateSources extends CommitSources {
   readonly diagnose?: (group: string) => Promise<GroupDiagnosis | null>
 }
 
-interface KnownSoFar {
+/** What has already been collected for the record's history. */
+interface CollectedEvidence {
   /** The groups' committed offsets in the record's partition. Null if they are not available. */
   readonly commits: PartitionCommits | null
   /** What the brokers have seen of their clients, including the members of groups. */
   readonly observed: ObservedHistory
+  /** The findings that are already known. They are used for the groups that are not diagnosed here. */
   readonly findings: readonly Finding[]
 }
 
 export const diagnosisTimeoutMs = 700
 const readTimeoutMs = 1_000
 const diagnosesMax = 32
+/** The findings that mean that a group does not get past a record. */
 const stallFindingIds = new Set(['member-stuck', 'record-not-accepted', 'record-comes-back', 'poison-record'])
 
 /**
@@ -34,17 +38,18 @@ const stallFindingIds = new Set(['member-stuck', 'record-not-accepted', 'record-
 export async function listGroupStates(
   sources: GroupStateSources,
   recordPosition: PartitionPosition,
-  { commits, observed, findings }: KnownSoFar,
+  { commits, observed, findings }: CollectedEvidence,
   notes: string[],
 ): Promise<GroupState[]> {
   const groupIds = addObservedConsumers(commits, observed)
   const diagnoser = new LimitedDiagnoser(sources)
-  const collection = { sources, recordPosition, commits, findings, diagnoser }
-  const states = await Promise.all([...groupIds].sort().map(group => readGroupState(collection, group)))
-  // Rates and stalls come from the background sampler. `show` makes it prioritize the groups that have not reached the record yet.
+  const context = { sources, recordPosition, commits, findings, diagnoser }
+  const states = await Promise.all([...groupIds].sort().map(group => readGroupState(context, group)))
   const groupsBeforeRecord = states.filter(
     it => typeof it.committedOffset === 'number' && it.committedOffset <= recordPosition.offset,
   )
+  // The next refresh of the history needs current rates for these groups. So the sampler is told to treat them like the visible rows
+  // of a list, which it samples every few seconds.
   sources.sampler?.show({ groups: groupsBeforeRecord.slice(0, diagnosesMax).map(it => it.group), isListed: true })
   const { skippedCount } = diagnoser
   if (skippedCount > 0) notes.push(`The check for stuck consumers has skipped ${plural(skippedCount, 'group')}.`)
@@ -73,19 +78,19 @@ class LimitedDiagnoser {
   }
 }
 
-interface GroupCollection extends Pick<KnownSoFar, 'commits' | 'findings'> {
+interface GroupContext extends Pick<CollectedEvidence, 'commits' | 'findings'> {
   readonly sources: GroupStateSources
   readonly recordPosition: PartitionPosition
   readonly diagnoser: LimitedDiagnoser
 }
 
 async function readGroupState(
-  { sources, recordPosition, commits, findings, diagnoser }: GroupCollection,
+  { sources, recordPosition, commits, findings, diagnoser }: GroupContext,
   group: string,
 ): Promise<GroupState> {
   const { client, signal, sampler } = sources
   const { committedOffset, pastEnd } = findCommittedOffset(commits, group)
-  const tracker = sampler?.group(group)
+  const sampledGroup = sampler?.group(group)
   const isOffsetKnown = committedOffset !== undefined
   const isBeforeRecord = isOffsetKnown && (committedOffset === null || committedOffset <= recordPosition.offset)
   // Only a group that has not passed the record can be stuck before it.
@@ -101,12 +106,12 @@ async function readGroupState(
     // `earlier` says whether there are records between the stall and this record, and whether all of them are aborted.
     stall: stall && { ...stall, earlier: await readEarlierRecords(client, recordPosition, stall.offset, readOptions) },
     findings: selectGroupFindings(diagnosis?.findings ?? findings, group, recordPosition),
-    // The offset resets and deletions that the sampler has seen.
-    jumps: tracker?.jumps.filter(it => isSamePartition(it, recordPosition)) ?? [],
+    // A jump is an offset reset, or a deletion of records that the group had not committed yet.
+    jumps: sampledGroup?.jumps.filter(it => isSamePartition(it, recordPosition)) ?? [],
   }
 }
 
-/** The sampler keeps one rate for each topic. It is divided evenly among the partitions that have lag. */
+/** The sampler knows only how fast the group consumes the whole topic. That rate is divided evenly among the partitions with lag. */
 function estimatePartitionRate(sampler: CommitSources['sampler'], group: string, topic: string): number | null {
   const sample = sampler?.group(group)?.now
   if (sample === undefined) return null
@@ -116,14 +121,18 @@ function estimatePartitionRate(sampler: CommitSources['sampler'], group: string,
   return topicRate / Math.max(1, laggingPartitions)
 }
 
-/** Adds the groups whose members were seen to consume the topic to `commits.consumers`, and returns that set. */
+/**
+ * Returns the groups that consume the topic: `commits.consumers`, plus those whose members the brokers have seen consuming it. The
+ * latter are added to `commits.consumers` itself, so that the next refresh of the history reads their offsets too.
+ */
 function addObservedConsumers(commits: PartitionCommits | null, observed: ObservedHistory): ReadonlySet<string> {
   const consumers = commits?.consumers ?? new Set<string>()
-  for (const { groupId, topics, ownerships } of observed.brokers.flatMap(it => it.members)) {
-    // Brokers remember the members of deleted groups too. A complete list of groups rules those out.
-    const mayExist = commits?.isComplete !== true || commits.groups.has(groupId)
-    const consumesTopic = (topics?.length ?? 0) > 0 || ownerships.length > 0
-    if (mayExist && consumesTopic) consumers.add(groupId)
+  for (const { groupId, topics: subscriptions, ownerships: assignments } of observed.brokers.flatMap(it => it.members)) {
+    // Brokers remember the members of deleted groups too. Only a complete list of the cluster's groups can reveal those.
+    const isDeleted = commits?.isComplete === true && !commits.groups.has(groupId)
+    // Both lists are already limited to the record's topic.
+    const consumesTopic = (subscriptions?.length ?? 0) > 0 || assignments.length > 0
+    if (consumesTopic && !isDeleted) consumers.add(groupId)
   }
   return consumers
 }
@@ -155,8 +164,8 @@ function findStall(
   const findingPosition = finding && listNamedRecords(finding).find(isNextToConsume)
   const position = stalledPosition ?? findingPosition
   if (position === undefined) return null
-  // A finding is about either the group or one client, and only the former tells when the stall began. A client's finding dates from
-  // when it began to refetch the record, and the offset may have moved after that.
+  // A finding is about either the group or a single client. Only a finding about the group tells when the stall began. One about a
+  // client dates from when that client began to fetch the record repeatedly, and the group's offset may have moved after that.
   const findingSinceMs = finding?.about.kind === 'group' ? finding.sinceMs : null
   return { offset: position.offset, sinceMs: stalledPosition?.sinceMs ?? findingSinceMs, fix: finding?.cure ?? null }
 }

@@ -1,7 +1,9 @@
-// Stores the events of a cluster's timeline as JSON lines, in one file per day. The files also record how far the cluster's metadata log,
-// a source of events, has been read. Files are only appended to: an event that changes is written again.
-// Events change in two ways: an ongoing one ("broker 2 is down") ends, and a combined one ("1,200 partitions reassigned") grows.
-// An ongoing event has `isOpen` set, and has a `span`: a key such as `gone 2`, by which it is found again when it ends.
+// Stores the events of a cluster's timeline as JSON lines, in one file per day. Files are only appended to, so an event that changes is
+// written again. Two kinds of events change:
+// - An ongoing event, such as "broker 2 is down", has `isOpen` set until it ends. It is then found again by its `span`, which is a key
+//   that names what is going on, such as `gone 2`.
+// - A combined event, such as "1,200 partitions reassigned", stands for `count` similar events. Its count grows as more of them occur.
+// Some events come from the cluster's metadata log. So the files also have lines with the position up to which that log has been read.
 import { dayMs } from '../../shared/time/time-units.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { dayOfFile, type DayFiles } from './day-files.ts'
@@ -23,12 +25,14 @@ const retryAfterMs = 30_000
 /** The number of combined or ongoing events whose last write is remembered. */
 const lastWritesMax = 1_000
 /**
- * The share of `dayBytesMax` that a file may use before the timeline saves space by combining all events without a duration:
- * 20% at the start of its day, rising evenly to 90% at the end. That way a busy morning leaves room for the evening.
+ * A file's budget, as a share of `dayBytesMax`. It is 20% at the start of the day, and rises evenly to 90% at the end, so that a busy
+ * morning leaves room for the evening. While the file is over budget, the timeline saves space by combining more events.
  */
 const allowedShare = { atStart: 0.2, growthPerDay: 0.7 }
 
+/** The events of one day that are in memory. Days are identified by their date, such as `2026-01-31`, so they sort as strings. */
 interface Day {
+  /** By event id. */
   readonly events: Map<number, StoredEvent>
   /** The ids of the events that are newer in memory than in the file. */
   readonly unwrittenIds: Set<number>
@@ -59,6 +63,7 @@ export class EventStore {
   #lastId = 0
   #position: ReadPosition | undefined
   #isPositionWritten = true
+  /** The end of the backoff after a failed write, or 0 if the last write has succeeded. */
   #retryAtMs = 0
   /** Caches the time of the first event of the oldest day. */
   #oldest: { readonly day: string; readonly atMs: number } | undefined
@@ -109,13 +114,13 @@ export class EventStore {
     }
   }
 
-  /** Calls `visit` with the events of all days that the period touches, once each, in no order. */
-  async visit(fromMs: number, toMs: number, visit: (event: TimelineEvent) => void): Promise<void> {
-    // Only events that can be in the files of several days need to be remembered.
+  /** Calls `onEvent` with the ongoing events, and with those of all days that the period touches, once each and in no order. */
+  async visit(fromMs: number, toMs: number, onEvent: (event: TimelineEvent) => void): Promise<void> {
+    // This prevents duplicates. To save memory, it has only the events that can be in the files of several days.
     const visitedIds = new Set<number>()
     for (const event of this.ongoingEvents.values()) {
       visitedIds.add(event.id)
-      visit(event)
+      onEvent(event)
     }
     // Newest day first, so that an event of several days is visited in its latest state.
     for (const dayName of this.#listDays().reverse()) {
@@ -123,9 +128,8 @@ export class EventStore {
       const { events } = await this.#loadDay(dayName)
       for (const { event } of events.values()) {
         if (visitedIds.has(event.id)) continue
-        const spansSeveralDays = event.isOpen || (event.untilMs !== null && dayOfFile(event.untilMs) !== dayOfFile(event.atMs))
-        if (spansSeveralDays) visitedIds.add(event.id)
-        visit(event)
+        if (mayBeInSeveralFiles(event)) visitedIds.add(event.id)
+        onEvent(event)
       }
       this.#evictIfOverLimit(dayName)
     }
@@ -146,8 +150,8 @@ export class EventStore {
   }
 
   /**
-   * Writes new and changed events. With the scope 'due', it respects the backoff, and delays rewriting events that have changed
-   * only a little.
+   * Writes new and changed events, and frees the memory of past days that are no longer used. The scope 'all' writes everything now.
+   * The scope 'due' writes nothing during the backoff after a failure, and delays rewriting events that have changed only a little.
    */
   flush(scope: 'due' | 'all' = 'due'): void {
     const nowMs = this.#nowMs()
@@ -167,16 +171,17 @@ export class EventStore {
     const dueIds = [...day.unwrittenIds].filter(id => scope === 'all' || this.#isDue(day.events.get(id), nowMs))
     if (dueIds.length === 0) return
     const isFull = this.#files.sizeBytes(dayName) > dayBytesMax
-    const stored = dueIds.flatMap(id => day.events.get(id) ?? [])
-    const text = stored
-      .filter(it => !isFull || it.event.level !== 'info')
-      .map(formatEventLine)
-      .join('')
-    if (text !== '' && !this.#append(dayName, text)) return
-    for (const { event } of stored) this.#rememberWrite(event, nowMs)
+    const dueEvents = dueIds.flatMap(id => day.events.get(id) ?? [])
+    // A full file takes only warnings and errors. The other events count as written too, so that they are not tried again.
+    const acceptedEvents = isFull ? dueEvents.filter(it => it.event.level !== 'info') : dueEvents
+    const text = acceptedEvents.map(formatEventLine).join('')
+    const hasFailed = text !== '' && !this.#append(dayName, text)
+    if (hasFailed) return
+    for (const { event } of dueEvents) this.#rememberWrite(event, nowMs)
     for (const id of dueIds) day.unwrittenIds.delete(id)
   }
 
+  /** Returns false if the write has failed, which starts the backoff. */
   #append(dayName: string, text: string): boolean {
     const isWritten = this.#files.append(dayName, text)
     this.#retryAtMs = isWritten ? 0 : this.#nowMs() + retryAfterMs
@@ -193,7 +198,8 @@ export class EventStore {
 
   /** Remembers how an event that may still change was written. The map stays ordered by the time of the last write. */
   #rememberWrite({ id, count, isOpen }: TimelineEvent, atMs: number): void {
-    const mayStillChange = count !== 1 || isOpen
+    const isCombined = count !== 1
+    const mayStillChange = isCombined || isOpen
     if (!mayStillChange) return
     this.#lastWrites.delete(id)
     this.#lastWrites.set(id, { atMs, count, isOpen })
@@ -202,7 +208,7 @@ export class EventStore {
     if (oldestId !== undefined) this.#lastWrites.delete(oldestId)
   }
 
-  /** Ongoing events are also written to the new day's file. */
+  /** Starts a new day. Its file gets the read position and the ongoing events again, because `#resume` reads only the newest file. */
   #beginDay(nowMs: number): void {
     this.#today = dayOfFile(nowMs)
     this.#removeExpiredDays()
@@ -230,7 +236,7 @@ export class EventStore {
     }
   }
 
-  /** The days that an event touches, as far as they are kept. */
+  /** Lists the days from an event's start to its end, without those that have expired. */
   #listTouchedDays({ atMs, untilMs, isOpen }: TimelineEvent): string[] {
     const nowMs = this.#nowMs()
     // The limit keeps an end in the far future from creating a file for each day until then.
@@ -246,8 +252,9 @@ export class EventStore {
   #evictIfOverLimit(dayJustRead: string): void {
     let count = 0
     for (const { events } of this.#days.values()) count += events.size
-    const day = this.#days.get(dayJustRead)
-    if (count > pastEventsMax && day?.unwrittenIds.size === 0 && dayJustRead !== this.#today) this.#days.delete(dayJustRead)
+    const isFullyWritten = this.#days.get(dayJustRead)?.unwrittenIds.size === 0
+    const isPastDay = dayJustRead !== this.#today
+    if (count > pastEventsMax && isFullyWritten && isPastDay) this.#days.delete(dayJustRead)
   }
 
   #listDays(): string[] {
@@ -270,13 +277,17 @@ export class EventStore {
     // Events in memory are newer than those in the file.
     const eventsInMemory = [...day.events]
     day.events.clear()
-    for (const it of parseLines(text)) if ('event' in it) day.events.set(it.event.id, it)
+    for (const line of parseLines(text)) if ('event' in line) day.events.set(line.event.id, line)
     for (const [id, stored] of eventsInMemory) day.events.set(id, stored)
     day.isLoaded = true
     return day
   }
 }
 
+const mayBeInSeveralFiles = ({ isOpen, atMs, untilMs }: TimelineEvent): boolean =>
+  isOpen || (untilMs !== null && dayOfFile(untilMs) !== dayOfFile(atMs))
+
+/** Each line is an event or a read position. Lines that cannot be parsed are skipped. */
 const parseLines = (text: string) => text.split('\n').flatMap(line => (line === '' ? [] : (parseEventLine(line) ?? [])))
 
 function evictOldest({ events, unwrittenIds }: Day): void {

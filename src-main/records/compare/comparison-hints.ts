@@ -17,11 +17,15 @@ interface HintEvidence extends LatestValuesOptions {
 
 const sides = ['first', 'second'] as const
 
-/** Explains a finished comparison. Records are read again only if none matched, or if compaction has left some unverified. */
+/**
+ * Explains a finished comparison. Records are read again in two cases. If none matched, other links are tried. And if the second topic is
+ * compacted, a record that it lacks may just have been compacted away. It counts as `unverified`, and the latest values are compared.
+ */
 export async function findHints(topics: LinkedTopics, result: Comparison, evidence: HintEvidence): Promise<ComparisonHint[]> {
   const isUnlinked = !evidence.hasAnyMatch && result.first.records > 0 && result.second.records > 0
   const hints = isUnlinked ? await suggestLink(topics) : listMissingRegistries(result)
-  if (!evidence.isSecondCompacted || result.counts.unverified === 0) return hints
+  const mayLackCompactedRecords = evidence.isSecondCompacted && result.counts.unverified !== 0
+  if (!mayLackCompactedRecords) return hints
   const compactionHints = await catchFailure(topics, 'The latest values of the keys', () => checkLatestValues(topics, evidence))
   return [...hints, ...compactionHints]
 }
@@ -74,6 +78,7 @@ async function catchFailure(
   try {
     return await check()
   } catch (error) {
+    // A cancellation is not turned into a hint.
     first.signal.throwIfAborted()
     return [{ kind: 'note', message: `${subject} could not be checked: ${reasonOf(error)}` }]
   }

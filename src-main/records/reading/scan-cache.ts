@@ -1,11 +1,12 @@
 // Caches the record batches that searches have fetched, so that the next search of the same topic need not fetch them again.
 // A topic is cached only while its page is open in the UI. Each partition is cached as a log of spans: runs of adjacent batches.
 // Example: the spans 0–500 and 800–900 are cached → a read from 0 returns the first, and a read from 500 returns `missingTo: 800`.
+// A "scan" is one search or statistics run. It "overflows" if the cache has no room for some of the batches that it fetches.
 import type { TransactionOutcome } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 import { splitUncached } from './split-spans.ts'
 
-/** Adjacent intact batches whose transactions have ended. The log has no other records from `from` to `to` (exclusive). */
+/** All batches of a partition from offset `from` up to `to` (exclusive). None is damaged or belongs to an open transaction. */
 export interface CachedBatchSpan {
   readonly from: number
   readonly to: number
@@ -75,7 +76,7 @@ interface Entry {
   readonly log: CachedLog
   /** The span's last batch. */
   readonly newest: NonNullable<OpenedLog['newest']>
-  /** How many scans had not fit into the cache when this entry was last used. See `overflowsUntilEviction`. */
+  /** The number of scans that had overflowed when this entry was last used. An entry's age is the number of overflows since then. */
   overflowCountAtLastUse: number
 }
 
@@ -98,8 +99,8 @@ const cacheBytesMax = 268_435_456
 const partitionReadBytesMax = 1_048_576
 const readBytesMax = 4_194_304
 /**
- * A scan "overflows" if its batches don't all fit into the cache. An entry may be evicted after this many such scans have not used it.
- * Two would be too few: a search and its statistics may both overflow before either needs the entry again.
+ * An entry may be evicted once this many scans have overflowed since its last use. Two would be too few: a search and its statistics
+ * are two scans, and both may overflow before the next search needs the entry again.
  */
 const overflowsUntilEviction = 3
 
@@ -111,11 +112,11 @@ const estimateBytes = ({ bytes, outcomes }: CachedBatchSpan): number =>
   bytes.length + outcomes.length * bytesPerOutcome + spanOverheadBytes
 
 /**
- * Keeps the batches that the scans of open pages have fetched. It lives in the main process, so that workers can share it and can be
- * killed. A scan checks the cached batches against the broker before it uses them.
+ * Keeps the batches that the scans of open pages have fetched. Scans run in worker processes, but the cache lives in the main process.
+ * So all workers share it, and it survives when a worker is killed. A scan checks the cached batches against the broker before using them.
  *
- * A full cache rejects new batches, because evicting the least recently used would drop exactly what the next scan needs first. A batch
- * is replaced only after several scans have overflowed the cache without using it.
+ * A full cache rejects new batches instead of evicting the least recently used ones. Those are the start of the topic, which is exactly
+ * what the next scan needs first. A batch is evicted only after several scans have overflowed without using it.
  */
 export class ScanCache {
   readonly #bytesMax: number
@@ -123,7 +124,7 @@ export class ScanCache {
   /** In order of their last use. */
   readonly #entries = new Set<Entry>()
   #bytes = 0
-  /** How many scans have ended that did not fit into the cache. It serves as the clock by which entries age. */
+  /** The number of finished scans that have overflowed. */
   #overflowCount = 0
   #lastId = 0
 
@@ -269,8 +270,8 @@ export class ScanCache {
   }
 
   /**
-   * Returns the entries that may be evicted as a stack, which is popped from its end. Entries that have been unused for the most overflows
-   * are evicted first. Among equals, the most recently used one is evicted first, because a repeated scan would reach it last.
+   * Returns the entries that may be evicted, with the first one to evict at the end. That is the entry that has been unused for the most
+   * overflows. The sort is stable, so among equals it is the most recently used one, which a repeated scan would reach last.
    */
   #listEvictable(): Entry[] {
     return [...this.#entries]
@@ -289,6 +290,7 @@ export class ScanCache {
     }
   }
 
+  /** Removes the spans that end before the start offset. A span that contains it keeps its bytes, but then begins at that offset. */
   #trim(log: CachedLog | undefined, startOffset: number): void {
     if (log === undefined) return
     this.#remove(log, { index: 0, count: findEntryIndex(log.entries, startOffset) })

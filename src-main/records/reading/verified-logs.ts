@@ -34,8 +34,8 @@ const emptyResponsesMax = 8
 
 /**
  * Decides, once per scan and partition, whether the cached batches are still those of the broker. The topic must not be compacted, and must
- * have the same id and leader epoch. The newest cached batch is then fetched again. That proves the permission to read, reports the
- * start of the log, and detects a cluster that was restored with the same ids.
+ * have the same id and leader epoch. The newest cached batch is then fetched again, for three reasons. The fetch proves that the user may
+ * still read the topic, it returns the log start offset, and it reveals other records in a cluster that was restored with the same ids.
  */
 export class VerifiedLogs {
   readonly #client: KafkaClient
@@ -49,7 +49,7 @@ export class VerifiedLogs {
     this.#client = client
     this.#topic = topic
     this.#cache = cache
-    // Requested at the same time as the scan's offsets.
+    // This request starts now, so that it runs while the scan is still fetching its start and end offsets.
     this.#cacheability = readCacheability(client, topic)
   }
 
@@ -60,8 +60,11 @@ export class VerifiedLogs {
     if (cacheability === 'uncacheable') this.#cache.notify('disable')
     if (cacheability !== 'cacheable') return new Map()
     const { topicId, partitions: leaders } = await this.#client.topic(this.#topic, { signal })
-    // Without a topic id, a recreated topic would go unnoticed. With another id, the topic has been recreated.
-    if (topicId === zeroUuid || isOtherTopic(knownTopic, topicId)) return new Map()
+    // Old brokers report no topic id, so a recreated topic would go unnoticed.
+    if (topicId === zeroUuid) return new Map()
+    // `knownTopic` has the id that the scan has seen so far.
+    const wasRecreated = isOtherTopic(knownTopic, topicId)
+    if (wasRecreated) return new Map()
     const versions = partitions.flatMap(partition => {
       const leader = leaders[partition]
       const hasKnownLeader = leader !== undefined && leader.leaderId >= 0 && leader.leaderEpoch >= 0
@@ -107,7 +110,7 @@ export class VerifiedLogs {
       }
     } catch (error) {
       throwIfCancelled(signal)
-      // The scan then fetches these partitions itself, and reports what is wrong with them.
+      // A Kafka error is ignored, and leaves the logs unverified. The scan then fetches these partitions itself, and reports the error.
       if (!(error instanceof KafkaClientError)) throw error
     }
   }
@@ -137,7 +140,7 @@ export class VerifiedLogs {
       this.#checkedPartitions.set(partition, { leaderEpoch, verifiedLogId: id })
     } else {
       this.#cache.notify('discard', id)
-      // The next reading starts an empty log.
+      // The partition counts as unchecked again, so the next call of `verify` opens an empty log for it.
       this.#checkedPartitions.delete(partition)
     }
   }

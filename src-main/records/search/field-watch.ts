@@ -1,7 +1,7 @@
 // Watches the records of a scan for the fields that a query names, so that a typo doesn't look like an empty result.
 // Example: no record has `stauts`, but the first records have `status` → "No scanned record has the field stauts. Did you mean status?"
-// A "screen" is a quick check of a record's raw bytes that rules out records before they are decoded. This class only sees the records
-// that pass it, so it widens the screen to let through those that it needs.
+// A "screen" is a quick check of a record's raw bytes. A scan skips the records that fail its query's screen, without decoding them.
+// The watch needs to see some of those too, so `widen` extends the screen. The scan then calls `observe` with each record that passes.
 import { closestName } from '../../../broker-core/kafka/base/closest-name.ts'
 import { listFieldPaths } from '../../shared/fields/field-sample.ts'
 import { formatField, metadataFields, type RecordField } from '../../shared/fields/record-field.ts'
@@ -13,9 +13,10 @@ import { anyScreen, everyScreen, fieldScreen, type Screen } from './raw-screen.t
 import type { RecordFields } from './record-fields.ts'
 import { createConditionReader, createJsonReader, decodeJson } from './record-field.ts'
 
-/** Field names for suggestions are collected from this many records, and from up to `sampledRecordsMax` while a field is still missing. */
+/** Field names for suggestions are collected from the first 50 records. While a field is still missing, that continues up to 500. */
 const sampledRecordsMin = 50
 export const sampledRecordsMax = 500
+/** The field names of a larger key or value are not collected. */
 export const sampledBytesMax = 262_144
 const knownFieldsMax = 2_000
 const exampleCharsMax = 12
@@ -29,8 +30,7 @@ interface WatchedField {
 }
 
 export class FieldWatch {
-  /** Decodes records and reads their fields. */
-  readonly #fields: RecordFields
+  readonly #fieldReader: RecordFields
   /** The fields that no record has had so far. */
   readonly #missingFields = new Set<WatchedField>()
   /** The built-in fields in the query, such as `size`. The user may have meant a field of the value with the same name. */
@@ -40,17 +40,18 @@ export class FieldWatch {
   /** The hints about ambiguous operands, by field. */
   readonly #ambiguities = new Map<string, FieldHint>()
   #sampledCount = 0
-  #needsNames = false
+  #isSampleRequested = false
 
-  constructor(fields: RecordFields) {
-    this.#fields = fields
+  constructor(fieldReader: RecordFields) {
+    this.#fieldReader = fieldReader
   }
 
   /**
-   * Starts watching a field. `literal` matches the records that contain the whole condition as text. Such a record counts as having the
-   * field, because a query such as `urn:order:7` was then probably not meant as a condition.
+   * Starts watching a field. For a field in a query's condition, pass `plainTextFilter`, which searches for the whole condition as text.
+   * For example, `urn:order:7` is parsed as a condition on the field `urn`. If a record contains the text `urn:order:7`, the user has
+   * probably meant that text, so `urn` is not reported as missing.
    */
-  add(field: RecordField, literal?: RecordFilter): void {
+  add(field: RecordField, plainTextFilter?: RecordFilter): void {
     // `root` is the part of the record, and `steps` is the path within it: `value.address.city` has two steps.
     const isJsonField = 'steps' in field && field.steps.length > 0
     const isBuiltIn = field.root !== 'header' && !isJsonField
@@ -58,23 +59,25 @@ export class FieldWatch {
       this.#builtInNames.add(formatField(field))
       return
     }
-    // Only a query's condition has a `literal`. Its reader also finds flattened names such as "http.status".
-    const read = literal === undefined ? createJsonReader(field, this.#fields) : createConditionReader(field, this.#fields)
+    // In a condition, `http.status` also matches a property that has the dot in its name. The condition's reader tries both.
+    const isInCondition = plainTextFilter !== undefined
+    const read = isInCondition ? createConditionReader(field, this.#fieldReader) : createJsonReader(field, this.#fieldReader)
+    // Only the presence of the field matters, so the screen has no requirements for its value.
     const acceptsAnyValue = () => true
-    const screen = fieldScreen(field, acceptsAnyValue, { needsDigits: false })
+    const presenceScreen = fieldScreen(field, acceptsAnyValue, { needsDigits: false })
     this.#missingFields.add({
       field,
-      isIn: (partition, record) => read(partition, record).length > 0 || literal?.matches(partition, record) === true,
-      screen: literal === undefined ? screen : anyScreen([screen, literal.screen]),
+      isIn: (partition, record) => read(partition, record).length > 0 || plainTextFilter?.matches(partition, record) === true,
+      screen: isInCondition ? anyScreen([presenceScreen, plainTextFilter.screen]) : presenceScreen,
     })
   }
 
   /** Fills `sampledFields` from the first records, even if no field is missing. */
   collectNames(): void {
-    this.#needsNames = true
+    this.#isSampleRequested = true
   }
 
-  /** Reports an operand that the user may have meant differently. */
+  /** Adds a hint about an operand with two readings, such as `1,500`, which may be a list or one number. */
   addAmbiguity(field: RecordField, message: string): void {
     const name = formatField(field)
     this.#ambiguities.set(name, { kind: 'ambiguous', field: name, suggestion: null, message })
@@ -83,13 +86,14 @@ export class FieldWatch {
   /** Whether further records cannot change the hints. */
   get isSettled(): boolean {
     if (this.#missingFields.size > 0) return false
-    const needsSample = this.#builtInNames.size > 0 || this.#needsNames
+    const needsSample = this.#builtInNames.size > 0 || this.#isSampleRequested
     return !needsSample || this.#sampledCount >= sampledRecordsMin
   }
 
   /** Extends a filter's screen, so that it also passes the first records, and those that may have a field that is still missing. */
   widen(screen: Screen | undefined): Screen | undefined {
     const firstRecordsScreen = passWhile(() => this.#sampledCount < sampledRecordsMin && !this.isSettled)
+    // Each of these stops passing records once its field has been found.
     const candidateScreens = [...this.#missingFields].map(watched =>
       everyScreen([passWhile(() => this.#missingFields.has(watched)), watched.screen]),
     )
@@ -103,6 +107,10 @@ export class FieldWatch {
     if (this.#sampledCount < sampledRecordsMax) this.#sample(record)
   }
 
+  /**
+   * Returns three kinds of hints: fields that no record has had, fields of the value that a built-in field of the same name hides
+   * (`shadowed`), and ambiguous operands.
+   */
   hints(): FieldHint[] {
     if (this.#sampledCount === 0) return []
     const knownFields = [...this.sampledFields.keys()]
@@ -120,6 +128,7 @@ export class FieldWatch {
     ]
   }
 
+  /** Adds the record's headers, and the JSON fields of its key and value, to `sampledFields`. */
   #sample(record: LogRecord): void {
     this.#sampledCount += 1
     const add = (field: RecordField, json: string) => {
@@ -130,13 +139,13 @@ export class FieldWatch {
     for (const root of ['value', 'key'] as const) {
       const bytes = record[root]
       if (bytes === null || bytes.length > sampledBytesMax) continue
-      const text = unlessUndecodable(() => decodeJson(root, bytes, record, this.#fields.decoding))
+      const text = unlessUndecodable(() => decodeJson(root, bytes, record, this.#fieldReader.decoding))
       for (const { steps, json } of text === undefined ? [] : listFieldPaths(text)) add({ root, steps }, json)
     }
   }
 }
 
-/** Returns a screen that passes every record while the condition holds. Its kind is `position`, because only that takes a callback. */
+/** Returns a screen that passes every record while the condition holds. The kind `position` is only used for its `test` callback. */
 const passWhile = (condition: () => boolean): Screen => ({ kind: 'position', test: condition })
 
 function unlessUndecodable<Result>(read: () => Result): Result | undefined {

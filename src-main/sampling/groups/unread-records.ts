@@ -2,6 +2,7 @@
 // whether there is a record at all.
 // Example: a group is at offset 41 of a log that ends at 42. If a fetch at 41 returns a record, its timestamp gives the age of
 // the lag. If it returns only a transaction marker, the group has in fact caught up.
+// This is part of the sampler, which polls the cluster in the background. Each poll may take a new sample of a group's offsets and lags.
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
@@ -32,7 +33,7 @@ interface PlannedRead {
 
 export interface TimestampsRequest {
   readonly atMs: number
-  /** The most important come first. */
+  /** The groups that may need timestamps, with the most important ones first. */
   readonly groups: readonly TrackedGroup[]
   /** `timeOfNext` fetches at an offset. It returns the record's timestamp, null if unknown, or 'no record' if there are only markers. */
   readonly probe: Pick<Probe, 'timeOfNext'>
@@ -49,7 +50,7 @@ export class UnreadRecords {
   readonly #offsets: ClusterOffsets
   /** Least recently used first. */
   readonly #results = new Map<string, FetchResult>()
-  /** The size of the cache. The caller raises it above the number of committed offsets, so that no needed entry is evicted. */
+  /** The size of the cache. Each committed offset may need an entry, so the caller raises this above their number. */
   entriesMax = 1_000
 
   constructor(offsets: ClusterOffsets) {
@@ -57,18 +58,18 @@ export class UnreadRecords {
   }
 
   /** Returns the timestamp of the next record at this offset, if it has been fetched. */
-  timestampMs(at: TopicPartition, offset: number): number | undefined {
-    const result = this.#find(at, offset)
+  timestampMs(topicPartition: TopicPartition, offset: number): number | undefined {
+    const result = this.#find(topicPartition, offset)
     return result?.kind === 'record' ? result.timestampMs : undefined
   }
 
   /** Returns the offset itself, or a later one if only transaction markers are known to lie between them. */
-  pastMarkers(at: TopicPartition, offset: number): number {
-    const result = this.#find(at, offset)
+  pastMarkers(topicPartition: TopicPartition, offset: number): number {
+    const result = this.#find(topicPartition, offset)
     return result?.kind === 'only-markers' ? result.untilOffset : offset
   }
 
-  /** Fetches up to `readsPerPoll` records. A group that needs more keeps its flag `needsTimestamps`, and gets them in later polls. */
+  /** Fetches up to `readsPerPoll` records, and caches the results. The remaining ones are fetched in later polls. */
   async readTimestamps(request: TimestampsRequest): Promise<void> {
     const { atMs, probe, signal, concurrency, mayRead } = request
     await mapConcurrently([...this.#chooseReads(request)], concurrency, async ([key, { group, partitionLag }]) => {
@@ -85,11 +86,15 @@ export class UnreadRecords {
     })
   }
 
-  /** Returns the reads for this poll, by cache key. Also updates `needsTimestamps` of each group that it checks. */
+  /**
+   * Returns the reads for this poll, by cache key. It also clears `needsTimestamps` of a group that has nothing left to read, so that
+   * later polls skip that group.
+   */
   #chooseReads(request: TimestampsRequest): Map<string, PlannedRead> {
     const reads = new Map<string, PlannedRead>()
     for (const group of request.groups.filter(request.mayRead)) {
-      const lagsToRead = group.lag.now.lags.list().filter(it => this.#needsRead(it, request))
+      const lastSample = group.lag.now
+      const lagsToRead = lastSample.lags.list().filter(it => this.#needsRead(it, request))
       group.needsTimestamps = lagsToRead.length > 0
       for (const partitionLag of lagsToRead) {
         reads.set(this.#toKey(partitionLag, findNextOffset(partitionLag)), { group, partitionLag })
@@ -99,19 +104,21 @@ export class UnreadRecords {
     return reads
   }
 
+  /** A partition with lag is read if the lag's age is unknown or it may consist only of markers, unless the result is already cached. */
   #needsRead(partitionLag: PartitionLag, { atMs, markersAfterMs }: TimestampsRequest): boolean {
     if (!partitionLag.isBehind) return false
     const isAgeKnown = partitionLag.lagMs !== null
-    if (isAgeKnown && !mayBeOnlyMarkers(partitionLag, markersAfterMs)) return false
+    const isReadUseful = !isAgeKnown || mayBeOnlyMarkers(partitionLag, markersAfterMs)
+    if (!isReadUseful) return false
     const cachedResult = this.#find(partitionLag, findNextOffset(partitionLag))
     if (cachedResult === undefined) return true
     return cachedResult.kind === 'budget-exhausted' && cachedResult.retryAtMs <= atMs
   }
 
   /** Looks up a cached result, and marks it as recently used. */
-  #find(at: TopicPartition, offset: number): FetchResult | undefined {
+  #find(topicPartition: TopicPartition, offset: number): FetchResult | undefined {
     if (this.#results.size === 0) return undefined
-    const key = this.#toKey(at, offset)
+    const key = this.#toKey(topicPartition, offset)
     const result = this.#results.get(key)
     if (result !== undefined) setNewest(this.#results, key, result, this.entriesMax)
     return result

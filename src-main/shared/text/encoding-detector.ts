@@ -12,7 +12,10 @@ const sampleBytes = 65_536
 const headBytes = 4
 const lineFeed = 10
 const carriageReturn = 13
-/** Windows-1252 text rarely forms a UTF-8 character by chance. With fewer invalid bytes per such character, a text is damaged UTF-8. */
+/**
+ * Read as UTF-8, Windows-1252 text has many invalid bytes, and only rarely a valid multi-byte character by chance. A text that has
+ * fewer invalid bytes than this for each valid multi-byte character is therefore taken to be damaged UTF-8.
+ */
 const invalidBytesPerCharacterMin = 10
 
 /** Binary file types, with their first bytes. */
@@ -71,6 +74,7 @@ export class EncodingDetector {
     this.#wasCarriageReturn = byte === carriageReturn
   }
 
+  /** Keeps the first bytes of the file, and counts the zeros at even and odd positions. */
   #sample(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length && this.#byteCount + at < sampleBytes; at += 1) {
       if (this.#head.length < headBytes) this.#head.push(bytes[at] as number)
@@ -86,10 +90,18 @@ export class EncodingDetector {
     this.#rejectBinary()
     if (!isTruncated) this.#utf8.end(this.#line)
     const unicodeEncoding = this.#detectByMark() ?? this.#detectByZeros()
+    // A text with UTF-8's byte order mark must be valid UTF-8 too.
     if (unicodeEncoding === 'utf-8') this.#requireUtf8()
     if (unicodeEncoding !== undefined) return unicodeEncoding
-    const { firstInvalidByte, invalidByteCount, commonCharacterCount } = this.#utf8
+    const { firstInvalidByte } = this.#utf8
     if (firstInvalidByte === undefined) return 'utf-8'
+    this.#requireWindows1252(firstInvalidByte)
+    return 'windows-1252'
+  }
+
+  /** Throws BAD_INPUT if a text that is not valid UTF-8 looks like another legacy encoding, or like damaged UTF-8. */
+  #requireWindows1252(firstInvalidByte: InvalidByte): void {
+    const { invalidByteCount, commonCharacterCount } = this.#utf8
     if (this.#windows1252.isUnlikely())
       throw badInput(
         `the text is neither UTF-8 nor Windows-1252 (see line ${firstInvalidByte.line})`,
@@ -97,10 +109,9 @@ export class EncodingDetector {
       )
     const isDamagedUtf8 = invalidByteCount < commonCharacterCount * invalidBytesPerCharacterMin
     if (isDamagedUtf8) throw mixedEncodingError(firstInvalidByte)
-    return 'windows-1252'
   }
 
-  /** Returns the encoding that the user chose, if any. Throws BAD_INPUT if that is UTF-8 and the text is not valid UTF-8. */
+  /** Returns the encoding that the user chose, or else detects it. Throws BAD_INPUT if they chose UTF-8 for a text that is not. */
   encodingAs(chosen: TextEncoding | undefined, isTruncated = false): TextEncoding {
     if (chosen === undefined) return this.encoding(isTruncated)
     if (!isTruncated) this.#utf8.end(this.#line)
@@ -127,8 +138,8 @@ export class EncodingDetector {
   /** Detects UTF-16 without byte order mark: its ASCII characters have a zero byte, always on the same side. */
   #detectByZeros(): TextEncoding | undefined {
     const { even, odd } = this.#zerosInSample
-    const pairs = Math.min(this.#byteCount, sampleBytes) / 2
-    const hasFewZeros = even + odd === 0 || Math.max(even, odd) < pairs / 10
+    const characterCount = Math.min(this.#byteCount, sampleBytes) / 2
+    const hasFewZeros = even + odd === 0 || Math.max(even, odd) < characterCount / 10
     const hasZerosOnBothSides = Math.min(even, odd) > Math.max(even, odd) / 10
     if (hasFewZeros || hasZerosOnBothSides) return undefined
     return even > odd ? 'utf-16be' : 'utf-16le'
@@ -162,7 +173,8 @@ class Utf8Check {
   firstInvalidByte: InvalidByte | undefined
   invalidByteCount = 0
   /**
-   * The number of multi-byte characters in common scripts. Accented letters of other encodings rarely look like these by chance.
+   * The number of valid multi-byte characters in common scripts. Characters of rare scripts are not counted, because those are more
+   * likely to be accented letters of another encoding that are valid UTF-8 by chance.
    */
   commonCharacterCount = 0
   /** The first byte of the current sequence, how many bytes it still needs, and the valid range of the next one. */

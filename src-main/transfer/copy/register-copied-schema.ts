@@ -21,7 +21,10 @@ interface SchemaRegistration {
   readonly registry: RegistryClient
   /** The schema and everything that it references, as fetched from the source's registry. */
   readonly sourceSchemas: readonly SlicedSchema[]
-  /** The schema with the text of its references. It allows a compatibility check while the target still lacks those. */
+  /**
+   * The schema together with the text of its references. With it, a dry run can check the compatibility even if the target lacks those
+   * references. It is available only for the schema that is being copied, and is undefined for the schemas that it references.
+   */
   readonly resolvedSchema: RegisteredSchema | undefined
   readonly isDryRun: boolean
   readonly signal: AbortSignal
@@ -40,9 +43,10 @@ export async function findOrRegisterSchema(
   const references = await findOrRegisterReferences(registration, schema)
   const schemaForTarget = { subject, type: schema.type, schema: schema.schema, references }
   return await orFailure(`register schema ${schema.id} of the source under ${subject}`, async () => {
-    // This only happens in a dry run. The registry cannot check a schema whose references it lacks, so the check is done here.
+    // A dry run has not registered the missing references.
     const targetLacksReferences = references.length < schema.references.length
     if (targetLacksReferences) {
+      // The registry cannot check a schema whose references it lacks, so Brokerbench checks the compatibility itself.
       if (resolvedSchema !== undefined)
         assertCompatible(await checkSchemaLocally(registry, subject, resolvedSchema, signal), subject, schema.id)
       return undefined

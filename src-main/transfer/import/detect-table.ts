@@ -23,22 +23,22 @@ interface DetectedFields {
   readonly unused: readonly string[]
 }
 
+/** Decides by the column `names` which column holds the key, the value and the other parts of a record. */
 export function detectFields(names: readonly string[], { head: firstRow }: TableLayout, firstChunk: string): DetectedFields {
   /** The fallback, in which the whole row becomes the value. */
-  const useWholeRow = (ambiguity: string, key: string | null = null): DetectedFields => ({
-    fields: { key, value: 'whole', headers: null, partition: null, timestamp: null },
+  const useWholeRow = (ambiguity: string, keyColumn: string | null = null): DetectedFields => ({
+    fields: { key: keyColumn, value: 'whole', headers: null, partition: null, timestamp: null },
     ambiguity,
     unused: [],
   })
   if (firstRow === null) return useWholeRow('the file is empty')
-  if (/^\s*\{"/.test(firstChunk))
-    return useWholeRow(`line ${firstRow.number} is JSON, not a table header: import the file as JSON lines`)
+  const startsLikeJson = /^\s*\{"/.test(firstChunk)
+  if (startsLikeJson) return useWholeRow(`line ${firstRow.number} is JSON, not a table header: import the file as JSON lines`)
   const matched = findFields(names)
-  if (matched === undefined)
-    return useWholeRow(
-      `there is no column “value” (line ${firstRow.number} has ${formatQuotedList(names)})`,
-      names.find(it => it.toLowerCase() === 'key') ?? null,
-    )
+  if (matched === undefined) {
+    const keyColumn = names.find(it => it.toLowerCase() === 'key') ?? null
+    return useWholeRow(`there is no column “value” (line ${firstRow.number} has ${formatQuotedList(names)})`, keyColumn)
+  }
   const { fields, unknown: unused } = matched
   // Redpanda Console replaces commas by semicolons in its CSV, and the original text cannot be restored.
   const isRedpandaExport = names.includes('partitionID') && names.includes('valueSize')

@@ -1,9 +1,10 @@
 // Handles Fetch: it reads the requested partitions, waits if there are fewer than `min_bytes`, and then reads them again.
 // - The `reader` is the consumer or follower that sent the request. Its `limit` is the replication throttle, if one applies.
-// - A `turn` is this request within its fetch session (KIP-227). `turn.partitions` is the session's state, or undefined without a session.
-// - An `entry` is one partition of the fetch: its `target` is what the client requests, and the other fields are what it was last sent.
-// - In a session, an idle partition sleeps: fetches skip it until a `WatchList` (a list of listeners) of its replica reports a change.
-// `findReplica` and `sessions.turn` return a string, the name of an error, if they fail.
+// - A fetch session (KIP-227) remembers a client's partitions, so that later, "incremental" requests and responses list only changes.
+// - A `turn` is the handling of one request. `turn.entries()` lists the partitions to read. `turn.partitions` is the session, if any.
+// - An `entry` is one of those partitions. Its `target` is what the client requests. Its other fields are what the client was last sent.
+// - A session puts an idle partition to "sleep": `turn.entries()` leaves it out until the partition's replica reports a change.
+//   Replicas report changes through `WatchList`s, which are lists of listeners.
 import type { Clock, Timers } from '../../../kafka/env/clock.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -48,23 +49,36 @@ interface ReadResult {
   readonly isOver: boolean
 }
 
+type TopicResponse = { topic: string; topicId: string; partitions: FetchPartitionResponse[] }
+
+/** From this version on, a request identifies topics by id instead of by name. */
+const topicIdsVersionMin = 13
+/** From this version on, a follower sends its id in `replicaState`, together with its broker epoch (KIP-903). */
+const replicaStateVersionMin = 15
 /** From this version on, a response has the endpoints of the new leaders that it names (KIP-951). */
 const nodeEndpointsVersionMin = 16
+const readCommittedLevel = 1
+const noSessionId = 0
+
+const isError = (result: object | KafkaErrorName): result is KafkaErrorName => typeof result === 'string'
+/** A consumer sends a negative replica id. */
+const isFollower = (replicaId: number): boolean => replicaId >= 0
 
 /** Fetch v4-18 on the broker's listener: FETCH-01..11, sessions FS-01..08, followers as sources FF-01..04. */
 export function fetchHandler(deps: FetchDeps): Handler<typeof fetch> {
   return handler(fetch, (request, context) => {
     const reader = createReader(deps, request, context)
     const turn = deps.sessions.turn(toSessionRequest(request, reader))
-    if (typeof turn === 'string') return rejectSession(turn, context)
+    if (isError(turn)) return rejectSession(turn, context)
     const maxBytes = Math.min(request.maxBytes, deps.maxBytes)
     // FETCH-05: do not wait for more than the response may contain.
     const minBytes = Math.min(request.minBytes, maxBytes)
     const firstResult = readAll(deps, reader, turn, minBytes, maxBytes)
-    const mustAnswerNow = firstResult.isOver || request.maxWaitMs <= 0 || turn.entryCount === 0
-    if (mustAnswerNow) return buildResponse(deps, context, reader, turn, firstResult)
+    const mustRespondNow = firstResult.isOver || request.maxWaitMs <= 0 || turn.entryCount === 0
+    if (mustRespondNow) return buildResponse(deps, context, reader, turn, firstResult)
+    // Only the first read records a follower's position (REPL-01), and puts idle partitions to sleep.
     reader.isFirstRead = false
-    // Reading is expensive, so it is only done to check a `min_bytes` above 1.
+    // If `min_bytes` is at most 1, any news ends the wait. Otherwise the partitions must be read to count their bytes, which is slower.
     const hasEnough = () =>
       hasAnyNews(deps, reader, turn) && (minBytes <= 1 || readAll(deps, reader, turn, minBytes, maxBytes).isOver)
     return waitForPartitions(hasEnough, watchPartitions(deps, reader, turn), request.maxWaitMs, deps.timers).then(() =>
@@ -74,20 +88,20 @@ export function fetchHandler(deps: FetchDeps): Handler<typeof fetch> {
 }
 
 function createReader(deps: FetchDeps, request: Request, context: RequestContext): FetchReader {
-  const lacksReplicaState = context.apiVersion < 15
-  const replicaId = lacksReplicaState ? request.replicaId : request.replicaState.replicaId
+  const hasReplicaState = context.apiVersion >= replicaStateVersionMin
+  const replicaId = hasReplicaState ? request.replicaState.replicaId : request.replicaId
   return {
-    byId: context.apiVersion >= 13,
+    byId: context.apiVersion >= topicIdsVersionMin,
     version: context.apiVersion,
     replicaId,
-    replicaEpoch: lacksReplicaState ? -1 : request.replicaState.replicaEpoch,
-    readCommitted: request.isolationLevel === 1,
+    replicaEpoch: hasReplicaState ? request.replicaState.replicaEpoch : -1,
+    readCommitted: request.isolationLevel === readCommittedLevel,
     isFirstRead: true,
     nowMs: deps.clock.monotonicMs(),
-    rack: deps.selectsByRack && replicaId < 0 ? request.rackId : '',
+    rack: deps.selectsByRack && !isFollower(replicaId) ? request.rackId : '',
     // A follower that may serve consumers must learn of a new high watermark at once.
-    wakesOnHighWatermark: deps.selectsByRack && replicaId >= 0,
-    limit: replicaId >= 0 && deps.catchUpLimit.isOn ? deps.catchUpLimit : undefined,
+    wakesOnHighWatermark: deps.selectsByRack && isFollower(replicaId),
+    limit: isFollower(replicaId) && deps.catchUpLimit.isOn ? deps.catchUpLimit : undefined,
     access: context.access,
   }
 }
@@ -114,13 +128,14 @@ function toSessionRequest(request: Request, reader: FetchReader): FetchAsk {
     for (const partition of partitions) forgotten.push({ topic, topicId, partition })
   }
   const { sessionId, sessionEpoch } = request
-  return { sessionId, sessionEpoch, byId: reader.byId, isFollower: reader.replicaId >= 0, targets, forgotten }
+  return { sessionId, sessionEpoch, byId: reader.byId, isFollower: isFollower(reader.replicaId), targets, forgotten }
 }
 
 /** Reads each partition once. The first one that has data returns at least one batch, whatever the limits are (FETCH-05). */
 function readAll(deps: FetchDeps, reader: FetchReader, turn: FetchTurn, minBytes: number, maxBytes: number): ReadResult {
   const reads: PartitionRead[] = []
   let sizeBytes = 0
+  // The bytes that count for `min_bytes`. They include batches that exist, but do not fit into the response.
   let availableBytes = 0
   let throttleBudgetBytes = reader.limit?.roomBytes() ?? Number.POSITIVE_INFINITY
   let isUrgent = false
@@ -137,64 +152,85 @@ function readAll(deps: FetchDeps, reader: FetchReader, turn: FetchTurn, minBytes
   return { reads, sizeBytes, isOver: isUrgent || availableBytes >= minBytes }
 }
 
-/** Returns true if the partition has nothing new. It is then also put to sleep, unless some records are not yet committed or stable. */
-function skipIfIdle(deps: FetchDeps, reader: FetchReader, { partitions }: FetchTurn, entry: FetchEntry): boolean {
+/**
+ * Returns true if the partition has nothing new for this reader. The first read also puts such a partition to sleep, unless it has
+ * records beyond its last stable offset, which are waiting to be replicated or for their transaction to end.
+ */
+function skipIfIdle(deps: FetchDeps, reader: FetchReader, { partitions: session }: FetchTurn, entry: FetchEntry): boolean {
   const replica = findReplica(deps, entry.target)
-  if (typeof replica === 'string' || !hasNothingNew(deps, replica, reader, entry)) return false
-  if (reader.isFirstRead && replica.log.lastStableOffset === replica.log.logEndOffset) {
-    partitions?.watch(entry, getWatchLists(replica, reader))
-    partitions?.sleep(entry)
+  if (isError(replica)) return false
+  const isIdle = hasNothingNew(deps, replica, reader, entry)
+  if (isIdle && reader.isFirstRead && replica.log.lastStableOffset === replica.log.logEndOffset) {
+    session?.watch(entry, getWatchLists(replica, reader))
+    session?.sleep(entry)
   }
-  return true
+  return isIdle
 }
 
+/** Returns the bytes that were read if the replication throttle applies to their partition, and otherwise 0. */
 function countThrottledBytes(deps: FetchDeps, limit: CatchUpLimit, { entry, sizeBytes }: PartitionRead): number {
   const replica = findReplica(deps, entry.target)
-  return typeof replica !== 'string' && limit.covers(replica.topic, replica.partition) ? sizeBytes : 0
+  return !isError(replica) && limit.covers(replica.topic, replica.partition) ? sizeBytes : 0
 }
 
 /** An error, a diverging epoch or a preferred read replica ends the wait, whatever `min_bytes` is. */
 const needsImmediateResponse = (response: FetchPartitionResponse): boolean =>
   response.errorCode !== 0 || response.divergingEpoch.epoch >= 0 || response.preferredReadReplica >= 0
 
-/** FETCH-04: returns the lists that are notified when another read may be worthwhile. A session merges them into its `changed` list. */
+/**
+ * FETCH-04: returns the lists on which a waiting fetch listens for changes. Without a session, those are the lists of all its replicas.
+ * A session listens to the replicas itself, and passes each change on to a single list, `session.changed`.
+ */
 function watchPartitions(deps: FetchDeps, reader: FetchReader, turn: FetchTurn): readonly WatchList[] {
-  const { partitions } = turn
-  const lists = partitions === undefined ? [] : [partitions.changed]
+  const session = turn.partitions
+  const lists = session === undefined ? [] : [session.changed]
   for (const entry of turn.entries()) {
     const replica = findReplica(deps, entry.target)
-    if (typeof replica === 'string') continue
-    if (partitions === undefined) lists.push(...getWatchLists(replica, reader))
-    else partitions.watch(entry, getWatchLists(replica, reader))
+    if (isError(replica)) continue
+    if (session === undefined) lists.push(...getWatchLists(replica, reader))
+    else session.watch(entry, getWatchLists(replica, reader))
   }
   return lists
 }
 
+/** A consumer can read more when the high watermark moves, and a follower when the log end offset does. */
 function getWatchLists({ logEndMoved, watermarkMoved }: Partition, reader: FetchReader): readonly WatchList[] {
-  if (reader.replicaId < 0) return [watermarkMoved]
+  if (!isFollower(reader.replicaId)) return [watermarkMoved]
   return reader.wakesOnHighWatermark ? [logEndMoved, watermarkMoved] : [logEndMoved]
 }
 
-/** After a notification only the partition that changed is checked, because thousands may change one after the other. */
+/** If the session is reporting a change, only that partition is checked, because thousands may change one after the other. */
 function hasAnyNews(deps: FetchDeps, reader: FetchReader, turn: FetchTurn): boolean {
-  const changed = turn.partitions?.changedEntry
-  return changed === undefined ? turn.entries().some(entry => hasNews(deps, reader, entry)) : hasNews(deps, reader, changed)
+  const changedEntry = turn.partitions?.changedEntry
+  if (changedEntry !== undefined) return hasNews(deps, reader, changedEntry)
+  return turn.entries().some(entry => hasNews(deps, reader, entry))
 }
 
-/** Checks without reading whether the partition has bytes or other news for this reader. */
-function hasNews(deps: FetchDeps, reader: FetchReader, { target, highWatermark }: FetchEntry): boolean {
+/** Checks, without reading the log, whether the partition has news for this reader: an error, records, or an offset that has moved. */
+function hasNews(deps: FetchDeps, reader: FetchReader, entry: FetchEntry): boolean {
+  const { target } = entry
   const replica = findReplica(deps, target)
-  if (typeof replica === 'string') return true
-  // An error is news too. Only a consumer may fetch from a replica that is not the leader.
-  const isConsumer = reader.replicaId < 0
-  if (replica.accessRefusal(target.currentLeaderEpoch, isConsumer) !== undefined) return true
-  const hasData = target.fetchOffset < readableEnd(replica, reader) || target.fetchOffset < replica.log.logStartOffset
-  const isHeldBack = reader.limit !== undefined && reader.limit.roomBytes() <= 0 && isThrottled(replica, reader)
-  if (hasData && !isHeldBack) return true
-  const isSentWatermarkOutdated = highWatermark >= 0 && highWatermark < replica.log.highWatermark
+  if (isError(replica)) return true
+  // Only a consumer may fetch from a replica that is not the leader.
+  const mayFetchFromFollower = !isFollower(reader.replicaId)
+  const hasError = replica.accessRefusal(target.currentLeaderEpoch, mayFetchFromFollower) !== undefined
+  return hasError || hasRecordsToSend(replica, reader, target) || hasUrgentOffsetChange(replica, reader, entry)
+}
+
+/** Also true if the fetch offset is before the start of the log, because the reader must then be sent an error. */
+function hasRecordsToSend(replica: Partition, reader: FetchReader, { fetchOffset }: FetchTarget): boolean {
+  const hasRecords = fetchOffset < readableEnd(replica, reader) || fetchOffset < replica.log.logStartOffset
+  const isHeldBackByThrottle = reader.limit !== undefined && reader.limit.roomBytes() <= 0 && isThrottled(replica, reader)
+  return hasRecords && !isHeldBackByThrottle
+}
+
+function hasUrgentOffsetChange({ log }: Partition, reader: FetchReader, entry: FetchEntry): boolean {
+  // This is -1 until the reader has been sent a high watermark.
+  const sentWatermark = entry.highWatermark
+  const isSentWatermarkOutdated = sentWatermark >= 0 && sentWatermark < log.highWatermark
   if (reader.wakesOnHighWatermark && isSentWatermarkOutdated) return true
   // REPL-08, REPL-09: a follower must learn of a new log start offset at once, because DeleteRecords waits for that.
-  return reader.replicaId >= 0 && target.logStartOffset < replica.log.logStartOffset
+  return isFollower(reader.replicaId) && entry.target.logStartOffset < log.logStartOffset
 }
 
 function buildResponse(
@@ -205,42 +241,58 @@ function buildResponse(
   result: ReadResult,
 ): Response {
   const throttleTimeMs = context.throttleFetch?.(result.sizeBytes) ?? 0
-  // A client that exceeds its quota gets no records. `abandon` returns the session id for such a response.
+  // A client that exceeds its quota gets no records. `abandon` closes a session that this request has opened, and returns the id to send.
   if (throttleTimeMs > 0) return emptyResponse('NONE', deps.sessions.abandon(turn), throttleTimeMs)
-  const responses: { topic: string; topicId: string; partitions: FetchPartitionResponse[] }[] = []
-  const leaderIds: number[] = []
+  const responses: TopicResponse[] = []
+  const newLeaderIds: number[] = []
   for (const read of result.reads) {
     const { entry, response, sizeBytes } = read
     if (reader.limit !== undefined && sizeBytes > 0) reader.limit.took(countThrottledBytes(deps, reader.limit, read))
-    // The session remembers the name that a topic id had when it was first served (FETCH-08).
-    if (turn.partitions !== undefined && reader.byId && response.errorCode === 0)
-      entry.topicName ??= deps.image().topicsById.get(entry.target.topicId)?.name
-    const mustBeSent = sizeBytes > 0 || (response.errorCode === 0 && needsImmediateResponse(response))
-    // `noteSent` stores what is sent in the entry. An incremental response leaves out the partitions that have not changed.
-    const isUnchanged = turn.partitions?.noteSent(entry, response, mustBeSent) === false
-    if (isUnchanged && turn.isIncremental) continue
-    const { target } = entry
-    const lastTopic = responses.at(-1)
-    const isSameTopic =
-      lastTopic !== undefined && (reader.byId ? lastTopic.topicId === target.topicId : lastTopic.topic === target.topic)
-    if (isSameTopic) lastTopic.partitions.push(response)
-    else responses.push({ topic: target.topic, topicId: target.topicId, partitions: [response] })
+    const hasChanged = recordInSession(deps, reader, turn, read)
+    if (turn.isIncremental && !hasChanged) continue
+    appendPartitionResponse(responses, reader, entry.target, response)
     if (reader.version >= nodeEndpointsVersionMin && response.currentLeader.leaderId >= 0)
-      leaderIds.push(response.currentLeader.leaderId)
+      newLeaderIds.push(response.currentLeader.leaderId)
   }
   return {
     throttleTimeMs: 0,
     errorCode: 0,
     sessionId: turn.sessionId,
     responses,
-    nodeEndpoints: leaderIds.length === 0 ? [] : nodeEndpoints(deps.image(), leaderIds, context),
+    nodeEndpoints: newLeaderIds.length === 0 ? [] : nodeEndpoints(deps.image(), newLeaderIds, context),
   }
 }
 
-/** As in Kafka, a throttled client gets no error. The session id 0 makes it start a new session anyway. */
+/** Stores what is being sent in the partition's entry. Returns false if the session has nothing new to send for this partition. */
+function recordInSession(deps: FetchDeps, reader: FetchReader, { partitions: session }: FetchTurn, read: PartitionRead): boolean {
+  if (session === undefined) return true
+  const { entry, response, sizeBytes } = read
+  const isSuccess = response.errorCode === 0
+  // The session remembers the name that a topic id had when it was first served (FETCH-08).
+  if (reader.byId && isSuccess) entry.topicName ??= deps.image().topicsById.get(entry.target.topicId)?.name
+  // Records, a diverging epoch and a preferred read replica are always sent. `noteSent` itself checks for errors and changed offsets.
+  const mustBeSent = sizeBytes > 0 || (isSuccess && needsImmediateResponse(response))
+  return session.noteSent(entry, response, mustBeSent)
+}
+
+/** Consecutive partitions of the same topic share one topic response. */
+function appendPartitionResponse(
+  responses: TopicResponse[],
+  { byId }: FetchReader,
+  { topic, topicId }: FetchTarget,
+  response: FetchPartitionResponse,
+): void {
+  const lastTopic = responses.at(-1)
+  const isSameTopic = lastTopic !== undefined && (byId ? lastTopic.topicId === topicId : lastTopic.topic === topic)
+  if (isSameTopic) lastTopic.partitions.push(response)
+  else responses.push({ topic, topicId, partitions: [response] })
+}
+
+/** As in Kafka, a throttled client is not sent the error. It starts a new session anyway, because the response has no session id. */
 function rejectSession(error: KafkaErrorName, context: RequestContext): Response {
-  const throttleTimeMs = context.throttleFetch?.(0) ?? 0
-  return emptyResponse(throttleTimeMs > 0 ? 'NONE' : error, 0, throttleTimeMs)
+  const recordBytes = 0
+  const throttleTimeMs = context.throttleFetch?.(recordBytes) ?? 0
+  return emptyResponse(throttleTimeMs > 0 ? 'NONE' : error, noSessionId, throttleTimeMs)
 }
 
 function emptyResponse(error: KafkaErrorName, sessionId: number, throttleTimeMs: number): Response {

@@ -33,7 +33,10 @@ function parseTitle(title: string, occurrence: number): SectionTags {
   return { section, ...toPrefixTag(prefixParts.join('.')) }
 }
 
-/** A profile names a cluster, unless the profile or the enclosing section has a grouping title, such as `default`. */
+/**
+ * A profile becomes the `impliedPrefix` if its name is a grouping title such as `default`, or if the enclosing section has such a title
+ * or none. Otherwise it becomes the `section`.
+ */
 function parseProfile(profile: string, title: string): SectionTags {
   const onlyGroupsSettings = groupingTitle.test(profile) || groupingTitle.test(title)
   return onlyGroupsSettings ? toPrefixTag(profile) : { section: `[${profile}]` }

@@ -4,7 +4,7 @@ import type { ProtobufBytes } from './protobuf-bytes.ts'
 import type { ScalarType } from './proto-source.ts'
 import type { EnumType, FieldType } from './proto-types.ts'
 
-/** The default value, for a value that is not in the bytes. */
+/** Returns the JSON of a type's default value, which a field has if it is absent from the message. */
 export function defaultText(type: FieldType['type']): string {
   if (typeof type === 'object') {
     if (type.kind === 'enum') return enumText(type, 0)
@@ -44,20 +44,19 @@ export function parseProtobufBytes(text: string): Buffer | undefined {
 
 const littleEndian = true
 
-/**
- * Reads the next value as JSON. Throws DecodeError. `reader.end()` reads a length prefix, and returns where the value ends.
- * `reader.take(n)` skips n bytes, and returns where they start.
- */
+/** Reads the length prefix of a value. `reader.end()` moves past the prefix, so `reader.at` is then the start of the value. */
+function readLengthPrefix(reader: ProtobufBytes): number {
+  const valueEnd = reader.end()
+  return valueEnd - reader.at
+}
+
+/** Reads the next value as JSON. Throws DecodeError. `reader.take(n)` moves past n bytes, and returns where they start. */
 export function readScalarJson(type: ScalarType, reader: ProtobufBytes): string {
   switch (type) {
-    case 'string': {
-      const valueEnd = reader.end()
-      return reader.quoted(valueEnd - reader.at)
-    }
-    case 'bytes': {
-      const valueEnd = reader.end()
-      return formatProtobufBytes(reader.part(valueEnd - reader.at))
-    }
+    case 'string':
+      return reader.quoted(readLengthPrefix(reader))
+    case 'bytes':
+      return formatProtobufBytes(reader.part(readLengthPrefix(reader)))
     case 'double':
       return numberText(reader.view.getFloat64(reader.take(8), littleEndian))
     case 'float':

@@ -1,5 +1,7 @@
 // Creates candidates for numbers and strings that have to match several JSON schemas. The caller validates them.
-// `SampleValues` supplies a value that suits the property's name: a fixed one for a single example, or a random one for many records.
+// `SampleValues` supplies a value that suits the property's name. It has two modes: fixed values for a single example record, and random
+// values for many records. Its `exampleOr…` methods return their first argument in the first mode, and a random value in the second.
+// So `exampleOrRandom(30, 1, 59)` is either 30, or a random number from 1 to 59.
 // Example: `price` with { maximum: 10, multipleOf: 0.5 } → the usual 12.99 is clamped to 10.
 import type { Schema } from '@cfworker/json-schema'
 import RandExp from 'randexp'
@@ -15,15 +17,8 @@ export function createNumber(schemas: readonly Schema[], isInteger: boolean, nam
   const { low, high } = findBounds(schemas, isInteger)
   const preferred = isInteger ? values.integer(name) : values.float(name)
   const clamped = Math.min(high, Math.max(low, preferred))
-  // An example uses the clamped number. Random records use the callback, so that they don't all end up on a bound.
-  const bounded = values.exampleOr(clamped, random => {
-    if (preferred >= low && preferred <= high) return preferred
-    if (high === Infinity) return trimRoundingError(low + preferred)
-    if (low === -Infinity) return trimRoundingError(high - preferred)
-    // Wrap around instead of choosing at random, so that consecutive ids stay distinct.
-    if (isInteger) return low + (preferred % (high - low + 1))
-    return low + random() * (high - low)
-  })
+  // Random records are not clamped, because many of them would then have the same number.
+  const bounded = values.exampleOr(clamped, random => spreadWithinBounds(preferred, { low, high }, isInteger, random))
   return roundToMultiple(bounded, schemas, { low, high }, isInteger)
 }
 
@@ -32,16 +27,27 @@ interface Bounds {
   readonly high: number
 }
 
+/** Moves a number into the bounds, so that different numbers tend to stay different. */
+function spreadWithinBounds(preferred: number, { low, high }: Bounds, isInteger: boolean, random: NextFraction): number {
+  if (preferred >= low && preferred <= high) return preferred
+  // With only one bound, the number becomes the distance from that bound.
+  if (high === Infinity) return trimRoundingError(low + preferred)
+  if (low === -Infinity) return trimRoundingError(high - preferred)
+  // An integer wraps around instead of being chosen at random, so that consecutive ids stay distinct.
+  return isInteger ? low + (preferred % (high - low + 1)) : low + random() * (high - low)
+}
+
 /** Returns a nearby number within the bounds that satisfies `multipleOf`, or `bounded` itself if there is none. */
 function roundToMultiple(bounded: number, schemas: readonly Schema[], { low, high }: Bounds, isInteger: boolean): number {
   const divisors = [...new Set(listKeywordValues(schemas, 'multipleOf'))].filter(divisor => divisor > 0)
   if (divisors.length === 0) return bounded
+  // Several schemas may each have a `multipleOf`. For 2 and 3, the multiples of 6 satisfy both.
   const step = divisors.reduce((product, divisor) => product * divisor)
   const firstFactor = Math.ceil(bounded / step)
   // The nearest multiples come first.
   const multiples = [0, -1, 1, -2, 2, -3, 3, -4, 4].map(offset => trimRoundingError((firstFactor + offset) * step))
   const allowedMultiples = multiples.filter(number => number >= low && number <= high && (!isInteger || Number.isInteger(number)))
-  // Many validators divide in floating point, and so reject 0.07 as a multiple of 0.01.
+  // Many validators divide in floating point, and so reject 0.07 as a multiple of 0.01. Prefer a multiple that passes their test too.
   return allowedMultiples.find(number => Number.isInteger(number / step)) ?? allowedMultiples[0] ?? bounded
 }
 
@@ -50,7 +56,7 @@ const trimRoundingError = (number: number): number => (Number.isInteger(number) 
 
 /** Both bounds are inclusive. */
 function findBounds(schemas: readonly Schema[], isInteger: boolean): Bounds {
-  // In draft 4, the exclusive keywords are flags for `minimum` and `maximum`.
+  // `exclusiveMinimum` is usually a number. In draft 4 of JSON Schema it is a flag, which makes `minimum` exclusive. Maximums are alike.
   function listExclusiveBound(exclusive: unknown, inclusive: number | undefined): number[] {
     if (typeof exclusive === 'number') return [exclusive]
     return exclusive === true && inclusive !== undefined ? [inclusive] : []
@@ -78,8 +84,9 @@ export function createString(schemas: readonly Schema[], name: string, values: S
   const minLength = Math.min(charsMax, Math.max(0, ...listKeywordValues(schemas, 'minLength')))
   const maxLength = Math.min(...listKeywordValues(schemas, 'maxLength'))
   const isBase64 = schemas.some(schema => schema['contentEncoding'] === 'base64')
-  const formattedText = formats.get(isBase64 ? 'byte' : listKeywordValues(schemas, 'format').at(-1))?.(values)
-  // Cutting or padding would break a format, and the validator does not know them all.
+  const format = isBase64 ? 'byte' : listKeywordValues(schemas, 'format').at(-1)
+  const formattedText = formats.get(format)?.(values)
+  // Text in a format is not cut or padded to the length. That would break the format, which the caller's validator may not notice.
   const preferredText = formattedText ?? values.text(name).padEnd(minLength, 'x').slice(0, maxLength)
   const pattern = values.pick(listKeywordValues(schemas, 'pattern'))
   return pattern === undefined ? preferredText : (createMatch(pattern, preferredText, minLength, values) ?? preferredText)
@@ -123,21 +130,29 @@ function createMatch(pattern: string, preferredText: string, minLength: number, 
   try {
     if (preferredText.length >= minLength && new RegExp(pattern, 'u').test(preferredText)) return preferredText
     const generator = new RandExp(new RegExp(simplifyPattern(pattern)))
-    // The source of random numbers. An example has none.
     const { contentRandom: random } = values.options
-    // Letters and digits are easier to read, but some patterns need other characters.
-    const usesAlphanumerics = random === undefined || random() < 0.5
-    if (usesAlphanumerics) restrictToAlphanumerics(generator)
-    else if (needsUnicode(pattern)) generator.defaultRange.add(nonAsciiRange.from, nonAsciiRange.to)
-    if (random === undefined) generator.randInt = from => from
-    else varyMatches(generator, minLength, random)
+    const isExample = random === undefined
+    if (isExample) {
+      restrictToAlphanumerics(generator)
+      // RandExp makes every choice by calling `randInt(from, to)`.
+      generator.randInt = from => from
+    } else {
+      varyCharacters(generator, pattern, random)
+      varyMatches(generator, minLength, random)
+    }
     return generator.gen()
   } catch {
     return undefined
   }
 }
 
-/** Replaces printable ASCII with 0-9, A-Z and a-z. */
+/** Letters and digits are easier to read, but some patterns need other characters. So half of the attempts allow those. */
+function varyCharacters(generator: RandExp, pattern: string, random: NextFraction): void {
+  if (random() < 0.5) restrictToAlphanumerics(generator)
+  else if (needsUnicode(pattern)) generator.defaultRange.add(nonAsciiRange.from, nonAsciiRange.to)
+}
+
+/** Limits the characters that the generator chooses from to 0-9, A-Z and a-z, instead of all printable ASCII. */
 function restrictToAlphanumerics({ defaultRange }: RandExp): void {
   const code = (character: string) => character.charCodeAt(0)
   defaultRange.subtract(code(' '), code('~')).add(code('0'), code('9')).add(code('A'), code('Z')).add(code('a'), code('z'))
@@ -159,10 +174,13 @@ const usualRepetitionsMax = 8
 /** Configures the generator to make random choices, and to repeat `*` and `+` often enough to reach `minLength`. */
 function varyMatches(generator: RandExp, minLength: number, random: NextFraction): void {
   const needsLongMatch = minLength > usualRepetitionsMax
-  // The pattern's fixed characters count towards the length too, so up to four fewer repetitions are tried.
+  // `max` limits the repetitions. The pattern's fixed characters count towards the length too, so up to four fewer are tried.
   generator.max = needsLongMatch ? minLength - randomWholeNumber(random, 0, 4) : usualRepetitionsMax
-  // Chance alone would seldom reach a long minimum length, so half of the attempts repeat as often as possible. RandExp draws the count
-  // of a `*` or `+` from a range whose width is `generator.max`, which is how that draw is recognized.
-  const repeatsMost = needsLongMatch && random() < 0.5
-  generator.randInt = (from, to) => (repeatsMost && to - from === generator.max ? to : randomWholeNumber(random, from, to))
+  // Chance alone would seldom reach a long minimum length, so half of the attempts repeat as often as possible.
+  const usesMostRepetitions = needsLongMatch && random() < 0.5
+  generator.randInt = (from, to) => {
+    // For the number of repetitions of a `*` or `+`, RandExp asks for a number from a range whose width is `max`.
+    const isRepetitionCount = to - from === generator.max
+    return usesMostRepetitions && isRepetitionCount ? to : randomWholeNumber(random, from, to)
+  }
 }

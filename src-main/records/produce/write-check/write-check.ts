@@ -3,7 +3,8 @@
 //   skip them is rejected.
 // - Format: a part that does not look like the topic's records, such as plain JSON in an Avro topic, gets a warning, if possible with an
 //   "offer" to encode it in the topic's format.
-// An "envelope" or "framing" is how a part names its schema, such as Confluent's magic byte and schema id.
+// A "framing" is how a part names its schema, such as Confluent's magic byte and schema id. An "envelope" is a framing with its schema.
+// A record's "origin" is the topic and registry that its schema ids refer to. It differs from the target only for copied records.
 import { namesApicurioApi } from '../../../connections/registry/client.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { WriteWarning } from '../../../contract/views/records.ts'
@@ -19,28 +20,29 @@ import { readEncodable, type TextRecord, TopicEncoder } from './topic-encoder.ts
 import { type PartRules, readRules } from './topic-rules.ts'
 import { findUsedFraming, type RecordOrigin, TopicUsage, type WriteTarget } from './topic-usage.ts'
 
-/** The format of this many records of a bulk write is compared with the topic's. Rules apply to all. */
+/** In a bulk write, only this many records get the format check. The rules are checked for every record. */
 export const checkedRecordsMax = 200
 
 type Part = (typeof recordParts)[number]
 
 /**
- * The check before every write. `admit` rejects a record that would skip a rule, and every writer calls it. `findWarnings` compares records
- * with a sample of the topic and with its subject.
+ * The checks for one topic. `admit` checks the rules, and must be called wherever records are produced. `findWarnings` checks the format,
+ * by comparing records with a sample of the topic and with the topic's subjects in the registry.
  */
 export class WriteCheck {
   /** If false, `admit` accepts everything, and need not be awaited for each record. */
   readonly mayReject: boolean
   /** What a sample of the topic's records and its subjects show about its format. */
-  readonly #usage: TopicUsage
+  readonly #topicUsage: TopicUsage
   readonly #rules: Readonly<Record<Part, PartRules>>
+  /** Where the encoders find schemas. */
   readonly #sources: EncoderSources
   readonly #encoders: Readonly<Record<Part, TopicEncoder>>
-  /** The parts that were framed for Confluent only because no record showed another framing. */
+  /** The parts for which `loadEncoders` had to guess the framing. `findWarnings` warns about them. */
   readonly #partsWithAssumedFraming = new Set<Part>()
 
   private constructor(usage: TopicUsage, rules: Readonly<Record<Part, PartRules>>) {
-    this.#usage = usage
+    this.#topicUsage = usage
     this.#rules = rules
     this.mayReject = Object.values(rules).some(mayHaveRules)
     const { local, custom, glue } = usage.schemas
@@ -52,30 +54,41 @@ export class WriteCheck {
     }
   }
 
-  /** Never rejects: what cannot be read becomes a warning, or a rejection in `admit`. Without a registry, it reads nothing. */
+  /**
+   * Reads the topic's rules, if there is a registry. This never throws. If the rules cannot be read, `findWarnings` or `admit` reports
+   * that later.
+   */
   static async open(target: WriteTarget): Promise<WriteCheck> {
     const usage = new TopicUsage(target)
     const [key, value] = await Promise.all([readRules(usage, 'key'), readRules(usage, 'value')])
     return new WriteCheck(usage, { key, value })
   }
 
-  /** Parts without an envelope get the topic's usual one. Throws BAD_INPUT, and REFUSED for a schema with rules. */
+  /**
+   * Returns the encoders for the key and value of a produce request. If the request specifies no envelope for a part, the topic's usual
+   * one is used. Throws BAD_INPUT, or REFUSED for a schema with rules.
+   */
   async loadEncoders(request: Omit<Parameters<typeof loadRequestEncoders>[0], 'topic'>): Promise<PartEncoders> {
-    const { topic, registry } = this.#usage.target
+    const { topic, registry } = this.#topicUsage.target
     const encoders = await loadRequestEncoders({ ...request, topic }, this.#sources)
     for (const part of recordParts) {
       const needsTopicFraming = request[part]?.encoding === 'registry' && request[part].envelope === undefined
       if (!needsTopicFraming) continue
-      // Without a sampled record, Confluent's framing is assumed. That is doubtful if the topic is unreadable or the registry is Apicurio.
-      const mayNeedOtherFraming = this.#usage.hasSamplingFailed || (registry !== null && namesApicurioApi(registry))
-      if (mayNeedOtherFraming && (await this.#usage.describe(part)).mostFrequent === undefined)
-        this.#partsWithAssumedFraming.add(part)
+      // If no sampled record shows a format, the encoder uses Confluent's framing. That guess deserves a warning in two cases: the
+      // topic may have records that could not be read, or the registry is Apicurio, which has framings of its own.
+      const isGuessRisky = this.#topicUsage.hasSamplingFailed || (registry !== null && namesApicurioApi(registry))
+      if (!isGuessRisky) continue
+      const { mostFrequent: sampledFormat } = await this.#topicUsage.describe(part)
+      if (sampledFormat === undefined) this.#partsWithAssumedFraming.add(part)
     }
     return encoders
   }
 
-  /** Throws REFUSED unless the record's own schemas have the topic's rules, which means that a serializer has applied them. */
-  async admit(record: EncodedRecord, origin: RecordOrigin = this.#usage.origin): Promise<void> {
+  /**
+   * Throws REFUSED if the record would skip a rule of the topic. A rule counts as applied if the schema that the record names has it too,
+   * because the serializer that encoded the record has then executed it.
+   */
+  async admit(record: EncodedRecord, origin: RecordOrigin = this.#topicUsage.origin): Promise<void> {
     if (!this.mayReject) return
     for (const part of recordParts) {
       if (record[part] === null) continue
@@ -87,20 +100,21 @@ export class WriteCheck {
   }
 
   /**
-   * Returns at most one warning for the keys and one for the values. `locate` names a record, such as `in line 3`. `origin` is where copied
-   * records come from, while they still have that registry's ids.
+   * Returns at most one warning for the keys and one for the values. `locate` describes where a record is, such as `in line 3`.
+   * Pass `origin` for copied records that still have the schema ids of their source.
    */
   async findWarnings(
     allRecords: readonly EncodedRecord[],
     options: { readonly locate?: (index: number) => string; readonly origin?: RecordOrigin | undefined } = {},
   ): Promise<WriteWarning[]> {
     const { locate, origin } = options
-    const usage = this.#usage
+    const topicUsage = this.#topicUsage
     const records = allRecords.slice(0, checkedRecordsMax).map(toBytes)
     if (records.length === 0) return []
-    const decoding = await (origin === undefined ? usage.openDecoding() : usage.openForeignDecoding(origin))
+    // The records are decoded as a consumer would decode them. `prepare` loads the schemas that they name.
+    const decoding = await (origin === undefined ? topicUsage.openDecoding() : topicUsage.openForeignDecoding(origin))
     await decoding.prepare(records)
-    const source = origin ?? { ...usage.schemas, topic: usage.target.topic }
+    const schemaSource = origin ?? { ...topicUsage.schemas, topic: topicUsage.target.topic }
     const unreadSubjectWarning = await this.#warnOfUnreadSubject(records)
     const warnings: WriteWarning[] = []
     for (const part of recordParts) {
@@ -108,10 +122,10 @@ export class WriteCheck {
       const context = {
         part,
         decoding,
-        source,
+        source: schemaSource,
         getsNewSchemaIds: origin !== undefined,
-        subject: await usage.findSubject(part),
-        usage: await usage.describe(part),
+        subject: await topicUsage.findSubject(part),
+        usage: await topicUsage.describe(part),
       }
       const mismatchWarning = await this.#warnOfMismatch(records, context, locate)
       if (mismatchWarning !== undefined) warnings.push(mismatchWarning)
@@ -120,6 +134,7 @@ export class WriteCheck {
     return warnings
   }
 
+  /** Warns if the part's framing was guessed, or else about the first record whose part does not fit the topic. */
   async #warnOfMismatch(
     records: readonly WrittenBytes[],
     context: MismatchContext,
@@ -138,14 +153,18 @@ export class WriteCheck {
     return undefined
   }
 
-  /** Warns if a subject could not be read. Keys and values share one warning, and a topic without schemas gets none. */
+  /**
+   * Warns if a subject could not be read from the registry. If that is true of both subjects, the warning is about the value. There is
+   * no warning if the topic's records show that it does not use schemas.
+   */
   async #warnOfUnreadSubject(records: readonly WrittenBytes[]): Promise<WriteWarning | undefined> {
     for (const part of ['value', 'key'] as const) {
-      const { name, problem } = await this.#usage.findSubject(part)
+      const { name, problem } = await this.#topicUsage.findSubject(part)
       if (problem === undefined || records.every(record => record[part] === null)) continue
-      const { expected } = await this.#usage.describe(part)
-      const expectsNoSchema = expected.kind === 'json' || expected.kind === 'any'
-      const isTopicWithoutSchemas = expectsNoSchema && !(await this.#usage.isEmpty())
+      const { expected: usualFormat } = await this.#topicUsage.describe(part)
+      // The kind `any` is text, binary data or a mixture. An empty topic has that kind too, but may yet use schemas.
+      const expectsNoSchema = usualFormat.kind === 'json' || usualFormat.kind === 'any'
+      const isTopicWithoutSchemas = expectsNoSchema && !(await this.#topicUsage.isEmpty())
       if (isTopicWithoutSchemas) continue
       return {
         part,
@@ -156,11 +175,12 @@ export class WriteCheck {
   }
 
   /** Encodes the text in a record like the topic's records. Throws BAD_INPUT. */
-  async encode<Record extends TextRecord>(record: Record): Promise<Record> {
+  async encode<Input extends TextRecord>(record: Input): Promise<Input> {
     const withEncodedKey = await this.#encoders.key.encodeRecord(record)
     return await this.#encoders.value.encodeRecord(withEncodedKey)
   }
 
+  /** Offers the encoding that works for this text, or else the topic's default one. Binary data gets no offer. */
   async #offerEncoding(part: Part, bytes: Uint8Array | null): Promise<Pick<WriteWarning, 'offer'>> {
     const encoder = this.#encoders[part]
     const text = readEncodable(bytes)
@@ -179,7 +199,7 @@ export const toBytes = ({ key, value, headers }: EncodedRecord): WrittenBytes =>
   headers: headers.map(header => ({ name: header.key, value: header.value })),
 })
 
-/** For records that were read from a topic. */
+/** The reverse of `toBytes`. The two forms differ only in what they call the name of a header. */
 export const toEncodedRecord = ({ key, value, headers }: WrittenBytes): EncodedRecord => ({
   key,
   value,
@@ -192,6 +212,7 @@ export function summarizeWarnings(warnings: readonly WriteWarning[]): { warnings
   return { warnings: warnings.map(it => it.text), ...(encodeAs !== undefined && { encodeAs }) }
 }
 
+/** Each of the two schemas is set only if it has rules. */
 const hasRules = ({ subjectSchema, recentSchema }: PartRules): boolean =>
   subjectSchema !== undefined || recentSchema !== undefined
 
@@ -207,7 +228,10 @@ function assertRulesAreKnown({ lookupProblem }: PartRules, part: Part, record: E
   })
 }
 
-/** The rules of the topic's subject apply to every record. Those of another recent schema apply only to records without a schema. */
+/**
+ * `subjectSchema` is the latest schema of the topic's subject, and its rules apply to every record. `recentSchema` is a schema of another
+ * subject that recent records use. Its rules apply only if the subject has none, and only to a record that names no schema itself.
+ */
 function assertRulesAreApplied({ subjectSchema, recentSchema }: PartRules, ownSchema: RegisteredSchema | undefined): void {
   const schemaWithRules = subjectSchema ?? (ownSchema === undefined ? recentSchema : undefined)
   const isApplied = (rule: WriteRule) => ownSchema?.rules?.some(it => it.name === rule.name && it.type === rule.type) === true
@@ -218,6 +242,7 @@ function assertRulesAreApplied({ subjectSchema, recentSchema }: PartRules, ownSc
 const isPlainText = (part: Part, record: EncodedRecord): boolean =>
   readEncodable(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
 
+/** Returns the schema that the record's key or value names, if it can be loaded. */
 async function findSchema(origin: RecordOrigin, part: Part, record: WrittenBytes): Promise<RegisteredSchema | undefined> {
   const schemaKey = findUsedFraming(origin, part, record)?.schema
   if (schemaKey === undefined) return undefined

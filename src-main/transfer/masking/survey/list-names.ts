@@ -8,35 +8,46 @@ import type { FieldNode } from './field-node.ts'
 /** A group of the kind `data` shows only this many examples. */
 const dataNamesMax = 20
 
-/** Lists each name at most once as kept and once as replaced. The groups that most need a review come first. */
-export function listNames(objects: readonly FieldNode[]): NameGroup[] {
-  // A name is listed only in the first group that is created for it. So a name that is clearly a field in one object is not also
-  // listed as doubtful in another.
-  const listedNames: ListedNames = { kept: new Set(), replaced: new Set() }
-  const fieldGroups = createGroup('field', null, objects.flatMap(listClearFieldNames), listedNames)
-  const doubtfulGroups = objects.flatMap(node => createGroup('doubtful', node.path, listDoubtfulNames(node), listedNames))
-  const unconfirmedGroups = objects.flatMap(node =>
-    createGroup('unconfirmed', node.path, listReplacedNames(node, 'unconfirmed'), listedNames),
-  )
-  const dataGroups = objects.flatMap(node => createGroup('data', node.path, listReplacedNames(node, 'data'), listedNames))
-  return [...doubtfulGroups, ...unconfirmedGroups, ...dataGroups, ...fieldGroups]
+/** Names that were decided in the same way. */
+interface Decision {
+  readonly kind: NameGroup['kind']
+  /** The path of the object that has the names, or null if they come from all objects. */
+  readonly object: string | null
+  readonly names: readonly string[]
 }
 
-/** The names that are in a group already. */
-type ListedNames = Readonly<Record<'kept' | 'replaced', Set<string>>>
+/** Lists each name at most once as kept and once as replaced. The groups that most need a review come first. */
+export function listNames(objects: readonly FieldNode[]): NameGroup[] {
+  const listPerObject = (kind: Decision['kind'], listNamesOf: (node: FieldNode) => string[]): Decision[] =>
+    objects.map(node => ({ kind, object: node.path, names: listNamesOf(node) }))
+  // The fields come first here, so that a name that is clearly a field in one object is not also listed as doubtful in another.
+  const kept = removeRepeatedNames([
+    { kind: 'field', object: null, names: objects.flatMap(listClearFieldNames) },
+    ...listPerObject('doubtful', listDoubtfulNames),
+  ])
+  const replaced = removeRepeatedNames([
+    ...listPerObject('unconfirmed', node => listReplacedNames(node, 'unconfirmed')),
+    ...listPerObject('data', node => listReplacedNames(node, 'data')),
+  ])
+  const doubtful = kept.filter(it => it.kind === 'doubtful')
+  const fields = kept.filter(it => it.kind === 'field')
+  return [...doubtful, ...replaced, ...fields].map(toNameGroup)
+}
 
-/**
- * Groups the names that are not listed yet, and adds them to `listed`. Returns no group if there are none. `object` is the path of
- * the object that has the names, or null for a group that spans all objects.
- */
-function createGroup(kind: NameGroup['kind'], object: string | null, names: readonly string[], listed: ListedNames): NameGroup[] {
+/** Leaves each name only in the first decision that has it, and drops the decisions that have no names left. */
+function removeRepeatedNames(decisions: readonly Decision[]): Decision[] {
+  const seenNames = new Set<string>()
+  return decisions.flatMap(decision => {
+    const newNames = [...new Set(decision.names)].filter(name => !seenNames.has(name))
+    for (const name of newNames) seenNames.add(name)
+    return newNames.length === 0 ? [] : [{ ...decision, names: newNames }]
+  })
+}
+
+function toNameGroup({ kind, object, names }: Decision): NameGroup {
   const isKept = kind !== 'data' && kind !== 'unconfirmed'
-  const alreadyListed = isKept ? listed.kept : listed.replaced
-  const newNames = [...new Set(names)].filter(name => !alreadyListed.has(name))
-  if (newNames.length === 0) return []
-  for (const name of newNames) alreadyListed.add(name)
-  const shownNames = kind === 'data' ? newNames.slice(0, dataNamesMax) : newNames
-  return [{ kind, isKept, object, names: shownNames, hasMore: shownNames.length < newNames.length }]
+  const shownNames = kind === 'data' ? names.slice(0, dataNamesMax) : names
+  return { kind, isKept, object, names: shownNames, hasMore: shownNames.length < names.length }
 }
 
 function listClearFieldNames(node: FieldNode): string[] {
@@ -50,6 +61,7 @@ function listDoubtfulNames(node: FieldNode): string[] {
   return [...doubtfulMembers.map(member => member.name), ...node.keptMapKeys]
 }
 
+/** A member whose name the user has confirmed, or that a masking rule mentions, counts as reviewed and is not listed. */
 const listKeptMembers = (node: FieldNode): FieldNode[] =>
   node.listUnreviewedMembers().filter(member => !node.replacedNames.has(member.name))
 

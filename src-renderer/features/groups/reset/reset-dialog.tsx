@@ -1,6 +1,8 @@
-// The dialog that resets a group's offsets. The user's choices are sent to the main process, which returns a plan: the current
-// and the new offset of each partition. The rows that change are the moves. Applying them returns a result, with the moves that undo it.
-// For a group with very many partitions, the polled detail is abridged: it lists only some of them.
+// The dialog that resets a group's offsets.
+// 1. The user chooses a scope (which partitions) and a target (such as the earliest offset, or a time).
+// 2. The main process returns a plan, with the current and the new offset of each partition. The rows that differ are called moves.
+// 3. Applying the moves returns a result, which includes the moves that would undo the reset.
+// The group's "detail" has its members and partitions, and is polled. For a very large group it is "abridged" to some of the partitions.
 import { type ReactNode, useEffect, useMemo, useState } from 'react'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { GroupDetail, GroupPartition } from '../../../../src-main/contract/views/groups.ts'
@@ -17,7 +19,15 @@ import { PartitionBadge, Status } from '../../../widgets/display/marks.tsx'
 import { FailureText, useNow, Banner, Loaded } from '../../../widgets/display/states.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { useDebounced } from '../../../widgets/use-debounced.ts'
-import { changedRows, initialResetForm, applyDefaultScope, partitionKey, buildPlanInput, type PlanReview } from './reset-form.ts'
+import {
+  changedRows,
+  initialResetForm,
+  applyDefaultScope,
+  partitionKey,
+  buildPlanInput,
+  type PlanReview,
+  type ScopeKind,
+} from './reset-form.ts'
 import { PlanGrid, formatSigned } from './plan-grid.tsx'
 import { ResetChoices } from './reset-choices.tsx'
 import { parseTarget } from './reset-target.ts'
@@ -47,42 +57,45 @@ interface ResetProps {
 export const useGroupDetail = (connection: string, group: string | undefined): CallState<GroupDetail> =>
   useCall('groups.detail', group === undefined ? null : { connection, group, isAbridged: true }, { refreshMs })
 
+/** To choose single partitions, the user must see all of them. So for that scope, an abridged detail is loaded again in full. */
+function useDetailForScope(connection: string, polledDetail: CallState<GroupDetail>, scope: ScopeKind) {
+  const choosesPartitions = scope === 'partitions'
+  // This hook makes no call unless it is given an abridged detail.
+  const wholeDetail = useWholeDetail(connection, choosesPartitions ? polledDetail.data : undefined)
+  const usesWholeDetail = choosesPartitions && isAbridged(polledDetail)
+  return {
+    scopeDetail: usesWholeDetail ? wholeDetail : polledDetail,
+    isAwaitingWholeDetail: usesWholeDetail && wholeDetail.data === undefined,
+  }
+}
+
+const isAbridged = ({ data }: CallState<GroupDetail>): boolean => data?.abridged !== undefined
+
 /** Resets any of a group's offsets. There is no default target, so that a stray click cannot replay or skip everything. */
 export function ResetDialog({ connection, group, onClose }: ResetProps) {
   const [enteredForm, setForm] = useState(initialResetForm)
   const detail = useGroupDetail(connection, group)
   const timeZone = useTimeZone()
   const nowMs = useNow(10_000)
-  const isAbridged = detail.data?.abridged !== undefined
-  const choosesPartitions = enteredForm.scope === 'partitions'
-  // To choose single partitions, the user must see all of them, so an abridged detail is then loaded in full.
-  const wholeDetail = useWholeDetail(connection, choosesPartitions ? detail.data : undefined)
-  const needsWholeDetail = isAbridged && choosesPartitions
-  const detailWithPartitions = needsWholeDetail ? wholeDetail : detail
+  const { scopeDetail, isAwaitingWholeDetail } = useDetailForScope(connection, detail, enteredForm.scope)
   // A group that doesn't exist yet can be given offsets too.
   const isNewGroup = detail.failure?.code === 'NOT_FOUND'
-  const partitions = isNewGroup ? noPartitions : detailWithPartitions.data?.partitions
-  // The scope says which partitions to reset. Its default depends on the group's partitions, so all of them must be known.
-  const form = isAbridged ? enteredForm : applyDefaultScope(enteredForm, partitions)
-  // The target is where to reset to, such as an offset or a time. The form keeps the typed text of each kind of target.
-  const typedTarget = form.target === null ? '' : (form.texts[form.target] ?? '')
-  const target = parseTarget(form.target, typedTarget, { timeZone, nowMs, group })
+  const partitions = isNewGroup ? noPartitions : scopeDetail.data?.partitions
+  // The default scope depends on whether any partition has a committed offset, which an abridged detail cannot tell.
+  const form = isAbridged(detail) ? enteredForm : applyDefaultScope(enteredForm, partitions)
+  // `form.target` is the chosen kind of target, and `form.texts` has what the user has typed for each kind.
+  const targetText = form.target === null ? '' : (form.texts[form.target] ?? '')
+  const target = parseTarget(form.target, targetText, { timeZone, nowMs, group })
   const planInput = buildPlanInput({ connection, group }, form, partitions ?? noPartitions, target)
   const input = useDebounced(planInput ?? null, debounceMs)
   const groupName = group === '' ? texts.groups.emptyId : group
   const title = isShareGroupDetail(detail) ? dialogTexts.shareTitle(groupName) : dialogTexts.title(groupName)
   return (
     <ResetSteps title={title} connection={connection} detail={detail} input={input} onClose={onClose}>
-      <ResetChoices
-        connection={connection}
-        form={form}
-        onForm={setForm}
-        detail={detailWithPartitions.data}
-        parsedTarget={target}
-      />
-      {/* This renders only the loading state, or the failure. */}
-      {needsWholeDetail && wholeDetail.data === undefined && (
-        <Loaded state={wholeDetail} lines={3}>
+      <ResetChoices connection={connection} form={form} onForm={setForm} detail={scopeDetail.data} parsedTarget={target} />
+      {/* `Loaded` shows a placeholder or the failure. It needs no content, because `ResetChoices` shows the loaded partitions. */}
+      {isAwaitingWholeDetail && (
+        <Loaded state={scopeDetail} lines={3}>
           {() => null}
         </Loaded>
       )}
@@ -95,9 +108,9 @@ const isShareGroupDetail = ({ data }: CallState<GroupDetail>): boolean => data !
 interface ResetStepsProps extends Omit<ResetProps, 'group'> {
   readonly title: string
   readonly detail: CallState<GroupDetail>
-  /** Null while the choices are incomplete. */
+  /** The user's choices, as a request for a plan. Null while they are incomplete. */
   readonly input: InputOf<'groups.planReset'> | null
-  /** Replaces the labels of two buttons, and the hint that is shown while the choices are incomplete. */
+  /** Replaces the labels of the buttons that apply the plan and start again, and the hint about incomplete choices. */
   readonly labels?: { readonly apply: string; readonly again: string; readonly incomplete: string }
   /** Replaces the summary of the plan, and can reject the plan. */
   readonly review?: (plan: ResetPlan) => PlanReview
@@ -105,12 +118,18 @@ interface ResetStepsProps extends Omit<ResetProps, 'group'> {
   readonly children: ReactNode
 }
 
+/** The result of the last reset or undo. Until there is one, the dialog shows the choices and the plan. */
+interface Outcome {
+  readonly result: ResetResult
+  readonly isUndo: boolean
+}
+
 /** Resets offsets in three steps: choose, review the plan, see the result. Nothing changes before `Apply`, and a reset can be undone. */
 export function ResetSteps(props: ResetStepsProps) {
   const { connection, detail, input, labels, onClose } = props
-  const [outcome, setOutcome] = useState<{ readonly result: ResetResult; readonly isUndo: boolean } | null>(null)
+  const [outcome, setOutcome] = useState<Outcome | null>(null)
   const plan = useCall('groups.planReset', outcome === null ? input : null)
-  useUpdatedPlan(detail, plan)
+  useReloadOfOutdatedPlan(detail, plan)
   const readOnlyReason = useReadOnlyReason(connection)
   const review = plan.data && props.review?.(plan.data)
   const moves = useMemo(() => (plan.data === undefined ? [] : changedRows(plan.data)), [plan.data])
@@ -177,9 +196,9 @@ export function ResetSteps(props: ResetStepsProps) {
 }
 
 /** Requests a new plan after each poll that shows it to be outdated, as often happens when a consumer is in a crash loop. */
-function useUpdatedPlan(detail: CallState<GroupDetail>, plan: CallState<ResetPlan>): void {
+function useReloadOfOutdatedPlan(detail: CallState<GroupDetail>, plan: CallState<ResetPlan>): void {
   const { reload } = plan
-  // The time changes with each poll, so the effect runs again for as long as the plan is outdated.
+  // This is a time instead of a flag, so that it changes with each poll. The effect thus repeats until the plan is up to date.
   const outdatedAtMs = isPlanOutdated(plan.data, detail.data) ? detail.asOfMs : null
   useEffect(() => {
     if (outdatedAtMs !== null) void reload()
@@ -211,7 +230,7 @@ function findNotReadyReason(plan: CallState<ResetPlan>, review: PlanReview | und
 }
 
 function OutcomeActions(props: {
-  readonly outcome: { readonly result: ResetResult; readonly isUndo: boolean }
+  readonly outcome: Outcome
   readonly action: ResetAction
   readonly againLabel: string | undefined
   readonly onAgain: () => void
@@ -339,6 +358,7 @@ function ResetOutcome(props: { readonly connection: string; readonly result: Res
   const { result, isUndo } = props
   const failedCount = useMemo(() => result.rows.filter(row => row.error !== null).length, [result.rows])
   const succeededCount = result.rows.length - failedCount
+  // `result.undo` leaves out the partitions that had no committed offset before the reset.
   const notUndoableCount = succeededCount - result.undo.length
   return (
     <section aria-label={dialogTexts.outcome} className={styles.plan}>

@@ -43,6 +43,7 @@ export function TopologyView(props: TopologyViewProps) {
 
 function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps & { readonly topology: StreamsTopology }) {
   const { subtopologies } = topology
+  // A problem is a missing source topic, or else the subtopology that is lagging the most.
   const problem = findMissingSources(topology) ?? (diagnosis && findBottleneck(topology, detail.partitions, diagnosis.keepingUp))
   // A large topology is drawn around the subtopology that has a problem when the view opens. After that, only the user moves it.
   const [centerId, setCenterId] = useState(problem?.subtopologies[0])
@@ -59,6 +60,7 @@ function Topology({ connection, detail, diagnosis, topology }: TopologyViewProps
   return (
     <Scroll>
       <StableHeight>
+        {/* `rest` would continue the line of `main`. It stays empty, because the explanation goes below, in `note`. */}
         {headline !== undefined && <PageHead tone={headline.tone} main={headline.main} rest="" note={headline.note} />}
       </StableHeight>
       <div className={styles.content}>
@@ -110,18 +112,20 @@ function chooseHeadline(problem: TopologyProblem | undefined, diagnosis: GroupDi
   return problem === undefined || isDiagnosisWorse ? { tone, main, note } : problem
 }
 
-/** Builds the caption, which says what the drawing has inferred and what it cannot know. */
+/**
+ * Builds the caption, which says what the drawing has inferred and what it cannot know. A topology is inferred if the application uses
+ * the classic group protocol, because it then does not report its topology to the broker.
+ */
 function explainDrawing(topology: StreamsTopology, group: string): string {
-  // An application on the classic protocol does not report its topology, which is then inferred. `isObserved` says that the inference
-  // could use the application's requests. The `unattributed` topics are those whose producing subtopology is unknown.
-  const { subtopologies, repartitionTopics, unattributed = [], isInferred, isObserved = false, rateWindowMs } = topology
+  const { subtopologies, repartitionTopics, isInferred, rateWindowMs } = topology
+  const { unattributed: topicsWithUnknownProducer = [], isObserved: isInferredFromRequests = false } = topology
   const hasProcessors = subtopologies.some(it => it.processors.length > 0)
   const processorsNote = hasProcessors ? texts.processorsHint : texts.noProcessors
   return [
-    ...unattributed
+    ...topicsWithUnknownProducer
       .filter(it => repartitionTopics.includes(it.topic))
       .map(it => texts.unknownProducer(shortenRepartitionTopic(group, it.topic), it.candidates)),
-    isInferred ? texts.inferred(isObserved) : processorsNote,
+    isInferred ? texts.inferred(isInferredFromRequests) : processorsNote,
     ...(rateWindowMs === undefined ? [] : [texts.rateWindow(rateWindowMs)]),
   ].join(' ')
 }
