@@ -1,5 +1,6 @@
 // Tracks group members from the requests that they send: their settings, subscriptions, assignments, and how they left their group.
 // It needs no access to the coordinator, so a proxy can use it too. Its table has one row for each group and member id.
+// An `Exchange` is a request together with the client and the connection that it came from.
 
 import { unlessMalformed } from '../kafka/base/bytes/wire-format-error.ts'
 import { partitionName, type TopicPartition } from '../kafka/model/ids.ts'
@@ -28,8 +29,9 @@ import { readCounts, newTallies, type Scope, type Tallies, type Counts } from '.
 const memberCountNames = ['joins', 'heartbeats'] as const
 
 /**
- * A group member, as seen in its own requests. After a coordinator change or a reset of the activity, only its heartbeats are seen until
- * it rejoins, and its settings are null. This does not show whether the coordinator still counts it as a member.
+ * A group member, as seen in its own requests. The coordinator may no longer count it as a member.
+ * A member sends its settings only when it joins. They are null if its join was not observed, for example because it went to the
+ * previous coordinator.
  */
 export interface ObservedMember {
   readonly client: string
@@ -69,14 +71,14 @@ export interface ObservedMember {
   readonly counts: Counts<(typeof memberCountNames)[number]>
 }
 
-/** `changelogs` is only set in a streams group. */
+/** In a streams group, `changelogs` lists the changelog topics of the task that reads this partition. */
 type AssignedPartition = TopicPartition & Pick<AssignedTopic, 'changelogs'>
 
 interface OwnedPartition extends AssignedPartition {
   readonly sinceMs: number
 }
 
-/** When a member was in its group and which partitions it had. The record history uses this to tell who consumed a record. */
+/** When a member was in its group, and which partitions it had. From this, a record's history page can tell who consumed the record. */
 export interface ObservedMembership
   extends Pick<
     ObservedMember,
@@ -129,7 +131,7 @@ type GroupApi = Api<{ readonly groupId: string }>
 /** A member whose connection has closed although it has not left its group. */
 export type LostMember = Pick<ObservedMember, 'groupId' | 'memberId' | 'protocol'>
 
-/** The table's memory is limited by weight. A row weighs this much, plus 1 for each of its topics and partitions. */
+/** The table limits its memory by the total "weight" of its rows. A row weighs this much, plus 1 for each topic and partition in it. */
 const rowWeight = 20
 const weightMax = 10_000 * rowWeight
 const assignorsMax = 8
@@ -163,7 +165,7 @@ export class MemberTracker {
   constructor(names: TopicNames, topologies: StreamsTopologies) {
     this.#topicNames = names
     this.observers = [
-      // `requested` is called when a request arrives, and `answered` with its response. An exchange is a request with its sender.
+      // `requested` is called when a request arrives, and `answered` with its response.
       observe(joinGroup, {
         requested: exchange => this.#onJoinRequest(exchange),
         answered: (...args) => this.#onJoinResponse(...args),
@@ -241,9 +243,10 @@ export class MemberTracker {
   #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request } = exchange
     const responseCode = response?.errorCode ?? 0
-    const assignsMemberId = responseCode === 0 || responseCode === errorCode('MEMBER_ID_REQUIRED')
-    const assignedId = assignsMemberId ? response?.memberId : undefined
-    const row = this.#updateSender(exchange, assignedId || request.memberId, responseCode, nowMs, assignsMemberId)
+    // MEMBER_ID_REQUIRED accepts a new member too: it gives the member the id with which to join again.
+    const isAccepted = responseCode === 0 || responseCode === errorCode('MEMBER_ID_REQUIRED')
+    const assignedId = isAccepted ? response?.memberId : undefined
+    const row = this.#updateSender(exchange, assignedId || request.memberId, responseCode, nowMs, isAccepted)
     if (row === undefined) return
     row.joiningSinceMs = null
     row.heartbeatMs = null
@@ -254,7 +257,9 @@ export class MemberTracker {
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, response: ResponseOf<typeof syncGroup> | undefined, nowMs: number): void {
     const row = this.#updateSender(exchange, exchange.request.memberId, response?.errorCode ?? 0, nowMs)
-    if (row?.protocolType !== 'consumer' || response?.errorCode !== 0) return
+    if (response?.errorCode !== 0) return
+    // Other protocol types, such as Kafka Connect's, don't assign partitions.
+    if (row?.protocolType !== 'consumer') return
     const topics = tryDecode(consumerProtocolAssignment, response.assignment)?.assignedPartitions ?? []
     this.#updateAssignment(row, topics, nowMs)
   }
@@ -291,6 +296,7 @@ export class MemberTracker {
     const isJoining = memberEpoch === 0
     if (isJoining) row.tallies.joins.add(nowMs)
     countHeartbeat(row, nowMs)
+    // A heartbeat omits the fields that have not changed.
     if (instanceId !== undefined) row.instanceId = truncateText(instanceId)
     if (rebalanceTimeoutMs >= 0) row.rebalanceTimeoutMs = rebalanceTimeoutMs
     if (assignor !== undefined) row.assignors = [truncateText(assignor)]
@@ -301,7 +307,7 @@ export class MemberTracker {
   }
 
   #updateStatuses(row: MemberRow, statuses: NonNullable<Heartbeat['statuses']>, nowMs: number): void {
-    // Kafka Streams exits on some statuses. Keep the client's row as long as the member's, so that a finding can still name the client.
+    // Some statuses make Kafka Streams exit. The diagnosis must still be able to name that client, so it stays listed for a while.
     const hasProblemStatus = statuses.some(it => it.statusCode !== streamsStatus.ASSIGNMENT_DELAYED)
     row.client.keepReportingUntilMs = hasProblemStatus ? nowMs + leftRetentionMs : 0
     row.statuses = statuses.slice(0, statusesMax).map(({ statusCode, statusDetail }) => ({
@@ -324,7 +330,8 @@ export class MemberTracker {
   ) {
     const key = toRowKey(exchange.request.groupId, memberId)
     const isNew = this.table.get(key) === undefined
-    if (isNew && (!isAccepted || memberId === '')) return undefined
+    const mayCreateRow = isAccepted && memberId !== ''
+    if (isNew && !mayCreateRow) return undefined
     const row = this.table.get(key) ?? this.table.add(key, newRow(exchange, memberId, nowMs))
     if (expelledCodes.has(responseCode)) {
       // Leave `lastMs` unchanged: it shows how long the member was silent.
@@ -348,13 +355,13 @@ export class MemberTracker {
     const previousCount = row.topics?.length ?? 0
     if (row.topics?.toSorted().join() !== topics?.toSorted().join()) row.topicsSinceMs = nowMs
     row.topics = topics?.map(topic => (topic.length > topicNameLengthMax ? truncateText(topic) : topic)) ?? null
-    // `grew` tells the table how much weight the row has gained.
-    this.table.grew(Math.max(0, (topics?.length ?? 0) - previousCount))
+    const addedWeight = Math.max(0, (topics?.length ?? 0) - previousCount)
+    this.table.grew(addedWeight)
   }
 
   #updateAssignment(row: MemberRow, topics: readonly AssignedTopic[], nowMs: number): void {
     const partitions = topics.flatMap(topic => this.#listPartitions(topic))
-    // The record history uses this count to recognize the first OffsetFetch after each assignment.
+    // Counting the assignments lets the code that observes OffsetFetch recognize the first such request after each of them.
     row.connection.assignments += 1
     const previousPartitions = row.assigned ?? []
     const ownedSinceMs = new Map(previousPartitions.map(owned => [toPartitionName(owned), owned.sinceMs]))
@@ -365,7 +372,8 @@ export class MemberTracker {
     const revokedEarlier = this.#revokedOwnerships.get(row) ?? []
     this.#revokedOwnerships.set(row, [...revokedEarlier, ...revoked].slice(-revokedMax))
     row.assigned = partitions.map(partition => ({ ...partition, sinceMs: ownedSinceMs.get(toPartitionName(partition)) ?? nowMs }))
-    this.table.grew(Math.max(0, partitions.length - ownedSinceMs.size) + revoked.length)
+    const addedWeight = Math.max(0, partitions.length - ownedSinceMs.size) + revoked.length
+    this.table.grew(addedWeight)
   }
 
   /** A topic whose name is unknown is listed under its id. */

@@ -1,14 +1,14 @@
 // Limits that the UI and the main process share.
 
-/** The length of a key or value in a row of the Messages table. */
+/** The maximum length of a key or value in a row of the Messages table. */
 export const previewCharsMax = 400
-/** The number of headers in a row of the Messages table. */
+/** The maximum number of headers in a row of the Messages table. */
 export const headersShownMax = 8
-/** The length of the decoded text in the details of one record. */
+/** The maximum length of the decoded text in the details of one record. */
 export const detailCharsMax = 262_144
-/** The number of notices for the user that are kept. */
+/** The number of notifications that the app keeps. */
 export const noticesMax = 200
-/** The length of a payload field's value in a column. */
+/** The maximum length of a payload field's value in a column. */
 export const fieldCharsMax = 200
 /** The number of entries that the audit log keeps. */
 export const auditMax = 1_000
@@ -16,9 +16,9 @@ export const auditMax = 1_000
 export const jobsMax = 16
 /** The maximum number of concurrent live views, in all windows together. */
 export const tailsMax = 64
-/** The length of a note on a topic. */
+/** The maximum length of a note on a topic. */
 export const noteCharsMax = 2_000
-/** The length of a snapshot's name. */
+/** The maximum length of a snapshot's name. */
 export const snapshotNameMax = 100
 
 /** How long the samples of rates and lag are kept in memory, one per second. */
@@ -42,12 +42,12 @@ export const labAssignors = {
 /** How a member in the lab commits: by auto-commit, after processing (synchronously or asynchronously), before processing, or never. */
 export const labCommits = ['automatic', 'after', 'asynchronous', 'before', 'none'] as const
 
-/** The length of the name of a saved record, view or search. */
+/** The maximum length of the name of a saved record, view or search. */
 export const savedNameCharsMax = 80
-/** The length of a draft, which is the serialized content of the Produce form. A larger draft is not stored. */
+/** The maximum length of a draft, which is the serialized content of the Produce form. A larger draft is not stored. */
 export const draftCharsMax = 262_144
 
-/** The prefix of the connection id of the temporary practice cluster. Like every id that starts with `opened`, it is never saved. */
+/** Starts the connection id of the temporary practice cluster. A connection whose id starts with `opened` is never saved. */
 export const practiceConnectionPrefix = 'opened-practice-'
 
 /** The UI reports which groups and topics are on screen. It sends at most this many names of each kind. */

@@ -10,13 +10,16 @@ import { formatRequestedHelp } from '../cli/help.ts'
 import { openRequestedManual } from '../cli/manual-help.ts'
 import { messageOf, printError } from '../base/process/process-end.ts'
 
-/** Never resolves, because Electron would then continue its startup, which needs a display. */
+/**
+ * Prints the help, the manual or the version, or runs a command. `mainFolder` has the built entry scripts, one for each command.
+ * The promise never resolves, because Electron would then continue its startup, which needs a display.
+ */
 export async function runWithoutWindow(mainFolder: string, request: Exclude<LaunchRequest, { kind: 'window' }>): Promise<never> {
   if (request.kind === 'help') return printAndExit(await formatRequestedHelp('desktop', request.of, process.stdout.columns))
   if (request.kind === 'manual')
     return openRequestedManual('desktop', mainFolder, request.words, process.stdout.isTTY).then(printAndExit, exitWithError)
   if (request.kind === 'version') return printAndExit(`${versionOf(mainFolder)}\n`)
-  // Worker processes run the same Electron executable. They inherit this variable, which has the effect of `--no-sandbox`.
+  // Passes `--no-sandbox` on to worker processes, which run the same Electron executable and inherit the environment.
   if (process.argv.includes('--no-sandbox')) process.env['ELECTRON_DISABLE_SANDBOX'] = '1'
   if (process.platform === 'win32') reopenInput(process.stdin)
   // Importing the entry script runs the command, which reads its arguments from `process.argv`.
@@ -41,8 +44,8 @@ const printAndExit = (text: string): Promise<never> =>
   })
 
 /**
- * On Windows, Electron provides `process.stdin` as an already ended stream that cannot be replaced, so `console-producer` and `mcp` would
- * read nothing. This reinitializes the same object as a new stream that reads from `open()`.
+ * On Windows, Electron's `process.stdin` has already ended, so commands such as `console-producer` would read nothing. The property
+ * cannot be replaced either. So this resets the existing object, `input`, and feeds it from the stream that `open` returns.
  */
 export function reopenInput(input: Readable, open: () => Readable = openStandardInput): void {
   let source: Readable | undefined

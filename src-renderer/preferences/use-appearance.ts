@@ -28,7 +28,7 @@ export function useAppearance(): void {
   useEffect(() => shareWithManual(chosen), [chosen])
 }
 
-/** The manual has the same origin, and reads this key in `packaging/manual/theme.js`. */
+/** Passes the theme to the manual's pages, which share the app's local storage and read it in `packaging/manual/theme.js`. */
 function shareWithManual(theme: string): void {
   try {
     if (theme === 'system') localStorage.removeItem('brokerbench.theme')
@@ -47,7 +47,7 @@ export function useTimeZone(): string {
 const zoneCacheMs = 1_000
 let systemZone = { name: '', asOfMs: Number.NEGATIVE_INFINITY }
 
-/** Cached, because every timestamp cell needs it and the browser's lookup is slow. */
+/** The result is cached, because every timestamp cell needs it and the browser's lookup is slow. */
 function systemTimeZone(): string {
   const nowMs = performance.now()
   if (nowMs - systemZone.asOfMs > zoneCacheMs)

@@ -31,7 +31,10 @@ export interface RunningRegistration {
   announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void>
   /** Call this when there is a new active controller. It gets a heartbeat at once. */
   leaderChanged(): void
-  /** LEAD-07: adds the log ends for unclean recovery to every heartbeat from now on, and sends one at once. */
+  /**
+   * LEAD-07: if no replica of a partition is known to be complete, the controller compares the replicas' log ends to elect a leader.
+   * This adds them to every heartbeat from now on, and sends one at once.
+   */
   reportLogEnds(reports: () => readonly LogEndReport[]): void
   /** Ends heartbeats; nothing is sent afterwards. */
   stop(): void
@@ -43,7 +46,7 @@ interface BrokerRegistrationOptions {
   /** New at each start of the broker. */
   readonly incarnationId: string
   readonly rack: string | null
-  /** Advertised addresses with real ports. Protocol 0 is PLAINTEXT. */
+  /** The advertised listeners, with the ports that were actually bound. `securityProtocol` is Kafka's id, such as 0 for PLAINTEXT. */
   readonly listeners: readonly {
     readonly name: string
     readonly host: string
@@ -55,7 +58,7 @@ interface BrokerRegistrationOptions {
   offlineLogDirectoryIds(): readonly string[]
   /** The directories that take no new replicas (KIP-1066). */
   cordonedLogDirectoryIds(): readonly string[]
-  /** KIP-966: undefined after an unclean stop. */
+  /** The epoch that the broker had at its last clean shutdown (KIP-966). Undefined after an unclean one. */
   readonly previousBrokerEpoch: number | undefined
   readonly channel: ControllerChannel
   /** The metadata that this broker has applied. Heartbeats report its offset, which tells the controller whether it has caught up. */
@@ -176,7 +179,7 @@ class Registration implements RunningRegistration {
         this.#brokerEpoch = response.brokerEpoch
         this.#state = 'recovery'
         env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: this.#brokerEpoch })
-        // The broker epoch is the offset of the registration record. A heartbeat can unfence the broker only after applying it.
+        // The broker is unfenced only once it has applied its own registration record, whose offset is the broker epoch.
         await metadata.whenAtLeast(this.#brokerEpoch + 1, timeoutMs)
         return this.#sendHeartbeat()
       }
@@ -192,8 +195,9 @@ class Registration implements RunningRegistration {
   }
 
   /**
-   * The cluster uses a feature level that this release does not support. The broker is still fetching the metadata, and will stop
-   * with a better error, which names that level. This leaves it the time to do so.
+   * UNSUPPORTED_VERSION means that the cluster uses a feature level which this release does not support, but does not say which.
+   * The broker keeps fetching the metadata, and stops with a better error when it finds that level there. To leave it the time, this
+   * waits for a metadata offset that is never reached.
    */
   #waitForFeatureLevelError(timeoutMs: number): Promise<boolean> {
     const unreachableOffset = Number.POSITIVE_INFINITY
@@ -262,8 +266,9 @@ class Registration implements RunningRegistration {
   #onHeartbeatError(errorText: string): void {
     const { env, nodeId } = this.#options
     env.logger.write('warn', 'broker.heartbeat-refused', { broker: nodeId, epoch: this.#brokerEpoch, error: errorText })
-    // If the broker was unregistered while it is running, it registers again, unless it is shutting down anyway.
-    if (errorText !== 'BROKER_ID_NOT_REGISTERED' || this.#state === 'pending-controlled-shutdown') return
+    const wasUnregistered = errorText === 'BROKER_ID_NOT_REGISTERED'
+    const mustRegisterAgain = wasUnregistered && this.#state !== 'pending-controlled-shutdown'
+    if (!mustRegisterAgain) return
     this.#brokerEpoch = noBrokerEpoch
     void this.#register()
   }

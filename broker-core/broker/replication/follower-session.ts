@@ -15,8 +15,8 @@ export interface FollowedPartition {
   readonly partition: Partition
   readonly leaderEpoch: number
   /**
-   * Whether a fetch has included this entry. If the partition is added again with a new leader epoch while a fetch is in flight, this
-   * is false for the new entry, so the response to the old fetch is ignored.
+   * Whether this entry has been sent to the leader in a fetch. A partition gets a new entry when its leader epoch changes. A fetch that is
+   * in flight at that time belongs to the old epoch. This flag is still false for the new entry, so that response is ignored.
    */
   isRequested: boolean
   /** The number of consecutive failures, which determines the backoff. */

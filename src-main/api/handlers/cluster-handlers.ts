@@ -1,6 +1,6 @@
 // Handlers for the `cluster.*` and `topics.*` operations. Those that show live data use the connection's monitor, whose sampler polls the
 // cluster in the background. A poll of a large cluster covers only some topics and groups, so handlers tell the sampler which ones are on
-// screen (`sampler.show`), and it polls those first.
+// screen (`sampler.show`), and it polls those first. `sampler.now` holds the result of the latest poll, and `asOfMs` is its time.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
 import { knownRecords } from '../../contract/lag.ts'
@@ -45,7 +45,7 @@ import { countReplicas } from '../../sampling/topics/replica-counts.ts'
 import { mayBeLarge } from '../../sampling/topics/topic-details-cache.ts'
 import type { Workbench } from '../workbench.ts'
 
-/** How long a single call waits for the sampler to read every group. */
+/** How long a call waits for the sampler to read every group. After that, it responds with the groups that have been read. */
 const allGroupsTimeoutMs = 5_000
 const firstPollTimeoutMs = 5_000
 const shownConsumersMax = 50
@@ -64,6 +64,7 @@ export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 't
     'cluster.snippets'({ connection }) {
       const { bootstrap, kind, security } = connections.get(connection)
       const localSetup = kind === 'local' ? workbench.host?.shape : undefined
+      // If the local cluster has closed its plaintext listener to applications, they must connect to the secured one.
       const isAuthenticationRequired = localSetup?.security?.isPlainClosed === true
       if (isAuthenticationRequired) return Promise.resolve(clientSnippets(securedTarget(localSetup)))
       return Promise.resolve(clientSnippets({ bootstrap: bootstrap.join(','), security }))
@@ -88,6 +89,7 @@ export function clusterHandlers(workbench: Workbench): HandlersOf<'cluster' | 't
     ...consumerHandlers(workbench),
     'topics.planLayout': (request, { signal }) => planLayout(clusters.client(request.connection), request, signal),
     'topics.detail'({ connection, topic }, { signal }) {
+      // Unlike `monitors.of`, this does not start a monitor if the connection has none.
       const monitor = monitors.find(connection)
       monitor?.sampler.show({ topics: [topic] })
       const client = monitor?.polling ?? clusters.client(connection)
@@ -123,7 +125,9 @@ function showListed({ sampler }: ConnectionMonitor, names: ShowRequest): null {
 }
 
 async function fetchTopicNames(client: KafkaClient, signal: AbortSignal): Promise<string[]> {
-  return [...(await client.refresh(null, { signal, timeoutMs: 10_000 })).topics.keys()]
+  const allTopics = null
+  const metadata = await client.refresh(allTopics, { signal, timeoutMs: 10_000 })
+  return [...metadata.topics.keys()]
 }
 
 /** Makes a change, and then triggers a poll, so that the change is visible soon. */
@@ -134,7 +138,7 @@ async function changeTopics<T>(
 ): Promise<T> {
   const { client, sampler, topicDetails } = monitor
   const result = await change(client)
-  // The polls of a large cluster rarely fetch the metadata of all topics, so they could miss the change for a long time.
+  // The polls of a large cluster have a traffic budget, and rarely fetch all topics. They could miss the change for a long time.
   const isLargeCluster = sampler.budget.isLimited || mayBeLarge(client.cluster().topics)
   if (isLargeCluster) await refreshTopicMetadata(monitor, topics)
   sampler.show({ topics, isListed: true })
@@ -145,7 +149,10 @@ async function changeTopics<T>(
 
 const recheckDelaysMs = [1_000, 3_000, 10_000]
 
-/** Refreshes now and a few times later, because a broker may learn of a change late, or an older response may overwrite the new one. */
+/**
+ * Refreshes the topics' metadata now, and again after each of the delays. Once is not enough: the broker that responds may not know of
+ * the change yet, or a slow response from before the change may overwrite the new metadata.
+ */
 async function refreshTopicMetadata({ client, sampler }: ConnectionMonitor, topics: readonly string[]): Promise<void> {
   const refresh = () => client.refresh(topics, { signal: sampler.stopped, timeoutMs: 3_000 }).catch(() => undefined)
   await refresh()
@@ -174,6 +181,10 @@ export function showConsumers(
 
 type ConsumerHandlers = Pick<Handlers, `topics.${'lags' | 'watchLags' | 'consumers' | 'watchConsumers' | 'checkConsumers'}`>
 
+/**
+ * Handlers for the groups that consume topics, and their lag. There may be thousands of groups, so a "time slicer" pauses the
+ * computation regularly to let other work run.
+ */
 function consumerHandlers({ monitors }: Workbench): ConsumerHandlers {
   return {
     async 'topics.lags'({ connection }) {

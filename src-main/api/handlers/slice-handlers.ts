@@ -1,5 +1,7 @@
-// The API handlers for slices. A slice is an extract of a cluster's topics. Taking one reads it either into a bundle, which is a file that
-// can be opened later, or into a staging folder, from which it is imported into the local cluster (`workbench.host`) at once.
+// The API handlers for slices. A slice is an extract of a cluster's topics. "Taking" a slice reads it into one of two targets:
+// - A bundle. That is a file which can be imported into the local cluster later (`slices.open`).
+// - The local cluster (`workbench.host`). The slice is read into a temporary staging folder, and imported from there at once.
+// Before an import, the user is shown the `takenNames`: the slice's topics that already exist in the local cluster.
 import { stat } from 'node:fs/promises'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
@@ -47,6 +49,7 @@ export function sliceHandlers(workbench: Workbench): HandlersOf<'slices'> {
       const { target } = request
       if (target.kind === 'local') return yield* runAsJob(() => takeIntoCluster(workbench, request, target.names, signal))
       const path = resolvePath(target.path)
+      // `withUnfinishedFile` removes the partial bundle if the worker is killed.
       yield* runAsJob(() =>
         withUnfinishedFile(path, () => readSlice(workbench, { ...request, target: { ...target, path } }, signal)),
       )
@@ -90,29 +93,32 @@ function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeR
     ...workerOptions.sourceOf(connection),
     name: `snapshot ${snapshot}`,
     directory: snapshotFolder(host.shape.dataDirectory, snapshot),
+    // A log directory is read through a simulated broker, which has this fixed address.
     bootstrap: `${directoryEndpoint.host}:${directoryEndpoint.port}`,
     security: {},
-    // The pin expects no particular cluster id, because a snapshot from before a reset has a different one.
+    // A pin normally has the cluster id that the worker must find. This one has none, because a snapshot may be from before the local
+    // cluster was reset, and so have another id.
     pin: { advice: 'Try again.' },
     registry: null,
-    // A new edition makes a reused worker reconnect, because the name may belong to another snapshot by now.
+    // A worker reuses its client until the edition changes. It must not do so here, because the snapshot may have been replaced.
     edition: Date.now(),
   }
-  return {
-    workers: createDedicatedWorkers({ ...workerOptions, sourceOf: () => source, pinOf: undefined }),
-    connection: 'snapshot',
-  }
+  // These workers use `source` for any connection id, and ignore the pins of the real connections.
+  const workers = createDedicatedWorkers({ ...workerOptions, sourceOf: () => source, pinOf: undefined })
+  return { workers, connection: 'snapshot' }
 }
 
 function readSlice(workbench: Workbench, request: TakeRequest, signal: AbortSignal): AsyncIterable<SliceProgress> {
   const { workers, connection } = createReader(workbench, request)
-  // With `writes`, a lost worker is not replaced. A replacement would read everything from the source again.
+  // A crashed worker is normally replaced, and its call is repeated. `writes` prevents that, because it would read the whole slice again.
   return workers.stream('slices.take', () => ({ ...request, connection }), { signal, writes: true })
 }
 
 async function* takeIntoCluster(workbench: Workbench, request: TakeRequest, names: TopicRenames, signal: AbortSignal) {
   const target = getLocalTarget(workbench)
-  await checkImport(target, { topics: (request.topics ?? []).map(topic => toLocalName(names, topic)), groups: [] })
+  // Fail before the slow read if the topics cannot be imported. The groups are not known until the slice has been read.
+  const localTopics = (request.topics ?? []).map(topic => toLocalName(names, topic))
+  await checkImport(target, { topics: localTopics, groups: [] })
   const stagingFolder = newStagingFolder(target.host.shape.dataDirectory)
   try {
     let readProgress = noProgress
@@ -146,7 +152,8 @@ function runImport(
   const startMs = performance.now() - readProgress.tookMs
   const run = async (emit: (progress: SliceProgress) => void, workSignal: AbortSignal) => {
     const slice = await open()
-    // Prefer the masking report of the reading phase. The stored one omits JSON property names that may be private data.
+    // These say which fields were masked. The slice stores them too, but without the JSON property names that may be private data.
+    // So if the slice has just been read, they are taken from the report of that read.
     const { masked, masking } = readProgress.report ?? slice.contents
     const summary = summarizeSlice({ ...slice.contents, masked, masking })
     const topics = summary.topics.map(topic => ({ ...topic, name: toLocalName(names, topic.name) }))

@@ -23,7 +23,7 @@ export interface Scenario {
   /** What a correct application does. */
   readonly correct: string
   readonly guarantee: Guarantee
-  /** Whether duplicates count as failures, which they do under exactly-once. A guarantee that the user requests overrides the file's. */
+  /** Whether duplicates count as failures. They do if the user requests exactly-once, or requests nothing and the file names it. */
   readonly countsDuplicates: boolean
   /** Whether the CLI first runs the application without faults, and adapts the scenario to the result of that run, the baseline. */
   readonly hasBaseline: boolean
@@ -35,7 +35,7 @@ export interface Scenario {
   readonly catches: readonly string[]
   /** Whether the application is restarted after a crash. */
   readonly restarts: boolean
-  /** Which field of an output record repeats which field of its input record. */
+  /** Matches each output record with its input record, by naming a field of each in which both have the same value. */
   readonly link: ScenarioLink | undefined
   readonly brokers: number
   /** The brokers' server properties. */
@@ -76,7 +76,7 @@ export interface SteadyFeed {
   readonly keys: number | undefined
   /** Whether the records are produced in transactions that are then aborted. */
   readonly isAborted: boolean
-  /** The feed slows down while the application has this many records without an output. Undefined keeps the planned rate. */
+  /** The feed slows down while this many of its records are still waiting for their output. Undefined keeps the planned rate. */
   readonly backlog: number | undefined
 }
 
@@ -123,18 +123,23 @@ type ResultExpectation = { readonly input: string | undefined; readonly topics: 
   | { readonly kind: 'result'; readonly isExactlyOnce: boolean; readonly parts: readonly ExpectedPart[] }
 )
 
-/** An expectation that compares an output topic with an input topic. The kind `keys` expects every input to reach the output. */
+/**
+ * An expectation that compares an output topic with an input topic. The kind `keys` expects every input record to reach the output.
+ * Each of the other kinds is one of the `flowProblems`, and expects that it never occurs.
+ */
 export type FlowExpectation =
   | (Flow & { readonly kind: 'keys'; readonly isExactlyOnce: boolean })
   | (Flow & { readonly kind: 'reordered' | 'read-aborted' })
   | (Flow & { readonly kind: 'committed-early'; readonly group: string })
 
-/** Without `topics`, an expectation applies to all topics. `under` is a lag, and `withinMs` is the time allowed for recovery. */
+/** What must hold after the faults. If `topics` is undefined, the expectation applies to all topics. */
 export type Expectation =
   | FlowExpectation
   | ResultExpectation
   | { readonly kind: (typeof producerProblems)[number]; readonly topics: readonly string[] | undefined }
+  /** The group's lag falls below `under` records in time. */
   | { readonly kind: 'group'; readonly group: string; readonly under: number; readonly withinMs: number }
+  /** The topics accept records again in time. */
   | { readonly kind: 'writable'; readonly topics: readonly string[] | undefined; readonly withinMs: number }
 
 export type ExpectationOf<Kind> = Expectation & { readonly kind: Kind }
@@ -161,8 +166,11 @@ export function describeExpectation(expectation: Expectation): string {
       return `No aborted record of ${expectation.from} reaches ${expectation.to}`
     case 'group':
       return `The lag of ${expectation.group} is below ${formatCount(expectation.under)} within ${durationText(expectation.withinMs)}`
-    case 'writable':
-      return `${formatFullList(expectation.topics ?? ['All topics'])} accept${expectation.topics?.length === 1 ? 's' : ''} records again within ${durationText(expectation.withinMs)}`
+    case 'writable': {
+      const subject = formatFullList(expectation.topics ?? ['All topics'])
+      const verb = expectation.topics?.length === 1 ? 'accepts' : 'accept'
+      return `${subject} ${verb} records again within ${durationText(expectation.withinMs)}`
+    }
     default:
       return expectation.topics === undefined
         ? producerProblemTitles[expectation.kind]

@@ -156,14 +156,14 @@ function createReferenceReader(client: RegistryClient): ReadReference {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
     const pendingSchema = cache.get(path) ?? request(subject, path, signal)
     setNewest(cache, path, pendingSchema, cachedVersionsMax)
+    // A failed request is not cached.
     pendingSchema.catch(() => cache.delete(path))
     return pendingSchema
   }
 }
 
-/** Translates a key that identifies a schema by its GUID into the schema's numeric id. Throws HttpError. */
+/** Returns the numeric id of a schema that is known by its GUID. `key` contains the schema's URL path in the registry. Throws HttpError. */
 export async function readIdOfGuid(client: Pick<RegistryClient, 'request'>, key: SchemaKey): Promise<number> {
-  // A key is the schema's path in the registry, possibly followed by a #fragment.
   const schemaPath = pathIn(key)
   const [first] = parseResponse(await client.request(`${schemaPath}/ids`), z.array(z.object({ id: schemaId })))
   if (first === undefined) throw new HttpError('missing', 'the registry has no id for it')

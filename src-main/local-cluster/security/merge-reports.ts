@@ -1,6 +1,9 @@
 // Each broker knows only the authentications and requests that it has served. This file merges their reports into one for the cluster.
-// A report lists the permissions that were `used` or `refused`, the `clients`, the TLS handshakes that clients have `abandoned`, and the
-// periods in which they got past the handshake (`reached`).
+// A report has these lists:
+// - `used` and `refused`: the operations that the ACLs have allowed or denied.
+// - `learning`: the users in learning mode, whose operations are recorded so that ACLs can be derived from them.
+// - `clients`: each client's latest authentication and rejection. `connected` has the open connections.
+// - `abandoned`: the TLS handshakes that clients have broken off. `reached` has the periods in which clients completed a handshake.
 import { mergeByKey } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type {
   AbandonedHandshakes,
@@ -80,20 +83,26 @@ const attemptsWithinMs = 10_000
 
 /**
  * Finds the clients that have probably rejected the brokers' certificate. Node clients do that by just closing the connection during the
- * TLS handshake, but healthy clients abandon handshakes too, when they drop a spare connection. To tell them apart:
- * - A handshake is ignored if its address got past TLS on any broker at about the same time.
- * - It counts if that address has never got past TLS since.
- * - If the address got past TLS later, that may have been another application on the same machine, so a series of attempts still counts.
+ * TLS handshake. But healthy clients abandon handshakes too, when they drop a spare connection, so those are left out first.
  */
 export function handshakeRefusals(activity: AccessActivity, nowMs: number): ClientAccess[] {
-  const suspects = activity.abandoned.filter(({ host, firstMs }) => {
-    const mayStillAuthenticate = nowMs - firstMs < authenticatesWithinMs
-    if (mayStillAuthenticate) return false
-    return !hasPassedTls(activity, host, firstMs - authenticatesWithinMs, firstMs + 2 * authenticatesWithinMs)
+  const suspects = activity.abandoned.filter(it => !mayBeSpareConnection(it, activity, nowMs))
+  const rejections = suspects.filter(suspect => {
+    const hasPassedTlsSince = hasPassedTls(activity, suspect.host, suspect.firstMs, nowMs)
+    if (!hasPassedTlsSince) return true
+    // The later success may have been another application on the same machine, so a series of failed attempts still counts.
+    return countNearbyAttempts(suspect, suspects) >= attemptsMin
   })
-  return suspects
-    .filter(it => !hasPassedTls(activity, it.host, it.firstMs, nowMs) || countNearbyAttempts(it, suspects) >= attemptsMin)
-    .map(toRejectedClient)
+  return rejections.map(toRejectedClient)
+}
+
+/** True if the same address got past TLS on any broker at about the same time, or if it is too early to tell. */
+function mayBeSpareConnection({ host, firstMs }: AbandonedHandshakes, activity: AccessActivity, nowMs: number): boolean {
+  const mayStillAuthenticate = nowMs - firstMs < authenticatesWithinMs
+  if (mayStillAuthenticate) return true
+  const nearbyFromMs = firstMs - authenticatesWithinMs
+  const nearbyUntilMs = firstMs + 2 * authenticatesWithinMs
+  return hasPassedTls(activity, host, nearbyFromMs, nearbyUntilMs)
 }
 
 /** Whether any client from this address completed a handshake or authenticated in the period. */

@@ -138,10 +138,12 @@ const librdkafkaKerberosSettings = ({ serviceName, principal, keytab }: Kerberos
   ...(principal === null ? [] : [['sasl.kerberos.principal', principal] as const]),
 ]
 
-/** Whether the snippets can request tokens themselves, which they do only with a client secret. */
-export const requestsToken = ({ oauth }: ConnectionSecurity): boolean =>
-  // `method` is only set for the ways to get a token that use no client secret.
-  oauth?.method === undefined && oauth?.tokenUrl?.startsWith('http') === true
+/** Whether the snippets can request OAuth tokens themselves. For that, they need a client secret and the URL of a token endpoint. */
+export function requestsToken({ oauth }: ConnectionSecurity): boolean {
+  // A client secret is the default method, so `method` is only set for the others.
+  const usesClientSecret = oauth?.method === undefined
+  return usesClientSecret && oauth?.tokenUrl?.startsWith('http') === true
+}
 
 /** What the user has to fill in before the snippet works; null if nothing. */
 export function securityNote(security: ConnectionSecurity | null): string | null {

@@ -26,11 +26,12 @@ export interface ScanStage {
 
 export interface ExplanationSources extends ScanStage {
   /**
-   * Each sampled record stands for some of the `recordCount` scanned records, and `representedCount` is the sum over the sample.
-   * `isComplete` is true if the sample consists of all scanned records.
+   * What was observed during the scan. `recordCount` is the number of scanned records. Each sampled record represents some of them: if
+   * every tenth record is sampled, it represents ten. `representedCount` is how many the whole sample represents, and `isComplete` is
+   * true if every scanned record was sampled.
    */
   readonly watch: QueryWatch
-  /** Whether the filter is nothing but one query. */
+  /** A search's filter can combine several queries and other criteria. This is true if it consists of a single query. */
   readonly isOnlyQuery: boolean
   /** Problems with the fields that the filter names, such as a field that no record has. */
   readonly fieldHints: readonly FieldHint[]
@@ -51,13 +52,13 @@ export function explainQueries(allSources: ExplanationSources): QueryExplanation
     terms.push(...(terms.length === 0 ? shares : prependAnd(shares)))
     hints.push(...listQueryHints(query, diagnosedTerms, sources))
   }
-  // In a query that was written in another query language, the unknown fields are only a symptom.
+  // A query in another language, such as SQL, seems to name fields that no record has. Its syntax hint replaces the hints about them.
   const isOtherQueryLanguage = hints.some(hint => hint.kind === 'syntax' && hint.fix !== null)
-  const relevantFieldHints = fieldHints.filter(hint => !isOtherQueryLanguage || hint.kind !== 'missing')
+  const relevantFieldHints = isOtherQueryLanguage ? fieldHints.filter(hint => hint.kind !== 'missing') : fieldHints
   return { terms, hints: [...relevantFieldHints.map(hint => toQueryHint(hint, watch.queries)), ...hints] }
 }
 
-/** A filter can have several queries. All of them must match, so "and" joins their terms. */
+/** Puts "and" before the first term of a further query, because all queries of a filter must match. */
 const prependAnd = (shares: readonly TermShare[]): TermShare[] =>
   shares.map((share, index) => (index === 0 ? { ...share, before: `and ${share.before}`.trim() } : share))
 
@@ -105,8 +106,9 @@ function diagnoseTerm(
   // A problem with the field already explains the term's result.
   const hasFieldHint = fieldHints.some(hint => term.kind === 'condition' && hint.field === formatField(term.field))
   if (isSampleEmpty(watch) || hasFieldHint) return undefined
-  // Messages say "scanned" only if they are true of every record, and not just of the sample.
-  const holdsForAllRecords = watch.isComplete || (isOnlyTerm(query, sources) && !watched.hasMatched)
+  // A message such as "… matches no scanned record" must be true of every record. If only the sample shows it, it says "sampled".
+  const hasFailedOnEveryRecord = isOnlyTerm(query, sources) && !watched.hasMatched
+  const holdsForAllRecords = watch.isComplete || hasFailedOnEveryRecord
   const recordNoun = holdsForAllRecords ? 'scanned record' : 'sampled record'
   switch (term.kind) {
     case 'word':
@@ -145,8 +147,11 @@ function toShare(
   return { before, text, after, share: estimateShare(watched, watch), isEstimate: !watch.isComplete, note }
 }
 
+/**
+ * Returns the term's share in the sample, corrected by what the scan has seen. The sample may lack a rare match or mismatch. So the
+ * share is at least that of the matches in the scan, and stays below 1 if any record did not match.
+ */
 function estimateShare(watched: WatchedTerm, watch: QueryWatch): number {
-  // The scan may have seen a match or a mismatch that the sample lacks. The share is then not allowed to be exactly 0 or 1.
   const shareOfOneRecord = 1 / watch.recordCount
   const minShare = watched.hasMatched ? Math.max(1, watched.scanMatches) * shareOfOneRecord : 0
   const maxShare = watched.hasMismatched ? 1 - shareOfOneRecord : 1
@@ -168,11 +173,13 @@ function isNeedlessAmbiguityHint({ kind, field }: FieldHint, queries: readonly W
 /** `200,404` is certainly a list if the field has few distinct values, and 200 is one of them while 200404 is not. */
 function isCertainlyList({ field, source }: Condition, termIndex: number, query: WatchedQuery): boolean {
   const values = new SampledValues(query.terms[termIndex]?.values ?? new Map(), field, query.settings)
-  const items = query.text.slice(source.operandFrom, source.to).split(',')
-  return values.isEnum && values.texts.includes(items[0] ?? '') && !values.texts.includes(items.join(''))
+  const operandText = query.text.slice(source.operandFrom, source.to)
+  const [firstItem = ''] = operandText.split(',')
+  const asOneNumber = operandText.replaceAll(',', '')
+  return values.isEnum && values.texts.includes(firstItem) && !values.texts.includes(asOneNumber)
 }
 
-/** If the hint suggests another field, the fix replaces it in the last query that has the field. */
+/** If the hint suggests another field, its fix is the last query that names the wrong field, with the suggestion in its place. */
 function toQueryHint({ kind, field, suggestion, message }: FieldHint, queries: readonly WatchedQuery[]): QueryHint {
   const fixes = queries.flatMap(({ text }): QueryFix[] => {
     if (suggestion === null) return []

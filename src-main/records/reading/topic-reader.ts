@@ -65,7 +65,7 @@ export class TopicReader implements PartitionSource {
   readonly #source: PartitionSource
   /** The partitions whose start and end offsets could not be listed. A successful fetch does not close these gaps. */
   readonly #failedLookups = new Map<number, Gap>()
-  /** The gaps of a time range whose read stops before the log end: records with out-of-order timestamps may follow. */
+  /** Reading a time range may stop before the log end. That is a gap, because timestamps can be out of order, so later records may fit. */
   readonly #earlyStops: Gap[] = []
   /** Where each log started when this reader first saw it. Records that were deleted earlier don't count as a gap. */
   readonly #logStarts = new Map<number, number>()
@@ -101,11 +101,9 @@ export class TopicReader implements PartitionSource {
       this.#failedLookups.set(partition, toReadGap(new KafkaClientError(code), [partition]))
     for (const { partition, startOffset } of start.partitions)
       if (!start.unreadable.has(partition)) this.#logStarts.set(partition, startOffset)
-    // Open transactions hold these offsets back.
-    for (const heldOffsets of start.held) this.#gaps.noteHeld(heldOffsets.partition, heldOffsets)
-    // A time range ends at these offsets.
-    for (const [partition, offset] of start.timeEnds) this.endAt(partition, offset)
-    const earlyStopNote = start.cutNote
+    const { held: heldByOpenTransactions, timeEnds: timeRangeEndOffsets, cutNote: earlyStopNote } = start
+    for (const heldOffsets of heldByOpenTransactions) this.#gaps.noteHeld(heldOffsets.partition, heldOffsets)
+    for (const [partition, offset] of timeRangeEndOffsets) this.endAt(partition, offset)
     if (earlyStopNote !== null) this.#earlyStops.push(createGap('limit', { detail: earlyStopNote }))
   }
 
@@ -124,7 +122,10 @@ export class TopicReader implements PartitionSource {
     this.#gaps.noteDeleted(partition, from, to)
   }
 
-  /** Reads ranges from all their leaders at the same time. Rejects if one of them stays unreadable. */
+  /**
+   * Reads offset ranges from all their leaders at the same time, and passes the batches to `onChunk`. Rejects if a range stays unreadable.
+   * The read records its progress in the given ranges: it advances each one's `done` offset until that reaches `to`.
+   */
   async readRanges(reading: Pick<RangeReading, 'ranges' | 'onChunk' | 'signal' | 'idleTimeoutMs'>): Promise<void> {
     const request: RangeReading = {
       ...reading,
@@ -141,9 +142,10 @@ export class TopicReader implements PartitionSource {
       if (cachedRanges === undefined) await readRanges(request)
       else await cachedRanges.read(request, hasKnownOffsets, readRanges)
     } catch (error) {
-      if (error instanceof KafkaClientError && !reading.signal.aborted)
-        // The read has advanced `done` in each range to the first offset that it has not processed.
-        for (const { partition, done, to } of reading.ranges) if (done < to) this.#gaps.noteFailure(partition, error)
+      if (error instanceof KafkaClientError && !reading.signal.aborted) {
+        const unfinishedRanges = reading.ranges.filter(range => range.done < range.to)
+        for (const { partition } of unfinishedRanges) this.#gaps.noteFailure(partition, error)
+      }
       throw error
     }
   }
@@ -206,13 +208,15 @@ export class TopicReader implements PartitionSource {
         for (const record of records) {
           // Records come in order, so a pending position before this record has none.
           while (isNextBefore(partition, record.offset)) yield [takeNext(), undefined]
-          // Any positions that are still before the next offset are those of this record.
+          // Now come the positions with exactly this record's offset. The caller may have listed it more than once.
           while (isNextBefore(partition, record.offset + 1)) yield [takeNext(), record]
         }
       }
-      // The remaining positions within the fetched range have no record either.
+      // The remaining positions within the fetched range have no record either. That range includes the requested offset even if the
+      // fetch returned nothing, so that the loop always advances.
+      const fetchedUntilOffset = Math.max(nextOffset, offset + 1)
       const isPastLogEnd = nextOffset <= offset
-      const searchedUntilOffset = isPastLogEnd && stopsAtLogEnd ? Number.POSITIVE_INFINITY : Math.max(nextOffset, offset + 1)
+      const searchedUntilOffset = isPastLogEnd && stopsAtLogEnd ? Number.POSITIVE_INFINITY : fetchedUntilOffset
       while (isNextBefore(partition, searchedUntilOffset)) yield [takeNext(), undefined]
     }
   }
@@ -222,8 +226,9 @@ export class TopicReader implements PartitionSource {
     this.#gaps.noteResponse(partition, result.endOffset, result.highWatermark ?? result.endOffset)
     const firstLogStart = this.#logStarts.get(partition) ?? result.startOffset
     this.#logStarts.set(partition, firstLogStart)
-    // This range is empty, and therefore ignored, unless records were deleted.
-    this.#gaps.noteDeleted(partition, Math.max(offset, firstLogStart), result.startOffset)
+    // The deleted records lie between the first expected offset and the new log start. Usually there are none, and the call does nothing.
+    const firstExpectedOffset = Math.max(offset, firstLogStart)
+    this.#gaps.noteDeleted(partition, firstExpectedOffset, result.startOffset)
   }
 
   /** Passes new records to `receive` until the signal aborts. A partition is a gap while its leader does not respond. */

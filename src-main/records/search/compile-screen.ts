@@ -1,16 +1,21 @@
-// Compiles a `Screen`, a condition that every match of a search meets, into a fast check of a record's raw bytes.
-// The bytes prove something only for a "plain" record, which looks the same when decoded. Any other record passes, unless it has a known
-// Avro or Protobuf schema (an "envelope"), by which its fields are then read.
-// For example, the search `status:PAID` needs a JSON member "status" with a matching value. Records that pass are then searched in full.
+// Speeds up a search by ruling out records from their raw bytes, before they are decoded. A `Screen` is a condition that every match must
+// meet. For `status:PAID`, it is "has a JSON member `status` with a matching value". This file compiles a screen into a fast test.
+// A record that passes the test is decoded and searched in full, so a record in doubt must pass.
+//
+// Decoding can reveal text that the raw bytes lack: the bytes 00 00 00 2a may be shown as `42`. A record is called "plain" if that cannot
+// happen for the text being searched. If the text is missing from the bytes, the record is therefore ruled out only if it is plain.
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { afterScalar, afterSpace, backslash, colon, quote, readField } from '../../formats/json/json-bytes.ts'
 import { frequentTextSearch, type Needle, needleSearch, type SegmentCache } from './needle-search.ts'
 import { compilePlainRecordTest } from './plain-records.ts'
 import { listFlattenedPaths } from './record-field.ts'
-import type { RecordFields } from './record-fields.ts'
+import type { PartFields, RecordFields } from './record-fields.ts'
 import type { MayMatch, MemberScreen, Screen } from './raw-screen.ts'
 
-/** Called once per batch. Returns the test for its records. `segments` caches the batch as text, for all screens to share. */
+/**
+ * Called once per batch. The returned test applies to the record at which the cursor currently points. `segments` caches the batch's
+ * bytes converted to text, so that all screens share one conversion.
+ */
 export type ScreenCheck = (cursor: RecordCursor, segments: SegmentCache) => MayMatch
 
 /** Returns undefined if no record can be ruled out. */
@@ -22,8 +27,8 @@ export function compileScreen(screen: Screen | undefined, fields: RecordFields):
       return compileNeedleCheck(screen, fields)
     case 'member':
       return compileMemberCheck(screen, fields)
-    // A test of the partition, offset and timestamp.
     case 'position':
+      // This tests only the partition, offset and timestamp, so it needs nothing from the batch.
       return () => screen.test
     case 'every': {
       const checks = compileEach(screen.screens, fields)
@@ -53,7 +58,7 @@ const combineChecks =
   (cursor, segments) =>
     checks.map(check => check(cursor, segments)).reduce(combine)
 
-/** Passes a record that contains the "needle", the bytes of a search text, or that is not plain. */
+/** The needle is the search text as bytes. A record passes if it contains the needle, or if it is not plain. */
 function compileNeedleCheck(needle: Needle, fields: RecordFields): ScreenCheck {
   const createSearch = needleSearch(needle)
   const createPlainTest = compilePlainRecordTest(needle, fields)
@@ -67,7 +72,8 @@ function compileNeedleCheck(needle: Needle, fields: RecordFields): ScreenCheck {
       const from = isInHeaders ? cursor.headersAt : cursor.start
       // `search` finds the next occurrence in the whole batch, so it need not run again until the cursor has passed that position.
       if (foundAt < from) foundAt = search(from)
-      return foundAt < cursor.end || !isPlain()
+      const isInRecord = foundAt < cursor.end
+      return isInRecord || !isPlain()
     }
   }
 }
@@ -75,8 +81,9 @@ function compileNeedleCheck(needle: Needle, fields: RecordFields): ScreenCheck {
 const dot = '.'.charCodeAt(0)
 
 /**
- * Passes a record whose JSON has the member with a passing value. It does not parse the JSON, but jumps from one occurrence of the name to
- * the next, so that nesting, order and duplicate names don't matter.
+ * Lets a record pass if its key or value (`screen.part`) has a member called `screen.name` whose value satisfies `screen.passes`.
+ * JSON is not parsed. Each occurrence of the name in the bytes is tested instead, at any depth. Avro and Protobuf don't store names, so
+ * their field is read with the schema.
  */
 function compileMemberCheck(screen: MemberScreen, fields: RecordFields): ScreenCheck {
   const name = Buffer.from(screen.name)
@@ -87,12 +94,7 @@ function compileMemberCheck(screen: MemberScreen, fields: RecordFields): ScreenC
   const createSearch = frequentTextSearch(name)
   const isKey = screen.part === 'key'
   const partFields = fields[screen.part]
-  // For records in an envelope: `addPath` registers a path, and returns the slot that holds its values after a record has been read.
-  const slots = [screen.steps, ...listFlattenedPaths(screen.steps)].map(steps => partFields.addPath(steps))
-  const hasPassingValue = () => {
-    for (const slot of slots) for (const value of partFields.getValues(slot)) if (screen.passes(value)) return true
-    return false
-  }
+  const mayMatchWithSchema = compileSchemaTest(screen, partFields)
   return (cursor, segments) => {
     const { bytes } = cursor
     const search = createSearch(bytes, segments)
@@ -103,32 +105,49 @@ function compileMemberCheck(screen: MemberScreen, fields: RecordFields): ScreenC
       const length = isKey ? cursor.keyLength : cursor.valueLength
       const isNull = length < 0
       if (isNull) return false
-      if (partFields.findEnvelope(cursor) !== undefined) {
-        const isReadable = partFields.readIfEnveloped(cursor)
-        return !isReadable || hasPassingValue()
-      }
+      // An envelope is the prefix or header that names an Avro or Protobuf schema.
+      const hasSchema = partFields.findEnvelope(cursor) !== undefined
+      if (hasSchema) return mayMatchWithSchema(cursor)
       if (foundAt < from) foundAt = search(from)
       for (; foundAt < from + length; foundAt = search(foundAt + 1)) {
-        // After a dot, it may be the last part of a flattened name such as "http.status".
+        // A name starts after a quote, or after a dot if it is the last part of a flattened name such as "http.status".
         const startsName = bytes[foundAt - 1] === quote || bytes[foundAt - 1] === dot
-        if (startsName && mayPass(bytes, foundAt + name.length, screen)) return true
+        if (startsName && mayMemberPass(bytes, foundAt + name.length, screen)) return true
       }
       return !isPlain()
     }
   }
 }
 
-/** Whether the name that ends at `nameEnd` may belong to a member whose value passes. An object or array as the value always passes. */
-function mayPass(bytes: Uint8Array, nameEnd: number, { passes, needsDigits, endsPath }: MemberScreen): boolean {
-  // A backslash may be the escaped closing quote of a name in JSON that is embedded in a string. Such a record must pass.
-  if (bytes[nameEnd] !== quote) return bytes[nameEnd] === backslash
+/** Returns the test for an Avro or Protobuf key or value. It passes if the field has a matching value, or if it cannot be read. */
+function compileSchemaTest(screen: MemberScreen, partFields: PartFields): (cursor: RecordCursor) => boolean {
+  // The path `http.status` may lead through nested fields, or may be the name of a single field.
+  const paths = [screen.steps, ...listFlattenedPaths(screen.steps)]
+  // `partFields` extracts the paths that were added to it. After it has read a record, each path's values are available by its id.
+  const pathIds = paths.map(steps => partFields.addPath(steps))
+  return cursor => {
+    const isReadable = partFields.readIfEnveloped(cursor)
+    if (!isReadable) return true
+    for (const pathId of pathIds) for (const value of partFields.getValues(pathId)) if (screen.passes(value)) return true
+    return false
+  }
+}
+
+/** Tests what follows an occurrence of the name, which ends at `nameEnd`. For `status`, that should be something like `": "PAID"`. */
+function mayMemberPass(bytes: Uint8Array, nameEnd: number, { passes, needsDigits, endsPath }: MemberScreen): boolean {
+  // In JSON that is embedded in a string, a name ends with an escaped quote. Its value cannot be tested here, so the record passes.
+  if (bytes[nameEnd] === backslash) return true
+  if (bytes[nameEnd] !== quote) return false
   const colonAt = afterSpace(bytes, nameEnd + 1)
   if (bytes[colonAt] !== colon) return false
-  // If the path continues within the member, its value cannot be tested here.
+  // For a path such as `items[0]`, the value to test lies inside the member, so the record passes.
   if (!endsPath) return true
   const from = afterSpace(bytes, colonAt + 1)
   const to = afterScalar(bytes, from)
+  // An object or an array is not examined, so it passes too.
   const isScalar = to >= 0
+  if (!isScalar) return true
+  // Some tests need a number as it is written, such as `1.50`, instead of its value.
   const parsesNumbers = !needsDigits
-  return !isScalar || passes(readField(bytes, from, to, parsesNumbers))
+  return passes(readField(bytes, from, to, parsesNumbers))
 }

@@ -29,7 +29,7 @@ import { LatestRecords } from './latest-records.ts'
 
 const reportIntervalMinMs = 200
 const reportIntervalMaxMs = 1_000
-/** A progress report sorts samples of every group, which can be slow. So the next one waits this many times as long as it took. */
+/** Computing a progress report can be slow. So the pause before the next one is this many times as long as the last one took. */
 const reportCostFactor = 30
 
 /** Progress runs from 0 to 1. */
@@ -50,20 +50,24 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   const { field, by } = request
   const startMs = performance.now()
   const fields = listFields(request).map(parseField)
-  const parts = fields.flatMap(listFieldParts)
-  const search = createSearch(request, context, parts, fields)
+  // Whether the key, the value or both must be decoded to read the fields.
+  const decodedParts = fields.flatMap(listFieldParts)
+  // The search applies the request's filter. It also collects hints for the user, for example that no record has one of the fields.
+  const search = createSearch(request, context, decodedParts, fields)
   const { reader } = search.filter
   const groups = by === undefined ? undefined : new StatsGroupSummary(by, createGroupReader(field, by, reader))
   const summary = new FieldSummary(createFieldReader(field, reader), groups, record => search.filter.lacksSchema(record))
   const isLatestOnly = request.latest === true
-  // The limit to the newest records can only be applied once the latest record of each key is known.
+  // The selection has the offset ranges to read. `request.newest` normally narrows them to the newest N matches. With `latest`, those
+  // N are counted among the latest records of each key. These are not known yet, so `findLatest` applies that limit instead.
   const selection = await resolveSelection(isLatestOnly ? { ...request, newest: null } : request, context)
   const latestRecords = isLatestOnly ? new LatestRecords(countOffsets(selection.ranges)) : undefined
 
   function summarize(state: FieldStats['state'], progress: number, problem: string | null = null): FieldStats {
-    const formatHint = decoding.hints().find(({ part }) => parts.includes(part))
+    const formatHint = decoding.hints().find(({ part }) => decodedParts.includes(part))
     const isFinal = state !== 'running'
     const figures = summary.summarize(request.top, isFinal)
+    // The coverage lists the "gaps": the records that could not be read or decoded, and are therefore missing from the figures.
     const coverage = selection.coverage(search.gaps(), summary.gaps())
     return {
       field,
@@ -96,12 +100,14 @@ export async function computeStats(context: StatsContext): Promise<FieldStats> {
   } catch (error) {
     signal.throwIfAborted()
     const { code, message } = toFailure(error)
-    if (code === 'BUG' || search.scanned === 0) throw error
+    const hasPartialResult = code !== 'BUG' && search.scanned > 0
+    if (!hasPartialResult) throw error
     return summarize('incomplete', progress, message)
   }
-  const failure = search.failure()
-  if (failure !== null) throw badInput(failure)
-  if (selection.unreadable !== null) return summarize('incomplete', fullProgress, selection.unreadable)
+  const filterFailure = search.failure()
+  if (filterFailure !== null) throw badInput(filterFailure)
+  const unreadableReason = selection.unreadable
+  if (unreadableReason !== null) return summarize('incomplete', fullProgress, unreadableReason)
   rejectUnknownNames(listFields(request), search)
   return summarize('done', fullProgress)
 }
@@ -176,12 +182,8 @@ async function findLatest(
   })
   const { newest: newestCount = null } = request
   if (newestCount === null) return selection.ranges
+  // Narrow the ranges to the newest matches, counting only those that are the latest record of their key.
+  const filteredSearch = createSearch(request, context, decodedParts)
   const mustBeContiguous = false
-  return await newestMatchRanges(
-    selection,
-    createSearch(request, context, decodedParts),
-    newestCount,
-    mustBeContiguous,
-    latestRecords.has,
-  )
+  return await newestMatchRanges(selection, filteredSearch, newestCount, mustBeContiguous, latestRecords.has)
 }

@@ -3,6 +3,7 @@
 // - Each poll reads the items on screen, and every few seconds also the groups with the highest lag.
 // - At first, during the warm-up, background batches give every item the two samples that a rate needs, regardless of the budget.
 // - After that, the background batches take the items that have waited longest.
+// The budget has an account of bytes for each `Purpose`: 'onScreen', 'highestLag' and 'backgroundOffsets' are the ones used here.
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Clock } from '../../../broker-core/kafka/env/clock.ts'
@@ -27,12 +28,12 @@ import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 const completePollBytesMax = 500_000
 /** A large cluster only counts as small again below this size, so that it does not switch back and forth. */
 const smallAgainBytes = 400_000
-/** A larger group is only sampled in the background, because it would delay everything else on screen. */
+/** A group or topic with more partitions than this is only sampled in the background, because it would delay everything on screen. */
 export const foregroundOffsetsMax = 4_000
 
 /**
- * Recomputing the cluster's totals, such as the lag of all groups, visits every item. Their interval grows by 1 ms for this many items,
- * which keeps the cost at about 1% of a CPU core.
+ * Recomputing the cluster's totals, such as the lag of all groups, visits every item. So a larger cluster recomputes them less often: with
+ * 10,000 items, every 5 s. That keeps the cost at about 1% of a CPU core.
  */
 const itemsPerMs = 2
 const totalsIntervalMaxMs = 12_000
@@ -57,13 +58,14 @@ const backgroundBatchItemsMax = 3_000
 const warmUpBatchBytes = 1_500_000
 /** If this many groups appear at once, for example because a broker missed the first listing, the warm-up starts again. */
 const manyNewGroups = 500
-/**
- * A group gets its turn this many times as often if its last sample failed, if a finding (a diagnosed problem) is waiting for
- * its next sample, if it is on screen, or if it may be falling behind.
- */
-const failedWeight = 8
-const diagnosisWeight = 8
+
+/** In the background, an item with the weight 4 is sampled four times as often as an ordinary one, whose weight is 1. */
 const onScreenWeight = 4
+/** For a group whose last sample has failed. */
+const failedWeight = 8
+/** For a group whose next sample the diagnosis is waiting for. */
+const diagnosisWeight = 8
+/** For a group that may be falling behind. */
 const lateWeight = 3
 
 export interface ScheduleSources {
@@ -134,8 +136,8 @@ export class Schedule {
   }
 
   /**
-   * The budget has an account for each purpose, and the real traffic of all offset requests is charged to 'backgroundOffsets'. This
-   * moves an estimated share of it to another account.
+   * The measured traffic of all offset requests is charged to the account 'backgroundOffsets', whatever they were sent for. This corrects
+   * that for requests with another purpose: it moves their estimated `bytes` from that account to their own.
    */
   moveCharge(purpose: Purpose, bytes: number): void {
     this.#sources.budget.charge(purpose, bytes)
@@ -202,8 +204,8 @@ export class Schedule {
   }
 
   /**
-   * Returns groups for which the age of the oldest unconsumed record is unknown. It can only be derived from two samples that are close
-   * in time, so recently sampled groups come first.
+   * Returns groups for which the age of the oldest unconsumed record is unknown. That age can only be derived from two samples that are
+   * close in time, so the groups that were sampled most recently are preferred.
    */
   #listAwaitingLagAge(): TrackedGroup[] {
     const isDue = (group: TrackedGroup) =>
@@ -240,17 +242,17 @@ export class Schedule {
     if (!isGroup(item)) return onScreen.topics.has(item.metadata.name) ? onScreenWeight : 1
     if (item.isAwaitedByDiagnosis) return diagnosisWeight
     if (onScreen.groups.has(item.group)) return onScreenWeight
-    const { now } = item.lag
-    // The last sample failed. An unresponsive broker may soon be back, but an error such as a missing permission will last.
-    if (now.isStale) return item.error === null ? failedWeight : 1
-    const mayBeLate = now.lagMs === null || now.lagMs >= fallingBehindLagMs
+    const { isStale: hasLastSampleFailed, lagMs } = item.lag.now
+    // Retrying soon helps if a broker did not respond. It does not help after an error such as a missing permission.
+    if (hasLastSampleFailed) return item.error === null ? failedWeight : 1
+    const mayBeLate = lagMs === null || lagMs >= fallingBehindLagMs
     return mayBeLate && item.state !== 'Empty' ? lateWeight : 1
   }
 }
 
 /**
- * Returns a factor between 0.75 and 1.25 that differs from sample to sample. Lag rises between commits and falls with each one,
- * and at a fixed sampling interval that sawtooth could look like slow growth.
+ * Varies the sampling interval by a factor between 0.75 and 1.25. Lag is a sawtooth: it rises between commits, and falls with each one.
+ * At a fixed interval, each sample could hit a slightly later point of that sawtooth, and a steady lag would seem to grow.
  */
 function findJitter({ sampleCount }: GroupOrTopic): number {
   // The fractional parts of the multiples of the golden ratio are spread evenly between 0 and 1.
@@ -264,7 +266,7 @@ const hasRate = (item: GroupOrTopic): boolean => item.sampleCount >= samplesForR
 const isTooLargeForPoll = (item: GroupOrTopic): boolean =>
   (isGroup(item) ? (item.committedCount ?? 0) : item.metadata.partitions.length) > foregroundOffsetsMax
 
-/** An abandoned group may have a huge lag, but sampling it often shows nothing new. */
+/** Returns a group's lag in records, or 0 if the group is abandoned. Its lag may be huge, but frequent samples would show nothing new. */
 function measureActiveLag({ state, lag }: TrackedGroup): number {
   const { now } = lag
   const isAbandoned = state === 'Empty' && (now.committedPerSecond ?? 0) === 0

@@ -118,7 +118,7 @@ interface TreeListProps {
 
 function TreeList({ connection, items, currentKey, onActivate, onFold, onFavourite }: TreeListProps) {
   const tree = useRef<HTMLDivElement>(null)
-  // Reports which rows are scrolled into view, because a large cluster is polled starting with those.
+  // Tells the main process which topics and groups are scrolled into view. In a large cluster, it polls those first.
   useVisibleItems(connection, tree, items)
   const findNameParts = useNamePartsLookup(items)
   const isCurrentListed = items.some(item => item.key === currentKey)
@@ -192,7 +192,10 @@ function useStableCallback<T>(callback: (value: T) => void): (value: T) => void 
 const isFoldKey = ({ key }: KeyboardEvent, { isOpen }: { readonly isOpen: boolean }): boolean =>
   key === (isOpen ? 'ArrowLeft' : 'ArrowRight')
 
-/** The text of a row that shows a name from the cluster. A nested topic does not repeat its application's ID. */
+/**
+ * Returns the name to show for a topic, group or application, and undefined for other rows. A topic that is nested under the Streams
+ * application `shop` loses that prefix: `shop-totals-changelog` becomes `totals-changelog`.
+ */
 function formatName({ kind, label, application }: TreeItem): string | undefined {
   if (kind !== 'topic' && kind !== 'group' && kind !== 'application') return undefined
   return application === undefined ? label : label.slice(`${application}-`.length)
@@ -218,8 +221,9 @@ function useNamePartsLookup(items: readonly TreeItem[]): (item: TreeItem) => Nam
  * the names stay the same, so that a refresh doesn't shorten them again.
  */
 function useNameParts(items: readonly TreeItem[]): ReadonlyMap<string, NameParts> {
-  const names = JSON.stringify(items.flatMap(item => formatName(item) ?? []))
-  return useMemo(() => compareNames(JSON.parse(names) as string[]), [names])
+  // `useMemo` compares a string by its content, but an array only by its identity.
+  const namesJson = JSON.stringify(items.flatMap(item => formatName(item) ?? []))
+  return useMemo(() => compareNames(JSON.parse(namesJson) as string[]), [namesJson])
 }
 
 /** The `aria-level`: 1 for headings and fixed entries, 2 for the rows of a section, and 3 for the topics of a Streams application. */
@@ -293,6 +297,7 @@ const HeadingTools = ({ item, onFold }: { readonly item: Heading; readonly onFol
   </>
 )
 
+/** Opens the page "Search all topics", whose route is called `trace`. */
 const SearchTopicsButton = ({ connection }: { readonly connection: string }) => (
   <button
     type="button"

@@ -2,7 +2,7 @@ import { isJson, minifyJson } from '../../../src-main/shared/json/json-scanner.t
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import { hasPlaceholder } from '../../../src-main/shared/placeholders.ts'
 import type { PartEncoding } from '../../../src-main/contract/views/records.ts'
-import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
+import { otherEncodings as characterSets } from '../../../src-main/shared/text/decode-text.ts'
 import { editableDraft, isJsonDocument } from '../../common/records/bytes-text.ts'
 import type { DraftText, EditedText } from '../../common/records/produce-draft.ts'
 import type { Envelope, ProtobufMessage } from '../../../src-main/contract/envelope.ts'
@@ -29,7 +29,7 @@ export interface PartField {
   readonly subject: string
   /** A message of the subject's Protobuf schema. Null for the first one, and for other schemas. */
   readonly message: ProtobufMessage | null
-  /** The chosen version of the subject. Default: that of the envelope, or else the latest. */
+  /** The chosen version of the subject. Default: the version that the existing record has, or else the latest. */
   readonly version?: number | undefined
   /** How an existing record refers to its schema, for example by an id before the payload. Default: the topic's usual framing. */
   readonly envelope?: Envelope | undefined
@@ -37,14 +37,17 @@ export interface PartField {
   readonly whyBytes?: string
   /** Set for an existing record, whose exact bytes are sent unless the user edits the text. */
   readonly original?: OriginalPart
-  /** Set if the original record had no line breaks. While the part keeps this encoding, edited JSON is sent on one line too. */
+  /**
+   * The form shows JSON on several lines, even if the existing record has it on one. In that case, this is the encoding that the part
+   * had at first. Unless the user chooses another encoding, the edited JSON is sent on one line again.
+   */
   readonly oneLineIn?: Encoding
 }
 
 interface OriginalPart {
   /** What the form showed at first. */
   readonly shown: EditedText
-  /** The record's exact content. */
+  /** The record's exact content, which is sent if the user changes nothing. */
   readonly sent: DraftText
 }
 
@@ -60,15 +63,15 @@ export const takesJson = (encoding: Encoding): boolean =>
 /** Typing into a null field makes it a value. */
 export const withText = (part: PartField, text: string): PartField => ({ ...part, text, isNull: part.isNull && text === '' })
 
-/** Switches a part to the encoding of the topic's records. For the registry, plain text is quoted as a JSON string. */
+/** Switches a part to the encoding of the topic's records. The encoding `registry` takes JSON, so plain text is put in quotes for it. */
 export function withEncoding(
   part: PartField,
   { encoding, subject = '', schema, message, version, envelope }: PartEncoding,
 ): PartField {
   const looksLikeJson = () => isJson(part.text) || /^\s*[{[]/.test(part.text)
   // A placeholder is filled in later, so text with one may still become JSON.
-  const isPlainText = encoding === 'registry' && !looksLikeJson() && !hasPlaceholder(part.text)
-  const text = isPlainText ? JSON.stringify(part.text) : part.text
+  const needsQuotes = encoding === 'registry' && !looksLikeJson() && !hasPlaceholder(part.text)
+  const text = needsQuotes ? JSON.stringify(part.text) : part.text
   return {
     ...emptyPart,
     encoding,
@@ -142,9 +145,9 @@ export function partInput(part: PartField): PartData {
   }
 }
 
-/** The form shows JSON on several lines. If the original record had it on one line, the edited JSON is sent on one line too. */
+/** Whether edited JSON must be put back on one line, as the existing record had it. */
 function needsMinifying({ oneLineIn, encoding, text }: PartField): boolean {
-  // `otherEncodings` are character sets such as UTF-16. Like `json`, they send the text as it was typed.
-  const sendsLineBreaks = encoding === 'json' || otherEncodings.some(name => name === encoding)
+  // `json` and character sets such as UTF-16 send the text as it was typed.
+  const sendsLineBreaks = encoding === 'json' || characterSets.some(name => name === encoding)
   return oneLineIn === encoding && sendsLineBreaks && isJsonDocument(text)
 }

@@ -30,7 +30,10 @@ interface RegistryFieldsProps {
   readonly onChange: (part: PartField, isAutomatic?: boolean) => void
 }
 
-/** Chooses the subject, the version and, for Protobuf, the message type. An AWS Glue schema, or one without a subject, is fixed. */
+/**
+ * Chooses the subject, the version and, for Protobuf, the message type. If the part was copied from a record whose schema is in AWS
+ * Glue or has no known subject, there is nothing to choose, and the schema is only shown.
+ */
 export function RegistryFields({ connection, topic, name, part, onChange }: RegistryFieldsProps) {
   const { envelope, subject } = part
   const hasFixedSchema = envelope !== undefined && (envelope.framing === 'glue' || subject === '')

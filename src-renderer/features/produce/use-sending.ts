@@ -23,8 +23,11 @@ interface SendingInput {
 }
 
 /**
- * Validates and sends the record of the produce form. While the user types, it is checked here, and then in the main process, for
- * example against the topic's schema. Sending repeats the second check, and only goes ahead if that finds nothing new to show the user.
+ * Validates and sends the record of the produce form. While the user types, the record is checked in two steps:
+ * 1. The form's fields are validated here.
+ * 2. If they are valid, the main process checks the record, for example against the topic's schema. Its result is the "verdict".
+ *
+ * Sending repeats step 2, and is cancelled if that finds a problem or warning which the user has not seen yet.
  */
 export function useSending(sendingInput: SendingInput) {
   const { connection, topic, mode, form } = sendingInput
@@ -37,8 +40,8 @@ export function useSending(sendingInput: SendingInput) {
   const fieldProblems = mode === 'one' ? validateForm(form, timeZone) : {}
   const localProblem = readOnlyReason ?? Object.values(fieldProblems)[0]
   const request = { ...produceInput(connection, topic, form, timeZone), ...(mode === 'many' && { fillPlaceholders: true }) }
-  // The verdict is the result of the main process's check. `confirm` repeats that check, and resolves to whether sending may go ahead.
-  const { verdict, confirm, forget: forgetVerdict } = useWriteCheck(localProblem === undefined ? request : null)
+  const requestToCheck = localProblem === undefined ? request : null
+  const { verdict, confirm: recheck, forget: forgetVerdict } = useWriteCheck(requestToCheck)
   const disabledReason = localProblem ?? verdict?.problem ?? undefined
   const formStatus = useFormStatus(sendingInput, disabledReason)
   // A key with placeholders is only known once it is sent, so its partition cannot be predicted.
@@ -47,11 +50,11 @@ export function useSending(sendingInput: SendingInput) {
 
   const submit = () => {
     if (mode === 'one' && disabledReason === undefined)
-      void confirm(request).then(isConfirmed => (isConfirmed ? send(request, form) : undefined))
+      void recheck(request).then(maySend => (maySend ? send(request, form) : undefined))
   }
   const startRun: typeof run.start = async bulkRequest => {
-    const isConfirmed = await confirm({ ...bulkRequest, fillPlaceholders: true })
-    return isConfirmed ? run.start(bulkRequest) : undefined
+    const maySend = await recheck({ ...bulkRequest, fillPlaceholders: true })
+    return maySend ? run.start(bulkRequest) : undefined
   }
   return {
     readOnlyReason,

@@ -66,9 +66,9 @@ export function HistoryView({ connection, history }: { readonly connection: stri
   const { topic, position, row, headline, basis } = history
   const [showsAllGroups, setShowsAllGroups] = useState(false)
   const [groups, moreGroupsButton] = usePaged(showsAllGroups ? history.groups : history.groups.slice(0, groupsShownAtFirst))
-  // These are the consumers that have fetched the record's partition outside those groups.
+  // These consumers have fetched from the record's partition without being members of one of the groups.
   const [consumers, moreConsumersButton] = usePaged(history.consumers ?? [])
-  // A rejected record has no position. A deleted one has a position, but no `row`, because it can no longer be read.
+  // A record that the broker rejected has no `position`. A deleted record has a position, but its content (`row`) is null.
   const record = position && { topic, partition: position.partition, offset: position.offset }
   const readableRecord = row === null ? null : record
   // A headline has a short statement (`main`), and an explanation (`rest`).

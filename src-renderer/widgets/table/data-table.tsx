@@ -25,9 +25,9 @@ export interface DataTableProps<Row> extends RowOptions<Row> {
   readonly empty: ReactNode
   /** Lets the page control the filter text. Without it, the table keeps the text itself. */
   readonly filter?: readonly [text: string, onChange: (text: string) => void]
-  /** Replaces the filter and the count, on a page that has a query box. */
+  /** Shown at the start of the toolbar instead of the filter field and the row count, for a page that has its own query box. */
   readonly lead?: ReactNode
-  /** Shown in the toolbar. */
+  /** Further controls, which are shown at the end of the toolbar. */
   readonly tools?: ReactNode
 }
 
@@ -43,15 +43,16 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const columnChoice = useColumnLayout(props.storageKey, columns, widthPx - reservedPx)
   const matchingRows = useMemo(() => filterRows(rows, columns, filterText), [rows, columns, filterText])
   const sortedRows = useMemo(() => sortRows(matchingRows, columns, sorting), [matchingRows, columns, sorting])
-  const hasToolbar = props.isFitted !== true
+  // A fitted table is a short one within a page. It is only as tall as its rows, and has no toolbar.
+  const isFitted = props.isFitted === true
   const sort = (column: string) => {
     setSorting(previous => ({ column, descending: previous?.column === column ? !previous.descending : false }))
     props.onSort?.(column)
   }
   return (
-    <div ref={frameRef} className={styles.frame} style={props.isFitted === true ? { flex: 'none' } : undefined}>
-      {hasToolbar && (
-        <Tools {...props} filterText={filterText} onFilter={setFilterText} choice={columnChoice} matchingRows={sortedRows} />
+    <div ref={frameRef} className={styles.frame} style={isFitted ? { flex: 'none' } : undefined}>
+      {!isFitted && (
+        <Toolbar {...props} filterText={filterText} onFilter={setFilterText} choice={columnChoice} matchingRows={sortedRows} />
       )}
       {rows.length === 0 ? (
         props.empty
@@ -69,15 +70,16 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   )
 }
 
-interface ToolsProps<Row> extends DataTableProps<Row> {
+interface ToolbarProps<Row> extends DataTableProps<Row> {
   readonly filterText: string
   readonly onFilter: (text: string) => void
+  /** Which columns are visible, and how wide they are. */
   readonly choice: ColumnChoice<Row>
   /** The rows that match the filter, in their sorted order. */
   readonly matchingRows: readonly Row[]
 }
 
-function Tools<Row>(props: ToolsProps<Row>) {
+function Toolbar<Row>(props: ToolbarProps<Row>) {
   const { columns, lead, tools, choice, matchingRows } = props
   return (
     <div className={styles.tools}>
@@ -89,7 +91,7 @@ function Tools<Row>(props: ToolsProps<Row>) {
   )
 }
 
-function Filter<Row>({ name, rowNoun, rows, filterText, onFilter, matchingRows }: ToolsProps<Row>) {
+function Filter<Row>({ name, rowNoun, rows, filterText, onFilter, matchingRows }: ToolbarProps<Row>) {
   useScreenKeys([{ key: '/', label: words.filter(name), run: focusFilter }])
   return (
     <>

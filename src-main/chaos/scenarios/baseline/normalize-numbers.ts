@@ -1,9 +1,15 @@
 // Rewrites numbers so that results can be compared as text, although floating-point sums depend on the order of their terms.
 // Examples: `1.50` → `1.5`, `1e3` → `1000`, `0.30000000000000004` → `0.3`, `5.551115123125783e-17` → `0`. Ids such as `007` are unchanged.
 
-/** A number as programs print it. Ids such as `007` and `12e3` don't match. */
-const numberPattern = /^-?(?:(?:0|[1-9]\d*)(?:\.\d+)?|[1-9](?:\.\d+)?e[+-]?\d{1,3})$/i
-/** A float inside a text, as programs print it: no zero at the end except in `.0`. The versions `1.10` and `1.2.3` don't match. */
+/** Such as `0`, `42` or `1.50`. An id with leading zeros, such as `007`, does not match. */
+const plainNumber = String.raw`(?:0|[1-9]\d*)(?:\.\d+)?`
+/** Such as `1e3` or `5.5e-17`. Programs print a single digit before the point, so an id such as `12e3` does not match. */
+const scientificNumber = String.raw`[1-9](?:\.\d+)?e[+-]?\d{1,3}`
+const numberPattern = new RegExp(`^-?(?:${plainNumber}|${scientificNumber})$`, 'i')
+/**
+ * A float that is a word of its own within a text, such as `0.25` or `3.0`. Programs print no other trailing zeros, so `1.10` is taken
+ * for a version and does not match. Nor does any part of `1.2.3` or `v1.2`.
+ */
 const floatInText = /(?<![\w.-])-?(?:0|[1-9]\d*)\.(?:0|\d*[1-9])(?![\w.-])/g
 
 /** A double holds this many digits exactly. */
@@ -13,7 +19,7 @@ const noisyDecimals = 9
 /** A number with rounding errors is rounded to this many significant digits, or to more if that is needed to keep its cents. */
 const comparedDigits = 12
 /** The relative error that a sum of very many terms can have. */
-const tolerance = 1e-13
+const relativeTolerance = 1e-13
 /** Amounts of money have up to this many decimals, and are never rounded. */
 const centDecimals = 2
 /** The most significant digits that a number is rounded to. */
@@ -22,8 +28,8 @@ const precisionMax = 21
 const residueMax = 1e-6
 
 /**
- * Gives equal numbers the same spelling. `isString` says that the field is a string in JSON, and thus may be an id or a version. In such
- * a field, and in any text that is not a single number, only what matches `floatInText` is rewritten.
+ * Gives equal numbers the same spelling. A text that is a single number is rewritten as a whole. In any other text, only the floats are
+ * rewritten. A JSON string (`isString`) never counts as a single number, because it may be an id or a version.
  */
 export const normalizeNumbers = (text: string, isString: boolean): string =>
   !isString && numberPattern.test(text) ? normalizeNumber(text) : text.replace(floatInText, normalizeNumber)
@@ -43,10 +49,12 @@ function normalizeNumber(text: string): string {
 
 const removeTrailingZeros = (mantissa: string): string => (mantissa.includes('.') ? mantissa.replace(/\.?0*$/, '') : mantissa)
 
-/** For 12.345, these are 5, 2 and 3. For 0.001, whose leading zeros are not significant, they are 1, -2 and 3. */
 interface DigitCounts {
+  /** 5 for 12.345, and 1 for 0.001. */
   readonly significant: number
+  /** 2 for 12.345. Zeros directly after the point make it negative: -2 for 0.001. */
   readonly beforePoint: number
+  /** 3 for both 12.345 and 0.001. */
   readonly afterPoint: number
 }
 
@@ -71,6 +79,6 @@ function removeRoundingError(value: number, digits: DigitCounts): number {
   const precision = Math.min(Math.max(comparedDigits, digitsDownToCents), precisionMax)
   const rounded = Number(value.toPrecision(precision))
   const hasTooManyDigits = digits.significant > exactDigits || digits.afterPoint >= noisyDecimals
-  const isWithinTolerance = Math.abs(rounded - value) <= tolerance * Math.abs(value)
+  const isWithinTolerance = Math.abs(rounded - value) <= relativeTolerance * Math.abs(value)
   return hasTooManyDigits || isWithinTolerance ? rounded : value
 }

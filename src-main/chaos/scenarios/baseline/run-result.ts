@@ -4,20 +4,20 @@
 // with the JSON value {"id": 42} has the fields `key` and `value.id`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { type TopicLog, type LocatedRecord, listLoggedRecords } from '../verdicts/run-evidence.ts'
-import { addPart, type ScenarioFields } from '../record-fields.ts'
+import { addPart as addTextAndJsonFields, type ScenarioFields } from '../record-fields.ts'
 
 /** A record of an output topic, or a line of the result command. */
 export interface ResultEntry {
-  /** The record's key. For a line, it is the first field, or the empty string if the line has only one. */
+  /** The record's key. A line's key is the value of its first field. A line with only one field has the empty string as its key. */
   readonly key: string | undefined
   readonly fields: ScenarioFields
-  /** The fields that are strings in JSON. */
+  /** The names of the fields that are strings in JSON. */
   readonly strings?: ReadonlySet<string>
   /** The record with its location. Undefined for a line. */
   readonly located?: LocatedRecord
 }
 
-/** What an application has made of its input: the entries of each output topic, or those of `commandPart`. */
+/** The entries of each part, by its name. That is the name of an output topic, or `commandPart`. */
 type RunResult = ReadonlyMap<string, readonly ResultEntry[]>
 
 /** The name of the part with the lines of the result command. No topic can have this name. */
@@ -47,10 +47,10 @@ export function parseLine(line: string): ResultEntry {
   return { key: fields.size > 1 ? firstValue : '', fields, strings: findStrings(allFields, ['line']) }
 }
 
+/** Returns the whole text as the field `line`, and each of its JSON fields under a name such as `line.id`. */
 function parseJsonLine(line: string): ScenarioFields {
   const fields = new Map<string, string>()
-  // This adds the whole text as the field `line`, and each of its JSON fields, such as `line.id`.
-  addPart(fields, 'line', line)
+  addTextAndJsonFields(fields, 'line', line)
   return fields
 }
 
@@ -62,12 +62,18 @@ function parseColumns(line: string): ScenarioFields {
   return new Map(columns.map((column, index) => [`column ${index + 1}`, column.trim()]))
 }
 
-/** Returns the names of the fields that are JSON strings. `textNames` names the fields with whole JSON texts, such as `value`. */
-function findStrings(fields: ScenarioFields, textNames: readonly string[]): Set<string> {
-  const stringFieldNames = new Set<string>()
-  // `addPart` writes the fields to the map, which is not needed here, and the names of the strings to the set.
-  for (const textName of textNames) addPart(new Map(), textName, fields.get(textName), stringFieldNames)
-  return stringFieldNames
+/**
+ * Parses the fields named in `jsonFieldNames`, and returns the paths of the strings in them. If `value` is {"id": 42, "city": "Lyon"},
+ * the result has only `value.city`.
+ */
+function findStrings(fields: ScenarioFields, jsonFieldNames: readonly string[]): Set<string> {
+  const stringPaths = new Set<string>()
+  for (const name of jsonFieldNames) {
+    // The call fills both collections, but only `stringPaths` is needed here.
+    const unusedFields = new Map<string, string>()
+    addTextAndJsonFields(unusedFields, name, fields.get(name), stringPaths)
+  }
+  return stringPaths
 }
 
 /** Removes the whole text of a key, value or line that also has fields of its own: `value` is dropped if there is a `value.id`. */
@@ -80,8 +86,8 @@ function keepLeaves(fields: ScenarioFields): ScenarioFields {
 export const isStreamsTopic = (topic: string): boolean => /-(changelog|repartition)$/.test(topic)
 
 /**
- * Converts the visible records of each topic to entries. Headers describe a delivery rather than its content, so they are dropped, except
- * for `linkedField`, which identifies the input record.
+ * Converts the records that a read_committed consumer sees (`visible`) to entries, by topic. Headers describe a delivery rather than its
+ * content, so they are dropped. The exception is the header named by `linkedField`, which says from which input record an output came.
  */
 export function collectOutputs(logs: readonly TopicLog[], linkedField: string | undefined): RunResult {
   const outputs = listLoggedRecords(logs, 'visible').filter(it => !isStreamsTopic(it.log.topic))

@@ -1,6 +1,10 @@
 // Compares a time index with its segment for `dump-log`. Each entry must name the last offset of a batch and that batch's largest
 // timestamp, and the timestamps must ascend. The reports have the wording of Kafka's tool.
-import { batchSpans as readBatchHeaders, newestMsOf, type SegmentFile } from '../../../log-files/batch-spans.ts'
+import {
+  batchSpans as readBatchHeaders,
+  newestMsOf as getMaxTimestamp,
+  type SegmentFile,
+} from '../../../log-files/batch-spans.ts'
 
 export interface TimeIndexEntry {
   readonly timestampMs: number
@@ -13,13 +17,15 @@ interface IndexedBatch {
   readonly maxTimestampMs: number | undefined
 }
 
+const noTimestamp = -1
 /** Stands for the batch of an entry whose offset is past the end of the segment. The report then shows the log offset -1. */
-const noBatch: IndexedBatch = { lastOffset: -1, maxTimestampMs: -1 }
+const noBatch: IndexedBatch = { lastOffset: -1, maxTimestampMs: noTimestamp }
 
 /** Returns one report for each kind of problem that the index has. */
 export function verifyTimeIndex(indexPath: string, entries: readonly TimeIndexEntry[], segment: SegmentFile): string[] {
-  // The index of an empty or new segment consists of zeros.
-  const writtenEntries = entries.filter(it => it.timestampMs !== 0 || it.offset !== segment.baseOffset)
+  // An index file is preallocated with zeros. Its offsets are relative, so an unused entry has the segment's base offset.
+  const isUnused = (entry: TimeIndexEntry) => entry.timestampMs === 0 && entry.offset === segment.baseOffset
+  const writtenEntries = entries.filter(entry => !isUnused(entry))
   const batches = findBatches(
     segment,
     writtenEntries.map(it => it.offset),
@@ -27,8 +33,7 @@ export function verifyTimeIndex(indexPath: string, entries: readonly TimeIndexEn
   const mismatches: string[] = []
   const outOfOrder: string[] = []
   const notFound: string[] = []
-  // Kafka's value for no timestamp.
-  let previousMs = -1
+  let previousMs = noTimestamp
   for (const { timestampMs, offset } of writtenEntries) {
     const { lastOffset, maxTimestampMs } = batches.get(offset) ?? noBatch
     const isLegacyFormat = maxTimestampMs === undefined
@@ -57,10 +62,11 @@ function findBatches(segment: SegmentFile, offsets: readonly number[]): Readonly
   const batchesByOffset = new Map<number, IndexedBatch>()
   const ascendingOffsets = offsets.toSorted((one, other) => one - other).values()
   let nextOffset = ascendingOffsets.next().value
-  for (const batch of readBatchHeaders(segment, 0)) {
+  const startPosition = 0
+  for (const batch of readBatchHeaders(segment, startPosition)) {
     while (nextOffset !== undefined && nextOffset <= batch.lastOffset) {
       const isLegacyFormat = batch.old !== undefined
-      const maxTimestampMs = isLegacyFormat ? undefined : newestMsOf(batch)
+      const maxTimestampMs = isLegacyFormat ? undefined : getMaxTimestamp(batch)
       batchesByOffset.set(nextOffset, { lastOffset: batch.lastOffset, maxTimestampMs })
       nextOffset = ascendingOffsets.next().value
     }

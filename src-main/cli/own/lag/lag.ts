@@ -23,7 +23,7 @@ const defaultIntervalMs = 2_000
 const concurrentDiagnosesMax = 8
 /** Only this many groups are explained, because each diagnosis needs several requests. */
 const diagnosesMax = 100
-/** If more groups than this lag for the same reason, the others share one line. */
+/** At most this many groups that lag for the same reason get a line each. The rest are summarized in one line. */
 const similarReasonsMax = 10
 const clearScreen = '\u001b[H\u001b[2J'
 
@@ -38,7 +38,7 @@ export const lag = command({
   async run(context) {
     const { given: options, io } = context
     const client = await context.connect()
-    // If the Brokerbench app is running this cluster, it can improve the explanations. The JSON output has none, so it does without.
+    // If the Brokerbench app is running this cluster, it can improve the explanations. JSON output has no explanations, so it needs no app.
     const runningApp = options.json ? undefined : await runningCluster(context, { client }).catch(() => undefined)
     const diagnoses = new GroupDiagnoses(client, runningApp)
     // Groups that the user has named each get their own line.
@@ -102,11 +102,16 @@ async function fetchRows(
     }
   if (deniedGroups.length > 0 && isFirstRefresh)
     io.printError(`not shown, because this user may not describe them: ${deniedGroups.sort().join(', ')}`)
-  // `refresh(null)` loads the metadata of all topics. It shows which partitions of `__consumer_offsets` have no leader.
-  const offlineCoordinators = listsAll ? findOfflineCoordinators(await client.refresh(null)) : []
-  for (const [brokerId, state] of offlineCoordinators)
-    io.printError(`not shown: the groups of broker ${brokerId}, which ${state}`)
+  if (listsAll) await reportOfflineCoordinators(client, io)
   return rows.flat()
+}
+
+/** ListGroups silently omits the groups whose partition of `__consumer_offsets` has no leader, so this tells the user about them. */
+async function reportOfflineCoordinators(client: KafkaClient, io: CommandIo): Promise<void> {
+  const allTopics = null
+  const metadata = await client.refresh(allTopics)
+  for (const [brokerId, stateText] of findOfflineCoordinators(metadata))
+    io.printError(`not shown: the groups of broker ${brokerId}, which ${stateText}`)
 }
 
 function reportRemovedRecords(rows: readonly TopicLag[], io: CommandIo): void {
@@ -130,8 +135,9 @@ function sumByTopic(group: string, offsets: readonly OffsetWithLag[]): readonly 
 }
 
 /**
- * Explains the groups that have findings or the highest lag. `rows` were read at `atMs`. On a busy topic the lag has changed by the time of
- * the diagnosis, so the returned rows take their lag from it. That way, the table and the explanations agree.
+ * Diagnoses the groups that have findings or the highest lag, and returns the lines that explain them (`reasons`).
+ * `rows` were read at `atMs`, but a diagnosis measures the lag again, and on a busy topic gets another number. So this also returns the
+ * rows with the lags that the diagnoses have measured. That way, the table and the explanations agree.
  */
 export async function explainLags(
   rows: readonly TopicLag[],
@@ -203,7 +209,10 @@ function formatReasons(diagnoses: ReadonlyMap<string, GroupDiagnosis>, similarMa
   return [...ownLines, ...summaryLines]
 }
 
-/** Describes the lag of consumers that never commit, and therefore have no rows. An app of an earlier release does not know the call. */
+/**
+ * Consumers that never commit have no rows, but the running app can derive their lag from their fetches. This returns a line for each.
+ * Errors are ignored, because an app of an earlier release does not support the call.
+ */
 async function describeFetchLags(runningApp: RunningCluster | undefined, groups: readonly string[]): Promise<string[]> {
   const consumers = (await runningApp?.call('groups.fetchLags', { connection: 'local' }).catch(() => undefined)) ?? []
   return consumers

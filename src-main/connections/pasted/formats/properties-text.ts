@@ -2,7 +2,7 @@
 // is tagged with its ini section or Fluentd block, so that the settings of different clusters can be separated later.
 // Example: `password = "s3cret"` below `[prod]` results in `password=s3cret` in the section `[prod]`.
 import { parseJavaProperties } from '../../../shared/text/java-properties.ts'
-import { blankOut, type Setting, type SettingsText } from '../connection-draft.ts'
+import { blankOut as keepOnlyLineBreaks, type Setting, type SettingsText } from '../connection-draft.ts'
 import { assignSection, sectionHeader } from './sections.ts'
 
 export function readPropertiesText(pasted: string): SettingsText {
@@ -17,9 +17,9 @@ export function readPropertiesText(pasted: string): SettingsText {
 const multilineList = /=[ \t]*\[[ \t]*\n[^[\]=]*\]/g
 const commentOrLineBreak = /[ \t]#.*|\n/g
 
-/** Joins each TOML list that spans several lines into one line. `blankOut` restores the line breaks after it, to keep the line numbers. */
+/** Joins each TOML list that spans several lines into one. Its line breaks move behind it, so that later lines keep their numbers. */
 const joinMultilineLists = (text: string): string =>
-  text.replace(multilineList, list => list.replace(commentOrLineBreak, '') + blankOut(list))
+  text.replace(multilineList, list => list.replace(commentOrLineBreak, '') + keepOnlyLineBreaks(list))
 
 /** Matches the position before an ini section such as `[prod]`, or before `#---`, which separates documents in Spring's properties. */
 const sectionStart = new RegExp(String.raw`^(?=${sectionHeader.source}|[#!]---[ \t]*$)`, 'm')
@@ -27,7 +27,7 @@ const sectionStart = new RegExp(String.raw`^(?=${sectionHeader.source}|[#!]---[ 
 const sectionTitle = /^[ \t]*\[+(?<title>[^\]\n=]*)\]/
 /** A line that ends with a backslash continues on the next one. */
 const unescapedLineBreak = /(?<!\\)\n/
-/** Opens or closes one of Fluentd's blocks, such as `<match>`. An element of XML that has attributes or text is not a block. */
+/** A line that opens or closes one of Fluentd's blocks, such as `<match **>`. XML such as `<a b="c">` or `<a>b</a>` does not match. */
 const blockTag = /^\s*<(?<slash>\/?)(?<tag>\w+)\b[^<=]*$/
 const nameWithEqualsSign = /^\s*[^\s=:]+\s*=/
 
@@ -40,10 +40,10 @@ class PropertiesReader {
   /** Each of Fluentd's blocks is a section. These are the open ones, outermost first. */
   readonly #openBlockSections: string[] = []
   readonly #countsByTitle = new Map<string, number>()
-  /** The latest title that was not a sub-table. */
+  /** The title of the current TOML table, such as `cluster`. A sub-table such as `[cluster.sasl]` does not change it. */
   #tableTitle = ''
-  #line = 1
-  /** Identifies a run of settings without an empty line or a comment between them. */
+  #lineNumber = 1
+  /** Settings with no empty line or comment between them form a paragraph, and get the same id. */
   #paragraphId = Symbol()
 
   constructor(text: string, usesQuotes: boolean) {
@@ -55,17 +55,17 @@ class PropertiesReader {
   readSections(): Setting[] {
     return this.#text.split(sectionStart).flatMap(sectionText => {
       const title = sectionTitle.exec(sectionText)?.groups?.['title']?.trim() ?? ''
-      const occurrence = this.#countTitle(title)
+      const occurrence = this.#numberSection(title)
       const settings = this.#readLines(sectionText.replace(sectionHeader, ''))
       return assignSection(settings, title, occurrence)
     })
   }
 
   /**
-   * Returns how often the title has occurred so far, because each repetition of TOML's `[[cluster]]` is a separate section. A
-   * sub-table such as `[cluster.sasl]` gets the count of the table that it belongs to.
+   * Numbers the sections that have the same title, because each repetition of TOML's `[[cluster]]` is a separate section. A sub-table
+   * gets the number of its table. For example, `[[cluster]]`, `[[cluster]]` and `[cluster.sasl]` get 1, 2 and 2.
    */
-  #countTitle(title: string): number | undefined {
+  #numberSection(title: string): number | undefined {
     const isSubTable = title.startsWith(`${this.#tableTitle}.`)
     if (!isSubTable) {
       this.#tableTitle = title
@@ -79,19 +79,21 @@ class PropertiesReader {
     this.#paragraphId = Symbol()
     for (const content of sectionText.split(unescapedLineBreak)) {
       settings.push(...this.#readLine(content))
-      this.#line += content.split('\n').length
+      this.#lineNumber += content.split('\n').length
     }
     // Splitting leaves an empty piece after the section's last line break. The loop has counted it, but it is not a line.
-    this.#line -= 1
+    this.#lineNumber -= 1
     return settings
   }
 
   #readLine(content: string): Setting[] {
     const { slash, tag } = blockTag.exec(content)?.groups ?? {}
-    if (!this.#hasBlocks || tag === undefined) return this.#readSettingLine(content)
+    const isBlockTag = this.#hasBlocks && tag !== undefined
+    if (!isBlockTag) return this.#readSettingLine(content)
+    // A block's section is named after its tag and its first line, as in `[match 12]`.
     const isClosingTag = slash === '/'
     if (isClosingTag) this.#openBlockSections.pop()
-    else this.#openBlockSections.push(`[${tag} ${this.#line}]`)
+    else this.#openBlockSections.push(`[${tag} ${this.#lineNumber}]`)
     return []
   }
 
@@ -103,7 +105,7 @@ class PropertiesReader {
     const section = this.#openBlockSections.at(-1)
     return settings.map(setting => ({
       ...setting,
-      line: this.#line,
+      line: this.#lineNumber,
       paragraphId: this.#paragraphId,
       // In a plain property, `$name` is literal text. In a quoted value, it may refer to a variable.
       isVerbatim: quotedSetting === undefined,
@@ -128,10 +130,10 @@ const quotedLine = new RegExp(
  */
 function showsQuoteSyntax(line: string): boolean {
   const { name = '', value = '' } = quotedLine.exec(line)?.groups ?? {}
-  // The value is a string or a list, and is not empty.
-  const hasQuotedContent = /^["'[]./.test(value) && value.length > '""'.length
+  const isStringOrList = /^["'[]./.test(value)
+  const hasContent = value.length > '""'.length
   const isJavaPassword = name.includes('.') && /password|secret/i.test(name)
-  return hasQuotedContent && !isJavaPassword
+  return isStringOrList && hasContent && !isJavaPassword
 }
 
 /** Removes the quotes and the comment, and joins the items of a list with commas. Undefined for other lines. */

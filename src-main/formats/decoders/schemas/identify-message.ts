@@ -21,7 +21,7 @@ export interface IdentifiedMessage {
 
 const firstMessagePath: readonly number[] = [0]
 
-/** `payload` is the value without its schema id. Throws DecodeError. */
+/** `framing` is what the value's prefix or headers say about its schema. `payload` is the value without that prefix. Throws DecodeError. */
 export function identifyMessage(messages: RegisteredMessages, framing: Framing, payload: Uint8Array): IdentifiedMessage {
   // Other bytes may look like a name by chance, so a leading name counts only if the schema has such a message.
   const leadingName = readMessageName(payload)
@@ -38,24 +38,28 @@ export function identifyMessage(messages: RegisteredMessages, framing: Framing, 
   }
   if (!hasMessageIndexes(framing, payload))
     return { type: messages.findByIndexes(firstMessagePath), messageBytes: payload, path: firstMessagePath, naming: 'none' }
-  const { path, size } = readMessageIndexes(indexesInHeader ?? payload)
-  const messageBytes = indexesInHeader === undefined ? payload.subarray(size) : payload
+  const { path, size: indexesLength } = readMessageIndexes(indexesInHeader ?? payload)
+  const messageBytes = indexesInHeader === undefined ? payload.subarray(indexesLength) : payload
   return { type: messages.findByIndexes(path, messageBytes), messageBytes, path, naming: 'indexes' }
 }
 
 function hasMessageIndexes({ kind, messageIndexes: indexesInHeader }: Framing, payload: Uint8Array): boolean {
   if (kind === 'apicurio-headers') {
-    // The payload may or may not start with indexes. They start with their count, doubled, which in practice is less than any tag.
+    // The payload starts either with indexes or with the message. Indexes start with their count times 2, which is 0, 2, 4 or 6 in
+    // practice. A message starts with a field's tag, which is at least 8.
     const firstByte = payload[0]
     return firstByte !== undefined && firstByte < protobufTagMin
   }
-  // A schema id in a prefix is always followed by indexes. Confluent's header may end after the id.
-  return indexesInHeader === undefined || indexesInHeader.length > 0
+  // Confluent's header has the schema id, and may have indexes after it.
+  if (indexesInHeader !== undefined) return indexesInHeader.length > 0
+  // A schema id in a prefix is always followed by indexes.
+  return true
 }
 
 /** Looks for the name in the package of the schema's first message, and then as a full name. */
 function findMessageByName(messages: RegisteredMessages, name: string): MessageType | undefined {
-  const { types, fullName } = messages.findByIndexes(firstMessagePath)
-  const nameInPackage = fullName.replace(/[^.]*$/, name)
-  return types.message(nameInPackage) ?? types.message(name)
+  const { types: schemaTypes, fullName: firstMessageName } = messages.findByIndexes(firstMessagePath)
+  // If the first message is `shop.Order`, the name `Item` becomes `shop.Item`.
+  const nameInPackage = firstMessageName.replace(/[^.]*$/, name)
+  return schemaTypes.message(nameInPackage) ?? schemaTypes.message(name)
 }

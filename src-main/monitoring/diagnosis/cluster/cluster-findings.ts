@@ -1,6 +1,7 @@
 // Finds problems of the cluster as a whole: outages, a lost quorum, lost records, failed connectors. Each is returned as a draft
-// of a finding, with a headline (`sentence`), `evidence` and a fix (`cure`). `local` is null unless it is Brokerbench's own cluster.
-// `harm` records the observation that makes a finding a problem, rather than only a risk or a hint.
+// of a finding, with a headline (`sentence`), `evidence` and a fix (`cure`). A finding is ranked as a problem only if it has a `harm`:
+// what has gone wrong, and a list of what is affected. Otherwise it is only a risk or a hint.
+// `cluster.local` has the state of the brokers that Brokerbench itself is running. It is null for a remote cluster.
 import { checkAccess } from './access.ts'
 import { type ClusterState, type LocalState } from './cluster-state.ts'
 import { findLostRecords } from './lost-records.ts'
@@ -56,14 +57,19 @@ function describeUnreachable(failure: string): Draft {
   }
 }
 
-/** If a failed voter is waiting for its automatic restart, replaces the advice to start it, which cannot help until the cause is gone. */
+/**
+ * A lost quorum normally advises starting the voters. That does not help if a voter has failed and is waiting for its automatic restart.
+ * In that case, this adds the failure to the evidence, and advises removing its cause.
+ */
 function withPendingRestart(finding: Draft, { brokers, failure }: LocalState): Draft {
-  if (failure === null || !brokers.some(it => it.isVoter && it.restart === 'pending')) return finding
+  if (failure === null) return finding
+  const isVoterAwaitingRestart = brokers.some(it => it.isVoter && it.restart === 'pending')
+  if (!isVoterAwaitingRestart) return finding
   return { ...finding, evidence: `${finding.evidence} ${asSentence(failure)}`, cure: restartAdvice }
 }
 
 function describeFailure(local: LocalState): Draft {
-  // Only a broker that has been running gets a restart state.
+  // `restart` is set only for a broker that failed after it had started.
   const wasRunning = local.brokers.some(it => it.restart !== undefined)
   const isRestarting = local.brokers.some(it => it.restart === 'pending')
   return {
@@ -85,8 +91,9 @@ export function detectLostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draf
   const upVoterCount = voters.length - downVoterIds.length
   const missingVoters = majority - upVoterCount
   const isAnyBrokerUp = brokers.some(it => it.state === 'running' || it.state === 'starting')
-  if (voters.length === 0 || missingVoters <= 0 || !isAnyBrokerUp) return undefined
-  return describeLostQuorum(voters, downVoterIds, missingVoters)
+  const lacksMajority = voters.length > 0 && missingVoters > 0
+  // If no broker is up, the cluster has stopped as a whole, which is reported separately.
+  return lacksMajority && isAnyBrokerUp ? describeLostQuorum(voters, downVoterIds, missingVoters) : undefined
 }
 
 function describeLostQuorum(voters: LocalState['brokers'], downVoterIds: readonly number[], missingVoters: number): Draft {
@@ -106,8 +113,8 @@ function describeLostQuorum(voters: LocalState['brokers'], downVoterIds: readonl
 
 function checkConnector({ cause, name, state, tasks }: ClusterState['connectors'][number]): Draft[] {
   const failedTasks = tasks.filter(it => it.state === 'FAILED')
-  if (state !== 'FAILED' && failedTasks.length === 0) return []
   const hasConnectorFailed = state === 'FAILED'
+  if (!hasConnectorFailed && failedTasks.length === 0) return []
   const tasksSentence =
     failedTasks.length === 1
       ? `Task ${failedTasks[0]?.task} of the connector ${name} has failed.`

@@ -1,7 +1,7 @@
 // Combines findings into the diagnosis of a cluster or a topic, and chooses its verdict: the headline of the page.
-// The verdict is the worst finding, unless there are only hints and advice about settings. Then it says how healthy things look.
-// Example: "All good.", with the detail "3 brokers are running, and every group is keeping up."
 // A `Draft` is a finding as a check returns it, before it is ranked. Its level is problem, risk or hint.
+// An "alarm" is a problem or a risk that is more than advice about settings. If there is an alarm, the worst finding is the verdict.
+// Otherwise the verdict says how healthy things look, such as "All good." with "3 brokers are running, and every group is keeping up."
 import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
@@ -21,10 +21,10 @@ export interface OtherFindings {
   readonly uncheckedGroups?: number
 }
 
-/** The part of a group's status that is known both for a whole cluster and for a single topic. */
+/** A group's lag in the whole cluster or in one topic. `lag` counts records, and `lagMs` is the age of the oldest unconsumed one. */
 type GroupLagStatus = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
 
-/** A lag below this is not worth mentioning. Most clients commit every 5 s, so such young records may well have been consumed. */
+/** A group that is less than this behind is keeping up. Most clients commit only every 5 s, so it may have consumed those records. */
 const normalLagMs = 10_000
 /** A group whose oldest unconsumed record is this old counts as late. Few clients commit less often than once a minute. */
 export const lateMs = 60_000
@@ -38,6 +38,7 @@ export function diagnoseCluster(cluster: ClusterState, otherFindings: OtherFindi
   const groupDrafts = isRunning(cluster) && !isOutage ? otherFindings.groups : []
   const diagnosis = buildDiagnosis(cluster, [...checkCluster(cluster), ...groupDrafts, ...otherFindings.clients])
   const stoppedOrChangingVerdict = isOutage ? null : judgeStoppedOrChanging(cluster)
+  // The brief is a short summary of the health of the brokers and replicas.
   const brief = clusterBrief(cluster)
   const { uncheckedGroups = 0 } = otherFindings
   return {
@@ -48,7 +49,6 @@ export function diagnoseCluster(cluster: ClusterState, otherFindings: OtherFindi
   }
 }
 
-/** An alarm is a finding that may become the headline: a problem or a risk that is more than advice about settings. */
 const isAlarm = (draft: Draft): boolean => determineLevel(draft) !== 'hint' && !isAdvice(draft)
 
 /** The verdict is null if there is no alarm. */
@@ -60,7 +60,10 @@ function buildDiagnosis({ nowMs }: ClusterState, drafts: readonly Draft[]): Diag
   return { asOfMs: nowMs, findings, alarmCount, adviceCount: ranked.filter(isAdvice).length, verdict }
 }
 
-/** The verdict while the local cluster is not fully running. The cluster counts as starting or stopping even if only one broker is. */
+/**
+ * Returns a verdict if Brokerbench's own cluster (`local`) is stopped, starting or stopping, and otherwise null. If some of its brokers
+ * are running meanwhile, the verdict names the brokers that are starting or stopping.
+ */
 function judgeStoppedOrChanging(cluster: ClusterState): Verdict | null {
   const { local } = cluster
   if (local === null || local.state === 'running') return null
@@ -70,8 +73,9 @@ function judgeStoppedOrChanging(cluster: ClusterState): Verdict | null {
   return plainVerdict('muted', `${brokersWithVerb(changingBrokers, 'is', 'are')} ${local.state}.`)
 }
 
+/** Returns null while the brokers are not known yet. */
 function judgeClusterWithoutAlarms(
-  { brokers, groups, isPartial, local }: ClusterState,
+  { brokers, groups, isPartial: isPartlyUnreadable, local }: ClusterState,
   groupDrafts: readonly Draft[],
   uncheckedGroups: number,
 ): Verdict | null {
@@ -88,7 +92,7 @@ function judgeClusterWithoutAlarms(
   if (lagVerdict !== undefined) return lagVerdict
   const groupsText = describeGroupsKeepingUp(consumerGroups)
   const detail = groupsText === undefined ? `${runningText}.` : `${runningText}, and ${groupsText}.`
-  return isPartial
+  return isPartlyUnreadable
     ? plainVerdict('good', 'No problems are visible to this user.', `${detail} The figures may be incomplete.`)
     : plainVerdict('good', 'All good.', detail)
 }
@@ -116,6 +120,7 @@ function reportUnknownAge(groups: readonly GroupLagStatus[]): Verdict | undefine
   return worst && plainVerdict('good', inSyncHeadline, `${worst.group} has a lag of ${formatLag(worst.lag, 'sentence')}.`)
 }
 
+/** Returns a verdict if the lag of a group is unknown, or is only a lower bound (`at-least`). */
 function reportUnknownLag(groups: readonly GroupLagStatus[]): Verdict | undefined {
   const isUnused = ({ state, topics }: GroupLagStatus) => state === 'Empty' && topics?.length === 0
   const inexact = groups.filter(it => it.lag.kind !== 'exact' && !isUnused(it))
@@ -152,7 +157,7 @@ export interface TopicActivity {
   readonly isEmpty: boolean
   /** Groups may be hidden from this user. */
   readonly mayBeLimited: boolean
-  /** Some groups that consume it, or may do so, have not been checked yet. */
+  /** Some groups that may be consuming the topic have not been checked yet. */
   readonly hasUncheckedGroups?: boolean
 }
 
@@ -189,7 +194,7 @@ function judgeTopicWithoutAlarms(
   return judgeLag(consumers, groupDrafts) ?? plainVerdict('good', 'All good.', `${describeConsumers(consumers)} ${replicas}`)
 }
 
-/** Only counts groups with members as consuming, and only claims a small lag if the lag of each is known. */
+/** Says how many groups with members consume the topic. The caller has ruled out late groups, so a known lag is below a minute. */
 function describeConsumers(groups: readonly GroupLagStatus[]): string {
   const activeGroups = groups.filter(it => it.state !== 'Empty')
   if (activeGroups.length === 0) return `${countWithVerb(groups.length, 'group', 'has', 'have')} offsets here, but no members.`

@@ -8,7 +8,7 @@ import { listKeywordValues } from './json-scalars.ts'
 export interface FlatSchemas {
   /** The schemas that all apply, including those that `$ref` and `allOf` name. */
   readonly schemas: readonly Schema[]
-  /** The references that were followed, to detect recursion. */
+  /** Identifies each `$ref` that was followed. If the same one appears again for a nested value, the schema is recursive. */
   readonly references: readonly Node[]
 }
 
@@ -19,7 +19,7 @@ export interface FlatSchemas {
 export function flattenSchemas(nodes: readonly Node[], schemasByUri: ResolvedJsonSchema['parts']): FlatSchemas | undefined {
   const schemas = new Set<Schema>()
   const references = new Set<Node>()
-  // Returns false if the schema allows no value. `isInherited` is true within an `allOf`.
+  // Adds a schema and all that it includes. Returns false if they allow no value. `isInherited` is true within an `allOf`.
   const add = (node: Node, { isInherited }: { readonly isInherited: boolean }): boolean => {
     if (typeof node === 'boolean') return node
     if (schemas.has(node)) return true
@@ -30,8 +30,8 @@ export function flattenSchemas(nodes: readonly Node[], schemasByUri: ResolvedJso
     if (uri !== undefined) {
       const target = schemasByUri[uri]
       if (target === undefined) throw new Error(`the schema refers to ${JSON.stringify(node.$ref)}, which is not defined`)
-      // An object and its property may both inherit from one base schema without being recursive. So an inherited reference is
-      // identified by the schema that contains it, not by its target.
+      // A reference is usually identified by its target. But an order and its customer may both inherit from `Entity` with
+      // `allOf: [{ $ref: 'Entity' }]`, and that is no recursion. So within an `allOf`, the referring schema identifies it instead.
       references.add(isInherited ? node : target)
       if (!add(target, { isInherited })) return false
     }
@@ -41,7 +41,10 @@ export function flattenSchemas(nodes: readonly Node[], schemasByUri: ResolvedJso
   return allowsValue ? { schemas: [...schemas], references: [...references] } : undefined
 }
 
-/** Returns the constants, defaults and examples of the schemas. A null default only means that the value is optional. */
+/**
+ * Returns the values of the keywords `const`, `default` and `examples`. Keywords next to a `$ref` are ignored, as in draft 7.
+ * `listKeywordValues` skips null, which suits `default: null`: that only means that the value is optional.
+ */
 export function listSuppliedValues(schemas: readonly Schema[]): unknown[] {
   const schemasWithoutRef = schemas.filter(schema => schema.$ref === undefined)
   const examples = listKeywordValues(schemasWithoutRef, 'examples').flatMap((list: unknown) =>
@@ -56,7 +59,10 @@ export function listSuppliedValues(schemas: readonly Schema[]): unknown[] {
 
 const allTypes = ['string', 'integer', 'number', 'boolean', 'object', 'array', 'null']
 
-/** Returns the types that all schemas allow. If they name none, the type that their keywords suggest comes first. */
+/**
+ * Returns the types that all schemas allow. If no schema has a `type`, then `isDeclared` is false and every type is allowed. The most
+ * likely one then comes first, such as `object` for a schema with `properties`.
+ */
 export function listTypes(schemas: readonly Schema[]): { readonly types: readonly string[]; readonly isDeclared: boolean } {
   const typeLists = listKeywordValues(schemas, 'type').map((type): string[] => [type].flat())
   if (typeLists.length === 0) return { types: [...new Set([suggestType(schemas), ...allTypes])], isDeclared: false }
@@ -67,11 +73,8 @@ export function listTypes(schemas: readonly Schema[]): { readonly types: readonl
 
 function suggestType(schemas: readonly Schema[]): string {
   const hasKeyword = (...keywords: readonly string[]) => keywords.some(keyword => listKeywordValues(schemas, keyword).length > 0)
-  if (
-    hasKeyword('properties', 'required', 'patternProperties') ||
-    listKeywordValues(schemas, 'additionalProperties').some(isObject)
-  )
-    return 'object'
+  if (hasKeyword('properties', 'required', 'patternProperties')) return 'object'
+  if (listKeywordValues(schemas, 'additionalProperties').some(isObject)) return 'object'
   if (hasKeyword('items', 'prefixItems', 'contains')) return 'array'
   return hasKeyword('minimum', 'maximum') ? 'number' : 'string'
 }
@@ -95,11 +98,16 @@ export const countPrefixItems = (schemas: readonly Schema[]): number =>
 /** Returns the schemas that apply to the array item at this index. */
 export const findItemSchemas = (schemas: readonly Schema[], index: number): Node[] =>
   schemas.flatMap(schema => {
+    // The schema for the items after the prefix is `items`, or `additionalItems` in older drafts.
     const remainingItems = Array.isArray(schema.items) ? schema.additionalItems : schema.items
     return listPrefixItems(schema)[index] ?? remainingItems ?? []
   })
 
-/** Returns the further schemas that apply to this value because of `if` or a dependency. */
+/**
+ * Returns the further schemas that apply to this value: the `then` or `else` of an `if`, and what the value's properties depend on.
+ * For example, `dependentRequired: { card: ['cvv'] }` gives `{ required: ['cvv'] }` if the value has a `card`.
+ * `matches` tests the value against a schema.
+ */
 export function findConditionalSchemas(schema: Schema, value: unknown, matches: (node: Node) => boolean): Node[] {
   let branch: Node | undefined
   if (schema.if !== undefined) branch = matches(schema.if) ? schema.then : schema.else

@@ -1,7 +1,9 @@
 // Creates a sample value for a JSON Schema by trial: it builds a candidate, validates it, and tries again if it is invalid.
-// `SampleValues` makes all choices, either for one fixed example (`isExample`) or for random records.
-// Example: for { if: { required: ['card'] }, then: { required: ['cvv'] } }, the candidate { card } is invalid. The `then` schema is added
-// to the value's constraints, and the next candidate is { card, cvv }.
+// For instance, with { if: { required: ['card'] }, then: { required: ['cvv'] } }, the candidate { card } is invalid. The `then` schema is
+// added to the value's constraints, and the next candidate is { card, cvv }.
+//
+// All choices, such as a number or an array's length, are made by `SampleValues` (`values`), which has two modes. For an "example"
+// (`isExample`), it always makes the same choices. Otherwise it chooses at random, to produce varied records.
 import { validate, type Schema } from '@cfworker/json-schema'
 import { seededRandom } from '../../../base/random.ts'
 import { isObject } from '../../../shared/json/is-object.ts'
@@ -51,7 +53,9 @@ export function findViolation(
 interface Field {
   readonly name: string
   readonly path: readonly (string | number)[]
+  /** Whether the value may be left out or be null. */
   readonly isOptional: boolean
+  /** Makes the choices for this value. */
   readonly values: SampleValues
 }
 
@@ -63,7 +67,7 @@ interface Constraints {
   readonly decidedAlternatives: readonly (readonly Node[])[]
   /** The schemas whose conditional requirements have been added to `schemas`. */
   readonly appliedConditions: readonly Schema[]
-  /** The candidate that met a condition. Its properties are kept where possible, so that the condition still holds. */
+  /** The invalid candidate that triggered a condition, such as { card }. The next candidate keeps its properties where possible. */
   readonly previousCandidate?: unknown
 }
 
@@ -75,7 +79,7 @@ class JsonSampler {
   readonly #schema: ResolvedJsonSchema
   /** Ends recursion, and leaves out optional values once the sample is large. */
   readonly #nesting: Nesting
-  /** For further attempts, which must differ from the first even in an example. */
+  /** Makes the choices from the second attempt on. They are random even for an example, or each attempt would repeat the first. */
   readonly #randomValues: SampleValues
   #candidateCount = 0
 
@@ -115,7 +119,10 @@ class JsonSampler {
     return nodes.map(node => findViolation(value, node, this.#schema)).find(violation => violation !== undefined)
   }
 
-  /** Adds schemas to the constraints, and yields candidates. An example and the last attempt start with their defaults and examples. */
+  /**
+   * Adds schemas to the constraints, and yields candidates. For an example, the values that the schemas supply themselves, such as a
+   * `default`, come first. Random records should vary, so they fall back on those values only in the last attempt.
+   */
   *#addSchemasAndGenerate(
     constraints: Constraints,
     nodes: readonly Node[],
@@ -127,6 +134,7 @@ class JsonSampler {
       this.failure = this.#describeFailure(field, 'The schema allows none.')
       return
     }
+    // Entering fails if the enclosing values have already followed one of these `$ref`s too often.
     const hasEntered = this.#nesting.tryEnter(flattened.references)
     if (!hasEntered) {
       this.failure = infiniteRecursionReason
@@ -147,9 +155,8 @@ class JsonSampler {
   /** Yields the candidates. Each `oneOf` and `anyOf` is decided first, one at a time, unless an `enum` lists the values. */
   *#chooseAlternativesAndGenerate(constraints: Constraints, field: Field, isLastAttempt: boolean): Generator<unknown, void> {
     const { schemas, decidedAlternatives } = constraints
-    const alternatives = [...listKeywordValues(schemas, 'oneOf'), ...listKeywordValues(schemas, 'anyOf')].find(
-      list => !decidedAlternatives.includes(list),
-    )
+    const alternativeLists = [...listKeywordValues(schemas, 'oneOf'), ...listKeywordValues(schemas, 'anyOf')]
+    const alternatives = alternativeLists.find(list => !decidedAlternatives.includes(list))
     if (alternatives !== undefined && listKeywordValues(schemas, 'enum').length === 0) {
       const isNull = (node: Node) => typeof node === 'object' && node.type === 'null'
       const alternativeField = { ...field, isOptional: field.isOptional || alternatives.some(isNull) }
@@ -172,9 +179,10 @@ class JsonSampler {
   *#repairConditions(value: unknown, constraints: Constraints, field: Field): Generator<unknown, void> {
     const { schemas, appliedConditions } = constraints
     const matches = (node: Node) => this.#findViolation(value, [node]) === undefined
-    const violatedSchemas = schemas.filter(
-      schema => !appliedConditions.includes(schema) && !findConditionalSchemas(schema, value, matches).every(matches),
-    )
+    const meetsConditions = (schema: Schema) => findConditionalSchemas(schema, value, matches).every(matches)
+    const violatedSchemas = schemas
+      .filter(schema => !appliedConditions.includes(schema))
+      .filter(schema => !meetsConditions(schema))
     const requiredSchemas = violatedSchemas.flatMap(schema => findConditionalSchemas(schema, value, matches))
     if (requiredSchemas.length === 0) return
     yield* this.#addSchemasAndGenerate(
@@ -187,15 +195,8 @@ class JsonSampler {
   /** Yields the constants that the constraints allow, or else one value of each allowed type. */
   *#generateForEachType(constraints: Constraints, field: Field): Generator<unknown, void> {
     const { schemas } = constraints
-    const constant = schemas.find(schema => schema.const !== undefined)
-    const allowedValues: unknown[] | undefined =
-      constant === undefined ? listKeywordValues(schemas, 'enum').at(-1) : [constant.const]
-    if (allowedValues !== undefined) {
-      // Prefer the constants that match the chosen alternative. Another constant might pass the final validation through a different
-      // alternative, only because that one's `format` is not validated here.
-      const validValues = allowedValues.filter(value => this.#findViolation(value, schemas) === undefined)
-      return yield* orderAlternatives(validValues.length > 0 ? validValues : allowedValues, value => value === null, field.values)
-    }
+    const constants = listConstants(schemas)
+    if (constants !== undefined) return yield* this.#orderConstants(constants, schemas, field.values)
     const { types, isDeclared } = listTypes(schemas)
     if (types.length === 0) this.failure = this.#describeFailure(field, 'No type matches all of its schemas.')
     const isOptional = field.isOptional || (isDeclared && types.includes('null'))
@@ -203,10 +204,19 @@ class JsonSampler {
     for (const type of orderedTypes) {
       const value = this.#createOfType(type, constraints, { ...field, isOptional })
       if (value !== undefined) yield value
-      // Without a declared type, any type is valid. But if the likely type has no value, as when an object contains itself, a string
-      // in its place would only surprise the consumers.
+      // Without a declared type, the most likely type comes first. If no such value can be created, as for an object that contains
+      // itself, give up. A value of another type would be valid, but consumers would not expect it.
       else if (!isDeclared) return
     }
+  }
+
+  /**
+   * Returns the constants to try. If some of them match all `schemas`, which include the chosen `oneOf` or `anyOf` alternative, only those
+   * are tried. The others might pass the final validation by accident, through an alternative whose `format` the validator ignores.
+   */
+  #orderConstants(constants: readonly unknown[], schemas: readonly Schema[], values: SampleValues): readonly unknown[] {
+    const validConstants = constants.filter(value => this.#findViolation(value, schemas) === undefined)
+    return orderAlternatives(validConstants.length > 0 ? validConstants : constants, value => value === null, values)
   }
 
   #createOfType(type: string, constraints: Constraints, field: Field): unknown {
@@ -219,10 +229,11 @@ class JsonSampler {
       case 'integer':
       case 'number':
         return createNumber(constraints.schemas, type === 'integer', name, values)
-      case 'array':
-        return values.isExample || this.#nesting.tryAddContainer(field.isOptional)
-          ? this.#createArray(constraints.schemas, field)
-          : undefined
+      case 'array': {
+        // The size of a sample is limited by counting its objects and arrays. The arrays of an example are not counted.
+        const isWithinSizeLimit = values.isExample || this.#nesting.tryAddContainer(field.isOptional)
+        return isWithinSizeLimit ? this.#createArray(constraints.schemas, field) : undefined
+      }
       case 'object':
         return this.#nesting.tryAddContainer(field.isOptional) ? this.#createObject(constraints, field) : undefined
       default:
@@ -242,16 +253,19 @@ class JsonSampler {
       const distanceFromEnd = count - 1 - index
       const containsSchema = containsSchemas[distanceFromEnd]
       const nodes = [...findItemSchemas(schemas, index), ...(containsSchema === undefined ? [] : [containsSchema])]
-      const itemName = index < prefixCount ? name : name.replace(/s$/, '')
+      // An item of a list such as `emails` is named `email`. The items of a tuple keep the array's name.
+      const isTupleItem = index < prefixCount
+      const itemName = isTupleItem ? name : name.replace(/s$/, '')
       const field = { name: itemName, path: [...path, index], isOptional: index >= minItems, values }
       const item = isUnique && index > 0 ? this.#createDistinctItem(nodes, field, items) : this.create(nodes, field)
       if (item === undefined) break
       items.push(item)
     }
     if (items.length < minItems) return undefined
-    // An example leaves out an array without items, unless the schema says that it may be empty.
-    const isLeftOutIfOptional = values.isExample && items.length === 0 && listKeywordValues(schemas, 'minItems').length === 0
-    return isLeftOutIfOptional && isOptional ? undefined : items
+    // An example leaves out an optional array that has no items, unless the schema expressly allows that with `minItems: 0`.
+    const isEmptyInExample = values.isExample && items.length === 0
+    const isLeftOut = isEmptyInExample && isOptional && listKeywordValues(schemas, 'minItems').length === 0
+    return isLeftOut ? undefined : items
   }
 
   #createDistinctItem(nodes: readonly Node[], field: Field, earlierItems: readonly unknown[]): unknown {
@@ -321,6 +335,12 @@ class JsonSampler {
   }
 }
 
+/** Returns the only values that `const` or `enum` allow. Undefined if no schema has these keywords. */
+function listConstants(schemas: readonly Schema[]): unknown[] | undefined {
+  const schemaWithConst = schemas.find(schema => schema.const !== undefined)
+  return schemaWithConst === undefined ? listKeywordValues(schemas, 'enum').at(-1) : [schemaWithConst.const]
+}
+
 /** Continues the items of an example from the first one: 1, 2, 3 or tag, tag2, tag3. Undefined for items of other types. */
 function countUp(earlierItems: readonly unknown[]): number | string | undefined {
   const [firstItem] = earlierItems
@@ -353,7 +373,10 @@ const listRequiredNames = (schemas: readonly Schema[]): Set<string> =>
 const describesArbitraryProperties = (schemas: readonly Schema[]): boolean =>
   listKeywordValues(schemas, 'additionalProperties').some(isObject) || listKeywordValues(schemas, 'patternProperties').length > 0
 
-/** Null comes last, because a value shows more of the schema, unless this value is one of those that are left out. */
+/**
+ * Returns the alternatives in the order in which to try them. Null usually comes last, because any other value shows more of the schema.
+ * Random records sometimes omit an optional value (`shouldOmit`), and then null comes first.
+ */
 function orderAlternatives<T>(items: readonly T[], isNull: (item: T) => boolean, values: SampleValues): readonly T[] {
   const nulls = items.filter(isNull)
   const nonNulls = values.chooseOrder(items.filter(item => !isNull(item)))

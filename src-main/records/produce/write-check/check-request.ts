@@ -7,9 +7,12 @@ import { createRecordFactory } from '../record-factory.ts'
 import { readFirstLine } from '../run.ts'
 import type { WriteCheck } from './write-check.ts'
 
+const linePlaceholder = /\{\{\s*line\b/
+
 /**
  * Checks a record that the user is typing, without producing it. The result has a `problem` if producing it would be rejected, and
  * `warnings` about its key or value. Text that cannot be encoded is not reported, because it may be half typed.
+ * `check` knows the topic's schemas, and compares the encoded record with them.
  */
 export async function checkRequest(
   check: WriteCheck,
@@ -22,15 +25,18 @@ export async function checkRequest(
     const line = request.file === null ? '' : await readFirstLine(request.file)
     // Placeholders are filled in as for the first record to be produced, with a fixed seed so that the verdict is stable.
     const templateContext = { index: 0, line, nowMs, random: seededRandom(0) }
-    const record = request.fillPlaceholders
-      ? createRecordFactory({ ...request, partition: null }, encoders)(templateContext)
-      : encodeTypedRecord(request, encoders)
-    // Throws REFUSED if the topic's schema has rules that a serializer must apply, and this record would bypass them.
+    const encodeTemplate = () => {
+      // The partition does not matter for the check.
+      const createRecord = createRecordFactory({ ...request, partition: null }, encoders)
+      return createRecord(templateContext)
+    }
+    const record = request.fillPlaceholders ? encodeTemplate() : encodeTypedRecord(request, encoders)
+    // A schema can have rules that serializers must apply, such as encrypting a field. This throws REFUSED if the record bypasses them.
     await check.admit(record)
     const warnings = await check.findWarnings([record])
-    // Until a file is chosen, `{{line}}` is empty, so a warning about that part would mislead.
-    const lacksLine = (part: 'key' | 'value') => request.file === null && /\{\{\s*line\b/.test(request[part]?.text ?? '')
-    return { problem: null, warnings: warnings.filter(({ part }) => !lacksLine(part)) }
+    // Until a file is chosen, `{{line}}` is empty, so a warning about a key or value that contains it would mislead.
+    const needsFile = (part: 'key' | 'value') => request.file === null && linePlaceholder.test(request[part]?.text ?? '')
+    return { problem: null, warnings: warnings.filter(({ part }) => !needsFile(part)) }
   } catch (error) {
     if (!(error instanceof FailureError)) throw error
     return { problem: error.failure.code === 'REFUSED' ? error.failure.message : null, warnings: [] }

@@ -1,15 +1,17 @@
-// Generates pseudonyms that look like their originals.
-// A shape is the set of texts that look like an original, and from which its pseudonym is chosen. A text shape has an alphabet, a
-// string of possible characters, for each position: `A-7` has `A…Z`, `-` and `0…9`, so its size is 260. A range shape is a range
-// of numbers: the shape of `4711` is 1000 to 9999.
-// Candidates for the pseudonym are chosen in one of two ways. Permuting applies a secret permutation to the original's index in
-// the shape, so different originals get different candidates. Drawing builds a candidate from pseudorandom bytes. It works for
-// any size, but two originals may get the same candidate.
+// Generates pseudonyms that look like their originals. A "shape" is the set of all texts that look like an original:
+// - The shape of a number is a range. For `4711`, it is 1000 to 9999.
+// - The shape of other text has an alphabet for each position. For `A-7`, these are `A…Z`, `-` and `0…9`, which gives 260 texts.
+//
+// This file offers "candidates" from the shape, one after another, until the caller accepts one. It picks them in one of two ways:
+// - Permuting numbers the shape's texts, and applies a secret permutation to the original's index. Different originals thus get
+//   different first candidates.
+// - Drawing builds a candidate from pseudorandom bytes. It works for a shape of any size, but two originals may get the same candidate.
 import { firstNonAscii, isDigitCode, isLowercaseCode, isUppercaseCode } from '../ascii.ts'
 import { ff1SizeMin, remainder, type DomainKey } from './keyed.ts'
 
-/** The set of texts that look like a given one, and from which its pseudonym is chosen. */
+/** The shape of one original, which may be a number or other text. */
 export interface TextShape {
+  /** The number of texts in the shape. */
   readonly size: number
   /** Tells shapes of the same size apart, so that they get different permutations. */
   name(): string
@@ -23,16 +25,16 @@ export interface TextShape {
 /** Yields the possible pseudonyms of one value, in an order that depends on the secret. */
 export type Candidates = () => string
 
-/** A shuffled table of this size is cheap enough for any field. */
+/** A shape up to this size is always permuted, because its permutation is just a shuffled table, which is cheap. */
 const smallSizeMax = 20_000
 
-/** Whether candidates are permuted with FF1, a format-preserving cipher. That takes about twenty times as long as drawing. */
+/** Whether a shape is permuted with FF1, a format-preserving cipher for large shapes. That is about 20 times slower than drawing. */
 export const usesFf1 = ({ size }: TextShape, mustBeUnique: boolean): boolean =>
   mustBeUnique && size >= ff1SizeMin && size <= Number.MAX_SAFE_INTEGER
 
 /**
- * Permutes or draws the candidates. `mustBeUnique` means that different originals need different pseudonyms. Candidates are then
- * drawn only from shapes that are so large that collisions are improbable.
+ * Returns the candidates for the original `text`. They are permuted for a small shape, and drawn for a larger one. If different originals
+ * need different pseudonyms (`mustBeUnique`), all shapes of fewer than 2^53 texts are permuted. Beyond that, collisions are improbable.
  */
 export function createCandidates(shape: TextShape, text: string, secretKey: DomainKey, mustBeUnique: boolean): Candidates {
   const permutedSizeMax = mustBeUnique ? Number.MAX_SAFE_INTEGER : smallSizeMax
@@ -50,7 +52,7 @@ export function createCandidates(shape: TextShape, text: string, secretKey: Doma
 /** A draw uses far more bytes than the size of its range needs, so that all remainders are about equally likely. */
 const surplusRandomBytes = 8
 
-/** The integers from `low` to `high`, inclusive. */
+/** Creates the shape of the integers from `low` to `high`, inclusive. `value` is the original. */
 export function createRangeShape(
   value: bigint,
   low: bigint,
@@ -64,8 +66,9 @@ export function createRangeShape(
     index: () => Number(value - low),
     textAt: index => format(low + BigInt(index)),
     draw(random) {
-      const length = String(size).length + surplusRandomBytes
-      let counter = BigInt(`0x${random(length).toString('hex', 0, length)}`)
+      // Start at a random number in the range, and count upwards from there.
+      const byteCount = String(size).length + surplusRandomBytes
+      let counter = BigInt(`0x${random(byteCount).toString('hex', 0, byteCount)}`)
       return () => {
         const candidate = format(low + (counter % size))
         counter += 1n
@@ -75,11 +78,11 @@ export function createRangeShape(
   }
 }
 
-/** Where the usual integer types end. A pseudonym stays between the same two, so it fits every type that the original fits. */
+/** The limits of the usual integer types. A pseudonym never crosses one, so it fits every type that its original fits. */
 const typeLimits = [7n, 8n, 15n, 16n, 31n, 32n, 53n, 63n, 64n].map(bits => 2n ** bits)
-/** Signed types reach one further below zero than above. */
+/** The limits for the magnitude of a negative number. They are higher by 1: an int8 holds -128, but not 128. */
 const negativeTypeLimits = typeLimits.map(limit => limit + 1n)
-/** Latitudes and longitudes stay valid. */
+/** A decimal may be a latitude or a longitude. Its pseudonym never crosses these limits, so it stays valid. */
 const degreeLimits = [90n, 180n]
 
 /**
@@ -115,7 +118,7 @@ function createIntegerShape(value: bigint): TextShape {
   return createRangeShape(value, low, high)
 }
 
-/** A decimal is treated as the integer of all its digits. */
+/** A decimal is treated as the integer of all its digits. For `12.5`, that is 125, and the range 100 to 899 means `10.0` to `89.9`. */
 function createDecimalShape(text: string): TextShape | undefined {
   const match = decimalPattern.exec(text)
   if (match === null) return undefined
@@ -131,8 +134,6 @@ export const lowercase = 'abcdefghijklmnopqrstuvwxyz'
 const uppercase = lowercase.toUpperCase()
 const hexLetterCount = 6
 const hexDigits = `${digits}abcdef`
-/** Drawn candidates use their last characters as a counter. It has enough characters for this many combinations, if possible. */
-const counterSizeMin = 2 ** 24
 
 /** `alphabets` has the possible characters for each position of the text. */
 export function createTextShape(text: string, alphabets: readonly string[]): TextShape {
@@ -140,6 +141,7 @@ export function createTextShape(text: string, alphabets: readonly string[]): Tex
   for (const { length } of alphabets) size *= length
   return {
     size,
+    // The last character identifies an alphabet, so the shape of `A-7` is named `Z-9`.
     name: () => alphabets.map(alphabet => alphabet.at(-1)).join(''),
     // The text is read as a number in which each position has its own base. `formatIndex` is the inverse.
     index: () => alphabets.reduce((sum, alphabet, at) => sum * alphabet.length + alphabet.indexOf(text.charAt(at)), 0),
@@ -148,9 +150,12 @@ export function createTextShape(text: string, alphabets: readonly string[]): Tex
   }
 }
 
+/** The counter at the end of a drawn candidate is long enough for this many combinations, unless the text is too short. */
+const counterSizeMin = 2 ** 24
+
 /**
- * Each byte picks the character at its position. From one candidate to the next, the front stays the same, and the characters
- * from `counterAt` on count upwards like an odometer: `kqxa-0719`, `kqxa-0720`, and so on.
+ * `bytes` has one random byte for each position, which picks the first candidate's character there. A candidate consists of a fixed
+ * front and a counter. Later candidates increase the counter like an odometer: `kq-19283719`, `kq-19283720`, and so on.
  */
 function drawCandidates(alphabets: readonly string[], bytes: Buffer): Candidates {
   // Find where the counter starts, going back from the end, and take its initial value from the bytes there.
@@ -188,7 +193,7 @@ function formatIndex(alphabets: readonly string[], from: number, index: number):
   return text
 }
 
-/** Letters stay letters and digits stay digits. Characters beyond ASCII become letters, and punctuation is unchanged. */
+/** Returns each position's alphabet. Letters stay letters, digits stay digits, non-ASCII characters become letters, and the rest stays. */
 export function listPlainAlphabets(text: string): string[] {
   const alphabets: string[] = []
   for (let at = 0; at < text.length; at += 1) {
@@ -201,7 +206,7 @@ export function listPlainAlphabets(text: string): string[] {
   return alphabets
 }
 
-/** Digits stay digits, and letters stay within A to F. The prefix `0x` stays. */
+/** For short hexadecimal text such as `0x1f`. Digits stay digits, letters stay within A to F, and the `x` is unchanged. */
 export const listShortHexAlphabets = (text: string): string[] =>
   listPlainAlphabets(text).map((alphabet, at) => {
     if (text.charAt(at) === 'x') return 'x'
@@ -222,13 +227,14 @@ const uuidChars = 36
 const uuidVersionAt = 14
 const uuidVariantAt = 19
 
-/** For hexadecimal text with any separators. A UUID keeps its version and variant. */
+/** For hexadecimal text, in which any hex digit may become any other. `-` and `:` stay, and a UUID keeps its version and variant. */
 export function listHexAlphabets(text: string): string[] {
   const isUpper = /[A-F]/.test(text)
   const alphabet = isUpper ? hexDigits.toUpperCase() : hexDigits
   const alphabets: string[] = []
   for (const character of text) alphabets.push(character === '-' || character === ':' ? character : alphabet)
-  if (text.length !== uuidChars || !dashedUuidPattern.test(text)) return alphabets
+  const isUuid = text.length === uuidChars && dashedUuidPattern.test(text)
+  if (!isUuid) return alphabets
   alphabets[uuidVersionAt] = text.charAt(uuidVersionAt)
   const hasStandardVariant = '89abAB'.includes(text.charAt(uuidVariantAt))
   if (hasStandardVariant) alphabets[uuidVariantAt] = isUpper ? '89AB' : '89ab'

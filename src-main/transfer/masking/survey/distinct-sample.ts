@@ -18,10 +18,10 @@ export function hashValue(bytes: Buffer, from: number, to: number): number {
 }
 
 const possibleHashes = 2 ** 53
-/** Shared by all empty samples. It is never written to, because the first `add` replaces it. */
+/** The hash table that all empty samples share. It is never written to, because a sample's first `add` replaces it. */
 const emptyTable = new Float64Array(1)
 const emptySlot = 0
-/** One is added, so that a hash of 0 differs from an empty slot. */
+/** A slot of the table stores its hash plus 1, so that a hash of 0 differs from an empty slot. */
 const toSlotValue = (hash: number): number => hash + 1
 const fibonacciMultiplier = 0x9e3779b1
 
@@ -68,6 +68,7 @@ export class DistinctSample {
   #findSlot(hash: number): number {
     const slots = this.#slots
     const mask = slots.length - 1
+    // The lowest bits of the product are poorly mixed, so eight of them are dropped.
     let slot = (Math.imul(hash >>> 0, fibonacciMultiplier) >>> 8) & mask
     while (slots[slot] !== emptySlot && slots[slot] !== toSlotValue(hash)) slot = (slot + 1) & mask
     return slot
@@ -96,6 +97,7 @@ export class DistinctValueBudget {
     if (this.#totalHashes > hashesMax) this.#shrinkLargest()
   }
 
+  /** Halves every sample of at least average size, and counts the hashes again. */
   #shrinkLargest(): void {
     const average = this.#totalHashes / this.#samples.size
     this.#totalHashes = 0

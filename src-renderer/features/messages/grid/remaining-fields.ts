@@ -23,9 +23,11 @@ export interface RemainingFields {
 }
 
 /**
- * Returns the fields of a row's value that have no column of their own. During a search, they start at the first field that matches
- * `highlight`. `redundantFields`, which are empty or repeat a column, are left out too, unless they match.
- * Returns null if the raw text is more useful: if no field has a column, or if the match spans several fields.
+ * Returns the fields of a row's value that no other column shows. During a search, they start at the first field that matches `highlight`.
+ * `redundantFields` are those that the caller has found to be empty, or to repeat a column.
+ *
+ * Returns null if the column should show the raw text instead. That is the case if the value is not a JSON object, if no field has a
+ * column, or if the search's match spans several fields.
  */
 export function remainingFields(
   row: RecordRow,
@@ -34,18 +36,23 @@ export function remainingFields(
   redundantFields: readonly string[] = [],
 ): RemainingFields | null {
   if (row.value === null || fieldsWithColumns.length === 0 || readTopLevelFields(row) === null) return null
-  // The text that a field's own column would show: null if the value lacks the field, `unknownCellText` if it may have been cut off.
+  // The text of a top-level field, or null if the value lacks it. A row has only the start of a long value, so a field may lie beyond
+  // the cut. Its text is then `unknownCellText`.
   const cellText = (name: string) => firstFieldText(row, name)
   const matches = (text: string | null | undefined) => highlight !== null && (text ?? '').search(highlight) >= 0
-  const filledColumns = fieldsWithColumns.filter(name => cellText(name) !== null && cellText(name) !== unknownCellText)
+
+  // A field is left out if its own column shows it, if it repeats the record's key, or if it is redundant and does not match the search.
+  const fieldsShownInColumns = fieldsWithColumns.filter(name => cellText(name) !== null && cellText(name) !== unknownCellText)
   const fieldMatches = (name: string) => matches(name) || matches(cellText(name))
   const unmatchedRedundantFields = redundantFields.filter(name => cellText(name) !== null && !fieldMatches(name))
   const repeatsKey = (name: string) => cellText(name) === row.key?.text
-  const isLeftOut = (name: string) => filledColumns.includes(name) || unmatchedRedundantFields.includes(name) || repeatsKey(name)
+  const isLeftOut = (name: string) =>
+    fieldsShownInColumns.includes(name) || unmatchedRedundantFields.includes(name) || repeatsKey(name)
   const fields = flattenFields(row.value.text, isLeftOut)
 
   const firstMatchIndex = fields.findIndex(({ label, text }) => matches(label) || matches(text))
-  const hasMatchInColumn = matches(row.key?.text) || filledColumns.some(name => matches(cellText(name)))
+  const hasMatchInColumn = matches(row.key?.text) || fieldsShownInColumns.some(name => matches(cellText(name)))
+  // If the raw text matches although no single field does, the match must span several of them.
   const matchSpansFields = firstMatchIndex < 0 && !hasMatchInColumn && matches(row.value.text)
   if (matchSpansFields) return null
   return { fields: fields.slice(Math.max(0, firstMatchIndex)), omitsLeadingFields: firstMatchIndex > 0 }
@@ -64,6 +71,7 @@ function flattenFields(json: string, isLeftOut: (name: string) => boolean): Show
     const nextToken = tokens[index + 1]?.token
     const isName = nextToken === ':'
     if (!isShown(token, isName)) continue
+    // Brackets and names accumulate in the label, until a value completes the entry.
     if (isClosingBracket(token)) label += nextToken === ',' ? `${token} ` : token
     else if (isOpeningBracket(token)) label = labelOrSpace(label) + token
     else if (isName) label = `${labelOrSpace(label)}${unquote(token)} `

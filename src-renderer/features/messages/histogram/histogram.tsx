@@ -18,6 +18,7 @@ const refreshMs = 30_000
 /** The refresh interval while the list has records that the histogram has not counted yet. */
 const catchUpMs = 5_000
 
+/** `readRange` is the time range to which the user has limited the list. `onChoose` is called when the user selects bars as a new one. */
 export interface WithHistogramProps extends Pick<HistogramBarsProps, 'readRange' | 'onChoose'> {
   readonly context: Pick<ReadContext, 'connection' | 'topic' | 'partitions'>
   /** The search whose matches the list shows. */
@@ -35,7 +36,7 @@ export interface WithHistogramProps extends Pick<HistogramBarsProps, 'readRange'
 /** The list of messages, and beside it the number of records over time. */
 export function WithHistogram({ children, ...props }: WithHistogramProps) {
   const [listRef, widthPx] = useWidth()
-  // Through these contexts, the list learns its width, and reports the time range of its visible rows for the histogram to highlight.
+  // The time range of the rows on screen, which the histogram highlights. The list reports it through the context `ReportTimesInView`.
   const [inView, setInView] = useState<TimesInView | null>(null)
   return (
     <div className={styles.frame}>
@@ -53,7 +54,9 @@ type HistogramProps = Omit<WithHistogramProps, 'children'> & Pick<HistogramBarsP
 
 function Histogram(props: HistogramProps) {
   const { search, inView } = props
-  const newestMs = Math.max(inView?.toMs ?? 0, search?.rows.at(-1)?.timestampMs ?? 0)
+  const newestVisibleMs = inView?.toMs ?? 0
+  const newestMatchMs = search?.rows.at(-1)?.timestampMs ?? 0
+  const newestMs = Math.max(newestVisibleMs, newestMatchMs)
   const { data, failure } = useHistogram(props, newestMs)
   const buckets = useMemo(() => data && buildBuckets(data, search, newestMs), [data, search, newestMs])
   // The histogram is unavailable if the call has failed, or if the response gives a reason instead of counts.
@@ -79,7 +82,7 @@ function Histogram(props: HistogramProps) {
         <span className={styles.step}>{stepText(data.bucketMs)}</span>
       </div>
       <HistogramBars axis={data} buckets={buckets} inView={inView} readRange={props.readRange} onChoose={props.onChoose} />
-      {/* Sampling stopped at the limit on automatic downloads, so the counts are approximate. */}
+      {/* Automatic reads from a remote cluster have a download limit. If it was reached, the counts are marked as approximate. */}
       {data.isOverBudget === true && (
         <span className={styles.note} role="img" aria-label={words.overBudget} title={words.overBudget}>
           ≈<span className={styles.step}> {words.approximate}</span>
@@ -96,22 +99,25 @@ function useHistogram({ context, isActiveTab, isLoadingRows }: HistogramProps, n
   const [hasLoadedFirstPage, setHasLoadedFirstPage] = useState(false)
   if (!hasLoadedFirstPage && !isLoadingRows) setHasLoadedFirstPage(true)
   const input = { connection, topic, partitions, buckets: bucketsMax, roundBuckets: true, withOffsets: true }
-  const { data, failure, asOfMs, reload } = useCall(
-    'records.histogram',
-    hasLoadedFirstPage ? input : null,
-    isActiveTab ? { refreshMs } : {},
-  )
+  // Nothing is requested while the input is null.
+  const {
+    data,
+    failure,
+    asOfMs: loadedAtMs,
+    reload,
+  } = useCall('records.histogram', hasLoadedFirstPage ? input : null, isActiveTab ? { refreshMs } : {})
   const hasUncountedRecord = data !== undefined && newestMs >= data.toMs
-  useCatchUp(isActiveTab && hasUncountedRecord ? newestMs : null, asOfMs, reload)
+  const uncountedRecordMs = isActiveTab && hasUncountedRecord ? newestMs : null
+  useCatchUp(uncountedRecordMs, loadedAtMs, reload)
   // The counts are differences of offsets. They are only upper bounds if the topic has gaps, for example from compaction.
   const hasGaps = useTopicSummary(connection, topic)?.hasGaps
   const dataWithGaps = useMemo(() => data && { ...data, hasGaps: hasGaps === true }, [data, hasGaps])
   return { data: dataWithGaps, failure }
 }
 
-/** Reloads the counts early if the list has a record that is newer than they are. `uncountedRecordMs` is its timestamp. */
+/** Reloads the counts early if the list has a record beyond the last bucket. `uncountedRecordMs` is that record's timestamp, or null. */
 function useCatchUp(uncountedRecordMs: number | null, loadedAtMs: number, reload: () => unknown): void {
-  // Reload only once for each newer record, because a record with an invalid timestamp never gets a bucket.
+  // Each record causes at most one reload. A record with an invalid timestamp never gets a bucket, and would cause endless reloads.
   const [reloadedForMs, setReloadedForMs] = useState(0)
   const pendingRecordMs = uncountedRecordMs !== null && uncountedRecordMs > reloadedForMs ? uncountedRecordMs : null
   useEffect(() => {

@@ -9,7 +9,7 @@ export interface SpaceSummary {
   readonly largest: { readonly topic: string; readonly sizeBytes: number; readonly share: number } | undefined
   /**
    * Space that can be freed. Brokers automatically remove leftover files (those that have been replaced) and deleted replicas.
-   * Stray replicas remain until they are deleted manually.
+   * Stray replicas, which the cluster has not assigned to their broker, remain until they are deleted manually.
    */
   readonly removable: { readonly leftoverBytes: number; readonly deletedBytes: number; readonly strayBytes: number }
   /** The disk with the smallest share of free space. `directory` is the index of the first directory on it. */
@@ -54,14 +54,14 @@ export function summarizeSpace(
 const usedShareWarning = 0.8
 const usedShareCritical = 0.92
 
-/** Builds the headline. A nearly full disk takes priority over the largest topic. */
+/** Builds the headline (`main`) and the text after it (`rest`). A nearly full disk takes priority over the largest topic. */
 export function describeSpace({ largest, fullest }: Pick<SpaceSummary, 'largest' | 'fullest'>): Sentence {
-  const words = texts.answers
-  const largestText = largest === undefined ? words.noTopics : words.largest(largest.topic, largest.share)
+  const { noTopics: noTopicsText, largest: describeLargest, room: describeFreeSpace, tight: describeFullDisk } = texts.answers
+  const largestText = largest === undefined ? noTopicsText : describeLargest(largest.topic, largest.share)
   if (fullest === undefined) return { tone: 'muted', main: largestText, rest: '' }
   const { usedShare, freeBytes } = fullest
-  if (usedShare < usedShareWarning) return { tone: 'good', main: largestText, rest: words.room(freeBytes) }
-  return { tone: usedShare < usedShareCritical ? 'warn' : 'bad', main: words.tight(usedShare, freeBytes), rest: largestText }
+  if (usedShare < usedShareWarning) return { tone: 'good', main: largestText, rest: describeFreeSpace(freeBytes) }
+  return { tone: usedShare < usedShareCritical ? 'warn' : 'bad', main: describeFullDisk(usedShare, freeBytes), rest: largestText }
 }
 
 function sumRemovable(entries: readonly DirectoryEntry[]): SpaceSummary['removable'] {

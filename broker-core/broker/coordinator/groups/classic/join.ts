@@ -1,7 +1,9 @@
 // Handles JoinGroup in the classic protocol. It validates the request, adds or updates the member, and starts a rebalance if one is
-// needed. A ticket is the handle of a request that is waiting for its response. The response to JoinGroup usually has to wait until all
-// members have joined, so the member keeps a `joinTicket` until then. Changes are collected in a `ClassicDraft`, a working copy of the
-// group. Its `decision()` returns them to the coordinator, together with the responses to send and the timers to set.
+// needed.
+// - A ticket is the handle of a request that is waiting for its response. The response to JoinGroup usually has to wait until all members
+//   have joined, so the member keeps a `joinTicket` until then.
+// - Changes are collected in a `ClassicDraft`, a working copy of the group. Its `decision()` returns them to the coordinator, together
+//   with the responses to send and the timers to set.
 
 import { assert, unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
@@ -23,6 +25,8 @@ import {
 import { ClassicDraft, joinedReply, joinRefusal, memberList, withoutTickets } from './draft.ts'
 import { completeJoinIfAllJoined, rebalanceOrCompleteJoin } from './rebalance.ts'
 
+/** The member id of a client that has not been given one yet. */
+const noMemberId = ''
 /** KIP-394: from this version on, a new dynamic member must join a second time, with the id that it was given. */
 const firstVersionRequiringMemberId = 4
 /** KIP-814: from this version on, a leader can be told to skip the assignment. */
@@ -45,7 +49,7 @@ export function decideJoin(
   if (!supportsProtocols(currentGroup, command.protocolType, command.protocols)) {
     return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', memberId))
   }
-  if (memberId === '') joinNewMember(draft, command, settings)
+  if (memberId === noMemberId) joinNewMember(draft, command, settings)
   else joinKnownMember(draft, command, settings)
   completeJoinIfAllJoined(draft)
   return draft.decision()
@@ -62,7 +66,7 @@ function validateJoin(
   if (!isInRange) return 'INVALID_SESSION_TIMEOUT'
   const protocolBytes = command.protocols.reduce((sum, { metadata, name }) => sum + metadata.length + name.length, 0)
   if (protocolBytes > protocolBytesMax) return 'INVALID_REQUEST'
-  return group === undefined && command.memberId !== '' ? 'UNKNOWN_MEMBER_ID' : undefined
+  return group === undefined && command.memberId !== noMemberId ? 'UNKNOWN_MEMBER_ID' : undefined
 }
 
 /**
@@ -98,17 +102,16 @@ function hasRoomDuringRebalance({ members, pendingMembers }: ClassicGroup, membe
 
 function rejectForSize(group: ClassicGroup, command: JoinCommand, nowMs: number): GroupDecision {
   const draft = new ClassicDraft(group, nowMs)
-  if (command.memberId !== '') draft.removeMember(command.memberId)
-  draft.reply(command.ticket, joinRefusal('GROUP_MAX_SIZE_REACHED', ''))
+  if (command.memberId !== noMemberId) draft.removeMember(command.memberId)
+  draft.reply(command.ticket, joinRefusal('GROUP_MAX_SIZE_REACHED', noMemberId))
   // GRP-03: the others may have been waiting only for this member.
   completeJoinIfAllJoined(draft)
   return draft.decision()
 }
 
 function joinNewMember(draft: ClassicDraft, command: JoinCommand, settings: GroupSettings): void {
-  const { groupInstanceId, caller } = command
-  // `freshId` is random.
-  const memberId = `${groupInstanceId ?? caller.clientId}-${command.freshId}`
+  const { groupInstanceId, caller, freshId: randomId } = command
+  const memberId = `${groupInstanceId ?? caller.clientId}-${randomId}`
   const oldMemberId = groupInstanceId === null ? undefined : draft.group.staticMembers.get(groupInstanceId)
   if (oldMemberId !== undefined) {
     replaceStaticMember(draft, { command, memberId, oldMemberId }, settings)
@@ -141,12 +144,12 @@ function joinKnownMember(draft: ClassicDraft, command: JoinCommand, settings: Gr
       rejoin(draft, member, command, settings)
       return
     case 'CompletingRebalance':
-      // The member did not receive the response to its JoinGroup and repeats it.
+      // With unchanged protocols, the member is only repeating a JoinGroup whose response it has missed.
       if (isUnchanged) draft.reply(ticket, joinedReply(group, memberId))
       else rejoin(draft, member, command, settings)
       return
     case 'Stable':
-      // The leader rejoins to trigger a rebalance, for example because a topic has new partitions.
+      // The leader triggers a rebalance even with unchanged protocols. It rejoins when a topic has new partitions, for example.
       if (group.leaderId === memberId || !isUnchanged) rejoin(draft, member, command, settings)
       else draft.reply(ticket, joinedReply(group, memberId))
       return
@@ -232,7 +235,8 @@ function replaceStaticMember(
   const { group } = draft
   // A rebalance that is already collecting members will answer this JoinGroup when it completes.
   if (group.state === 'PreparingRebalance') return
-  if (group.state !== 'Stable' || selectProtocol(group) !== group.protocolName) {
+  const canSkipRebalance = group.state === 'Stable' && selectProtocol(group) === group.protocolName
+  if (!canSkipRebalance) {
     rebalanceOrCompleteJoin(draft, settings)
     return
   }
@@ -248,7 +252,8 @@ function buildReplyWithoutRebalance(
   { command, memberId, oldMemberId }: Replacement,
   formerLeaderId: string | null,
 ): JoinReply {
-  // Older clients cannot be told to skip the assignment. With its old member id named as the leader, a leader acts as a follower.
+  // Older clients cannot be told to skip the assignment, so their response names the leader from before the restart. A restarted
+  // leader does not recognize its old member id. It therefore acts as a follower, and computes no assignment.
   if (command.caller.apiVersion < firstVersionSkippingAssignment)
     return joinedReply(group, memberId, { leader: formerLeaderId ?? '', members: [] })
   const isLeader = formerLeaderId === oldMemberId

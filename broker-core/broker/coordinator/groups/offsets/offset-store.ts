@@ -1,4 +1,4 @@
-import type { FactProducer } from '../../runtime/machine.ts'
+import type { FactProducer as ProducerIdAndEpoch } from '../../runtime/machine.ts'
 
 /** A committed offset as it is stored. */
 export interface StoredOffset {
@@ -26,7 +26,10 @@ interface PendingTransaction {
 
 interface PendingOffset {
   readonly stored: StoredOffset
-  /** Increases with every commit. It shows whether a non-transactional commit came after this one, and so must not be overwritten. */
+  /**
+   * All commits in the store are numbered in the order of their arrival, pending or not. When a transaction commits, its offset replaces
+   * the committed one only if it has the higher number, so it never overwrites a more recent commit.
+   */
   readonly sequence: number
 }
 
@@ -64,7 +67,7 @@ export class OffsetStore {
     return groupIds
   }
 
-  /** OFF-04: an open transaction would commit an offset of this partition. */
+  /** OFF-04: whether an open transaction would commit an offset of this partition. */
   isPending(groupId: string, topic: string, partition: number): boolean {
     for (const transaction of this.#pending.values()) {
       if (transaction.groups.get(groupId)?.get(topic)?.has(partition) === true) return true
@@ -100,7 +103,7 @@ export class OffsetStore {
     for (const transaction of this.#pending.values()) removeFrom(transaction.groups, groupId, topic, partition)
   }
 
-  addPending(producer: FactProducer, groupId: string, topic: string, partition: number, stored: StoredOffset): void {
+  addPending(producer: ProducerIdAndEpoch, groupId: string, topic: string, partition: number, stored: StoredOffset): void {
     const { producerId, producerEpoch } = producer
     let transaction = this.#pending.get(producerId)
     if (transaction === undefined || transaction.producerEpoch !== producerEpoch) {
