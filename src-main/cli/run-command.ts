@@ -57,7 +57,7 @@ async function runLoadedCommand(
 ) {
   const options = listOptions(name, command)
   const parsesArguments = command.takesRawArguments !== true
-  // A command such as `run-class` passes its arguments on, so `--help` is only meant for it if it comes first.
+  // A command such as `run-class` passes its arguments on to another tool. `--help` is meant for that tool, unless it comes first.
   const helpCandidates = parsesArguments ? words : words.slice(0, 1)
   if (helpCandidates.some(word => word === '--help' || word === '-h')) {
     const { formatCommandHelp } = await import('./help.ts')
@@ -68,15 +68,19 @@ async function runLoadedCommand(
     await processIo.write(`${kafkaVersion}\n`)
     return 0
   }
-  const parsed = parseArguments(parsesArguments ? words : [], options, { ...removedOptions, ...command.removedOptions })
-  const io = applyDataOption(processIo, parsed.given, command)
+  const wordsToParse = parsesArguments ? words : []
+  const parsed = parseArguments(wordsToParse, options, { ...removedOptions, ...command.removedOptions })
+  const { given: optionValues } = parsed
+  const io = applyDataOption(processIo, optionValues, command)
   const guards = createCommandGuards(io)
-  const usesLocalCluster = findsRunningApp(name, command) && !hasAddress(parsed.given)
+  // Without an address, Brokerbench's own commands use the cluster of the running app.
+  const usesLocalCluster = findsRunningApp(name, command) && !hasAddress(optionValues)
   const context = createContext(name, { ...parsed, words, io, usesLocalCluster, loadWriteGuard: guards.load }, resources)
   const exitStatus = command.run(context)
+  // A server keeps running after a rejected write.
   if (command.isServer === true) return (await exitStatus) ?? 0
-  // Like Kafka's tools, many commands print a failed write and then continue, or exit with 0. A write to a read-only connection must end
-  // the command with an error anyway, so that rejection races against the command.
+  // Like Kafka's tools, many commands print a failed write and then continue, or exit with 0. But a write to a read-only connection must
+  // end the command with an error. So this throws as soon as a write guard has rejected a write, even if the command is still running.
   return (await Promise.race([guards.rejected, exitStatus])) ?? 0
 }
 
@@ -86,14 +90,15 @@ function createContext(
   baseContext: Omit<CommandContext<Options>, 'route' | 'connect'>,
   resources: OpenResources,
 ): CommandContext<Options> {
-  const { given, io, usesLocalCluster } = baseContext
+  const { given: optionValues, io, usesLocalCluster } = baseContext
   const tunnels = commandTunnels(io)
   resources.tunnels = tunnels
   // Remembers the cluster id at each address, so that all clients of the command stay on the same cluster.
   const clusterPins = new Map<string, ClusterPin>()
   return {
     ...baseContext,
-    route: (connectionName = given.connection) => tunnels.of(connectionName),
+    // Opens the tunnel of a connection that was saved in the app.
+    route: (connectionName = optionValues.connection) => tunnels.of(connectionName),
     async connect(overrides = {}) {
       // A second cluster, such as the target of a copy, never falls back to the local one.
       const isSecondCluster = 'bootstrap' in overrides || 'saved' in overrides || 'configFile' in overrides
@@ -103,11 +108,12 @@ function createContext(
         await requireLocalCluster(io)
       }
       const choice: ConnectionChoice = {
-        bootstrap: given['bootstrap-server'],
-        configFile: given['command-config'],
+        bootstrap: optionValues['bootstrap-server'],
+        configFile: optionValues['command-config'],
         // The name of a connection that was saved in the app.
-        saved: connectsToLocalCluster ? 'local' : given.connection,
+        saved: connectsToLocalCluster ? 'local' : optionValues.connection,
         clientId: `brokerbench-${commandName}`,
+        // By default, the client does not load the metadata of any topic when it connects.
         topics: [],
         properties: {},
         tunnels,

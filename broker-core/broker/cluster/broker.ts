@@ -66,7 +66,7 @@ export interface RunningBroker {
    * of the producers that are still connected.
    */
   releaseLostClients(): Promise<readonly string[]>
-  /** The activity of this broker's clients. */
+  /** The activity of this broker's clients, as observed in their requests. */
   readonly traffic: TrafficQueries & { tick(): void }
   /** Lists the in-flight records of the share partitions that this broker leads, without changing their state. */
   recordsInFlight(query: InFlightQuestion): readonly PartitionInFlight[]
@@ -124,22 +124,16 @@ type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver, f
  */
 export const startBroker: StartBroker = async (initialConfig, hostEnv, observer = {}, faults) => {
   if (!initialConfig.isBroker) return startControllerOnly(initialConfig, hostEnv)
-  // `given` holds the configured broker properties. They are copied, because `changeSecurity` changes them at run time.
+  // The configured broker properties, `given`, are copied, because `changeSecurity` changes them at run time.
   const properties = new Map(initialConfig.given)
   const config = { ...initialConfig, given: properties }
   const env = { ...hostEnv, logger: new BrokerLoggers(hostEnv.logger) }
-  // `failure.fail` reports a fatal error, which stops the broker.
   const failure = brokerFailure()
+  const stopWithError = failure.fail
 
-  // `layers` resolves a configuration value from the topic, the dynamic broker configuration, the properties or the default. The
-  // logs need it before the metadata log is open, so it uses empty metadata until `lateBound.metadata` is set below.
+  // The logs need their configuration before the metadata log is open, so `metadata` is only set further down.
   const lateBound: { metadata?: MetadataView } = {}
-  const imageBeforeStart = emptyImage('')
-  const layers: BrokerLayers = {
-    nodeId: config.nodeId,
-    given: config.given,
-    image: () => lateBound.metadata?.image() ?? imageBeforeStart,
-  }
+  const layers = createConfigLayers(config, () => lateBound.metadata)
   const traffic = createTrafficMonitor(env, layers)
   // `blockingOnLockedFiles` runs a step of the startup, and waits while another program has locked one of its files.
   const readConfigs = () => blockingOnLockedFiles(env, () => readStoredConfigs(config, env))
@@ -149,10 +143,11 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
 
   // A disk failure is fatal during the start. Once the broker is running, the handler is replaced by one that takes only the
   // failed directory offline.
-  const diskFailureHandler: { report(failure: StorageFailure): void } = { report: failure.fail }
+  const diskFailureHandler: { report(failure: StorageFailure): void } = { report: stopWithError }
   const storage = blockingOnLockedFiles(env, () =>
     openStorage(config, env, {
       configOf: topic => effectiveTopicConfig(layers, topic),
+      // A cordoned log directory gets no new replicas.
       cordoned: paths => cordonedAmong(brokerValue(layers, cordonedDirectoriesProperty) ?? '', paths),
       // The expiration time can be changed dynamically, so no producer may expire until the metadata is available.
       producerIdExpirationMs: () =>
@@ -161,7 +156,7 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
       onRecoveryProgress: progress => observer.onRecovery?.(progress),
     }),
   )
-  const { listeners, node } = await openNode(config, security, env, storage, failure.fail)
+  const { listeners, node } = await openNode(config, security, env, storage, stopWithError)
   lateBound.metadata = node.metadata
 
   const connectToBroker = brokerConnector(shared, node.metadata)
@@ -172,13 +167,24 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
       storage,
       settings,
       beforeLevels: observer.beforeLevels,
-      bug: failure.fail,
+      bug: stopWithError,
       storageFailed: error => diskFailureHandler.report(error),
     },
   )
   const running = runBroker({ ...shared, ...requestHandling, failure, storage, listeners, node }, observer.clusterReady)
   diskFailureHandler.report = running.diskFailed
   return running.broker
+}
+
+/**
+ * A configuration value is taken from the first layer that has it: the topic, the dynamic broker configuration, the properties or the
+ * default. The first two are part of the metadata image, which is a snapshot of the cluster's metadata. Until the metadata log is open,
+ * the image is empty.
+ */
+function createConfigLayers({ nodeId, given }: BrokerConfig, getMetadata: () => MetadataView | undefined): BrokerLayers {
+  const unknownClusterId = ''
+  const imageBeforeStart = emptyImage(unknownClusterId)
+  return { nodeId, given, image: () => getMetadata()?.image() ?? imageBeforeStart }
 }
 
 /** The dependencies that nearly all components of a broker have. */
@@ -188,10 +194,12 @@ interface SharedParts {
   readonly layers: BrokerLayers
   readonly security: BrokerSecurity
   readonly traffic: Traffic
+  /** The errors and delays that the user has injected into requests. */
   readonly faults: RequestFaults | undefined
   readonly connectToBroker: ConnectToPeer
 }
 
+/** What is available once the log directories and the metadata log are open. */
 interface OpenedParts {
   /** This node's part in the metadata quorum, with its view of the metadata and its channel to the controller. */
   readonly node: MetadataNode
@@ -222,7 +230,7 @@ function createRequestHandling(shared: SharedParts, { beforeLevels, bug, node, s
     internalTopics: topics.internalTopics,
     brokerEpoch: node.brokerEpoch,
   })
-  // The data plane manages this broker's replicas. It and the share partitions refer to each other, so the replicas are looked up lazily.
+  // `shares` serves share groups, and `data` manages this broker's replicas. Each needs the other, so the replicas are looked up lazily.
   const replicas = () => data.replicas
   const shares = shareWiring({ ...shared, metadata: node.metadata, store: coordinators.shareStore, topics, replicas, bug })
   const data: DataPlane = dataPlane({
@@ -263,7 +271,7 @@ const createTrafficMonitor = ({ clock, compression }: Env, layers: BrokerLayers)
     isNode: clientId => nodeClientId.test(clientId),
   })
 
-/** Opens the listeners and the metadata log. This fails if a port is taken or the log is damaged, and then releases the log directories. */
+/** Opens the listeners and the metadata log. If a port is taken or the log is damaged, releases the log directories and throws. */
 async function openNode(
   config: BrokerConfig,
   security: BrokerSecurity,

@@ -5,7 +5,7 @@ import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { listOffsets as listOffsetsApi } from '../../kafka/protocol/messages/02-list-offsets.ts'
-import { type ClientErrorCode, KafkaClientError, ofLeader } from '../client-error.ts'
+import { type ClientErrorCode, KafkaClientError, ofLeader as toLeaderError } from '../client-error.ts'
 import type { KafkaClient, TopicOptions } from '../kafka-client.ts'
 import type { PartitionMetadata } from '../metadata/cluster-metadata.ts'
 import { groupByTopic } from './group-by-topic.ts'
@@ -54,21 +54,22 @@ export async function listOffsets(
   queries: readonly OffsetQuery[],
   options: ListOffsetsOptions = {},
 ): Promise<readonly OffsetAnswer[]> {
-  const answers = new Map<OffsetQuery, OffsetAnswer>()
-  const failures = new Map<OffsetQuery, KafkaClientError>()
+  const outcomes = new QueryOutcomes(client)
   const attempt = async (): Promise<void> => {
-    failures.clear()
-    const unansweredQueries = queries.filter(it => !answers.has(it))
-    // This adds each query to one of the two maps. Throwing a retriable failure then makes `retry` start another attempt.
-    await queryLeaders(client, unansweredQueries, { answers, failures }, options)
-    const [failure] = failures.values()
+    outcomes.retriableFailures.clear()
+    const unansweredQueries = queries.filter(it => !outcomes.answers.has(it))
+    await queryLeaders(client, unansweredQueries, outcomes, options)
+    // Throwing a retriable failure makes `retry` start another attempt.
+    const [failure] = outcomes.retriableFailures.values()
     if (failure !== undefined) throw failure
   }
   await client.retry(attempt, options).catch((error: unknown) => {
     // When the retries are used up, the failures of single partitions become their results.
-    if (!(error instanceof KafkaClientError) || error.code === 'INCONSISTENT_CLUSTER_ID' || failures.size === 0) throw error
+    const isPartitionFailure =
+      error instanceof KafkaClientError && error.code !== 'INCONSISTENT_CLUSTER_ID' && outcomes.retriableFailures.size > 0
+    if (!isPartitionFailure) throw error
   })
-  return queries.map(it => answers.get(it) ?? toErrorAnswer(it, failures.get(it)?.code ?? 'UNKNOWN_SERVER_ERROR'))
+  return queries.map(query => outcomes.toResult(query))
 }
 
 export type ListOffsetsOptions = TopicOptions & {
@@ -92,35 +93,69 @@ const toErrorAnswer = ({ topic, partition, at }: OffsetQuery, error: ClientError
   error,
 })
 
-/** The outcomes of the queries so far. The functions below add to these maps. */
-interface Outcomes {
+/** Collects the outcome of each query, over all attempts. The requests of an attempt add their responses and errors to it. */
+class QueryOutcomes {
   /** The final results: an offset or a permanent error. */
-  readonly answers: Map<OffsetQuery, OffsetAnswer>
-  /** The retriable errors of the current attempt. */
-  readonly failures: Map<OffsetQuery, KafkaClientError>
+  readonly answers = new Map<OffsetQuery, OffsetAnswer>()
+  /** The queries of the current attempt that have to be sent again. */
+  readonly retriableFailures = new Map<OffsetQuery, KafkaClientError>()
+  readonly #client: KafkaClient
+
+  constructor(client: KafkaClient) {
+    this.#client = client
+  }
+
+  addResponse(queries: readonly OffsetQuery[], response: ResponseOf<typeof listOffsetsApi>): void {
+    const resultsByPartition = new Map(
+      response.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])),
+    )
+    for (const query of queries) {
+      const { topic, partition, at } = query
+      const result = resultsByPartition.get(`${partition} ${topic}`)
+      if (result === undefined || result.errorCode !== 0) {
+        this.addError([query], errorName(result?.errorCode ?? unknownServerErrorCode))
+        continue
+      }
+      const { offset, timestamp: timestampMs, leaderEpoch } = result
+      // The fields are copied one by one, because `...query` is too slow for thousands of partitions.
+      this.answers.set(query, { topic, partition, at, offset, timestampMs, leaderEpoch, error: 'NONE' })
+    }
+  }
+
+  /** Adds an error for queries of one topic. They share one Error object, because creating 100,000 of them takes seconds. */
+  addError(queries: readonly OffsetQuery[], code: ClientErrorCode): void {
+    const [{ topic, partition }] = queries as [OffsetQuery]
+    const failure = new KafkaClientError(code, { topic, partition })
+    if (failure.retriable) {
+      // The client refreshes its metadata if the error shows that the metadata is outdated.
+      this.#client.noteFailure(failure)
+      for (const query of queries) this.retriableFailures.set(query, failure)
+    } else {
+      for (const query of queries) this.addPermanentError(query, code)
+    }
+  }
+
+  addPermanentError(query: OffsetQuery, code: ClientErrorCode): void {
+    this.answers.set(query, toErrorAnswer(query, code))
+  }
+
+  /** Returns a query's answer, or else the error of its last attempt. */
+  toResult(query: OffsetQuery): OffsetAnswer {
+    return this.answers.get(query) ?? toErrorAnswer(query, this.retriableFailures.get(query)?.code ?? 'UNKNOWN_SERVER_ERROR')
+  }
 }
 
-/** Records an error for queries of one topic. They share one Error object, because creating 100,000 of them takes seconds. */
-function recordError(client: KafkaClient, outcomes: Outcomes, queries: readonly OffsetQuery[], code: ClientErrorCode): void {
-  const [{ topic, partition }] = queries as [OffsetQuery]
-  const failure = new KafkaClientError(code, { topic, partition })
-  // `noteFailure` makes the client refresh its metadata if the error shows that it is outdated.
-  if (failure.retriable) client.noteFailure(failure)
-  for (const query of queries)
-    if (failure.retriable) outcomes.failures.set(query, failure)
-    else outcomes.answers.set(query, toErrorAnswer(query, code))
-}
-
-/** Contains the leader's epoch, so that a broker that is no longer the leader refuses instead of answering with old offsets. */
+/** Contains the leader's epoch, so that a broker that is no longer the leader returns an error instead of old offsets. */
 interface QueryWithEpoch extends TopicPartition {
   readonly query: OffsetQuery
   readonly currentLeaderEpoch: number
 }
 
+/** Makes one attempt: sends each query to the leader of its partition, and adds the results to `outcomes`. */
 async function queryLeaders(
   client: KafkaClient,
   queries: readonly OffsetQuery[],
-  outcomes: Outcomes,
+  outcomes: QueryOutcomes,
   options: ListOffsetsOptions,
 ): Promise<void> {
   const lookups = groupByTopic(queries).map(async ([topic, topicQueries]) => ({
@@ -131,12 +166,12 @@ async function queryLeaders(
   for (const { topicQueries, metadata } of await Promise.all(lookups)) {
     for (const query of topicQueries) {
       if ('topicError' in metadata) {
-        outcomes.answers.set(query, toErrorAnswer(query, metadata.topicError))
+        outcomes.addPermanentError(query, metadata.topicError)
         continue
       }
       const partition = metadata.partitions[query.partition]
       if (partition === undefined || partition.leaderId < 0) {
-        recordError(client, outcomes, [query], explainMissingLeader(partition))
+        outcomes.addError([query], explainMissingLeader(partition))
         continue
       }
       const leaderQueries = byLeader.get(partition.leaderId) ?? []
@@ -190,13 +225,13 @@ async function queryLeader(
   client: KafkaClient,
   nodeId: number,
   leaderQueries: readonly QueryWithEpoch[],
-  outcomes: Outcomes,
+  outcomes: QueryOutcomes,
   options: ListOffsetsOptions,
 ): Promise<void> {
   const queries = leaderQueries.map(it => it.query)
+  const { zero: defaultFields } = listOffsetsApi.request
   const body = {
-    // `zero` has the default value of each field.
-    ...listOffsetsApi.request.zero,
+    ...defaultFields,
     replicaId: options.includesUnreplicated === true ? debuggingReplicaId : consumerReplicaId,
     isolationLevel: isolationCodes[options.isolation ?? 'read_uncommitted'],
     timeoutMs: client.settings.requestTimeoutMs,
@@ -211,39 +246,17 @@ async function queryLeader(
   }
   try {
     const sendOptions = { versionMin: findVersionNeeded(queries), ...signalOf(options) }
-    const reply = await client.send(listOffsetsApi, body, { to: 'broker', nodeId }, sendOptions)
-    recordResponse(client, outcomes, queries, reply)
+    const response = await client.send(listOffsetsApi, body, { to: 'broker', nodeId }, sendOptions)
+    outcomes.addResponse(queries, response)
   } catch (error) {
     if (!(error instanceof KafkaClientError) || affectsAllQueries(error)) throw error
-    // `ofLeader` reports a broker that has left the cluster as LEADER_NOT_AVAILABLE.
-    for (const [, topicQueries] of groupByTopic(queries)) recordError(client, outcomes, topicQueries, ofLeader(error).code)
+    // If the broker has left the cluster, the error becomes LEADER_NOT_AVAILABLE, so that the next attempt goes to the new leader.
+    for (const [, topicQueries] of groupByTopic(queries)) outcomes.addError(topicQueries, toLeaderError(error).code)
   }
 }
 
 const affectsAllQueries = ({ code }: KafkaClientError): boolean =>
   ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(code)
-
-function recordResponse(
-  client: KafkaClient,
-  outcomes: Outcomes,
-  queries: readonly OffsetQuery[],
-  response: ResponseOf<typeof listOffsetsApi>,
-): void {
-  const resultsByPartition = new Map(
-    response.topics.flatMap(topic => topic.partitions.map(it => [`${it.partitionIndex} ${topic.name}`, it])),
-  )
-  for (const query of queries) {
-    const { topic, partition, at } = query
-    const result = resultsByPartition.get(`${partition} ${topic}`)
-    if (result === undefined || result.errorCode !== 0) {
-      recordError(client, outcomes, [query], errorName(result?.errorCode ?? unknownServerErrorCode))
-      continue
-    }
-    const { offset, timestamp: timestampMs, leaderEpoch } = result
-    // The fields are copied one by one, because `...query` is too slow for thousands of partitions.
-    outcomes.answers.set(query, { topic, partition, at, offset, timestampMs, leaderEpoch, error: 'NONE' })
-  }
-}
 
 /** The version of ListOffsets that introduced this kind of query. */
 export const versionForOffsetSpec = (at: OffsetSpec): number => versionsBySpecialTime[toTimestamp(at)] ?? 1

@@ -1,5 +1,6 @@
 // Decodes large Metadata responses without blocking the thread. The client sends its requests with `deferringMetadata`, which returns a
 // large response as undecoded bytes in a `LargeReply`. That is then decoded in slices, with pauses for other work in between.
+// A `Layout` is the codec of a message or a field in one API version.
 import type { Reader } from '../../kafka/base/bytes/reader.ts'
 import type { Timers } from '../../kafka/env/clock.ts'
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -28,9 +29,10 @@ export class LargeReply {
 
   /** Passes the topics to `onTopic`, and returns the other fields. Rejects with WireFormatError. */
   async decode(timers: Pick<Timers, 'soon'>, onTopic: (topic: ReplyTopic) => void): Promise<Reply> {
-    const reply: Record<string, unknown> = { ...metadata.response.zero }
-    // `parts.plain` lists the fields of the response in wire order, without the tagged ones.
-    for (const { name, layout } of this.#layout.parts?.plain ?? []) {
+    const { zero: defaultValues } = metadata.response
+    const reply: Record<string, unknown> = { ...defaultValues }
+    const untaggedFieldsInWireOrder = this.#layout.parts?.plain ?? []
+    for (const { name, layout } of untaggedFieldsInWireOrder) {
       if (name === 'topics') await this.#decodeTopics(layout.elements as Elements, timers, onTopic)
       else reply[name] = layout.read(this.#reader)
     }
@@ -38,11 +40,11 @@ export class LargeReply {
   }
 
   /** Decodes the array of topics, and yields to the event loop after every `sliceBytes`. */
-  async #decodeTopics(topics: Elements, timers: Pick<Timers, 'soon'>, onTopic: (topic: ReplyTopic) => void): Promise<void> {
+  async #decodeTopics(topicArray: Elements, timers: Pick<Timers, 'soon'>, onTopic: (topic: ReplyTopic) => void): Promise<void> {
     const reader = this.#reader
     let sliceStart = reader.position
-    for (let remainingTopics = topics.readCount(reader); remainingTopics > 0; remainingTopics--) {
-      onTopic(topics.layout.read(reader) as ReplyTopic)
+    for (let remainingTopics = topicArray.readCount(reader); remainingTopics > 0; remainingTopics--) {
+      onTopic(topicArray.layout.read(reader) as ReplyTopic)
       if (reader.position - sliceStart < sliceBytes) continue
       await new Promise<void>(resolve => timers.soon(resolve))
       sliceStart = reader.position
@@ -50,9 +52,9 @@ export class LargeReply {
   }
 }
 
-/** A layout is the codec of a message for one API version. This one reads small responses as usual, and wraps large ones. */
-function deferIfLarge(wire: Wire): Layout<Reply | LargeReply> {
-  const layout = metadata.response.layout(wire)
+/** Returns a layout that decodes a small response as usual, and wraps a large one in a `LargeReply`. */
+function deferIfLarge(wireFormat: Wire): Layout<Reply | LargeReply> {
+  const layout = metadata.response.layout(wireFormat)
   return {
     ...layout,
     read: reader => (reader.remaining() > largeReplyBytes ? new LargeReply(layout, reader) : layout.read(reader)),

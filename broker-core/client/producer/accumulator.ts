@@ -22,6 +22,7 @@ export interface AccumulatorResult {
 /** Collects records before they are sent: a queue of batches for each partition, and the memory that they use together. */
 export class Accumulator {
   readonly #limits: AccumulatorLimits
+  /** For each topic, the batch queues of its partitions, indexed by partition. */
   readonly #topics = new Map<string, PartitionBatches[]>()
   readonly #activePartitions = new Set<PartitionBatches>()
   readonly #pool = new BatchMemoryPool()
@@ -70,7 +71,7 @@ export class Accumulator {
     return partitions[partition]
   }
 
-  /** Yields the partitions that have waiting or in-flight batches. */
+  /** Yields the partitions that have waiting or in-flight batches. Those that have become idle are removed from the set on the way. */
   *activePartitions(): Generator<PartitionBatches> {
     for (const batches of this.#activePartitions) {
       if (batches.isIdle()) this.#activePartitions.delete(batches)

@@ -1,7 +1,8 @@
 // Records how the committed offsets of groups have moved, so that the app can show who committed past a record. Each move is stored as a
 // `Run`, a range of offsets whose `source` says who caused it. Example: the group's offset is 100. Member A commits 150 and then 200,
 // which forms one run from 100 to 200. When member B commits 260, a second run from 200 to 260 starts.
-// An OffsetFetch moves nothing, but reveals the group's offset. It is stored as an empty run at that offset.
+// An OffsetFetch, called a "lookup", moves nothing, but reveals the group's offset. It is stored as an empty run at that offset.
+// Each run is started under a key, such as the group id. Only the newest run of a partition and key can be extended.
 
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
@@ -15,7 +16,7 @@ import { findRequestedOffsets } from '../offsets.ts'
 import type { Author } from './authors.ts'
 import { extendRun, findTopicKey, OffsetRuns, type PartitionKey, type Run, type TopicLookup } from './offset-runs.ts'
 
-/** The source of a run in `runs`: who committed. The run ends at the committed offset, or at -1 if the group has none. */
+/** The source of a move's run: who committed. The run ends at the committed offset, or at -1 if the group has none. */
 export interface OffsetMove {
   readonly groupId: string
   readonly client: Author
@@ -26,7 +27,7 @@ export interface OffsetMove {
   readonly atMs: number
 }
 
-/** The source of a run in `lookups`: who sent an OffsetFetch. The run is empty, and lies at the returned offset (-1 for none). */
+/** The source of a lookup's run: who sent an OffsetFetch. The run is empty, and lies at the returned offset (-1 for none). */
 export interface OffsetLookup {
   readonly groupId: string
   readonly client: Author
@@ -36,7 +37,7 @@ export interface OffsetLookup {
   readonly atMs: number
 }
 
-/** The source of a run in `rejectedCommits`: who tried to commit, and which error they got. */
+/** The source of a rejected commit's run: who tried to commit, and which error they got. */
 export interface RejectedCommit {
   readonly groupId: string
   readonly memberId: string
@@ -48,10 +49,15 @@ const lookupRunsMax = 10_000
 const rejectedRunsMax = 2_000
 /** The group has no committed offset, or it is unknown. */
 const noOffset = -1
+const unknownTopicKey = ''
 
+/** Watches the OffsetCommit and OffsetFetch requests that pass through a broker or the proxy. */
 export class OffsetMoveTracker {
+  /** The moves of committed offsets, keyed by group. */
   readonly runs = new OffsetRuns<OffsetMove>(moveRunsMax)
+  /** Where each consumer has started, keyed by connection and group. */
   readonly lookups = new OffsetRuns<OffsetLookup>(lookupRunsMax)
+  /** The commits that have failed, keyed by group. */
   readonly rejectedCommits = new OffsetRuns<RejectedCommit>(rejectedRunsMax)
   /** The callbacks for each API. An `Exchange` is one request, with the client and the connection that it came from. */
   readonly observers: readonly ApiObserver[] = [
@@ -74,12 +80,13 @@ export class OffsetMoveTracker {
     const groupId = truncateText(requestedGroupId)
     const client = exchange.client.identity
     for (const { name, topicId = '', partitions } of topics) {
-      // The key is the topic's id on a broker, and its name in the proxy.
+      // A broker identifies a topic by its id, and the proxy by its name.
       const topicKey = findTopicKey(this.#topics, name, topicId)
       for (const { partitionIndex: partition, committedOffset, errorCode } of partitions) {
         if (topicKey === undefined || errorCode !== 0) continue
         const offset = Math.max(noOffset, committedOffset)
         this.#addLookup({ topicKey, partition }, groupId, offset, exchange, atMs)
+        // An offset that no observed commit has led to starts a new run, whose committer is unknown.
         const isAlreadyKnown = this.runs.newest(topicKey, partition, groupId)?.endOffset === offset
         if (isAlreadyKnown) continue
         const source = { groupId, client, memberId: null, previous: null, atMs }
@@ -89,8 +96,8 @@ export class OffsetMoveTracker {
   }
 
   /**
-   * Records only the first lookup after each assignment, which is where a consumer starts.
-   * Repeated ones, as from a lag monitor, add nothing.
+   * Records only a connection's first lookup after each partition assignment, because that offset is where the consumer starts.
+   * Further lookups, such as those of a lag monitor, are ignored.
    */
   #addLookup(key: PartitionKey, groupId: string, offset: number, { client, connection }: Exchange, atMs: number): void {
     const { id: connectionId, assignments } = connection
@@ -128,7 +135,7 @@ export class OffsetMoveTracker {
     if (newestRun !== undefined && canContinue(newestRun, client.identity, memberId, offset)) return newestRun
     const previousOffset = newestRun?.endOffset ?? null
     const source = { groupId, client: client.identity, memberId, previous: previousOffset, atMs: startedMs }
-    // A commit that moves the offset backwards gives an empty run at the new offset.
+    // The run starts at the previous offset. If the commit moves the offset backwards, the run is empty, and lies at the new offset.
     const firstOffset = Math.min(previousOffset ?? noOffset, offset)
     return this.runs.start(key, groupId, source, firstOffset, startedMs)
   }
@@ -150,13 +157,14 @@ export class OffsetMoveTracker {
   /** A transactional or failed commit may or may not take effect. The group's offset is then unknown, so its runs cannot be continued. */
   #endRuns({ request }: Exchange<typeof offsetCommit> | Exchange<typeof txnOffsetCommit>): void {
     for (const topic of request.topics) {
-      const topicKey = findTopicKey(this.#topics, topic.name, 'topicId' in topic ? topic.topicId : '') ?? ''
+      const topicId = 'topicId' in topic ? topic.topicId : ''
+      const topicKey = findTopicKey(this.#topics, topic.name, topicId) ?? unknownTopicKey
       for (const { partitionIndex } of topic.partitions) this.runs.end(topicKey, partitionIndex, truncateText(request.groupId))
     }
   }
 }
 
-/** A run whose start is unknown is not continued, so that the next commit begins a run with an exact start. */
+/** A run is not continued if the offset before it is unknown. The next commit then starts a new run, whose range is exact. */
 function canContinue({ source, endOffset }: Run<OffsetMove>, client: Author, memberId: string, offset: number): boolean {
   const isSameCommitter = source.memberId === memberId && source.client === client
   const hasKnownStart = source.previous !== null

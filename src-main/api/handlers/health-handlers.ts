@@ -1,8 +1,10 @@
 // Streams the health of each cluster for the list of connections: whether it is reachable, its brokers and topics, its rate and its lag.
+// Once the user has opened a cluster, its connection has a *monitor*. The monitor caches the topic configs, and its *sampler* polls the
+// cluster for rates and lag.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
-import { emitted } from '../../base/calls/emitted.ts'
+import { emitted as streamEmittedItems } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { Failure } from '../../contract/failure.ts'
 import type { ClusterFigures, ConnectionHealth, RateSample } from '../../contract/views/cluster.ts'
@@ -36,7 +38,7 @@ interface HealthSources {
 
 /**
  * Polls each cluster independently, with one Metadata request, so that a slow cluster delays no other. Rates and lag need many more
- * requests, so they are only included for a cluster that the app is already sampling, because the user has opened it.
+ * requests, so they are only included for a connection that has a monitor.
  */
 export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.watch'> {
   return {
@@ -44,8 +46,7 @@ export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.w
       const pollAll = async (emit: (item: HealthItem) => void, stop: AbortSignal) => {
         await Promise.all(connections.map(id => pollHealth(id, sources, health => emit([health]), stop)))
       }
-      // Turns the calls of `emit` into a stream.
-      return emitted(signal, pollAll, mergeUnreadItems)
+      return streamEmittedItems(signal, pollAll, mergeUnreadItems)
     },
   }
 }
@@ -84,7 +85,7 @@ async function checkHealth(
     const figures = computeFigures(cluster, monitor)
     const localClusterView = connection === localConnection ? host?.view.value : undefined
     const diagnosis = monitor === undefined ? undefined : await findingsOf(connection).now()
-    // The brief is the short summary of the cluster's state in the list of connections.
+    // The brief is a one-line status, such as "All replicas in sync".
     const brief = listedBrief({ figures, local: localClusterView, diagnosis })
     return { connection, failure: null, figures: { ...figures, brief } }
   } catch (error) {
@@ -99,14 +100,19 @@ function toShortFailure(error: unknown): Failure {
   return { ...describePollFailure(error), ...(isTimeout ? { message: 'does not answer' } : {}) }
 }
 
+const noTopicConfigs = { config: () => undefined }
+/** The time of the empty sample that a sampler has until its first poll. */
+const neverSampledMs = 0
+
+const getLatestSample = (sampler: ConnectionMonitor['sampler']) => sampler.now.value
+
 function computeFigures(
   { brokers, topics }: ClusterMetadata,
   monitor: ConnectionMonitor | undefined,
 ): Omit<ClusterFigures, 'brief'> {
   const counts = countReplicas(topics)
-  // A connection has a monitor while the app is sampling it. Only then are its topic configs cached.
-  const topicConfigs = monitor?.topicDetails ?? { config: () => undefined }
-  const hasBeenPolled = monitor !== undefined && monitor.sampler.now.value.asOfMs !== 0
+  const topicConfigs = monitor?.topicDetails ?? noTopicConfigs
+  const hasBeenPolled = monitor !== undefined && getLatestSample(monitor.sampler).asOfMs !== neverSampledMs
   return {
     brokersUp: brokers.size,
     // A broker that is down is missing from the metadata, but still has replicas.
@@ -118,23 +124,23 @@ function computeFigures(
 }
 
 function summarizeSamples({ sampler }: ConnectionMonitor): ClusterFigures['sampled'] {
-  const slowestGroup = findGroupWithOldestLag(sampler)
+  const slowestGroup = findSlowestGroup(sampler)
   return {
-    recordsInPerSecond: sampler.now.value.recordsInPerSecond,
+    recordsInPerSecond: getLatestSample(sampler).recordsInPerSecond,
     rates: toChartPoints(sampler.rates.items),
     slowest: slowestGroup === undefined ? null : summarizeGroup(slowestGroup, sampler.group(slowestGroup.group)),
   }
 }
 
-/** Returns undefined if no group has lag. */
-function findGroupWithOldestLag(sampler: ConnectionMonitor['sampler']) {
-  const laggingGroups = sampler.now.value.groups.filter(({ group }) => {
+/** Returns the group with the highest time lag, which is the age of its oldest unconsumed record. Undefined if no group has lag. */
+function findSlowestGroup(sampler: ConnectionMonitor['sampler']) {
+  const laggingGroups = getLatestSample(sampler).groups.filter(({ group }) => {
     const lagSample = sampler.group(group)?.now
     return lagSample !== undefined && (knownRecords(lagSample.lag) ?? 0) > 0
   })
-  const [oldest] = takeHighest(laggingGroups, 1, ({ group }) => sampler.group(group)?.now.lagMs ?? 0)
-  // `takeHighest` finds nothing if the age of every lag is zero or unknown.
-  return oldest ?? laggingGroups[0]
+  const [slowest] = takeHighest(laggingGroups, 1, ({ group }) => sampler.group(group)?.now.lagMs ?? 0)
+  // `takeHighest` leaves out scores of 0, so it finds nothing if every time lag is zero or unknown.
+  return slowest ?? laggingGroups[0]
 }
 
 /** Each sample has one rate per broker. A point is the cluster's total rate, averaged over several samples. */

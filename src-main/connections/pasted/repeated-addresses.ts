@@ -1,6 +1,8 @@
-// Handles several files that were pasted one below the other, so that the same address setting occurs more than once. It guesses
-// where each file begins, and moves its settings into a section of their own. Otherwise the second cluster would get the password of
-// the first.
+// The user can create a connection by pasting a client's configuration. An *address* is a setting such as `bootstrap.servers`.
+// If two files are pasted one below the other, that setting occurs twice, and the second cluster could get the password of the first.
+// So this module guesses where each file begins, and gives its settings a *section* of their own, as if it had an ini heading.
+// Example: the four lines `bootstrap.servers=a:9092`, `password=x`, `bootstrap.servers=b:9092` and `password=y` become the sections
+// `[a:9092]` and `[b:9092]`, with two settings each.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { Setting } from './connection-draft.ts'
 import { lookUpSetting } from './setting-names.ts'
@@ -54,12 +56,12 @@ function findNextFileStart(settings: readonly Setting[], fileStart: number, addr
     namesInFile.add(name)
     nextFileStart += 1
   }
-  // A file rarely begins in the middle of a paragraph, so the whole paragraph moves to the next file, unless it contains `address`.
+  // A paragraph is a run of lines with no empty line or comment between them. A file rarely begins in the middle of one, so the
+  // boundary moves back to the paragraph's start. It must not move back past this file's address.
   const paragraphStart = findParagraphStart(settings, nextFileStart)
   return paragraphStart >= afterAddress ? paragraphStart : nextFileStart
 }
 
-/** A paragraph is a run of lines with no empty line or comment between them. */
 function findParagraphStart(settings: readonly Setting[], index: number): number {
   const paragraphId = settings[index]?.paragraphId
   return paragraphId === undefined ? index : settings.findIndex(it => it.paragraphId === paragraphId)

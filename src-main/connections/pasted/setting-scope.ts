@@ -3,6 +3,8 @@
 // name which Kafka's clients use, and whose prefix and section match those of an address.
 // Example: beside `events.bootstrap.servers`, `events.password` is in scope, `mail.password` is out of scope, and `events.color` is
 // unknown. A setting's *location* is its prefix (`events`) and its section of the text, such as a Spring profile or a container.
+// A name is *Kafka-specific* if it has Kafka's prefix or only Kafka uses it, as with `sasl.mechanism`.
+// Any other name, such as `password`, is *generic*.
 import type { Setting } from './connection-draft.ts'
 import { findKafkaLocations, findRegistryLocations, mentionsKafka } from './service-locations.ts'
 import { asKafkaSpecific, belongsTo, locate, type SettingLocation } from './setting-location.ts'
@@ -52,6 +54,7 @@ export function selectInScope(allSettings: readonly Setting[], followsJavaRules:
   const { inScope, outOfScope } = splitByScope(connectionSettings, tlsHints, context)
   const isJavaFile = allSettings.some(followsJavaRules)
   return {
+    // A blank value counts as not set, except in a Java properties file.
     settings: inScope.filter(it => followsJavaRules(it.setting) || !isBlank(it)),
     withoutEffect: knownSettings.filter(it => it.kind === 'without-effect').map(it => it.setting),
     unknown: unknownSettings.toSorted((a, b) => Number(mentionsKafka(b)) - Number(mentionsKafka(a))),
@@ -88,6 +91,7 @@ function findAmbiguousSettings(
   knownSettings: readonly KnownSetting[],
   addresses: readonly SettingLocation[],
 ): readonly KnownSetting[] {
+  // The kind `client` has all settings for connecting to the brokers, apart from the address itself.
   const genericSettings = knownSettings
     .filter(it => it.kind === 'client')
     .map(knownSetting => ({ knownSetting, location: locate(knownSetting) }))
@@ -109,8 +113,8 @@ function hasOtherHost(neighbours: readonly KnownSetting[], address: SettingLocat
 }
 
 /**
- * Kafka's settings are in scope. If none of them decides the protocol, so is a general switch such as `TLS_ENABLED=true`, because
- * turning TLS on by mistake cannot leak a secret.
+ * Kafka's settings are in scope. If none of them says whether to use TLS, a general switch such as `TLS_ENABLED=true` is in scope too.
+ * It may be meant for another service, but turning TLS on by mistake cannot leak a secret.
  */
 function splitByScope(
   settings: readonly KnownSetting[],
@@ -134,7 +138,8 @@ function isMeantForKafka(knownSetting: KnownSetting, context: ScopeContext): boo
   if (kind === 'address') return true
   // If the text has bootstrap servers, a separate `host` or `port` is not needed, and may be another service's.
   if (context.hasAddress && isHostOrPort(knownSetting)) return false
-  // An implied prefix comes from a setting's surroundings: `sasl` for `username` in the ini section `[sasl]`.
+  // Kafka's tools apply every top-level property of a Java file. A setting with an implied prefix is not at the top level: for example,
+  // `username` gets the prefix `sasl` from the ini section `[sasl]`.
   const isOutsideSections = setting.section === undefined && setting.impliedPrefix === undefined
   if (isOutsideSections && context.followsJavaRules(setting)) return true
   if (context.ambiguousSettings.has(knownSetting)) return false
@@ -151,6 +156,7 @@ function isInMatchingLocation(knownSetting: KnownSetting, context: ScopeContext)
   // A registry's setting may be next to the registry's address or next to Kafka's.
   if (belongsToAny(registryLocations)) return true
   if (kafkaLocations.length > 0) return belongsToAny(kafkaLocations)
-  // The text has no settings for Kafka to compare with, so the setting is judged as if the address were in its own location.
-  return belongsTo(location, location)
+  // The text has no Kafka settings to compare with. So suppose that there is an address right beside this setting.
+  const supposedAddress = location
+  return belongsTo(location, supposedAddress)
 }

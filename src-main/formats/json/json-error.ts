@@ -60,7 +60,7 @@ function skipValue(bytes: Uint8Array, from: number): number | JsonError {
   const closers: number[] = []
   let at = from
   for (;;) {
-    // Each pass reads one scalar or opening bracket. In an object, a field name comes before it.
+    // Step 1: read one scalar or opening bracket. In an object, a field name comes before it.
     const isInObject = closers.at(-1) === closeBrace
     const valueAt = isInObject ? skipName(bytes, at) : at
     if (isError(valueAt)) return valueAt
@@ -72,15 +72,17 @@ function skipValue(bytes: Uint8Array, from: number): number | JsonError {
     } else {
       closers.push(closer)
       at = afterSpace(bytes, valueAt + 1)
-      const isEmpty = bytes[at] === closer
-      if (!isEmpty) continue
+      // The next pass reads the first element. An empty object or array has none, and is closed in step 2.
+      const hasElements = bytes[at] !== closer
+      if (hasElements) continue
     }
-    // After a value, the objects and arrays around it may end too.
+    // Step 2: close every object and array that ends here.
     while (closers.length > 0 && bytes[afterSpace(bytes, at)] === closers.at(-1)) {
       at = afterSpace(bytes, at) + 1
       closers.pop()
     }
     if (closers.length === 0) return at
+    // Step 3: an object or array is still open, so a comma must follow.
     at = afterSpace(bytes, at)
     if (bytes[at] !== comma) return syntaxError(`a comma or ${closers.at(-1) === closeBrace ? '}' : ']'}`, at)
     at = afterSpace(bytes, at + 1)
@@ -94,7 +96,8 @@ function findCloser(opener: number | undefined): number | undefined {
 
 /** Skips a field name and its colon, and returns the position of the field's value. */
 function skipName(bytes: Uint8Array, from: number): number | JsonError {
-  const end = bytes[from] === quote ? skipScalar(bytes, from) : syntaxError('a field name in double quotes', from)
+  if (bytes[from] !== quote) return syntaxError('a field name in double quotes', from)
+  const end = skipScalar(bytes, from)
   if (isError(end)) return end
   const at = afterSpace(bytes, end)
   return bytes[at] === colon ? afterSpace(bytes, at + 1) : syntaxError('a colon', at)

@@ -59,12 +59,7 @@ async function readNewestMetadata({ from, signal, source, to }: ExportJob, env: 
   const scratch = join(to, metadataDirectoryName)
   for (const { brokerId } of source.members) {
     const directory = brokerDirectory(from, brokerId)
-    if (!existsSync(join(directory, metadataDirectoryName))) throw needsStartError(`broker ${brokerId} has no metadata log`)
-    // A broker postpones changes to files that another program has open. Only its next start applies those that are left.
-    if (readSettled(directory, env.disk).hasPostponedChanges)
-      throw needsStartError(`broker ${brokerId} stopped while another program was using its files`)
-    // Throws if a newer release has written the directory.
-    refuseNewerDirectory(directory, env)
+    assertExportable(directory, brokerId, env)
     await copyTree(join(directory, metadataDirectoryName), scratch, { signal })
     copies.push(readMetadata(scratch, source.file.clusterId, env))
     await removePath(scratch, { recursive: true })
@@ -74,6 +69,18 @@ async function readNewestMetadata({ from, signal, source, to }: ExportJob, env: 
   return newest
 }
 
+/** Throws unless a broker's directory is complete, and in a format that this release knows. */
+function assertExportable(directory: string, brokerId: number, env: Env): void {
+  // A `needsStartError` tells the user to start the cluster before exporting it.
+  if (!existsSync(join(directory, metadataDirectoryName))) throw needsStartError(`broker ${brokerId} has no metadata log`)
+  // A broker cannot always change a file that another program has open, so it postpones that change. If the broker stops in the
+  // meantime, its files are outdated until its next start.
+  const { hasPostponedChanges } = readSettled(directory, env.disk)
+  if (hasPostponedChanges) throw needsStartError(`broker ${brokerId} stopped while another program was using its files`)
+  refuseNewerDirectory(directory, env)
+}
+
+/** Writes each node's properties. A secured cluster also gets a key store for each node, and the files that its clients need. */
 async function writeSettings({ source: { security }, to }: ExportJob, plan: ExportPlan, env: Env): Promise<void> {
   for (const node of plan.nodes) {
     const write = (name: string, text: string) => writeFile(join(to, nodeName(node.nodeId), name), text, { mode: 0o600 })
@@ -91,8 +98,8 @@ async function writeSettings({ source: { security }, to }: ExportJob, plan: Expo
   })
 }
 
-/** This file exists until the export is complete, so that an interrupted export cannot be mistaken for a cluster. */
-const unfinishedName = 'UNFINISHED'
+/** This marker file exists until the export is complete, so that an interrupted export cannot be mistaken for a cluster. */
+const markerName = 'UNFINISHED'
 
 /** Throws an Error unless an export may be written to `folder`. Changes nothing. */
 export async function checkFolder(folder: string, dataDirectory: string): Promise<void> {
@@ -101,7 +108,7 @@ export async function checkFolder(folder: string, dataDirectory: string): Promis
   if (!existsSync(folder)) return
   if (!(await stat(folder)).isDirectory()) throw new Error(`${folder} is a file: choose a new or empty folder`)
   const names = await readdir(folder)
-  if (names.includes(unfinishedName)) throw new Error(`${folder} has an export that was not finished: delete it, and try again`)
+  if (names.includes(markerName)) throw new Error(`${folder} has an export that was not finished: delete it, and try again`)
   if (names.length > 0) throw new Error(`${folder} is not empty: choose a new or empty folder`)
 }
 
@@ -115,9 +122,10 @@ const resolveRealPath = (path: string): string =>
 
 /** Lets `fill` write into a folder that `checkFolder` has accepted. If that fails, the folder is restored to its previous state. */
 export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Promise<T> {
-  const markerPath = join(folder, unfinishedName)
+  const markerPath = join(folder, markerName)
   // The outermost folder that `mkdir` had to create, if any.
   let createdFolder: string | undefined
+  // Only the export that has created the marker may delete the folder's content.
   let ownsMarker = false
   try {
     createdFolder = await mkdir(folder, { recursive: true, mode: 0o700 })
@@ -138,10 +146,9 @@ export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Pro
 
 /** Deletes the folder's content. The marker file is deleted last, and only if no locked file had to be left behind. */
 async function emptyFolder(folder: string): Promise<void> {
-  for (const name of await readdir(folder))
-    if (name !== unfinishedName) await discardPath(join(folder, name), { recursive: true })
+  for (const name of await readdir(folder)) if (name !== markerName) await discardPath(join(folder, name), { recursive: true })
   const hasOnlyMarker = (await readdir(folder)).length === 1
-  if (hasOnlyMarker) await discardPath(join(folder, unfinishedName))
+  if (hasOnlyMarker) await discardPath(join(folder, markerName))
 }
 
 interface CopyOptions {

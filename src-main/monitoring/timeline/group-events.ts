@@ -1,8 +1,9 @@
 // Converts between what the sampler detects about consumer groups (rebalances and offset resets) and timeline events.
 // The sampler polls the cluster, and keeps its newest rebalances in memory in full detail. The timeline keeps a summary of each on disk,
 // such as "Group billing rebalanced (2 → 3 members)".
-// An event that was detected by polling happened between `sinceMs` and `atMs`. A `ReportedEvent` is an event plus a rule, `similar`, by
-// which the timeline combines a burst of events with the same key into one.
+// An event that was detected by polling happened between `sinceMs` and `atMs`.
+// A `ReportedEvent` is what the timeline takes: an `event`, and `similar`, which has a key and a text. The timeline combines a burst of
+// events with the same key into one event with that text, such as "Group billing rebalanced 5 times".
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import type { NoticedRebalance } from '../../sampling/groups/rebalance-tracker.ts'
@@ -13,55 +14,58 @@ import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import type { TimelineView } from './timeline.ts'
 
 const eventsMax = 2_000
+/** A query of the timeline always returns a histogram of its events too. It is not used here, so it gets the minimum size. */
+const histogramBucketCount = 1
 const noFilter = { topic: null, partition: null, brokerId: null, transactionalId: null, onlyProblems: false, text: '' }
 
-/** Yields a group's earlier rebalances, and then each new one. The timeline supplies those that the sampler no longer has, or never had. */
+/** Yields a group's earlier rebalances, and then each new one. The oldest come from the timeline, and the recent ones from the sampler. */
 export async function* watchRebalances(
-  { rebalances, startedAtMs, stopped }: Pick<ClusterSampler, 'rebalances' | 'startedAtMs' | 'stopped'>,
+  { rebalances: rebalanceFeed, startedAtMs, stopped }: Pick<ClusterSampler, 'rebalances' | 'startedAtMs' | 'stopped'>,
   timeline: TimelineView | undefined,
   group: string,
   signal: AbortSignal,
 ): AsyncGenerator<readonly RebalanceEvent[], void> {
-  const { items: keptRebalances, pushed: detectedCount } = rebalances
-  const hasDropped = detectedCount > keptRebalances.length
-  // The sampler has every rebalance from `sampledFromMs` on. Once it has dropped old ones, that is 1 ms after the oldest one that it has
-  // kept, because a dropped rebalance may have had the same timestamp.
-  const sampledFromMs = hasDropped ? (keptRebalances[0]?.atMs ?? 0) + 1 : startedAtMs
-  const storedRebalances = await loadStoredRebalances(timeline, group, sampledFromMs)
-  const sampledRebalances = keptRebalances.filter(it => it.group === group && (it.atMs >= sampledFromMs || !hasDropped))
-  yield [...storedRebalances.filter(it => it.atMs < sampledFromMs), ...sampledRebalances]
-  // Follow the new rebalances, after the `detectedCount` that are covered above.
-  for await (const event of rebalances.read(AbortSignal.any([signal, stopped]), detectedCount))
-    if (event.group === group) yield [event]
+  const { items: keptRebalances, pushed: detectedCount } = rebalanceFeed
+  const hasKeptAll = detectedCount <= keptRebalances.length
+  // From `cutoverMs` on, the sampler has every rebalance. If it has dropped old ones, one of those may have had the same timestamp as
+  // the oldest that it has kept. So that millisecond is left to the timeline.
+  const oldestKeptMs = keptRebalances[0]?.atMs ?? 0
+  const cutoverMs = hasKeptAll ? startedAtMs : oldestKeptMs + 1
+  const storedRebalances = await loadStoredRebalances(timeline, group, cutoverMs)
+  const sampledRebalances = keptRebalances.filter(it => it.group === group && (hasKeptAll || it.atMs >= cutoverMs))
+  yield [...storedRebalances.filter(it => it.atMs < cutoverMs), ...sampledRebalances]
+  // Skips the first `detectedCount` rebalances of the feed, which are covered above, and waits for new ones.
+  const newRebalances = rebalanceFeed.read(AbortSignal.any([signal, stopped]), detectedCount)
+  for await (const rebalance of newRebalances) if (rebalance.group === group) yield [rebalance]
 }
 
-/** The timeline stores rebalances without members and partitions. */
+/** Returns the rebalances that began before `beforeMs`. The timeline does not know which members and partitions were involved. */
 async function loadStoredRebalances(
   timeline: TimelineView | undefined,
   group: string,
   beforeMs: number,
 ): Promise<readonly RebalanceEvent[]> {
-  // The timeline also counts events in `steps` intervals, which is not needed here.
-  const period = { fromMs: 0, toMs: beforeMs, max: eventsMax, steps: 1 }
+  const period = { fromMs: 0, toMs: beforeMs, max: eventsMax, steps: histogramBucketCount }
   const storedWindow = await timeline?.window({ ...noFilter, ...period, kinds: ['rebalance'], group })
   return storedWindow?.events.filter(event => event.atMs < beforeMs).map(it => toRebalanceEvent(it, group)) ?? []
 }
 
-/** A timeline event lasts from `atMs` to `untilMs`. But a rebalance has its end in `atMs`, and its duration in `unsettledMs`. */
-function toRebalanceEvent({ id, text, reason, atMs, untilMs, sinceMs, count }: TimelineEvent, group: string): RebalanceEvent {
+/** A `RebalanceEvent` has the end of the rebalance in `atMs`, and its duration in `unsettledMs`. */
+function toRebalanceEvent(event: TimelineEvent, group: string): RebalanceEvent {
+  const { id, text, reason, atMs: startMs, untilMs: endMs, sinceMs, count } = event
   const members = parseMemberCounts(text)
   return {
     // Negative, so that they do not collide with the ids of the sampler's rebalances, which count up from 1.
     id: -id,
-    atMs: untilMs ?? atMs,
+    atMs: endMs ?? startMs,
     sinceMs,
     group,
     state: null,
     epoch: null,
     epochBefore: null,
-    // For several combined rebalances, the text says more than any one reason: "Group billing rebalanced 5 times".
+    // For several combined rebalances, the text says more than the reason for any one of them.
     reason: count > 1 ? text : (reason ?? text),
-    unsettledMs: untilMs === null ? null : untilMs - atMs,
+    unsettledMs: endMs === null ? null : endMs - startMs,
     membersBefore: members?.before ?? null,
     membersAfter: members?.after ?? null,
     joined: [],

@@ -23,19 +23,18 @@ export async function produceOne(
   const { check } = options
   const encoders = await check.loadEncoders(request)
   const nowMs = options.nowMs()
-  // The typed text may be a template with placeholders, as used for generating many records. They are filled as for the first of those.
-  const templateContext = { index: 0, line: '', nowMs, random: Math.random }
   const content = request.fillPlaceholders
-    ? createRecordFactory(request, encoders)(templateContext)
+    ? createRecordFactory(request, encoders)(createPlaceholderValues(nowMs))
     : encodeTypedRecord(request, encoders)
   const record = { ...content, topic, timestamp: request.timestampMs ?? nowMs }
   const { partitions } = await client.topic(topic, { signal: options.signal })
   if (request.partition !== null && request.partition >= partitions.length)
     throw badInput(`there is no partition ${request.partition}`, `The topic has ${partitions.length} partitions.`)
-  // Throws if the record would skip a rule of its schema, such as field encryption. An unusual format only causes a warning.
+  // Throws if the topic's schema has a rule, such as field encryption, that has not been applied to this record.
   await check.admit(content)
+  // A record that is not in the topic's usual format is sent anyway, with a warning.
   const warnings = (await check.findWarnings([content])).map(it => it.text)
-  const warningsField = warnings.length > 0 && { warnings }
+  const addWarnings = (produced: Produced): Produced => (warnings.length > 0 ? { ...produced, warnings } : produced)
   const recordToSend = request.partition === null ? record : { ...record, partition: request.partition }
   const properties = {
     acks: request.acks,
@@ -45,13 +44,20 @@ export async function produceOne(
     'delivery.timeout.ms': timeoutMs,
   }
   try {
-    // Idempotent if possible, so that a retry after a lost response does not duplicate the record.
-    return { ...(await sendWith(client, properties, recordToSend)), ...warningsField }
+    // By default the producer is idempotent if possible, so that a retry after a lost response does not duplicate the record.
+    return addWarnings(await sendWith(client, properties, recordToSend))
   } catch (error) {
-    if (!(error instanceof KafkaClientError) || !idempotenceErrors.has(error.code)) throw error
-    return { ...(await sendWith(client, { ...properties, 'enable.idempotence': false }, recordToSend)), ...warningsField }
+    const isIdempotenceRejected = error instanceof KafkaClientError && idempotenceErrors.has(error.code)
+    if (!isIdempotenceRejected) throw error
+    return addWarnings(await sendWith(client, { ...properties, 'enable.idempotence': false }, recordToSend))
   }
 }
+
+/**
+ * The typed text may be a template for generating many records. Its placeholders stand for the record's index, a line of an input file,
+ * the time or a random value. A single record is the first of its series, and has no input file.
+ */
+const createPlaceholderValues = (nowMs: number) => ({ index: 0, line: '', nowMs, random: Math.random })
 
 /** Before Kafka 2.8, idempotence requires an extra permission, and old message formats lack it. In both cases nothing was written. */
 const idempotenceErrors: ReadonlySet<string> = new Set(['CLUSTER_AUTHORIZATION_FAILED', 'UNSUPPORTED_FOR_MESSAGE_FORMAT'])
@@ -73,13 +79,17 @@ async function sendWith(
   }
 }
 
-/** Returns the partition that a key maps to. Returns null for a key that may be slow to encode, since this runs on every keystroke. */
+/**
+ * Returns the partition that a key maps to. This runs on every keystroke, so it returns null for a key that may be slow to encode: one
+ * that uses a schema, a custom decoder, MessagePack or CBOR.
+ */
 export async function findKeyPartition(
   client: Pick<KafkaClient, 'topic'>,
   { topic, key }: Pick<ParsedOf<'records.partitionOfKey'>, 'topic' | 'key'>,
   signal: AbortSignal,
 ): Promise<number | null> {
-  const mayBeSlow = isEncodedByFormat({ key, value: null, headers: [] })
+  const recordWithOnlyKey = { key, value: null, headers: [] }
+  const mayBeSlow = isEncodedByFormat(recordWithOnlyKey)
   const bytes = mayBeSlow ? null : encodePart(key, 'key')
   if (bytes === null) return null
   const { partitions } = await client.topic(topic, { signal })

@@ -1,4 +1,6 @@
 // Compares a JSON value with the operand that the user typed, without rounding long numbers. A `token` is the JSON text of the value.
+// Example: in the filter `id > 9007199254740993`, the operator is `>` and the operand is that number, which a double cannot hold.
+// Whatever needs no special care is left to `matchesOperand`, which compares two numbers as doubles, and anything else as text.
 import { badInput } from '../../base/failures.ts'
 import { parseTime } from '../../shared/time/parse-time.ts'
 import { minifyJson } from '../../shared/json/json-scanner.ts'
@@ -14,7 +16,7 @@ const shortDecimalPattern = /^(?=.{1,15}$)-?\d+(?:\.\d+)?$/
 /** Numbers with a larger exponent are compared as floating-point numbers. */
 const exponentMax = 400
 
-/** Compiles the contract's `path` filter into a test of a value's JSON text. Throws BAD_INPUT for an ambiguous date. */
+/** Compiles a filter's comparison into a test of a value's JSON text. Throws BAD_INPUT for an ambiguous date. */
 export function createPathComparison(filter: Comparison): (token: string) => boolean {
   const { operator, operand } = filter
   const compareAsTime = createTimeComparison(filter)
@@ -33,9 +35,9 @@ interface Comparison {
 }
 
 /**
- * Compares values with a time that the user typed. Both may have any form: ISO 8601, a date from a spreadsheet, a number since
- * 1970. Undefined if the operand is not a time; the comparison returns undefined for values that are not times. Throws BAD_INPUT
- * for an ambiguous date.
+ * If the operand is a time, such as an ISO 8601 text or a date from a spreadsheet, returns a function that compares a value with it.
+ * That function also accepts a number since 1970, and returns undefined for a value that is not a time.
+ * If the operand is not a time, there is no such function. Throws BAD_INPUT for an ambiguous date.
  */
 function createTimeComparison({
   operator,
@@ -64,14 +66,14 @@ function createTimeComparison({
 const matchesOrder = (order: number, operator: PathOperator): boolean => matchesOperand(order, operator, '0')
 
 /**
- * Compares a parsed value with the operand. `matchesOperand` does the basic comparison. In addition, a numeric string such as a price is
- * ordered as a number, and `contains` also searches multiline text as a single line.
+ * Compares a parsed value with the operand. Strings have two special rules: a numeric string such as a price is ordered as a number, and
+ * `contains` also searches multiline text as a single line.
  */
 function matchesValue(value: unknown, operator: PathOperator, operand: string): boolean {
-  if (typeof value !== 'string' || operator === '=' || operator === '!=' || operator === 'exists')
-    return matchesOperand(value, operator, operand)
+  if (typeof value !== 'string') return matchesOperand(value, operator, operand)
   if (operator === 'contains') return value.includes(operand) || (operand.includes(' ') && oneLine(value).includes(operand))
-  const order = decimalOrder(value, operand)
+  const isOrdering = operator.startsWith('<') || operator.startsWith('>')
+  const order = isOrdering ? decimalOrder(value, operand) : undefined
   return order === undefined ? matchesOperand(value, operator, operand) : matchesOrder(order, operator)
 }
 
@@ -89,13 +91,16 @@ function matchesToken(token: string, operator: PathOperator, operand: string): b
   if (operator === 'exists') return true
   const isNested = token.startsWith('{') || token.startsWith('[')
   // An object or array that differs from the operand only in white space counts as equal to it.
-  if (isNested && minifyJson(token) === operand) return matchesOperand(operand, operator, operand)
+  if (isNested && minifyJson(token) === operand) return acceptsEqualValue(operator, operand)
   const isString = token.startsWith('"')
   if (operator === 'contains' && !isString)
     return token.includes(operand) || (isNested && containsWhenReformatted(token, operand))
   const order = decimalOrder(token, operand)
   return order === undefined ? matchesValue(JSON.parse(token), operator, operand) : matchesOrder(order, operator)
 }
+
+/** Returns the operator's result for a value that equals the operand: true for `=` or `<=`, false for `!=` or `<`, and so on. */
+const acceptsEqualValue = (operator: PathOperator, operand: string): boolean => matchesOperand(operand, operator, operand)
 
 /** The user may have copied the operand from a view that shows JSON without its spaces, or without unnecessary escapes. */
 const containsWhenReformatted = (json: string, operand: string): boolean =>
@@ -119,7 +124,7 @@ export interface Decimal {
   readonly scale: number
 }
 
-/** Without an exponent or trailing zeros. */
+/** Formats a number without an exponent or trailing zeros. */
 export function formatExactDecimal({ digits, scale }: Decimal): string {
   const sign = digits < 0n ? '-' : ''
   const text = String(digits < 0n ? -digits : digits).padStart(scale + 1, '0')

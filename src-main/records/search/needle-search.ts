@@ -22,9 +22,12 @@ export interface Needle {
 /** Small enough to fit in the CPU cache together with its string copy. */
 const segmentBytes = 16_384
 
-/** Segments overlap by this much, so that all short needles can use the same ones. */
+/**
+ * Each segment overlaps the next, so that a needle that crosses its end is found. The overlap is the same for all needles up to this
+ * length, which lets their searches share the converted segments.
+ */
 const overlapBytes = 128
-/** Segments beyond this number are converted again by each search, which bounds the memory. */
+/** Only this many segments of a batch are cached, to limit the memory. Each search converts the later ones again. */
 const cachedSegmentsMax = 256
 
 /** The segments of one batch that have been converted to text. All searches share them, because converting costs as much as searching. */
@@ -48,23 +51,31 @@ export function needleSearch({
   const caselessLetters = caseSensitive ? '' : text.replaceAll(/[^a-z]/gi, '').toLowerCase()
   const pattern = caselessLetters === '' ? undefined : toCaselessPattern(needleBytes)
   const lookalikes = asciiLookalikes.filter(({ letter }) => caselessLetters.includes(letter))
-  // A condition such as `total>850` is searched as text too. Its part `>850` is rare and has no letters, so one exact search for that
-  // part rules out most batches.
-  // The pattern finds a comparison operator that is followed by at least two non-letters.
-  const rareFragment = /[<>=!][^a-z]{2,}/i.exec(text)?.[0]
+  const rareFragment = findRareFragment(text)
   return (batchBytes, segments = []) => {
     const buffer = Buffer.from(batchBytes.buffer, batchBytes.byteOffset, batchBytes.length)
     if (rareFragment !== undefined && !buffer.includes(rareFragment, 0, 'latin1')) return () => notFound
     const needleSearcher =
       pattern === undefined ? exactSearch(buffer, needleBytes) : patternSearch(buffer, pattern, needleBytes.length, segments)
+    if (lookalikes.length === 0) return needleSearcher
     // A lookalike may stand for a letter of the needle, so its position counts as a possible match.
     const searches = [needleSearcher, ...lookalikes.map(it => exactSearch(buffer, it.bytes))].map(memoize)
-    if (lookalikes.length === 0) return needleSearcher
     return from => searches.reduce((earliest, search) => Math.min(earliest, search(from)), notFound)
   }
 }
 
-/** For ASCII text that is in most records. A regular expression is then faster than `indexOf`, which costs much for each call. */
+const operatorAndNonLetters = /[<>=!][^a-z]{2,}/i
+
+/**
+ * Returns a part of the needle that few batches contain, so that one exact search rules out all others. For the needle `total>850`, that
+ * is `>850`: comparison operators are rare in records, and without letters, case does not matter.
+ */
+const findRareFragment = (needleText: string): string | undefined => operatorAndNonLetters.exec(needleText)?.[0]
+
+/**
+ * Like a case-sensitive `needleSearch`, for an ASCII text that is in most records. With so many matches, a regular expression is faster
+ * than `indexOf`, which has a high cost per call.
+ */
 export function frequentTextSearch(bytes: Buffer): (batchBytes: Uint8Array, segments?: SegmentCache) => ByteSearch {
   const pattern = new RegExp(escapeRegExp(bytes.toString('latin1')), 'g')
   return (batchBytes, segments = []) =>
@@ -78,7 +89,7 @@ const asciiLookalikes = [
   { letter: 's', bytes: Buffer.of(0xc5, 0xbf) },
 ]
 
-/** Reuses the last result, so that each part of the batch is searched once. `from` must never decrease. */
+/** Returns the last position again until `from` has passed it, so that no bytes are searched twice. `from` must never decrease. */
 function memoize(search: ByteSearch): ByteSearch {
   let foundAt = -1
   return from => {
@@ -103,23 +114,22 @@ function toCaselessPattern(needleBytes: Buffer): RegExp {
   )
 }
 
-/**
- * Searches Latin-1 text, which has one character for each byte, with a regular expression: twice as fast as a loop over the bytes.
- * The segments overlap, so that a needle across the end of one is found.
- */
+/** Searches Latin-1 text, which has one character for each byte, with a regular expression: twice as fast as a loop over the bytes. */
 function patternSearch(buffer: Buffer, pattern: RegExp, needleLength: number, cachedSegments: SegmentCache): ByteSearch {
   const segmentLength = Math.max(segmentBytes, needleLength * 2)
   const convertSegment = (at: number) => buffer.toString('latin1', at, at + segmentLength + Math.max(overlapBytes, needleLength))
   function getSegment(at: number): string {
     const index = at / segmentLength
-    if (needleLength > overlapBytes || index >= cachedSegmentsMax) return convertSegment(at)
+    const isCacheable = needleLength <= overlapBytes && index < cachedSegmentsMax
+    if (!isCacheable) return convertSegment(at)
     cachedSegments[index] ??= convertSegment(at)
     return cachedSegments[index]
   }
   // The segment that was searched last, and its position in the batch.
   let segment = { at: -1, text: '' }
   return from => {
-    for (let at = from - (from % segmentLength); at < buffer.length; at += segmentLength) {
+    const firstSegmentAt = from - (from % segmentLength)
+    for (let at = firstSegmentAt; at < buffer.length; at += segmentLength) {
       if (segment.at !== at) segment = { at, text: getSegment(at) }
       pattern.lastIndex = Math.max(0, from - at)
       // After a match, `lastIndex` is its end.

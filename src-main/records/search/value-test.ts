@@ -1,6 +1,7 @@
 // Decides whether one value of a field satisfies a condition in a search query. In `total>100`, the test is `>100` and the "operand" `100`.
 // A value is given as JSON text, so a string has its quotes (`"PAID"`), and JSON's null is the text `null`. A number may also be a double.
 // A pattern consists of "pieces", the texts between its wildcards: `A*B` has the pieces `A` and `B`.
+// Unless the search is case sensitive, a "normalizer" folds the case of the operand and of each value before they are compared.
 import { type ComparisonOperator, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 import { forEachChild, minifyJson, parseString, valueEnd } from '../../shared/json/json-scanner.ts'
@@ -21,11 +22,14 @@ export interface QuerySettings {
 type Value = string | number
 type Passes = (value: Value) => boolean
 
-/** Whether the test depends on how a number is written, as `price:*.50` does. */
+/** Whether the test depends on how a number is written, as `price:*.50` does. Numbers must then be passed as text, not as doubles. */
 export const needsDigits = (test: ValueTest): boolean =>
   listBasicTests(test).some(it => it.kind === 'regex' || it.kind === 'like' || (it.kind === 'match' && it.pieces.length > 1))
 
-/** An array also passes if one of its elements does. An exclusion (`none`) and a test for absence judge the array only as a whole. */
+/**
+ * An array also passes if one of its elements does, so `tags:red` matches `["red","blue"]`. Negative tests are the exception. An
+ * exclusion (`none`) or a test for absence must not pass just because of a single element.
+ */
 export function compileValueTest(test: ValueTest, field: RecordField, settings: QuerySettings): Passes {
   const passes = compileTest(test, field, settings)
   if (test.kind === 'none' || test.kind === 'absent') return passes
@@ -99,8 +103,9 @@ export function toText(value: Value): string {
  */
 function compileNumberOrder(operand: string): ((number: string | number) => number | undefined) | undefined {
   if (decimalOf(operand) === undefined) return undefined
-  // Doubles are compared directly if the operand fits into one. Otherwise, the decimal digits are compared.
-  const exactDouble = losesDigits(operand) || /e/i.test(operand) ? undefined : Number(operand)
+  // Doubles are compared directly if the operand is certain to fit into one. Otherwise, the decimal digits are compared.
+  const hasExponent = /e/i.test(operand)
+  const exactDouble = losesDigits(operand) || hasExponent ? undefined : Number(operand)
   return number =>
     typeof number === 'number' && exactDouble !== undefined ? number - exactDouble : decimalOrder(String(number), operand)
 }
@@ -121,7 +126,7 @@ const datePattern = /^(?:yesterday|today|\d{4}-\d\d-\d\d)(?:[ T]\d\d?:\d\d(?<sec
 
 export const isDate = (operand: string): boolean => datePattern.test(operand)
 
-/** A date matches every time on that day, and a date with a time its minute or second. */
+/** Tests for equality, except that a date stands for a period: `2026-01-31` matches that whole day, and `2026-01-31 14:03` that minute. */
 function compileMatch(operand: string, field: RecordField, settings: QuerySettings): Passes {
   const equals = compileEquals(operand, settings)
   const date = datePattern.exec(operand)
@@ -147,6 +152,7 @@ const toMs = (time: ParsedTime): number | undefined => ('problem' in time ? unde
 
 /** Returns a function that reads a value of the field as a time. Its result is undefined for a value that is no time. */
 export function createTimeReader(field: RecordField, { timeZone }: QuerySettings): (value: Value) => number | undefined {
+  // The record's own timestamp is already in milliseconds.
   if (field.root === 'timestamp') return Number
   // Without the current time, a value such as `yesterday` is not read as a time.
   const options = { timeZone, nowMs: null }
@@ -203,7 +209,7 @@ function compileLike(pieces: readonly (readonly (string | null)[])[], { caseSens
 }
 
 const timeOfDayPattern = /^\d\d:\d\d/
-/** The start of an ISO 8601 date, such as `2026-01`, is in alphabetical order with whole ones. */
+/** Matches the start of an ISO 8601 date, such as `2026-01`. Comparing it with a full date as text gives the correct order. */
 const isoPrefix = /^\d{4}-\d\d(?:-\d\d(?:[T ][\d:]*)?)?$/
 /** Such as `2026-01-31` and `31.01.2026`. */
 const numericDate = /^\d{4}[-/]\d\d[-/]\d\d|^\d\d?[./]\d\d?[./]\d{4}/
@@ -241,12 +247,12 @@ function compileTimeOrder(
 
 /** Decides which texts may be ordered alphabetically against the operand. `isTextOperand` means that it is no number and no time. */
 function compileComparableTextTest(operand: string, isTextOperand: boolean): (text: string) => boolean {
-  if (isTextOperand && isoPrefix.test(operand)) return () => true
-  // Dates are not ordered against arbitrary text.
-  if (isTextOperand) return text => !looksLikeDate(text)
-  // Times of day such as 14:03 are in alphabetical order.
-  if (timeOfDayPattern.test(operand)) return text => timeOfDayPattern.test(text)
-  return () => false
+  if (isTextOperand) {
+    // A date is comparable with an operand such as `2026-01`, but not with one such as `Smith`.
+    return isoPrefix.test(operand) ? () => true : text => !looksLikeDate(text)
+  }
+  // Numbers and times are not ordered alphabetically, except for times of day such as 14:03, where that order is correct.
+  return timeOfDayPattern.test(operand) ? text => timeOfDayPattern.test(text) : () => false
 }
 
 function compileTextOrder(

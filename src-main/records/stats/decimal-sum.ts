@@ -36,7 +36,7 @@ export class DecimalSum {
 
   /** Rounds half away from zero. There must be at least one number. */
   mean(): string {
-    // Parsing the formatted sum removes trailing zeros from its scale.
+    // Formatting and parsing the sum drops its trailing zeros: 12.50 becomes 12.5. The mean gets `meanExtraDecimals` more decimals.
     const { digits, scale } = decimalOf(this.sum()) ?? this.#total
     const paddedSum = digits * 10n ** BigInt(meanExtraDecimals)
     return formatExactDecimal({ digits: divideRounded(paddedSum, BigInt(this.count)), scale: scale + meanExtraDecimals })
@@ -44,13 +44,14 @@ export class DecimalSum {
 
   /** Returns false if the number has too many digits for a partial sum. */
   #tryAddToPartial(value: number): boolean {
-    const isAdded = this.#addWithScale(value, this.#lastScale)
-    if (isAdded) return true
-    this.#lastScale = findScale(value)
-    return this.#addWithScale(value, this.#lastScale)
+    if (this.#tryAddWithScale(value, this.#lastScale)) return true
+    const scale = findScale(value)
+    this.#lastScale = scale ?? 0
+    return scale !== undefined && this.#tryAddWithScale(value, scale)
   }
 
-  #addWithScale(value: number, scale: number): boolean {
+  /** Returns false if the number has more decimals than `scale`, or is too large. */
+  #tryAddWithScale(value: number, scale: number): boolean {
     const power = powersOfTen[scale] as number
     const term = Math.round(value * power)
     const hasMoreDecimals = term / power !== value
@@ -69,11 +70,11 @@ export class DecimalSum {
     return this.#total
   }
 
-  #addDecimal(term: Decimal): void {
-    const scale = Math.max(term.scale, this.#total.scale)
+  #addDecimal(addend: Decimal): void {
+    const scale = Math.max(addend.scale, this.#total.scale)
     const rescale = (decimal: Decimal) =>
       decimal.scale === scale ? decimal.digits : decimal.digits * 10n ** BigInt(scale - decimal.scale)
-    this.#total = { digits: rescale(term) + rescale(this.#total), scale }
+    this.#total = { digits: rescale(addend) + rescale(this.#total), scale }
   }
 }
 
@@ -83,8 +84,8 @@ function divideRounded(dividend: bigint, divisor: bigint): bigint {
   return (twiceTheQuotient + (dividend < 0n ? -1n : 1n)) / 2n
 }
 
-/** Returns the number of decimals. For a number with too many, it returns 0, at which `#addWithScale` then rejects that number. */
-function findScale(value: number): number {
+/** Returns the number of decimals, or undefined if there are too many for a partial sum. */
+function findScale(value: number): number | undefined {
   const scale = powersOfTen.findIndex(power => Math.round(value * power) / power === value)
-  return scale === -1 ? 0 : scale
+  return scale === -1 ? undefined : scale
 }

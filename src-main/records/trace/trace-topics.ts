@@ -1,5 +1,6 @@
 // A "trace" searches many topics for one text, such as a correlation id, to show the path of a request through the system.
-// It emits `found` with matching records, `reading` and `read` with each topic's progress, and `full` if it stops at `recordsMax` matches.
+// It emits four kinds of items: `found` has matching records, `reading` has a topic's progress, `read` says that a topic is finished,
+// and `full` says that the trace has stopped at `recordsMax` matches.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -15,7 +16,7 @@ import { findEmptyTopics } from './find-empty-topics.ts'
 
 /** The number of topics searched concurrently. For small topics, broker latency dominates. */
 const topicsAtOnce = 4
-/** The number of topics whose offsets are looked up together. Matches appear before the later ones have been looked up. */
+/** Offsets are looked up to skip empty topics. That is done for this many topics at a time, so that the first matches appear early. */
 const topicsPerLookup = 500
 
 type TraceRequest = ParsedOf<'trace.follow'>
@@ -56,21 +57,29 @@ export async function traceTopics(context: TraceContext): Promise<void> {
 }
 
 /** Yields the topics that may have records in the range, and reports the others as finished. */
-async function* listTopicsToScan({ client, request, decodingOf, signal, emit }: TraceContext): AsyncGenerator<string, void> {
-  const { fromMs, untilMs } = request
+async function* listTopicsToScan(context: TraceContext): AsyncGenerator<string, void> {
+  const { client, request, signal, emit } = context
   const topics = request.topics ?? []
-  // Invalid input must fail even if no topic is scanned.
-  if (fromMs !== null && untilMs !== null && fromMs >= untilMs) throw badInput('the end of the time range is before its start')
-  const [firstTopic] = topics
-  // Compiling the search validates the filter. The search is never run, so its list of parts to decode is empty.
-  if (firstTopic !== undefined) createSearch(toScanRequest(firstTopic, request), { client, decoding: decodingOf(firstTopic) }, [])
+  // Invalid input must fail even if all topics are empty, so that none is scanned.
+  validateRequest(context)
   for (let at = 0; at < topics.length; at += topicsPerLookup) {
     const batch = topics.slice(at, at + topicsPerLookup)
-    const emptyTopics = await findEmptyTopics(client, batch, fromMs, signal)
+    const emptyTopics = await findEmptyTopics(client, batch, request.fromMs, signal)
     for (const topic of emptyTopics)
       emit({ kind: 'read', topic, records: 0, problem: null, coverage: toCoverage(), explanation: noExplanation })
     yield* batch.filter(topic => !emptyTopics.has(topic))
   }
+}
+
+/** Throws BAD_INPUT for an invalid time range or filter. */
+function validateRequest({ client, request, decodingOf }: TraceContext): void {
+  const { fromMs, untilMs } = request
+  if (fromMs !== null && untilMs !== null && fromMs >= untilMs) throw badInput('the end of the time range is before its start')
+  const firstTopic = request.topics?.[0]
+  if (firstTopic === undefined) return
+  // Creating a search compiles the filter, which throws if it is invalid. The search is never run, so it need not decode anything.
+  const partsToDecode = [] as const
+  createSearch(toScanRequest(firstTopic, request), { client, decoding: decodingOf(firstTopic) }, partsToDecode)
 }
 
 async function searchTopic(
@@ -83,6 +92,7 @@ async function searchTopic(
     if (item.kind === 'hits') reportMatches(topic, item.rows)
     else if (item.kind === 'progress') emit({ kind: 'reading', topic, records: item.scanned })
     else {
+      // The scan has ended.
       const { scanned: records, message: problem, coverage, explanation, fieldHints } = item
       emit({ kind: 'read', topic, records, problem, coverage, explanation, ...(fieldHints && { fieldHints }) })
     }
@@ -111,7 +121,7 @@ const toScanRequest = (
   isolation: 'read-uncommitted',
   keyDecoder: 'auto',
   valueDecoder: 'auto',
-  // Each row gets the values of tracing headers such as `traceparent`, from which `parseTraceSpan` reads its span id.
+  // Each row gets the values of tracing headers such as `traceparent`. They identify its OpenTelemetry span.
   fields: spanHeaders.map(name => `header:${name}`),
   // Keys must match as a whole, so that `A-1` does not find `A-10`.
   filter: filter ?? { kind: 'text', text, in: scope, caseSensitive: true, isWhole: scope === 'key' },

@@ -1,25 +1,30 @@
 import type { GroupLagLine } from '../../contract/views/groups.ts'
 import { compareRanks, type Ranked } from './segment.ts'
 
-/** Selects the groups with the highest lag for a chart, without sorting all of them. A group's `key` is its name, and `peak` its lag. */
+/**
+ * Selects the groups with the highest lag for a chart, without sorting all of them. The caller offers one group after another.
+ * A `Ranked` group has its name in `key`, and its highest lag in `peak`.
+ */
 export interface TopGroups {
-  /** Whether this group's peak lag is high enough to change the result. If not, no group with a lower rank can change it either. */
+  /** Whether the group's peak is high enough to change the result. A caller that goes from high to low peaks can stop once it is not. */
   accepts(group: Ranked): boolean
   /** A group may be offered repeatedly; its highest peak counts. */
   offer(group: Ranked): void
-  /** Highest first. */
+  /** Returns the names of the selected groups, highest peak first. */
   list(): string[]
   /** Takes the chart lines of the listed groups, and sets `hasMoreGroups` on the last one if any group was left out. */
   flagOmittedGroups(lines: readonly GroupLagLine[]): readonly GroupLagLine[]
 }
+
+/** `compareRanks` sorts the higher peak first. */
+const ranksAbove = (group: Ranked, other: Ranked): boolean => compareRanks(group, other) < 0
 
 export function createTopGroups(groupsMax: number): TopGroups {
   /** Holds one group more than is listed, to know whether any are omitted. */
   let top: readonly Ranked[] = []
   const accepts = (group: Ranked) => {
     const bestOmittedGroup = top[groupsMax]
-    // `compareRanks` sorts the higher peak first.
-    return bestOmittedGroup === undefined || compareRanks(group, bestOmittedGroup) < 0
+    return bestOmittedGroup === undefined || ranksAbove(group, bestOmittedGroup)
   }
   return {
     accepts,

@@ -1,7 +1,8 @@
 // Converts one JSON value of an imported file into a record. The JSON is either an exported record, such as
 // `{"key":"A-1","value":{"total":5}}`, or the whole value of a record. Exports of kcat and Redpanda Console are understood too.
-// `fields` names the members that hold the key, the headers and so on, or has null if there is none. `fields.value` is `{ field: name }`,
-// or a keyword such as 'whole' if no member holds the value. Members are kept as JSON text, so that no digit of a number is lost.
+// A *member* is a name and a value in a JSON object. Members are kept as JSON text, so that no digit of a number is lost.
+// `fields` says which member holds each part of the record, and has null for a part that the file lacks. For the example above, that is
+// `{ key: 'key', value: { field: 'value' }, headers: null, … }`. If no member holds the value, `fields.value` is 'whole' or 'none'.
 import { isObject } from '../../shared/json/is-object.ts'
 import { minifyJson, splitChildren } from '../../shared/json/json-scanner.ts'
 import { formatQuotedList } from '../../shared/text/lists.ts'
@@ -19,7 +20,7 @@ import { findHeaderFields, type ImportedFields, isBase64Name, isMillisecondsName
 /** The JSON text of each member of an object, by name. */
 export type JsonMembers = ReadonlyMap<string, string>
 
-/** Returns the JSON text of each field. Throws if the text is not a JSON object. */
+/** Returns the JSON text of each member. Throws if the text is not a JSON object. */
 export function splitObject(text: string): JsonMembers {
   if (!isObject(JSON.parse(text))) throw new Error('not a JSON object')
   return splitChildren(text)
@@ -91,6 +92,7 @@ function toPlainText(text: string | undefined): string {
   return text.startsWith('"') ? String(JSON.parse(text)) : text
 }
 
+/** The member's name may say that its content is in Base64. */
 function readMemberBytes(members: JsonMembers, name: string): Uint8Array | null {
   const text = members.get(name)
   if (text === undefined || text === 'null') return null
@@ -128,7 +130,7 @@ function detectHeaderStyle(members: JsonMembers, { value }: ImportedFields): Hea
   return typeof value === 'object' && isBase64Name(value.field) ? 'base64' : 'plain'
 }
 
-/** Parses `[[name, value], …]`, `{name: value}`, `[{key, value}, …]`, or kcat's `[name, value, name, value]`. */
+/** Parses `{name: value}`, kcat's flat list `[name, value, name, value]`, `[{key, value}, …]` or `[[name, value], …]`. */
 function parseHeaders(text: string, style: HeaderStyle): ImportedHeader[] {
   if (text === 'null') return []
   if (text.startsWith('{')) return [...splitChildren(text)].map(([key, value]) => ({ key, value: toHeaderBytes(value, style) }))
@@ -157,11 +159,15 @@ function parseHeaderPair(pair: readonly string[], style: HeaderStyle): ImportedH
   return { key: toPlainText(name), value: toHeaderBytes(value, style) }
 }
 
-/** A header without a value is null, unless it has an unknown field: that may be the value, and must not be dropped silently. */
+/**
+ * Parses a header such as `{"key":"id","value":"7"}`. Without a value field, the header's value is null. But `{"key":"id","foo":"7"}`
+ * is an error: the unknown field may hold the value, which must not be dropped silently.
+ */
 function parseHeaderObject(members: JsonMembers, style: HeaderStyle): ImportedHeader {
   const nonNullFields = [...members].filter(([, text]) => text !== 'null').map(([field]) => field)
   const { name: nameField, value: valueField, unknown: unknownFields } = findHeaderFields(nonNullFields)
   const isBase64 = valueField !== undefined && isBase64Name(valueField)
+  // If the name is missing, `parseHeaderPair` rejects the empty text.
   const nameJson = members.get(nameField ?? '') ?? ''
   const valueJson = members.get(valueField ?? '') ?? 'null'
   const header = parseHeaderPair([nameJson, valueJson], isBase64 ? 'base64' : style)
@@ -178,6 +184,7 @@ function parseHeaderObject(members: JsonMembers, style: HeaderStyle): ImportedHe
 /** Takes the JSON text of the value, so that no digit of a number is lost. */
 function toHeaderBytes(text: string, style: HeaderStyle): Uint8Array | null {
   if (style === 'base64' && text.startsWith('"')) return base64Bytes(toPlainText(text))
-  const compactText = /^[{[]/.test(text) ? minifyJson(text) : text
+  const isObjectOrArray = /^[{[]/.test(text)
+  const compactText = isObjectOrArray ? minifyJson(text) : text
   return style === 'redpanda' && text.startsWith('{') ? readRedpandaPayload(splitChildren(compactText)) : toBytes(compactText)
 }

@@ -1,3 +1,5 @@
+// The panel for one dead-letter record. Its *original* is the record in the source topic that a consumer failed to process.
+// To replay a dead-letter record is to produce its payload again, so that the consumer gets another try.
 import { Copy } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { simpleClassName, parseStackTrace } from '../../../src-main/shared/text/stack-trace.ts'
@@ -46,8 +48,9 @@ export function DeadLetterPanel(props: DeadLetterPanelProps) {
   const { connection, topic, letter, onInspect, onReplay } = props
   const state = useCall('deadLetters.detail', { connection, topic, letter: letter.id })
   const { data: detail } = state
-  // `sends` is null if the dead-letter record has no payload and the original cannot be read.
-  const disabledReason = props.reason ?? (detail?.sends === null ? words.nothingToReplay : undefined)
+  // A replay sends the payload of either the dead-letter record or the original. It is possible that neither is available.
+  const lacksPayload = detail?.sends === null
+  const disabledReason = props.reason ?? (lacksPayload ? words.nothingToReplay : undefined)
   const editAndReplay = () => detail && onReplay({ recordIds: [letter.id], edit: { letter, detail } })
   return (
     <section className={styles.panel} aria-label={words.label}>
@@ -81,7 +84,7 @@ function DeadLetterFacts({
   topic,
   cause,
   letter,
-  sent,
+  sent: replay,
   detail,
 }: DeadLetterPanelProps & { readonly detail: DeadLetterDetail }) {
   const timeZone = useTimeZone()
@@ -90,26 +93,28 @@ function DeadLetterFacts({
     [words.original, renderOriginal(connection, letter, detail)],
   ]
   const { writer: framework, reader: failedGroupOrConnector } = cause
-  // `otherCauses` is the catch-all cause, whose records may come from any framework.
-  if (cause.id !== otherCauses) facts.push([words.source, framework])
+  // The framework, such as Spring Kafka, is omitted for the catch-all cause, whose records may come from different ones.
+  const isCatchAllCause = cause.id === otherCauses
+  if (!isCatchAllCause) facts.push([words.source, framework])
   if (failedGroupOrConnector !== null) facts.push([words.consumerLabel(framework), failedGroupOrConnector])
   const hasFailedAfterReplay = letter.replayOf !== undefined
   if (hasFailedAfterReplay) facts.push([texts.recordList.states.again, words.afterReplay])
-  if (sent !== undefined)
-    facts.push([texts.recordList.states[sent.state], words.replayedTo(sent.to, recordTime(sent.atMs, timeZone).text)])
+  if (replay !== undefined)
+    facts.push([texts.recordList.states[replay.state], words.replayedTo(replay.to, recordTime(replay.atMs, timeZone).text)])
   return <Facts facts={[...facts, ...detail.facts]} />
 }
 
-/** Links to the record that failed, unless it has been deleted, and to its history. */
-function renderOriginal(connection: string, { origin }: DeadLetterRow, { original }: DeadLetterDetail): ReactNode {
+/** Links to the original and to its history. If the original has been deleted, its position is shown without a link. */
+function renderOriginal(connection: string, { origin }: DeadLetterRow, detail: DeadLetterDetail): ReactNode {
   const { topic, partition, offset } = origin
   if (topic === null || partition === null || offset === null) return words.noOrigin
   const record = { topic, partition, offset }
+  const isDeleted = detail.original === 'gone'
   const recordRoute = { kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } } as const
   return (
     <>
-      {original === 'gone' && `${positionName(record)} ${words.gone}`}
-      <div className="accent">{original !== 'gone' && <PageLink route={recordRoute}>{positionName(record)}</PageLink>}</div>
+      {isDeleted && `${positionName(record)} ${words.gone}`}
+      <div className="accent">{!isDeleted && <PageLink route={recordRoute}>{positionName(record)}</PageLink>}</div>
       <div className="accent">
         <PageLink route={historyRoute(connection, record)}>{commonTexts.recordHistory}</PageLink>
       </div>
@@ -119,13 +124,13 @@ function renderOriginal(connection: string, { origin }: DeadLetterRow, { origina
 
 /** Shows the root cause first, since that is what users look for. */
 function Trace({ trace }: { readonly trace: string }) {
-  const causes = parseStackTrace(trace).map((cause, depth) => ({ ...cause, depth }))
+  const exceptions = parseStackTrace(trace).map((exception, depth) => ({ ...exception, depth }))
   return (
     <div className={styles.trace} role="group" aria-label={words.trace}>
       <IconButton label={words.copyTrace} className={styles.copy} onClick={() => void copyText(trace)}>
         <Copy aria-hidden />
       </IconButton>
-      {causes.toReversed().map(({ exception, message, frames, depth }, index) => (
+      {exceptions.toReversed().map(({ exception, message, frames, depth }, index) => (
         <div key={depth}>
           <p className={styles.message} title={exception}>
             {index > 0 && <span className="muted">{words.wrapped} </span>}

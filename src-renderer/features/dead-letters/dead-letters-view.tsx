@@ -1,6 +1,7 @@
 // The Dead letters view of a topic. The upper table lists causes, which are the exceptions that made records fail. The lower
 // table lists the records of the selected cause, with a panel for the selected record.
-// The records come from a `scan` of the topic, one page at a time. `scan.end` is its summary, and is undefined while the scan is running.
+// The records (`scan.letters`) come from a scan of one page of the topic. `scan.end` is its summary, and is undefined while the scan is
+// running. A page is identified by `pageBefore`, the offsets before which it ends. That is null for the newest page.
 // To replay a record is to produce it again, so that its consumer gets another try.
 import { useMemo, useState } from 'react'
 import type { DeadLetterRow } from '../../../src-main/contract/views/dead-letters.ts'
@@ -33,7 +34,7 @@ import type { SchemaSource } from '../../common/query-box/use-suggestions.ts'
 export interface DeadLettersViewProps {
   readonly connection: string
   readonly topic: string
-  /** The editor of the Produce page. */
+  /** The record editor of the Produce page, in which the user can change a record before replaying it. */
   readonly Editor: Editor
   /** Whether the record inspector is open. It then follows the selected record. */
   readonly isInspecting: boolean
@@ -46,7 +47,7 @@ export function DeadLettersView(props: DeadLettersViewProps) {
   const listing = useDeadLetters(connection, topic)
   const { scan, matchingCauses, failure, replayHistory } = listing
   const [causeId, setCauseId] = useState<string | null>(null)
-  const [selection, setSelection] = useState<ReplaySelection | null>(null)
+  const [replaySelection, setReplaySelection] = useState<ReplaySelection | null>(null)
   // The checked records are kept here, so that they stay checked while a search hides their cause.
   const [checkedIds, setCheckedIds] = useState<ReadonlySet<string>>(new Set())
   const timeZone = useTimeZone()
@@ -90,16 +91,16 @@ export function DeadLettersView(props: DeadLettersViewProps) {
             cause={cause}
             listing={listing}
             marks={{ keys: checkedIds, onChange: setCheckedIds }}
-            onReplay={setSelection}
+            onReplay={setReplaySelection}
           />
         </>
       )}
-      {selection !== null && (
+      {replaySelection !== null && (
         <ReplayDialog
           {...props}
-          selection={selection}
+          selection={replaySelection}
           onClose={() => {
-            setSelection(null)
+            setReplaySelection(null)
             void replayHistory.reload()
           }}
         />
@@ -136,11 +137,11 @@ function NoDeadLetters({ listing: { query } }: { readonly listing: DeadLetterLis
   return <EmptyState title={texts.noMatch} />
 }
 
-/** The headline, and the buttons for paging. `pageBefore` has the offsets before which this page ends; it is null for the newest page. */
+/** The headline, and the buttons for paging. A headline has a `main` sentence, which may be followed by a second one, `rest`. */
 function DeadLettersHead({ listing: { scan, allCauses, pageBefore, loadPage, query } }: { readonly listing: DeadLetterListing }) {
   const { filter } = query
-  const { end, offsetsDone, offsetsTotal } = scan
-  if (end === undefined)
+  const { end: scanSummary, offsetsDone, offsetsTotal } = scan
+  if (scanSummary === undefined)
     return (
       <PageHead
         tone="muted"
@@ -149,19 +150,21 @@ function DeadLettersHead({ listing: { scan, allCauses, pageBefore, loadPage, que
         note={offsetsTotal > 0 ? texts.readSoFar(offsetsDone, offsetsTotal) : undefined}
       />
     )
+  const { olderOffsets: olderOffsetCount, older: olderPageEnd, others: countWithoutErrorHeaders } = scanSummary
+  const isNewestPage = pageBefore === null
   const notes = [
     filter !== null && texts.onlyMatches,
-    end.olderOffsets > 0 && texts.olderOmitted(end.olderOffsets),
-    pageBefore !== null && texts.newerOmitted,
-    end.others > 0 && texts.withoutErrorHeaders(end.others),
+    olderOffsetCount > 0 && texts.olderOmitted(olderOffsetCount),
+    !isNewestPage && texts.newerOmitted,
+    countWithoutErrorHeaders > 0 && texts.withoutErrorHeaders(countWithoutErrorHeaders),
   ].filter(Boolean)
   const emptyText = filter === null ? texts.none : texts.noMatch
-  const sentence =
+  const headline =
     allCauses.length === 0 ? ({ tone: 'muted', main: `${emptyText}.`, rest: '' } as const) : summarizeCauses(allCauses)
   return (
-    <PageHead {...sentence} note={notes.length === 0 ? undefined : notes.join(' ')}>
-      {end.olderOffsets > 0 && <Button onClick={() => loadPage(end.older)}>{texts.older}</Button>}
-      <Button onClick={() => loadPage(null)}>{pageBefore === null ? texts.reload : texts.newest}</Button>
+    <PageHead {...headline} note={notes.length === 0 ? undefined : notes.join(' ')}>
+      {olderOffsetCount > 0 && <Button onClick={() => loadPage(olderPageEnd)}>{texts.older}</Button>}
+      <Button onClick={() => loadPage(null)}>{isNewestPage ? texts.reload : texts.newest}</Button>
     </PageHead>
   )
 }
@@ -209,6 +212,7 @@ function findBusyReason({ scan, replayRun }: DeadLetterListing): string | undefi
   return replayRun === undefined ? undefined : texts.run.isRunning
 }
 
+/** The lower table and the panel. A record whose replay was acknowledged has the state `sent`, and is hidden by default. */
 function RecordsOfCause({ connection, topic, cause, listing, marks, isInspecting, onInspect, onReplay }: CauseProps) {
   const { replaysById } = listing
   const [showsReplayed, setShowsReplayed] = useState(false)
@@ -326,11 +330,11 @@ function causeColumns(timeZone: string, isHistoryKnown: boolean): Column<CauseGr
 const stateTones = { sent: 'good', perhaps: 'warn', again: 'bad' } as const
 
 function recordColumns(timeZone: string, replaysById: ReplaysById, hasFailedAgain: boolean): Column<DeadLetterRow>[] {
-  // `replayOf` is set on a dead-letter record that is itself the result of a replay.
   const findReplayState = ({ id, replayOf }: DeadLetterRow) => {
     const replay = replaysById.get(id)
     if (replay !== undefined) return replay.state
-    return replayOf === undefined ? undefined : 'again'
+    const isResultOfReplay = replayOf !== undefined
+    return isResultOfReplay ? 'again' : undefined
   }
   const needsStateColumn = replaysById.size > 0 || hasFailedAgain
   const stateColumn: Column<DeadLetterRow> = {

@@ -1,4 +1,5 @@
 // The columns of the table of groups. A column with `spare` is dropped when the table is too narrow, the lowest number first.
+// A column's `value` is used for sorting, filtering and copying. Its `render`, if there is one, draws the cell.
 import { createContext, useContext } from 'react'
 import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { GroupLagLine, GroupSummary, WatchedGroup } from '../../../src-main/contract/views/groups.ts'
@@ -32,6 +33,7 @@ const currentAgeMaxMs = 10_000
 
 /** Returns the warning colour for a group whose finding (its diagnosed issue) is serious. */
 const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
+const hasSeriousFinding = (group: WatchedGroup): boolean => findAlarmTone(group) !== undefined
 
 /**
  * The recent lag of each group, for the sparklines. It is passed as a context, so that the columns stay the same when it changes.
@@ -178,10 +180,7 @@ const standardColumns: readonly Column<WatchedGroup>[] = [
     title: columnTexts.worst,
     spare: 2,
     widthPx: 118,
-    value: ({ worstLag, pastEnd }) => {
-      if (pastEnd !== null && pastEnd !== undefined) return texts.pastEnd.cell(partitionName(pastEnd), pastEnd.records)
-      return worstLag === null || worstLag.lag === 0 ? null : formatPartitionLag(worstLag)
-    },
+    value: formatWorstPartition,
     render: group => <WorstPartition group={group} />,
   },
   {
@@ -209,7 +208,7 @@ const standardColumns: readonly Column<WatchedGroup>[] = [
     align: 'end',
     spare: 4,
     value: catchUpSortKey,
-    render: row => formatGroupCatchUp(row, findAlarmTone(row) !== undefined),
+    render: row => formatGroupCatchUp(row, hasSeriousFinding(row)),
     hint: columnTexts.catchUpHint,
   },
 ]
@@ -223,15 +222,20 @@ function FindingCell({ group, finding, isChecked }: WatchedGroup) {
   )
 }
 
-/** Shows the partition with the highest lag. A committed offset that is past the end of its partition takes precedence. */
-function WorstPartition({ group: { worstLag, pastEnd } }: { readonly group: GroupSummary }) {
-  if (pastEnd !== null && pastEnd !== undefined)
-    return (
-      <span className="bad" title={texts.pastEnd.hint}>
-        {texts.pastEnd.cell(partitionName(pastEnd), pastEnd.records)}
-      </span>
-    )
-  return worstLag === null || worstLag.lag === 0 ? unknownText : formatPartitionLag(worstLag)
+/** Names the partition whose committed offset is past its end, or else the one with the highest lag. Null if there is no lag. */
+function formatWorstPartition({ worstLag, pastEnd }: GroupSummary): string | null {
+  if (pastEnd !== null && pastEnd !== undefined) return texts.pastEnd.cell(partitionName(pastEnd), pastEnd.records)
+  return worstLag === null || worstLag.lag === 0 ? null : formatPartitionLag(worstLag)
+}
+
+function WorstPartition({ group }: { readonly group: GroupSummary }) {
+  const text = formatWorstPartition(group)
+  if (group.pastEnd === null || group.pastEnd === undefined) return text ?? unknownText
+  return (
+    <span className="bad" title={texts.pastEnd.hint}>
+      {text}
+    </span>
+  )
 }
 
 export function TrendText({ trend, growthPerSecond }: { readonly trend: LagTrend; readonly growthPerSecond: number | null }) {

@@ -1,3 +1,4 @@
+// Tracks which record of the Messages view is selected. The inspector is the side pane that shows that record in detail.
 import { useEffect, useRef, useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
@@ -8,53 +9,57 @@ import { extendSearch, type Searching } from './scan/use-search.ts'
 import type { StartChoice } from './toolbar/start-choice.ts'
 import type { RowSource } from './reading/use-row-source.ts'
 
-// Tracks which record of the Messages view is selected, and opens and closes the inspector for it.
-
 /** Shows a record in the inspector. Null closes the inspector. */
 export type OnInspect = (record: { readonly partition: number; readonly offset: number } | null) => void
 
 /**
- * Holds the selected row, and selects the record that a link or the restored tab names. `source` has the rows and what they are read from.
- * The selection is cleared when its `context` (the topic, start, decoders and so on) changes.
+ * Holds the selected row. Usually the user selects it, but a record is also selected automatically in two cases:
+ * - The user has chosen to start reading at a certain record.
+ * - `initialState` names a record. That state comes from the link that opened the view, or from the last visit to the tab.
  */
 export function useSelection(onInspect: OnInspect, initialState: TabState, source: RowSource) {
-  const { context, reading, pager, loadedRows } = source
+  const { context: readSettings, reading, pager, loadedRows } = source
   const [selected, setSelected] = useState<RecordRow | null>(null)
   const select = (row: RecordRow) => {
     setSelected(row)
     onInspect(row)
   }
-  useEffect(() => setSelected(null), [context])
-  // The inspector opens for the record of a link at once, even if that record is not among the first rows.
-  const inspect = useLatestValue(onInspect)
+  // A change of the topic, the start position or the decoders clears the selection.
+  useEffect(() => setSelected(null), [readSettings])
+
+  // The inspector opens for the initial record at once, without waiting for its row to be loaded.
+  const onInspectRef = useLatestValue(onInspect)
   useEffect(() => {
-    if (initialState.isInspecting && initialState.selected !== null) inspect.current(initialState.selected)
-  }, [initialState, inspect])
-  // When reading starts at a record, that record is selected and inspected.
-  const startRecord = reading.choice.kind === 'record' ? reading.choice.record : null
-  useFirstSelection(startRecord, pager.window.rows, select)
-  // The restored selection only applies if exactly that record is loaded, and nothing else has been selected.
-  useFirstSelection(initialState.selected, loadedRows, row => {
+    if (initialState.isInspecting && initialState.selected !== null) onInspectRef.current(initialState.selected)
+  }, [initialState, onInspectRef])
+
+  const { choice: startPosition } = reading
+  const startRecord = startPosition.kind === 'record' ? startPosition.record : null
+  useOnceLoaded(startRecord, pager.window.rows, select)
+
+  // The initial record is selected only if it still exists, and only if no other row has been selected in the meantime.
+  useOnceLoaded(initialState.selected, loadedRows, row => {
     if (row.offset === initialState.selected?.offset) setSelected(previous => previous ?? row)
   })
   return { selected, select }
 }
 
-/** Calls `select` once, as soon as the requested record or a later one in its partition is loaded. */
-function useFirstSelection(record: StartChoice['record'], rows: readonly RecordRow[], select: (row: RecordRow) => void): void {
+/** Calls `onLoaded` once, as soon as `rows` has the record or a later one of its partition. The record itself may have been deleted. */
+function useOnceLoaded(record: StartChoice['record'], rows: readonly RecordRow[], onLoaded: (row: RecordRow) => void): void {
   const handledRecord = useRef<StartChoice['record']>(null)
   useEffect(() => {
     if (record === null || handledRecord.current === record) return
     const row = rows.find(({ partition, offset }) => partition === record.partition && offset >= record.offset)
     if (row === undefined) return
     handledRecord.current = record
-    select(row)
+    onLoaded(row)
   })
 }
 
 /**
- * Tracks whether the selected row matches the search. After "Filter by this" on one of its own fields, the row is known to match,
- * although the new search has not listed it yet.
+ * Tracks whether the selected row matches the search. Normally it does if it is among the listed `rows`. The exception is the action
+ * "Filter by this", which adds a field of the selected record to the query, such as `status:PAID`. The new search has not listed the
+ * record yet, but it is certain to match. So that row is remembered in `knownMatch`, together with the new query.
  */
 export function useSelectedMatch(searching: Searching, selected: RecordRow | null, rows: readonly RecordRow[]) {
   const knownMatch = useRef<{ readonly query: string; readonly row: RecordRow | null } | null>(null)
@@ -73,12 +78,13 @@ export function useSelectedMatch(searching: Searching, selected: RecordRow | nul
   return { addTerm, isSelectedMatch }
 }
 
-/** Closes the inspector when a new search leaves its record out of the list. Otherwise it would seem to belong to another match. */
+/** Closes the inspector if the selected record does not match a new filter. Otherwise, the user would take it for one of the matches. */
 export function useInspectorReset(onInspect: OnInspect, filter: ScanFilter | null, isSelectedMatch: () => boolean): void {
   const filterJson = JSON.stringify(filter)
   const previousFilterJson = useRef(filterJson)
   useEffect(() => {
-    if (filterJson !== previousFilterJson.current && filter !== null && !isSelectedMatch()) onInspect(null)
+    const hasNewFilter = filterJson !== previousFilterJson.current && filter !== null
+    if (hasNewFilter && !isSelectedMatch()) onInspect(null)
     previousFilterJson.current = filterJson
   })
 }

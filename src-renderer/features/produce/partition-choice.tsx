@@ -8,11 +8,11 @@ import styles from './produce.module.css'
 import { useCall } from '../../bridge/use-call.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { partitionColour } from '../../widgets/display/marks.tsx'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLast as useLastDefined } from '../../widgets/use-debounced.ts'
 
 const words = texts.delivery
 
-/** Above this many partitions, a select replaces the tiles. */
+/** Each partition is shown as a button, a "tile". Above this many partitions, a select is shown instead. */
 const tilesMax = 12
 /** Longer keys are not looked up, because the key is sent to the main process on every keystroke. */
 const keyCharsMax = 10_000
@@ -24,9 +24,9 @@ export function useKeyPartition(connection: string, topic: string, key: PartFiel
   const { data, failure } = useCall('records.partitionOfKey', canLookUp ? { connection, topic, key: partInput(key) } : null, {
     refreshMs,
   })
-  // `useLast` retains the previous value while `data` is undefined, which it is during loading. Null replaces that value.
+  // This is undefined during loading, which keeps the previous result. It is null if there is no result, which clears the previous one.
   const currentPartition = canLookUp && failure === undefined ? data : null
-  return useLast(currentPartition) ?? undefined
+  return useLastDefined(currentPartition) ?? undefined
 }
 
 interface PartitionChoiceProps {
@@ -44,6 +44,7 @@ interface PartitionChoiceProps {
 /** Says where the record will go, and lets the user choose another partition. */
 export function PartitionChoice({ connection, topic, form, keyPartition, isMany, onChange }: PartitionChoiceProps) {
   const partitionCount = useCall('topics.detail', { connection, topic }, { refreshMs }).data?.partitionCount ?? 0
+  // This is `auto` or a partition number. If a record is resent with its key unchanged, `auto` becomes its original partition.
   const partitionChoice = resolvePartition(form)
   const chosenPartition = partitionChoice === 'auto' ? undefined : Number(partitionChoice)
   const targetPartition = chosenPartition ?? keyPartition
@@ -74,10 +75,10 @@ function listPartitions(partitionCount: number, chosenPartition: number | undefi
   return { partitions, options: [{ value: 'auto', label: words.automatic, hint: words.automaticHint }, ...options] }
 }
 
+/** Returns the sentence that says why the record goes to its partition. */
 function explainPartition(form: ProduceForm, keyPartition: number | undefined): string {
   const { partition, key } = form
-  // When a record is resent with its key unchanged, `auto` resolves to its original partition. Any other choice resolves to itself.
-  const keepsOriginalPartition = partition !== resolvePartition(form)
+  const keepsOriginalPartition = partition === 'auto' && resolvePartition(form) !== 'auto'
   if (keepsOriginalPartition) return words.original
   if (partition !== 'auto') {
     const overridesKey = keyPartition !== undefined && keyPartition !== Number(partition)

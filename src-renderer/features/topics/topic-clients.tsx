@@ -1,3 +1,7 @@
+// Shows which applications produce to and consume from a topic, on the topic's page and in the topic list.
+// The data comes from the *application map*, a list of *uses*. A use links one application to one topic, such as
+// `{ topic: 'orders', does: 'reads', by: billing }`. A remote cluster reveals only its consumer groups, through their committed offsets.
+// The local brokers also observe their clients, so they know producers and consumers without a group too.
 import { Fragment, useMemo } from 'react'
 import { useCall } from '../../bridge/use-call.ts'
 import {
@@ -18,11 +22,6 @@ import listStyles from './list/topic-list.module.css'
 import type { TopicRow } from './list/topic-rows.ts'
 import styles from './topics.module.css'
 
-/**
- * Shows which applications produce to and consume from a topic, on the topic's page and in the topic list. The data comes from the
- * application map, which has a "use" for each application and each topic that it produces to or consumes from.
- */
-
 const refreshMs = 3_000
 /** The most applications to load for one topic. Thousands of groups may consume it, and only a few are named. */
 const topicUsesMax = 50
@@ -39,10 +38,12 @@ const isProducer = (use: NamedUse): boolean => use.does === 'writes'
 const isConsumerGroup = (use: NamedUse): boolean => use.does === 'reads' && use.by.isGroup
 const listNames = (uses: readonly NamedUse[]): string => uses.map(({ by: application }) => application.name).join(', ')
 
+/** Returns undefined for a remote cluster, and while loading. */
 export function useObservedClients(connection: string, everyMs: number): ObservedClients | undefined {
   const isLocal = useConnection(connection)?.kind === 'local'
-  // `usesMax: 0` leaves out the groups that are known only from their offsets. The clients that the brokers have observed remain.
-  const applicationMap = useCall('applications.map', isLocal ? { connection, usesMax: 0 } : null, { refreshMs: everyMs }).data
+  // `usesMax` limits only the uses that are derived from committed offsets. With 0, just the observed clients remain.
+  const observedClientsRequest = isLocal ? { connection, usesMax: 0 } : null
+  const applicationMap = useCall('applications.map', observedClientsRequest, { refreshMs: everyMs }).data
   const timeZone = useTimeZone()
   return useMemo(() => {
     if (applicationMap === undefined || applicationMap.watchedSinceMs === null) return undefined
@@ -64,6 +65,7 @@ export function useObservedClients(connection: string, everyMs: number): Observe
 interface ClientLinksProps {
   readonly connection: string
   readonly uses: readonly NamedUse[]
+  /** How many applications are shown by name. The others are only counted. */
   readonly namedMax: number
   /** The number of further applications that `uses` does not contain. */
   readonly omitted?: number
@@ -131,18 +133,19 @@ export function TopicClients({ connection, topic }: { readonly connection: strin
   const uses = namedUses(applicationMap)
   const producers = uses.filter(isProducer)
   const consumers = uses.filter(use => !isProducer(use))
+  // `whole` is only present if the response was cut off at `topicUsesMax`.
   const omittedConsumerCount = applicationMap.whole?.omittedUses ?? 0
   // Null for a remote cluster, whose brokers don't report producers.
   const observedSince = watchedSinceMs === null ? null : watchedSince(watchedSinceMs, asOfMs, timeZone)
   const noProducersText = observedSince === null ? words.unknownProducers : words.noProducersSince(observedSince)
-  const renderSentence = (label: string, clients: readonly NamedUse[], omittedCount: number) => (
+  const renderSentence = (label: string, clients: readonly NamedUse[], omittedCount = 0) => (
     <>
       {label} <ClientLinks connection={connection} uses={clients} namedMax={4} omitted={omittedCount} nowMs={asOfMs} />.
     </>
   )
   return (
     <p className={styles.users} title={observedSince === null ? undefined : words.since(observedSince)}>
-      {producers.length === 0 ? noProducersText : renderSentence(words.producedBy, producers, 0)}{' '}
+      {producers.length === 0 ? noProducersText : renderSentence(words.producedBy, producers)}{' '}
       {consumers.length > 0 && renderSentence(words.consumedBy, consumers, omittedConsumerCount)}
       {uncheckedGroupCount !== undefined && ` ${words.uncheckedGroups(uncheckedGroupCount)}`}
     </p>

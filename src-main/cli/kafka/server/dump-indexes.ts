@@ -11,6 +11,7 @@ import type { OutputBuffer } from '../../shell/output-buffer.ts'
 import { type TimeIndexEntry, verifyTimeIndex } from './verify-time-index.ts'
 
 interface IndexContext {
+  /** The command-line flags. */
   readonly given: Readonly<Record<'index-sanity-check' | 'verify-index-only', boolean>>
   readonly io: CommandIo
 }
@@ -106,8 +107,9 @@ function dumpTimeIndex(bytes: Uint8Array, path: string, context: IndexContext, o
     entries.push({ timestampMs, offset })
   }
   if (segmentPath === undefined) return
-  for (const report of verifyTimeIndex(path, entries, { path: segmentPath, baseOffset, nextOffset: undefined }))
-    context.io.printError(report)
+  // The index is verified on its own, so the base offset of the next segment is not known.
+  const segment = { path: segmentPath, baseOffset, nextOffset: undefined }
+  for (const report of verifyTimeIndex(path, entries, segment)) context.io.printError(report)
 }
 
 /** An entry is a version (int16) and four int64 fields. */

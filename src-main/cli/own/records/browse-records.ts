@@ -31,7 +31,7 @@ import type { QueryExplanation } from '../../../contract/views/search.ts'
 import type { RecordSearch } from '../../../records/search/record-search.ts'
 import type { RecordField } from '../../../shared/fields/record-field.ts'
 import { describePoison } from '../../../records/messages/find-poison.ts'
-import { keyAndValue } from '../../../records/reading/missing-schemas.ts'
+import { keyAndValue as displayedParts } from '../../../records/reading/missing-schemas.ts'
 
 export interface BrowseRequest extends SelectionSource {
   readonly selection: Omit<RecordSelection, 'isolation'> & Partial<Pick<RecordSelection, 'isolation'>>
@@ -55,9 +55,10 @@ export interface FilterOutcome {
 }
 
 /**
- * Passes the selected records to `onRecords` in groups, until it returns false. With `newest`, they are all passed at the end, sorted by
- * timestamp. By default, includes the records of aborted and open transactions. Throws if the filter fails on every record. If the
- * signal aborts, the matches so far are passed, and the coverage says that the result is partial.
+ * Passes the selected records to `onRecords`, several at a time, until it returns false. If `selection.newest` is set, only that many of
+ * the newest matches are passed, all at the end and sorted by timestamp. By default, the records of aborted and open transactions are
+ * included. Throws if the filter fails on every record.
+ * If the signal aborts, the matches so far are passed, and the coverage says that the result is partial.
  */
 export async function browseRecords(
   request: BrowseRequest,
@@ -65,14 +66,12 @@ export async function browseRecords(
 ): Promise<FilterOutcome> {
   const selection = { isolation: 'read-uncommitted', ...request.selection } as const
   const { topic, start, newest = null, filter = null } = selection
-  const search = createSearch(selection, request, keyAndValue, request.watched)
-  assertExists(request)
-  // Given `newest`, `resolveSelection` would search for the newest records only to return their offsets. `scanForNewest` does it instead,
-  // so that they are not fetched twice.
-  const resolvedSelection = await resolveSelection({ ...selection, newest: null }, request).catch((error: unknown) => {
-    throw request.signal.aborted ? new CommandFailure('interrupted before the first result') : error
-  })
-  if (resolvedSelection.unreadable !== null) throw new CommandFailure(resolvedSelection.unreadable)
+  const { watched: displayedFields } = request
+  const search = createSearch(selection, request, displayedParts, displayedFields)
+  assertTopicAndPartitionsExist(request)
+  const resolvedSelection = await resolveIgnoringNewest(selection, request)
+  const { unreadable: unreadablePartitionsMessage } = resolvedSelection
+  if (unreadablePartitionsMessage !== null) throw new CommandFailure(unreadablePartitionsMessage)
   const fromMs = start.kind === 'time' ? start.timestampMs : 0
   let hasRecordsBeforeStart = false
   const offsetCount = countOffsets(resolvedSelection.ranges)
@@ -94,15 +93,34 @@ export async function browseRecords(
     deliver(records) {
       // Timestamps need not ascend, so a record after the start offset can be older than the start time.
       hasRecordsBeforeStart ||= records.some(({ record }) => record.timestampMs >= 0 && record.timestampMs < fromMs)
-      const { decoding } = request
-      if (decoding === undefined || !search.filter.hasPoisonTerm) return onRecords(records)
-      return onRecords(records.map(it => ({ ...it, poison: describePoison(it.record, decoding) })))
+      return onRecords(addPoisonReasons(records, search, request.decoding))
     },
   }
   const { isInterrupted } = newest === null ? await scanForward(scan) : await scanForNewest(scan, newest)
   return summarizeSearch(search, resolvedSelection, { isInterrupted, hasRecordsBeforeStart })
 }
 
+/**
+ * Finds the selected offset ranges, but leaves the limit `newest` to `scanForNewest`. Applying that limit here would need a search of its
+ * own, so the records would be fetched twice.
+ */
+function resolveIgnoringNewest(selection: RecordSelection, source: SelectionSource): Promise<ResolvedSelection> {
+  return resolveSelection({ ...selection, newest: null }, source).catch((error: unknown) => {
+    throw source.signal.aborted ? new CommandFailure('interrupted before the first result') : error
+  })
+}
+
+/** A poison pill is a record that is not in its topic's usual format. If the query has `is:poison`, each match says why it is one. */
+function addPoisonReasons(
+  records: readonly BrowsedRecord[],
+  search: RecordSearch,
+  decoding: Decoding | undefined,
+): readonly BrowsedRecord[] {
+  if (decoding === undefined || !search.filter.hasPoisonTerm) return records
+  return records.map(it => ({ ...it, poison: describePoison(it.record, decoding) }))
+}
+
+/** What both kinds of scan need. `read` fetches the given ranges, and passes their batches to a callback, one chunk at a time. */
 interface TopicScan extends Pick<ResolvedSelection, 'ranges' | 'read'> {
   readonly topic: string
   /** Applies the filter, and counts the scanned records. */
@@ -117,7 +135,7 @@ interface TopicScan extends Pick<ResolvedSelection, 'ranges' | 'read'> {
 /** Delivers the matches as they are found. */
 async function scanForward(scan: TopicScan): Promise<{ readonly isInterrupted: boolean }> {
   try {
-    await readUntilSettled(scan.read, scan.ranges.map(readRange), chunk => deliverMatches(scan, chunk))
+    await readAndWaitForChunks(scan.read, scan.ranges.map(readRange), chunk => deliverMatches(scan, chunk))
     return { isInterrupted: false }
   } catch (error) {
     if (!isInterruption(error, scan.signal)) throw error
@@ -125,6 +143,7 @@ async function scanForward(scan: TopicScan): Promise<{ readonly isInterrupted: b
   }
 }
 
+/** Searches one chunk. The search calls `found` for each match, and `flush` at least once per batch. */
 function deliverMatches({ topic, search, signal, shouldShow, deliver, reportProgress }: TopicScan, chunk: FetchedChunk) {
   const unsentMatches: BrowsedRecord[] = []
   return search.read(chunk, {
@@ -177,7 +196,8 @@ function summarizeSearch(
   const failure = search.failure()
   if (failure !== null) throw new CommandFailure(failure)
   const detail = `partial result: the search was interrupted after ${plural(search.scanned, 'record')}`
-  const coverage = resolvedSelection.coverage(search.gaps(), isInterrupted ? [createGap('limit', { detail })] : [])
+  const interruptionGaps = isInterrupted ? [createGap('limit', { detail })] : []
+  const coverage = resolvedSelection.coverage(search.gaps(), interruptionGaps)
   const isComplete = !isInterrupted
   const { explanation } = search.explain(isComplete)
   const notes = [
@@ -194,8 +214,11 @@ function summarizeSearch(
   }
 }
 
-/** Each broker has its own reader, and `read` rejects when the first one fails. This also waits for the others' current chunks. */
-async function readUntilSettled(
+/**
+ * Like `read`, but never ends while `onChunk` is still running. `read` fetches from several brokers at once, and rejects as soon as one
+ * of them fails. Chunks from the other brokers may still be in progress then.
+ */
+async function readAndWaitForChunks(
   read: ResolvedSelection['read'],
   ranges: readonly ReadRange[],
   onChunk: (chunk: FetchedChunk) => Promise<boolean>,
@@ -229,7 +252,7 @@ function trimToNewest(matches: NewestMatch[], count: number): readonly NewestMat
 
 const recordsBeforeStartNote = 'some later records have times before the start; with an end time, they are left out'
 
-function assertExists({ client, selection: { topic, partitions } }: BrowseRequest): void {
+function assertTopicAndPartitionsExist({ client, selection: { topic, partitions } }: BrowseRequest): void {
   const metadata = client.cluster().topics.get(topic)
   if (metadata?.error !== 'NONE') throw new CommandFailure(`topic ${topic} does not exist`)
   const unknownPartition = partitions?.find(partition => partition >= metadata.partitions.length)
@@ -293,25 +316,34 @@ export function formatRecord(browsed: BrowsedRecord, decoding: Decoding, isJson:
   if (isJson) return JSON.stringify(view)
   const { offset, time, key, value, damage, poison } = view
   if (damage !== undefined) return `${partition}:${offset}  damaged: ${damage}`
-  // A windowed key of Kafka Streams is printed as the UI's table shows it, which is easier to read than its JSON.
-  const keyPreview =
-    record.key !== null && decoding.isBinary('key', record.key, record) ? decoding.preview('key', record.key, record) : null
-  const isWholeStreamsKey = keyPreview?.streamsKey !== undefined && !keyPreview.truncated
-  const keyText = isWholeStreamsKey ? keyPreview.text : key
+  const keyText = chooseKeyText(record, key, decoding)
   const line = `${time ?? '-'}  ${partition}:${offset}  ${keyText ?? 'null'}  ${value ?? 'null'}`
   return withoutControls(poison === undefined ? line : `${line}  poison: ${poison}`)
+}
+
+/** A windowed key of Kafka Streams is printed as the UI's table previews it, which is easier to read than its decoded JSON. */
+function chooseKeyText(record: LogRecord, decodedKey: string | null, decoding: Decoding): string | null {
+  if (record.key === null || !decoding.isBinary('key', record.key, record)) return decodedKey
+  const preview = decoding.preview('key', record.key, record)
+  const isCompleteStreamsKey = preview.streamsKey !== undefined && !preview.truncated
+  return isCompleteStreamsKey ? preview.text : decodedKey
 }
 
 /** A hex dump starts with the offset of its first line. */
 const hexDumpStart = '00000000  '
 
-/** The decoded value on one line, or `null` for a tombstone. Undefined for a damaged record, which the coverage reports. */
+/** An ordinary text could start like a hex dump too. So a value with that start is decoded again, to see which decoder was chosen. */
+function isHexDump(valueText: string, record: LogRecord, decoding: Decoding): boolean {
+  if (record.value === null || !valueText.startsWith(hexDumpStart)) return false
+  return decoding.whole('value', record.value, record).decoder === 'hex'
+}
+
+/** Returns the decoded value on one line, or the text `null` for a tombstone. Returns undefined for a damaged record. */
 export function formatValue({ record }: BrowsedRecord, decoding: Decoding, onFailure: OnFailure): string | undefined {
   if (record.damage !== undefined) return undefined
   const value = formatPart(record, 'value', decoding, onFailure) ?? 'null'
-  // A hex dump has several lines, so it is printed as plain hex. The cheap check of its start spares most values a second decoding.
-  if (record.value !== null && value.startsWith(hexDumpStart) && decoding.whole('value', record.value, record).decoder === 'hex')
-    return `0x${extractHex(value)}`
+  // A hex dump has several lines, so only its bytes are printed.
+  if (isHexDump(value, record, decoding)) return `0x${extractHex(value)}`
   // Indented JSON is joined into one line as text, because printing the parsed value would round large numbers. That is safe: in valid
   // JSON, tabs and line breaks are never part of a string.
   const isIndentedJson = /[\t\n\r]/.test(value) && tryParseJson(value) !== undefined

@@ -4,6 +4,8 @@
 //
 // Descriptors have no map type. `map<string, int32> stock = 1;` becomes a repeated field of a generated *entry message*, `StockEntry`,
 // which has the fields `key` and `value`.
+//
+// A `ProtoSchema` is the parsed input. `own` has the declarations of the file itself, and `types` resolves type names, also in its imports.
 import { ProtoTypes, type FieldType, type MessageType } from '../../decoders/protobuf/proto-types.ts'
 import type { Visibility } from '../../decoders/protobuf/proto-document.ts'
 import type { ProtoField, ProtoFile, ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
@@ -12,19 +14,23 @@ import { type ProtoSchema, readProtoSchema } from './proto-schema.ts'
 
 /** Returns the descriptor in Base64. It contains everything that the encoding depends on, but no options for generated code. */
 export function compileProto(text: string, references: readonly { readonly name: string; readonly schema: string }[]): string {
-  const descriptorType = new ProtoTypes([]).message('google.protobuf.FileDescriptorProto') as MessageType
+  // Without any files, `ProtoTypes` knows only the built-in types.
+  const builtInTypes = new ProtoTypes([])
+  const descriptorType = builtInTypes.message('google.protobuf.FileDescriptorProto') as MessageType
   const json = JSON.stringify(describeFile(readProtoSchema(text, references)))
   return Buffer.from(writeProtobuf(descriptorType, json)).toString('base64')
 }
 
 function describeFile(schema: ProtoSchema): object {
   const { file } = schema.own
+  const packageName = file.fullName
   return {
+    // A schema in a registry has no file name.
     name: 'default',
-    ...(file.fullName === '' ? {} : { package: file.fullName }),
+    ...(packageName === '' ? {} : { package: packageName }),
     dependency: file.imports,
-    message_type: describeMessages(schema, file, []),
-    enum_type: describeEnums(file, file.fullName),
+    message_type: describeMessages(schema, file),
+    enum_type: describeEnums(file, packageName),
     extension: file.extensions.map(({ of: extendee, field }) => ({ ...describeField(file, field, field.type), extendee })),
     ...(file.syntax === 'proto2' ? {} : { syntax: file.syntax }),
     ...(file.edition === undefined ? {} : { edition: `EDITION_${file.edition}` }),
@@ -38,7 +44,7 @@ function describeFile(schema: ProtoSchema): object {
 function describeMessages(
   schema: ProtoSchema,
   { messages }: ProtoFile | ProtoMessage,
-  entryMessages: readonly object[],
+  entryMessages: readonly object[] = [],
 ): readonly object[] {
   // `compiledIndex` is a declared message's position in that order. The entry messages fill the positions that are left.
   const declaredByIndex: object[] = []

@@ -1,5 +1,7 @@
 // Shows keys or values through a user's custom decoder, chosen as `custom:NAME`. That decoder returns JSON, text or bytes. Bytes are
 // decoded further with automatic detection: for example, the user's code decrypts a value, and the result is Avro with a schema id.
+// The *outcome* of running the user's decoder is either its result or a DecodeError. A `PartReader` presents a key or value in several
+// forms: `preview` is one line for the table, `whole` is for the detail view, and `text` and `compact` are the full text.
 import { customNameOf } from '../../../contract/decoders.ts'
 import type { DecodedPart } from '../../../contract/views/records.ts'
 import { decodePart, decodeFormatted, decodePreview } from '../decode.ts'
@@ -33,13 +35,14 @@ export function customReader(
   }
   const describeSource = (bytes: Uint8Array) => ({ reason: `decoded by ${getDecoder().fileName}`, sizeBytes: bytes.length })
   return {
-    // Returns the bytes in which the caller looks for a schema id.
+    // This is called first, so that the caller can find a schema id in the decoded bytes, and load that schema.
     preprocess(bytes, context) {
       const decoded = decodeAndKeep(bytes, context)
       return decoded instanceof DecodeError || decoded.kind !== 'bytes' ? undefined : decoded.bytes
     },
-    // Returns the reason why there are no field positions.
+    // Other readers return the byte range of each field here. This one can only return the reason why it has none.
     spans: () => 'its fields cannot be located because a custom decoder reads it',
+    // The decoded text is never just the stored bytes read as UTF-8.
     isBinary: () => true,
     preview(bytes, context) {
       const decoded = getOutcome(bytes, context)
@@ -48,19 +51,20 @@ export function customReader(
         decoded.kind === 'bytes' ? autoReader.preview(decoded.bytes, context) : decodePreview(decoded.bytes, decoded.kind)
       return { ...preview, ...describeSource(bytes) }
     },
-    // Returns the text and metadata for the detail view.
     whole(bytes, context): DecodedPart {
       const decoded = getOutcome(bytes, context)
       if (decoded instanceof DecodeError)
         return { ...decodePart(bytes, 'hex'), reason: decoded.message, text: null, truncated: false, failure: decoded.message }
-      // An envelope (such as a schema id) in the decoder's output doesn't describe the stored value, so it is dropped.
+      // An envelope says how a stored value names its schema, so that an edit can be saved in the same way. One that is found in the
+      // decoder's output does not describe the stored value, so it is dropped. Only the custom decoder knows the real one.
       const { envelope: _innerEnvelope, ...content } =
         decoded.kind === 'bytes' ? autoReader.whole(decoded.bytes, context) : decodePart(decoded.bytes, decoded.kind)
       const decodedPart = { ...content, ...describeSource(bytes), alternatives: [] }
-      const envelope = bytes.length === 0 ? undefined : getDecoder().envelope?.(bytes)
-      // To save an edit, the user's `encode` needs what `decode` returned. If that was bytes, the edited text cannot be passed to it.
+      const storedEnvelope = bytes.length === 0 ? undefined : getDecoder().envelope?.(bytes)
+      // An edit is saved with the user's `encode`, which expects the kind of data that `decode` returned. The user edits text, so that
+      // does not work if `decode` returned bytes.
       const isEditable = decoded.kind !== 'bytes' && canEncode(getDecoder())
-      return isEditable ? { ...decodedPart, encoder: name, ...(envelope && { envelope }) } : decodedPart
+      return isEditable ? { ...decodedPart, encoder: name, ...(storedEnvelope && { envelope: storedEnvelope }) } : decodedPart
     },
     text(bytes, context) {
       const decoded = decodeOrThrow(bytes, context)
@@ -90,9 +94,9 @@ type Outcome = CustomResult | DecodeError
 
 /** Avoids running the user's decoder twice for the same value. Values are compared by identity, since callers pass the same array again. */
 function cacheOutcomes(decode: (bytes: Uint8Array, context: RecordContext | undefined) => CustomResult) {
-  // All values of a batch are first decoded to find their schema ids. Each outcome is kept here until it is requested again.
+  // First, `decodeAndKeep` is called for all values of a batch, to find their schema ids. Each outcome waits here for its next use.
   const keptOutcomes = new WeakMap<Uint8Array, Outcome>()
-  // The preview, the columns and a search then request the same value one after another.
+  // Later, `getOutcome` is called several times in a row for each value: for its preview, its columns and a search.
   let last: { readonly bytes: Uint8Array; readonly outcome: Outcome } | undefined
   const run = (bytes: Uint8Array, context: RecordContext | undefined): Outcome => {
     try {

@@ -1,6 +1,7 @@
 // Chooses a decoder for a key or value that seems to name a schema, if that schema is not available. A `Framing` is that reference,
-// such as Confluent's magic byte and schema id. A decoder's `recognise` returns the reason that users see for its choice, or undefined
-// to leave the value to the other decoders.
+// such as Confluent's magic byte and schema id.
+// A decoder claims a value through its method `recognise`. That returns the reason to show to the user, or undefined to leave the value
+// to the other decoders.
 import { hex, int64Decoder, uuidDecoder } from '../binary.ts'
 import { detectDecoder } from '../decode.ts'
 import type { Decoder } from '../decoder.ts'
@@ -35,6 +36,6 @@ const hasNoDetectedFormat = (bytes: Uint8Array): boolean => detectDecoder(bytes)
 /** An int64 or a UUID that begins with a zero byte seems to have a schema id. Returns its decoder if the bytes may be one. */
 export function findNumberOrUuidDecoder(bytes: Uint8Array): Decoder | undefined {
   if (bytes[0] !== 0) return undefined
-  const isWhole = true
-  return [uuidDecoder, int64Decoder].find(decoder => decoder.recognise(bytes, isWhole) !== undefined)
+  const hasAllBytesOfValue = true
+  return [uuidDecoder, int64Decoder].find(decoder => decoder.recognise(bytes, hasAllBytesOfValue) !== undefined)
 }

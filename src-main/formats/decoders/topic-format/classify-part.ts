@@ -6,24 +6,30 @@ import { DecodeError } from '../decoder.ts'
 import type { DecodingChoice, PartDecoding } from '../decoding.ts'
 import { isOuterJoinStore } from '../streams/guess-layout.ts'
 import { startsLikeJson } from '../text.ts'
-import { type CheckedPart, checkFramedPart, isSchemaIdLikelyReal } from './framed-part.ts'
+import { type CheckedPart, checkFramedPart, type FramedPart, isSchemaIdLikelyReal } from './framed-part.ts'
 import type { PartClass } from './usual-format.ts'
 
 /** `choice` has the topic's name and schemas, and `decoding` has its decoders. `checked` is the key or value to classify. */
 export function classifyPart(choice: DecodingChoice, decoding: PartDecoding, checked: CheckedPart): PartClass {
-  const { part, bytes } = checked
   if (isWrappedByStreams(choice, decoding, checked)) return { kind: 'other' }
   const schemaCheck = checkFramedPart(choice, checked)
-  if (schemaCheck === undefined) return { kind: classifyWithoutSchemaId(bytes) }
-  // `unchecked` means that the schema exists, but our validator could not judge the part.
+  if (schemaCheck === undefined) return { kind: classifyWithoutSchemaId(checked.bytes) }
+  return classifyWithSchemaId(schemaCheck, choice.topic, checked)
+}
+
+/** `schemaCheck` is the result of validating the part against the schema that its id refers to. */
+function classifyWithSchemaId(schemaCheck: FramedPart, topic: string, checked: CheckedPart): PartClass {
+  // A part is `unchecked` if its schema exists, but our validator could not judge it. It then counts as valid.
   if (schemaCheck.state === 'valid' || schemaCheck.state === 'unchecked') {
-    // The subject is reported only if it is the topic's own, such as `orders-value`.
     const subject = schemaCheck.schema.registeredAs?.subject
-    return { kind: 'framed', type: schemaCheck.schema.type, subject: subject === `${choice.topic}-${part}` ? subject : undefined }
+    const isTopicsOwnSubject = subject === `${topic}-${checked.part}`
+    return { kind: 'framed', type: schemaCheck.schema.type, subject: isTopicsOwnSubject ? subject : undefined }
   }
-  // If the schema could not be loaded, the part may well be valid. Otherwise, it violates its schema or has an id that the registry lacks.
-  const isUnknown = schemaCheck.state === 'unavailable' && isSchemaIdLikelyReal(schemaCheck, checked)
-  return isUnknown ? { kind: 'unknown', reason: schemaCheck.problem } : { kind: 'broken-framed' }
+  // If the schema could not be loaded, nothing can be said about the part, unless its bytes may only resemble a schema id by chance.
+  if (schemaCheck.state === 'unavailable' && isSchemaIdLikelyReal(schemaCheck, checked))
+    return { kind: 'unknown', reason: schemaCheck.problem }
+  // The part violates its schema, the registry has no schema with its id, or the id is doubtful.
+  return { kind: 'broken-framed' }
 }
 
 /** Enough to tell whether a text starts like JSON. */
@@ -43,7 +49,7 @@ function classifyWithoutSchemaId(bytes: Uint8Array): 'json' | 'broken-json' | 'o
   return startsLikeJson(start) ? 'broken-json' : 'other'
 }
 
-/** Whether Kafka Streams has added bytes of its own, such as a window. Such a part is valid, although it fits no other format. */
+/** Whether Kafka Streams has added bytes of its own, such as a window. Such a part is valid, although it is not in the usual format. */
 export function isWrappedByStreams(
   { topic }: DecodingChoice,
   decoding: PartDecoding,
@@ -52,10 +58,10 @@ export function isWrappedByStreams(
   // Streams wraps values only in the changelog of an outer join's store.
   if (part === 'value') return isOuterJoinStore(topic)
   try {
-    // `listKeyForms` returns the texts of a key with and without its window, and undefined for a key that is not wrapped.
-    return decoding.listKeyForms(bytes, context) !== undefined
+    const textsWithAndWithoutWrapping = decoding.listKeyForms(bytes, context)
+    return textsWithAndWithoutWrapping !== undefined
   } catch (error) {
-    // The key was unwrapped, but its inner key cannot be decoded.
+    // The key is wrapped, but the application's key inside it cannot be decoded.
     if (error instanceof DecodeError) return true
     throw error
   }

@@ -3,8 +3,9 @@
 // 1. Values that are self-describing, such as JSON or CBOR, need no guess.
 // 2. If the topic has text or binary data of many sizes, these values have their size only by chance.
 // 3. If the values are mostly words, they are text. Otherwise, they are numbers or UUIDs.
-// A `SampledValue` is one distinct value, with the `format` that was detected from its bytes alone. The resulting `Guess` has either a
-// `decoder` for the values of this size, or an `ambiguity`: the `current` format, and `others` that the user is offered.
+// A `SampledValue` is one distinct value, with the `format` that was detected from its bytes alone. Plain text counts as self-describing.
+// The resulting `Guess` may have a `decoder` for the values of this size. If the format is doubtful, it has an `ambiguity`, which names
+// the `current` format and `others` that the user is offered.
 import { hex, uuidDecoder } from '../binary.ts'
 import { separatedText as textWithSeparators } from '../text.ts'
 import {
@@ -41,6 +42,7 @@ export function guessFixedSize(
   otherSizeValues: readonly SampledValue[],
   part: 'key' | 'value' = 'value',
 ): Guess {
+  // Up to four bytes may look like XML or HTML by chance.
   const isRecognisable = ({ bytes, format }: SampledValue) => isSelfDescribing(format) || (size > 4 && isMarkup(bytes))
   if (measureFraction(values, isRecognisable) >= nearlyAll) return detectEachValue
   const textGuess = guessTextAmongText(size, values, otherSizeValues)
@@ -63,6 +65,7 @@ function guessTextAmongText(
   const isAmongText = otherSizeValues.filter(isText).length >= values.length
   if (!isAmongText) return undefined
   if (values.every(isText)) return detectEachValue
+  // A decoder's `recognise` returns undefined for the values that it does not apply to.
   const recognise = (bytes: Uint8Array) => (bytes.length === size ? recogniseWhole(textWithSeparators, bytes) : undefined)
   const areTextWithSeparators = values.every(value => isText(value) || recognise(value.bytes) !== undefined)
   return areTextWithSeparators ? { decoder: { ...textWithSeparators, recognise } } : undefined
@@ -77,7 +80,7 @@ function isVariableSizeBinary(values: readonly SampledValue[], otherSizeValues: 
 
 /**
  * Detects short codes such as "PAID" and "OPEN" among a few binary outliers. Returns undefined if the values are not mostly text.
- * Counts records rather than distinct values, because a topic of a few codes has no more distinct values than outliers.
+ * It counts records rather than distinct values: two codes in 1,000 records are mostly text, even beside three different outliers.
  */
 function guessTextWithOutliers(size: FixedSize, values: readonly SampledValue[]): Guess | undefined {
   // Values this short that are self-describing are practically always text, and not a format such as CBOR.
@@ -103,7 +106,10 @@ function isCertainlyText(size: FixedSize, distinctTextCount: number, areRepeated
   return size > 4 || areRepeated
 }
 
-/** A counter looks like text while its last byte is a printable character. Its other values differ from that text only in the last byte. */
+/**
+ * Detects a counter whose values sometimes happen to be printable: 41 7e looks like the text "A~", but the next value, 41 7f, does not.
+ * In such a sample, most of the binary values differ from one of the texts only in their last byte.
+ */
 function isCounterThatLooksLikeText(size: FixedSize, values: readonly SampledValue[]): boolean {
   const withoutLastByte = ({ bytes }: SampledValue) => bytes.toString('hex', 0, size - 1)
   const textPrefixes = new Set(values.filter(({ format }) => isSelfDescribing(format)).map(withoutLastByte))
@@ -115,8 +121,9 @@ function isCounterThatLooksLikeText(size: FixedSize, values: readonly SampledVal
 const isText = ({ format, isEncodedText }: SampledValue): boolean => isEncodedText || isTextName(format)
 
 /**
- * Detects words that are not in UTF-8, such as "Köln" in Latin-1, and returns undefined for other values. The encoding is then
- * decided like that of any other text. With few values, the decoder of `binaryGuess` is offered as an alternative.
+ * Detects words that are not in UTF-8, such as "Köln" in Latin-1, and returns undefined for other values. Such words need no decoder for
+ * their size, because they are treated like any other text. If there are only a few, they may still be numbers, so the user is offered
+ * the decoder of `binaryGuess` as an alternative.
  */
 function guessEncodedWords(values: readonly SampledValue[], binaryGuess: Guess): Guess | undefined {
   if (!values.every(isText)) return undefined
@@ -124,7 +131,9 @@ function guessEncodedWords(values: readonly SampledValue[], binaryGuess: Guess):
   const isConvincing = values.length >= 4 * convincingCount || values.every(looksLikeWord)
   if (!isConvincing) return undefined
   const encodedTexts = values.filter(it => it.isEncodedText)
-  const encoding = guessEncoding(encodedTexts, []).decoder?.name
+  // `guessEncoding` weighs the texts against the binary values of the sample. Here, all values are text.
+  const binaryValues: SampledValue[] = []
+  const encoding = guessEncoding(encodedTexts, binaryValues).decoder?.name
   if (encoding === undefined) return undefined
   const { decoder: binaryDecoder = hex, ambiguity } = binaryGuess
   const mayBeNumbers = values.length < convincingCount && binaryDecoder.name !== 'hex'

@@ -1,3 +1,7 @@
+// Tells the user about records that the local cluster has lost. There are two kinds of loss:
+// - Records are *missing* if a broker found their files deleted or damaged when it started.
+// - Records are *truncated* if a broker had to remove them because a new leader lacked them. It first saves them in a directory, `keptIn`.
+// Each kind gives one `Draft`, which is a finding before it is ranked. It has a headline (`sentence`), `evidence` and a fix (`cure`).
 import { formatList } from '../../../shared/text/lists.ts'
 import type { LostRecordsView } from '../../../contract/views/local-cluster.ts'
 import type { Draft } from '../finding.ts'
@@ -7,13 +11,8 @@ import type { LocalState } from './cluster-state.ts'
 
 const listedLossesMax = 10
 
-/**
- * Returns findings (`Draft`) about the records that the local brokers found missing at their start, and about the committed records that
- * they had to truncate.
- */
 export function findLostRecords({ brokers }: Pick<LocalState, 'brokers'>): Draft[] {
   const losses = brokers.flatMap(broker => broker.lostRecords ?? [])
-  // Truncated records were saved in the directory `keptIn`. Missing records are gone.
   const missing = losses.filter(loss => loss.keptIn === undefined)
   const truncated = losses.filter(loss => loss.keptIn !== undefined)
   return [
@@ -44,6 +43,7 @@ function buildCommonFields(losses: readonly LostRecordsView[]) {
   const topics = distinct(losses.map(loss => loss.topic))
   const onlyTopic = topics.length === 1 ? topics[0] : undefined
   const about: Draft['about'] = onlyTopic === undefined ? { kind: 'cluster' } : { kind: 'topic', topic: onlyTopic }
+  // `harm` makes the finding a problem rather than a risk. The role `outage` lists it first among the problems.
   return { role: 'outage', harm: Harm.fromState('records-lost', losses), topics, about } as const
 }
 

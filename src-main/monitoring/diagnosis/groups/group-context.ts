@@ -24,7 +24,7 @@ export interface GroupContext extends GroupInput {
   readonly nowMs: number
   readonly partitions: readonly PartitionState[]
   readonly members: readonly MemberContext[]
-  /** The partitions that no member owns, with their commit interval. In a share group or an empty group, that is all of them. */
+  /** The partitions that no member owns, and how often they are committed. In a share group or an empty group, no member owns any. */
   readonly unassigned: Committer
   /** Whether the brokers see a consumer that uses the group's offsets without being a member. */
   readonly hasStandaloneConsumer: boolean
@@ -35,10 +35,10 @@ export interface GroupContext extends GroupInput {
   readonly produceRate: number | null
 }
 
-/** Includes the lag's trend. Every sentence about the trend uses this one, so that none contradicts the trend arrow in the UI. */
+/** The lag's trend is computed once and added to the context, so that no finding contradicts the trend arrow in the UI. */
 export interface ContextWithTrend extends GroupContext, TrendVerdict {}
 
-/** A `Committer` has the partitions that a consumer commits, and its commit interval. */
+/** One member of the group. As a `Committer`, it has the partitions that it commits, and its commit interval. */
 export interface MemberContext extends Committer {
   readonly member: GroupMember
   readonly name: string
@@ -48,8 +48,8 @@ export interface MemberContext extends Committer {
 /** Until a group has been sampled for this long, its rates come from the client activity. */
 const ratesKnownAfterMs = 5_000
 
-/** Indexes the partitions that an open transaction is holding back. The index is cached for each list. */
-const indexOpenTransactions = oncePer((held: readonly HeldPartition[]) => indexByPartition(held))
+/** Returns a lookup for the partitions in which an open transaction blocks consumers. It is built only once for each list. */
+const indexOpenTransactions = oncePer((blockedPartitions: readonly HeldPartition[]) => indexByPartition(blockedPartitions))
 
 export function buildGroupContext(rawInput: GroupInput): GroupContext {
   const { detail, clientActivity } = rawInput
@@ -61,7 +61,8 @@ export function buildGroupContext(rawInput: GroupInput): GroupContext {
   const activityByMember = new Map(detail.members.map(it => [it.memberId, activityIndex?.member(name, it.memberId)]))
   const standaloneConsumer = detail.members.length === 0 ? activityIndex?.standalone(detail.summary) : undefined
 
-  const findOpenTransactions = indexOpenTransactions(rawInput.held ?? [])
+  const blockedPartitions = rawInput.held ?? []
+  const findOpenTransactions = indexOpenTransactions(blockedPartitions)
   const partitions = detail.partitions.map(partition => {
     const ownerActivity = activityByMember.get(partition.memberId ?? '')
     return buildPartitionState(partition, input, progress, ownerActivity, findOpenTransactions)
@@ -89,15 +90,17 @@ export function buildGroupContext(rawInput: GroupInput): GroupContext {
   }
 }
 
-/** Rebalances from before the sampled history are reconstructed from the client activity. */
+/** `rebalances` has only those that polling has detected. Earlier ones are reconstructed from the client activity. */
 function listAllRebalances({ detail, clientActivity, rebalances = [] }: GroupInput, progress: GroupProgress): Rebalance[] {
   if (!clientActivity) return [...rebalances]
-  const historyStartMs = Math.min(progress.startedMs ?? 0, rebalances[0]?.atMs ?? Number.POSITIVE_INFINITY)
+  const firstSampleMs = progress.startedMs ?? 0
+  const firstDetectedRebalanceMs = rebalances[0]?.atMs ?? Number.POSITIVE_INFINITY
+  const historyStartMs = Math.min(firstSampleMs, firstDetectedRebalanceMs)
   const findClientId = getActivityIndex(clientActivity).clientId
   return [...listEarlierRebalances(detail.summary.group, clientActivity, historyStartMs, findClientId), ...rebalances]
 }
 
-/** For callers that keep no history, and pass only one or two samples. */
+/** Builds the history for a caller that keeps none, from the latest sample and an optional `earlier` one. */
 function buildProgress({ earlier, detail }: GroupInput): GroupProgress {
   const progress = new GroupProgress()
   if (earlier !== undefined) progress.add(toOffsetSample(earlier))
@@ -134,8 +137,8 @@ function chooseRates(
 }
 
 /**
- * Prefers the rate between commits, except for a share group. Its start offset stands in for a committed offset, and can stay the same
- * while the members consume later records.
+ * Prefers the rate between commits, except for a share group. A share group has no commits, so that rate is measured from its start
+ * offset. But one unacknowledged record keeps the start offset in place while the members consume later records.
  */
 function chooseConsumeRate(summary: GroupDetail['summary'], commitToCommitRate: number | null): number | null {
   return isShareGroup(summary) ? (summary.committedPerSecond ?? commitToCommitRate) : commitToCommitRate

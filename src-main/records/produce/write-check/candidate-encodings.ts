@@ -1,6 +1,8 @@
 // Lists the encodings in which a text could be written to a topic, as its key or value. They come from a sample of the topic's records and
 // from its subject in the registry, and are grouped into tiers: an encoding is tried only if none in an earlier tier fits the text.
 // Example: for a topic whose subject is at version 3, the tiers are [the sampled schemas and version 3], [version 2] and [version 1].
+// A `part` is the key or the value. Its *envelope* says which schema it uses and how it refers to it, as with Confluent's id prefix.
+// A Protobuf schema may define several *messages*, and each of them is an encoding of its own.
 import type { Envelope } from '../../../contract/envelope.ts'
 import type { PartEncoding } from '../../../contract/views/records.ts'
 import type { RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
@@ -13,32 +15,31 @@ export const schemalessEncodings = ['msgpack', 'cbor', 'int32', 'int64', 'uuid']
 
 type LoadSchema = (encoding: PartEncoding) => Promise<{ readonly schema: RegisteredSchema | undefined }>
 
-/** The first tier has every type that the topic is known to have. Each further tier has an older version of its subject. */
+/** The first tier has the sampled encodings, and usually the subject's latest version. Each further tier has an older version. */
 export async function listEncodingTiers(
   topicUsage: TopicUsage,
   part: 'key' | 'value',
   loadSchema: LoadSchema,
 ): Promise<PartEncoding[][]> {
   const usage = await topicUsage.describe(part)
-  // `mostFrequent` is a sampled key or value in the most frequent format. It is undefined for an empty topic.
-  const { mostFrequent, isMostlyText, hasEstablishedFormat } = usage
+  const { mostFrequent: mostFrequentFormat, isMostlyText, hasEstablishedFormat } = usage
   // A topic with enough plain text records needs no encoding.
   if (isMostlyText && hasEstablishedFormat) return []
   const sampledEncodings = await listSampledEncodings(topicUsage, part)
-  const schemalessEncoding = schemalessEncodings.find(it => it === mostFrequent?.decoder)
+  const schemalessEncoding = schemalessEncodings.find(it => it === mostFrequentFormat?.decoder)
   if (sampledEncodings.length === 0 && schemalessEncoding !== undefined) return [[{ encoding: schemalessEncoding }]]
   const knownEncodings = [...sampledEncodings, ...(await listOtherMessages(sampledEncodings, loadSchema))]
   const { name: subject, latest } = await topicUsage.findSubject(part)
   if (latest === undefined) return [knownEncodings]
-  const usesSubject = sampledEncodings.some(it => it.subject === subject)
-  if (!usesSubject && !mayStartUsingSubject(usage, latest)) return [knownEncodings]
+  const isSubjectRelevant = sampledEncodings.some(it => it.subject === subject) || mayStartUsingSubject(usage, latest)
+  if (!isSubjectRelevant) return [knownEncodings]
   const [latestTier = [], ...olderTiers] = listSubjectTiers(subject, latest)
   return [[...knownEncodings, ...latestTier], ...olderTiers]
 }
 
 /** Returns one encoding for each distinct schema and message among all sampled records. */
 async function listSampledEncodings(topicUsage: TopicUsage, part: 'key' | 'value'): Promise<PartEncoding[]> {
-  // The sample consists of windows of consecutive records. An envelope says which schema a record names, and in which way.
+  // The sample consists of windows of consecutive records. All of them are inspected, with `auto` detecting the format of each.
   const recordsPerWindow = Number.POSITIVE_INFINITY
   const envelopes = await topicUsage.listEnvelopes(part, 'auto', recordsPerWindow)
   const withSchema = envelopes.filter(it => it.format !== undefined)
@@ -59,10 +60,10 @@ async function listOtherMessages(sampledEncodings: readonly PartEncoding[], load
   return otherEncodings
 }
 
-/** A topic that is empty, or has only a few text records, may be about to get records with its subject's schema. */
+/** Whether a topic may be about to get its first records with the subject's schema: it is empty, or has only a few text records. */
 function mayStartUsingSubject({ mostFrequent, isMostlyText, expected }: PartUsage, latest: RegisteredSchema): boolean {
   const isEmpty = mostFrequent === undefined
-  // A topic with plain JSON and a JSON Schema subject may be meant to have no schema ids.
+  // If the records are plain JSON, a JSON Schema may only document them. New records should then stay plain JSON.
   const isPlainJsonSubject = expected.kind === 'json' && latest.type === 'JSON'
   return isEmpty || (isMostlyText && !isPlainJsonSubject)
 }
@@ -85,6 +86,7 @@ function keepFirstOfEach<Item>(items: readonly Item[], toKey: (item: Item) => un
   return items.filter((_item, index) => keys.indexOf(keys[index]) === index)
 }
 
+/** A `localSchema` is the name of a schema that comes from a file instead of the registry. */
 export function toEncoding(envelope: Envelope): PartEncoding {
   const { localSchema, subject, message } = envelope
   return localSchema === undefined

@@ -1,7 +1,8 @@
 // Creates pseudonyms for dates and times that are text, in the format of the original. There are two ways to replace a time:
-// - An event time is shifted by `shiftDays`, like all other event times, so that their order is kept. With -35 days,
-// `2026-03-09T10:15Z` becomes `2026-02-02T10:15Z`.
+// - An event time, which is any since April 2009, is shifted by `shiftDays`. All of them move alike, so their order is kept.
+//   With -35 days, `2026-03-09T10:15Z` becomes `2026-02-02T10:15Z`.
 // - Any other time, such as a birthday, is scrambled: it becomes an unrelated time nearby. `9 Mar 1984` may become `27 Aug 1985`.
+//   The `secretKey` decides which, so the same time always gets the same pseudonym.
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { isEventDay, isNearTimestamp, isSupportedDay, scrambleDay, scrambleUnlessZero, secondsPerDay } from './dates.ts'
 import type { LeafType } from './domain.ts'
@@ -70,9 +71,9 @@ function replaceParts({ input, groups, indices }: RegExpExecArray, parts: DatePa
   let result = ''
   let copiedTo = 0
   // Named groups are listed in the order of the pattern.
-  for (const [name, span] of Object.entries(indices?.groups ?? {})) {
+  for (const [name, range] of Object.entries(indices?.groups ?? {})) {
     if (groups?.[name] === undefined) continue
-    const [from, to] = span
+    const [from, to] = range
     const part = parts[name] ?? ''
     result += input.slice(copiedTo, from) + (name === 'monthName' ? part : part.padStart(to - from, '0'))
     copiedTo = to
@@ -86,7 +87,10 @@ const isoDateChars = 10
 /** The arguments and the result of the last call of `shiftIsoDate`. */
 let lastShift = { date: '', shiftDays: 0, shiftedDate: undefined as string | undefined }
 
-/** The fast path for the usual event time. Only its date changes, which is mostly the same as in the previous call. */
+/**
+ * The fast path for an event time in ISO 8601. Returns undefined for any other text. A shift changes only the date, and consecutive
+ * records mostly have the same date, so the last result is reused.
+ */
 function shiftIsoTime(text: string, shiftDays: number): string | undefined {
   if (!isoTime.test(text)) return undefined
   const date = text.slice(0, isoDateChars)
@@ -104,7 +108,10 @@ function shiftIsoDate(date: string, shiftDays: number): string | undefined {
 /** Milliseconds, microseconds or nanoseconds since 1970. */
 const epochTimePattern = /^\d{13}(?:\d{3}){0,2}$/
 
-/** A cheap test of whether a value looks like a time at all. Only such values need to be compared with their record's timestamp. */
+/**
+ * A cheap test of whether a value looks like a time at all. Only such values need to be compared with their record's timestamp.
+ * A value of the type `days` is a date that is stored as the number of days since 1970.
+ */
 export function mayBeTime(text: string, type: LeafType): boolean {
   if (type === 'days' || epochTimePattern.test(text)) return true
   return type === 'text' && dateStart.test(text) && /\d{4}/.test(text)
@@ -146,7 +153,8 @@ function chooseNewParts(text: string, parts: DateParts, secretKey: DomainKey, sh
 
 /** Whether a consumer may take the day for the month, as in 03/09/1984. The new day then has to be valid as a month too. */
 function mayBeReadAsMonth(text: string, { year = '', monthName, day = '1' }: DateParts, isShifted: boolean): boolean {
-  // With dots, the day comes first by convention. That is relied on for a shifted date, which should stay exact.
+  // In 03.09.1984, the dots mean by convention that the day comes first. For a shifted date, that is enough certainty: changing its
+  // day further would break the order of the events.
   const hasDots = /^\d+\./.test(text)
   if (isShifted && hasDots) return false
   const isOrderClear = text.startsWith(year) || monthName !== undefined
@@ -156,7 +164,7 @@ function mayBeReadAsMonth(text: string, { year = '', monthName, day = '1' }: Dat
 /** Maps the days 1 to 31 to the numbers 1 to 12: 13 becomes 1, 14 becomes 2, and so on. */
 const wrapIntoMonthRange = (day: number): number => ((day - 1) % monthsPerYear) + 1
 
-/** The name of the month is abbreviated if that of the original is. */
+/** Splits a date into its parts. The name of the month is abbreviated if it is abbreviated in the original. */
 function toCalendarParts(date: Date, { monthName: originalMonthName }: DateParts): DateParts {
   const isAbbreviated = originalMonthName?.length === monthAbbreviationChars
   const fullMonthName = months[date.getUTCMonth()]

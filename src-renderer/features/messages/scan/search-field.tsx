@@ -12,7 +12,7 @@ import { cancelScan, scanKey } from './scan-runs.ts'
 import { countMatches, computeProgress, type ScanState, totals } from './scan-state.ts'
 import { listRecentSearches, shortenLabel } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
-import { canSearch, withTyped } from './search.ts'
+import { canSearch, withTyped as applyEdit } from './search.ts'
 import { hitsChoices, useSearchOptions, type Searching } from './use-search.ts'
 import { texts } from './texts.ts'
 import styles from './scan.module.css'
@@ -52,9 +52,9 @@ export function SearchField({ messages, onArrowDown }: SearchFieldProps) {
       label={labels.name}
       placeholder={labels.placeholder}
       value={draft}
-      onChange={next => setSearch(withTyped(search, next))}
+      onChange={next => setSearch(applyEdit(search, next))}
       onSubmit={() => submit(draft)}
-      onClear={() => setSearch(withTyped(search, { ...draft, text: '' }))}
+      onClear={() => setSearch(applyEdit(search, { ...draft, text: '' }))}
       onArrowDown={onArrowDown}
       rows={loadedRows}
       source={context}
@@ -99,38 +99,46 @@ function SearchOrStopButton({ scan, search: { draft, submitted }, submit }: Sear
   )
 }
 
-/** Shows how many records match the query in the box: among the loaded rows, among a search's matches, or in the topic. */
+/**
+ * Shows how many records match the query in the box. There are three cases:
+ * - The query has been submitted: the count is that of its scan.
+ * - The user is typing, and there is no scan: the count is that of the loaded rows that match.
+ * - The user is adding text after a scan: the count is that of the scan's matches that also match the added text.
+ */
 function MatchCount(messages: Messages) {
-  const { scan, rows, loadedRows, unsubmittedText } = messages
-  // Show no count while only a part of the typed query is applied, since it would seem to be the count for all of it.
+  const { scan, rows: matchingRows, loadedRows, unsubmittedText } = messages
   if (!isWholeQueryApplied(messages)) return null
-  // `unsubmittedText` is what the user has typed but not submitted yet. It narrows the loaded rows down to `rows`.
   if (unsubmittedText === '') return scan !== null && renderScanCount(scan.state)
-  if (scan === null) return <CountLabel count={rows.length} unit={labels.ofLoaded(loadedRows.length)} detail="" />
+  if (scan === null) return <CountLabel count={matchingRows.length} unit={labels.ofLoaded(loadedRows.length)} detail="" />
   return (
     <CountLabel
-      count={countMatches({ rows })}
+      count={countMatches({ rows: matchingRows })}
       unit={labels.ofHits(countMatches(scan.state))}
       detail={labels.hitsFor(filterText(scan.request.filter))}
     />
   )
 }
 
-function isWholeQueryApplied({ searching: { search }, scan, unsubmittedText, matching }: Messages): boolean {
-  // In these states, the rows still belong to the previous query, or could not be filtered at all.
-  if (matching.state === 'outdated' || matching.state === 'unfiltered') return false
+/**
+ * An unfinished term is not applied while the user types: of `city:Lagos total>`, only `city:Lagos` is. A count would then be
+ * misleading, because it would seem to be for the whole query.
+ */
+function isWholeQueryApplied({ searching: { search }, scan, unsubmittedText, matching: rowFiltering }: Messages): boolean {
+  // `outdated` rows still belong to the previous query. `unfiltered` rows could not be filtered at all.
+  if (rowFiltering.state === 'outdated' || rowFiltering.state === 'unfiltered') return false
   const showsScanResult = scan !== null && unsubmittedText === ''
   const appliedText = showsScanResult ? (search.submitted?.text ?? '') : unsubmittedText
   return appliedText === search.draft.text.trim()
 }
 
 function renderScanCount(state: ScanState) {
-  // `remaining` is null until the scan first reports its progress.
-  const hasNoResultYet = state.remaining === null && state.rows.length === 0
-  if (hasNoResultYet) return null
+  const hasReportedProgress = state.remaining !== null
+  if (!hasReportedProgress && state.rows.length === 0) return null
+  const { lostRows: matchesLostInPageReload } = state
   const isScanComplete = computeProgress(state) === 1
   const detail = labels.among(totals(state).scanned, isScanComplete)
-  return <CountLabel count={countMatches(state)} unit={labels.found(countMatches(state), state.lostRows)} detail={detail} />
+  const unit = labels.found(countMatches(state), matchesLostInPageReload)
+  return <CountLabel count={countMatches(state)} unit={unit} detail={detail} />
 }
 
 const CountLabel = ({ count, unit, detail }: { readonly count: number; readonly unit: string; readonly detail: string }) => (

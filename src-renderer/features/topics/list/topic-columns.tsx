@@ -1,4 +1,6 @@
 // The columns of the topic list. When the table is too narrow, it drops the columns that have a `spare` number, lowest first.
+// A column's `value` is used for sorting, filtering and copying. Its `render`, if there is one, draws the cell.
+// A row has the `topic` and its `slowestGroups`: the groups with the highest lag on it, each with that lag in `total`.
 import type { CSSProperties } from 'react'
 import type { TopicRates, GroupLagOnTopic, TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { Sparkline } from '../../../charts/sparkline.tsx'
@@ -35,7 +37,7 @@ export interface TopicColumnOptions {
   readonly mayBeRestricted: boolean
   /** The producers, and the consumers without a group. Only the local cluster reports them. */
   readonly clients: ObservedClients | undefined
-  /** The time of the last poll. Only set in a large cluster, whose topics are polled in turns, so that each row shows its age. */
+  /** The time of the last poll. It is only set for a large cluster, whose topics are polled in turns. Each row then shows its age. */
   readonly sampledAtMs: number | undefined
 }
 
@@ -151,7 +153,7 @@ const ConsumerLink = ({ connection, group, total }: GroupLagOnTopic & { readonly
   </span>
 )
 
-/** Sorts by name, so that the links don't swap places whenever one group's lag overtakes the other's. */
+/** Returns the few groups that the cell has room to name. They are sorted by name, so that they don't swap places as their lags change. */
 const listNamedGroups = (slowestGroups: readonly GroupLagOnTopic[]) =>
   slowestGroups.slice(0, namedGroupsMax).sort((a, b) => (a.group < b.group ? -1 : 1))
 
@@ -182,17 +184,17 @@ const consumersColumn = ({ connection, mayBeRestricted, clients, sampledAtMs }: 
     if (groupCount === 0 && consumersWithoutGroup.length === 0)
       return <span className="muted">{mayBeRestricted ? listTexts.noVisibleGroup : listTexts.noGroup}</span>
     const consumerCount = groupCount + consumersWithoutGroup.length
-    // Groups are named first. Consumers without a group get the remaining names.
-    const remainingNames = Math.max(0, namedGroupsMax - groupCount)
+    // The cell has room for `namedGroupsMax` links. Groups come first, and consumers without a group fill the slots that are left.
+    const freeSlots = Math.max(0, namedGroupsMax - groupCount)
     return (
       <span className={styles.readers}>
         {listNamedGroups(slowestGroups).map(groupLag => (
           <ConsumerLink key={groupLag.group} connection={connection} {...groupLag} />
         ))}
-        {consumersWithoutGroup.slice(0, remainingNames).map(use => (
-          <span key={use.application} className={styles.reader} title={use.by.name}>
+        {consumersWithoutGroup.slice(0, freeSlots).map(consumer => (
+          <span key={consumer.application} className={styles.reader} title={consumer.by.name}>
             <span className="cut">
-              <ClientLinks connection={connection} uses={[use]} namedMax={1} />
+              <ClientLinks connection={connection} uses={[consumer]} namedMax={1} />
             </span>
           </span>
         ))}
@@ -206,6 +208,7 @@ const consumersColumn = ({ connection, mayBeRestricted, clients, sampledAtMs }: 
   },
 })
 
+/** Shows the size with a bar. The `<i>` is that bar, and `--share` is its length relative to the largest topic. */
 const sizeColumn = (largestBytes: number): Column<TopicRow> => ({
   id: 'size',
   title: titles.size,
