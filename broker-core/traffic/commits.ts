@@ -8,15 +8,18 @@ import { type Exchange, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
+/** `commits` counts the accepted commits, and `refused` those with an error. */
 const countNames = ['commits', 'refused'] as const
 
 /** The offset commits of one group member, or of a client that commits for a group without being a member. */
 export interface CommitActivity {
+  /** The key that identifies the client. */
   readonly client: string
   readonly groupId: string
   /** Empty for a client that is not a member: one that assigns partitions itself, or that resets offsets. */
   readonly memberId: string
   readonly isTransactional: boolean
+  /** The time of the last commit, accepted or not. */
   readonly lastMs: number
   /** The most recent commit intervals, oldest first. Commits less than 250 ms apart count as one. */
   readonly pausesMs: readonly number[]
@@ -38,6 +41,7 @@ interface CommitRow {
   /** The time of the last commit without an error. */
   acceptedMs: number | null
   readonly intervalsMs: number[]
+  /** The live counters, from which `counts` is read. */
   readonly tallies: Tallies<(typeof countNames)[number]>
 }
 
@@ -49,8 +53,8 @@ interface CommitResponse {
 const rowsMax = 5_000
 const intervalsMax = 8
 const intervalMinMs = 250
-/** Rows are kept this long, so that the commit interval of a client that rarely commits stays known. */
-const retentionMs = 3_600_000
+/** A connected client is listed for this long after its last commit, so that its interval stays known even if it rarely commits. */
+const listedAfterCommitMs = 3_600_000
 
 /** Observes OffsetCommit and TxnOffsetCommit responses, and keeps one row for each client, group and member. */
 export class CommitTracker {
@@ -60,8 +64,9 @@ export class CommitTracker {
     observe(txnOffsetCommit, { answered: (...args) => this.#onCommitResponse(...args) }),
   ]
 
+  /** With the scope `recent`, the counts cover the last 15 to 30 seconds, and older rows are listed only if `isStillRelevant`. */
   activity(scope: Scope, nowMs: number): CommitActivity[] {
-    const isStillRelevant = (row: CommitRow) => nowMs - row.lastMs < retentionMs && row.client.connections > 0
+    const isStillRelevant = (row: CommitRow) => nowMs - row.lastMs < listedAfterCommitMs && row.client.connections > 0
     return this.table
       .rows(scope, nowMs, isStillRelevant)
       .map(({ client, groupId, memberId, isTransactional, lastMs, intervalsMs, tallies }) => ({
@@ -83,6 +88,7 @@ export class CommitTracker {
       )
   }
 
+  /** An exchange is a request, with its API and the client that sent it. */
   #onCommitResponse(exchange: Exchange<CommitApi>, response: CommitResponse | undefined, nowMs: number): void {
     const row = this.#findOrAddRow(exchange, nowMs)
     const errorCode = firstError(response)

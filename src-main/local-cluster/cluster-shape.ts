@@ -95,7 +95,10 @@ export const listPorts = (shape: ClusterShape): number[] => [
   ...Object.values(shape.security?.ports ?? {}),
 ]
 
-/** Lists the addresses of all nodes in this process: each voter's controller address, and each broker's addresses by listener. */
+/**
+ * Lists the current addresses of all nodes, which replace those that the metadata log has from earlier starts: each voter's controller
+ * address, and each broker's addresses by listener. `runId` identifies this start of the cluster.
+ */
 export function describeHostedNodes(shape: ClusterShape, runId: string): HostedNodes {
   const { controllerPorts, host, security } = shape
   const brokers = membersOf(shape).map(({ brokerId, port }) => {
@@ -118,16 +121,16 @@ function quorumProperty({ controllerPorts, host, voterDirectoryIds }: ClusterSha
     : ['controller.quorum.bootstrap.servers', controllerPorts.map(port => `${host}:${port}`).join(',')]
 }
 
-/** Lowers the replication settings for a cluster with fewer than three brokers, which Kafka's defaults for internal topics need. */
-export function replicationProperties(voters: number): [name: string, value: string][] {
-  const replicationFactor = String(Math.min(3, voters))
+/** Returns the replication settings. Kafka's defaults for internal topics need three brokers, so a smaller cluster gets lower values. */
+export function replicationProperties(voterCount: number): [name: string, value: string][] {
+  const replicationFactor = String(Math.min(3, voterCount))
   return [
     ['default.replication.factor', replicationFactor],
     ['offsets.topic.replication.factor', replicationFactor],
     ['transaction.state.log.replication.factor', replicationFactor],
-    ['transaction.state.log.min.isr', String(Math.min(2, voters))],
+    ['transaction.state.log.min.isr', String(Math.min(2, voterCount))],
     ['share.coordinator.state.topic.replication.factor', replicationFactor],
-    ['share.coordinator.state.topic.min.isr', String(Math.min(2, voters))],
+    ['share.coordinator.state.topic.min.isr', String(Math.min(2, voterCount))],
   ]
 }
 
@@ -135,11 +138,13 @@ export function replicationProperties(voters: number): [name: string, value: str
 export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string, string> {
   const { host, ports, controllerPorts, security } = shape
   const isController = isVoter(shape, nodeId)
-  const brokerListeners = formatBrokerListeners(shape, nodeId, security === undefined ? host : securedBindHost(security, host))
+  // The secured listener may bind to another address than the one that it advertises.
+  const bindHost = security === undefined ? host : securedBindHost(security, host)
+  const brokerListeners = formatBrokerListeners(shape, nodeId, bindHost)
   const directory = brokerDirectory(shape.dataDirectory, nodeId)
   // Later entries override earlier ones.
   return new Map([
-    // If `log.dirs` equals `metadata.log.dir`, Brokerbench's brokers take it as one path, even if it contains commas.
+    // `log.dirs` below is normally split at commas. If it equals this property, it is not, so the directory's path may contain commas.
     ['metadata.log.dir', directory],
     ...replicationProperties(ports.length),
     ...(security === undefined ? [] : securedProperties(security, shape.fault)),

@@ -2,7 +2,7 @@
 // identified by their index.
 // Example: after `add(0, [100, 5])` and `add(2_000, [160, 5])`, `perSecond(0)` is 30 and `perSecond(1)` is 0.
 
-/** A longer interval between two samples means that sampling was interrupted, unless the sampler chose to wait that long. */
+/** An interval between two samples that is longer than this counts as a gap: sampling was interrupted, as when the computer sleeps. */
 export const certainGapMs = 60_000
 /** A rate needs two samples that are at least this far apart. */
 const spanMinMs = 500
@@ -26,8 +26,8 @@ export class RateWindow {
   }
 
   /**
-   * Adds a sample of all counters. `wasQueued` is true if the sampler was busy with other groups or topics since the previous
-   * sample. A long interval then does not count as an interruption.
+   * Adds a sample of all counters. In a large cluster, groups and topics take turns being sampled. `wasQueued` is true if this sample
+   * had to wait for its turn. A long interval is then normal, and does not count as a gap.
    */
   add(atMs: number, counters: readonly number[], wasQueued = false): void {
     const previous = this.#samples.at(-1)
@@ -36,13 +36,17 @@ export class RateWindow {
     // An average across a gap, such as a night's sleep, says nothing about the current rate.
     const isAfterGap = intervalMs > certainGapMs && !wasQueued
     const earlierSamples = hasClockGoneBack || isAfterGap ? [] : this.#samples
-    // The last sample before the window is kept, so that the samples span all of it.
-    const firstKeptIndex = earlierSamples.findLastIndex(sample => readTimeMs(sample) <= atMs - this.#windowMs)
+    // Old samples are dropped. The last one before the window is kept, if there is one, so that the samples span the whole window.
+    const windowStartMs = atMs - this.#windowMs
+    const lastIndexBeforeWindow = earlierSamples.findLastIndex(sample => readTimeMs(sample) <= windowStartMs)
     const newSample = [atMs].concat(counters)
-    this.#samples = earlierSamples.slice(Math.max(0, firstKeptIndex)).concat([newSample])
+    this.#samples = earlierSamples.slice(Math.max(0, lastIndexBeforeWindow)).concat([newSample])
   }
 
-  /** Forgets the earlier values of the counters from this index on, by setting them to NaN. Their rates start over. */
+  /**
+   * Restarts the rates of the counter with this index and of all counters after it, for example after an offset reset has made them jump.
+   * Their stored values become NaN, which `perSecond` skips.
+   */
   restartFrom(counterIndex: number): void {
     for (const sample of this.#samples) sample.fill(Number.NaN, firstCounterIndex + counterIndex)
   }

@@ -1,6 +1,7 @@
 // Produces the records of imports, copies and dead-letter replays, in a way that lets an interrupted transfer resume. After any failure,
-// each partition contains the first N of the records that were assigned to it: in order, exactly once and without gaps. The writer's
-// position says how many were acknowledged, and has the producer id with which the next attempt can look up the exact number.
+// each partition contains the first N of the records that were assigned to it: in order, exactly once and without gaps.
+// `position()` returns what the next attempt needs to find N. That is the number of acknowledged records in each partition, and the
+// producer id. The brokers may have written more records than they acknowledged, and the next attempt looks those up by that id.
 import { setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
@@ -19,13 +20,13 @@ const batchBytes = 262_144
 const bufferBytes = 33_554_432
 /** Kafka's default for `max.request.size`. */
 const defaultRequestBytes = 1_048_576
-/** After a pause, a rate-limited writer catches up by at most this much. */
-const catchUpMs = 100
+/** A rate-limited writer that is behind its schedule sends faster to catch up, but makes up for at most this much time. */
+const catchUpMaxMs = 100
 
 export interface WriterOptions {
   readonly client: KafkaClient
   readonly topic: string
-  /** Every record must pass this check before it is sent. */
+  /** Its `admit` throws for a record that would bypass a rule of the topic's schema, such as field encryption. */
   readonly check: WriteCheck
   /** How records are assigned to partitions. */
   readonly rules: PartitionerRules
@@ -46,33 +47,36 @@ export interface WriterOptions {
 
 export interface TransferredRecord {
   readonly record: ImportedRecord
-  /** The record's position in its source, such as its line in a file. */
+  /** The record's line in the imported file. For a copy, it is the record's offset in the source topic. */
   readonly line: number
 }
 
 export interface WriteOptions<Item> {
   /** True if the items include those that earlier attempts have written, as when a file is read again. Those are then skipped. */
   readonly beginsAgain?: boolean
-  /** `scanned` counts the records of this call, including skipped ones. */
-  readonly onSent?: (item: Item, scanned: number) => void
-  readonly onAcknowledged?: (item: Item, where: RecordMetadata) => void
+  /** `itemCount` is the number of items that this call of `write` has read so far, including skipped ones. */
+  readonly onSent?: (item: Item, itemCount: number) => void
+  readonly onAcknowledged?: (item: Item, metadata: RecordMetadata) => void
 }
 
 export async function openWriter(options: WriterOptions): Promise<RecordWriter> {
   const { client, batchBytesMax = defaultRequestBytes, compression = 'none' } = options
+  // The producer checks a record's size before compression, but the topic's limit applies after it.
+  // So with compression, the producer accepts any record that fits into its buffer.
+  const requestBytesMin = compression === 'none' ? defaultRequestBytes : bufferBytes
   const properties = {
     'linger.ms': 20,
     'batch.size': Math.min(batchBytes, batchBytesMax),
     'compression.type': compression,
-    // The producer checks a record's size before compression, so with compression it must allow more than the topic's limit.
-    'max.request.size': Math.max(batchBytesMax, compression === 'none' ? defaultRequestBytes : bufferBytes),
+    'max.request.size': Math.max(batchBytesMax, requestBytesMin),
     'buffer.memory': Math.max(batchBytesMax, bufferBytes),
     // With one request in flight, the acknowledged records of a partition are always a prefix of those sent.
     'max.in.flight.requests.per.connection': 1,
   }
-  // The client already has the security settings.
-  const security = {}
-  const producer = new KafkaProducer(properties, client, security, { stopsAtFailure: true })
+  // A producer needs security settings only to create a client of its own. This one uses `client`.
+  const noSecuritySettings = {}
+  // With `stopsAtFailure`, nothing is sent after a batch has failed, because that would leave a gap.
+  const producer = new KafkaProducer(properties, client, noSecuritySettings, { stopsAtFailure: true })
   // The producer id is needed later to find out which records the brokers received.
   const { producerId } = await producer.ready()
   return new RecordWriter(options, producer, producerId)
@@ -111,7 +115,9 @@ export class RecordWriter {
   /** Returns what a later attempt needs to resume. `keyless` lists the partitions that records without a key are spread over. */
   position(): ImportPosition {
     const { keyless, partitionCount } = this.#options.rules
-    const partitions = this.#progress.partitions(this.#isClosed)
+    // While the writer is open, more records may follow, so the counts are marked as not final.
+    const areCountsFinal = this.#isClosed
+    const partitions = this.#progress.partitions(areCountsFinal)
     return {
       clusterId: this.#options.client.cluster().clusterId,
       keyless,
@@ -135,8 +141,9 @@ export class RecordWriter {
     try {
       signal.throwIfAborted()
       await this.#sendAll(items, options)
-      // Send the last batches without lingering. Failures are reported by `drain`.
+      // Send the last batches without lingering.
       void this.#producer.flush()
+      // This waits for all acknowledgements, and throws if a send has failed or the signal has aborted.
       await this.#inFlight.drain()
     } catch (error) {
       await Promise.race([this.close(), setTimeout(drainTimeoutMs, undefined, { ref: false })])
@@ -159,10 +166,10 @@ export class RecordWriter {
     const skipCountByPartition = new Map(
       options.beginsAgain === true ? earlier.map(({ partition, records }) => [partition, records]) : [],
     )
-    let scanned = 0
+    let itemCount = 0
     for await (const item of items) {
       const partition = this.#choosePartition(item.record)
-      scanned += 1
+      itemCount += 1
       const leftToSkip = skipCountByPartition.get(partition) ?? 0
       if (leftToSkip > 0) {
         skipCountByPartition.set(partition, leftToSkip - 1)
@@ -174,18 +181,18 @@ export class RecordWriter {
       if (bytesPerSecond !== null) await this.#throttle(toRecordsPerSecond(bytesPerSecond, item.record))
       await this.#inFlight.waitForRoom()
       this.#send(partition, item, options)
-      options.onSent?.(item, scanned)
+      options.onSent?.(item, itemCount)
     }
   }
 
   /** Waits until the current record is due, and schedules the next one. */
   async #throttle(recordsPerSecond: number): Promise<void> {
     const nowMs = performance.now()
-    const dueAtMs = Math.max(this.#nextDueAtMs ?? nowMs, nowMs - catchUpMs)
+    const dueAtMs = Math.max(this.#nextDueAtMs ?? nowMs, nowMs - catchUpMaxMs)
     this.#nextDueAtMs = dueAtMs + 1_000 / recordsPerSecond
-    // `waitUntilDue` takes the index of a record in a series and the start of that series. Here, each record starts its own.
-    const recordIndex = 0
-    await waitUntilDue(recordsPerSecond, recordIndex, dueAtMs, this.#options.signal)
+    // `waitUntilDue` waits until `dueAtMs`, plus the time for a number of earlier records at this rate. `dueAtMs` already includes those.
+    const earlierRecordCount = 0
+    await waitUntilDue(recordsPerSecond, earlierRecordCount, dueAtMs, this.#options.signal)
   }
 
   #send<Item extends TransferredRecord>(partition: number, item: Item, { onAcknowledged }: WriteOptions<Item>): void {

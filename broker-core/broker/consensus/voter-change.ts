@@ -1,5 +1,6 @@
 // The leader's side of changes to the KRaft voters (KIP-853): adding, removing and updating a voter, and upgrading kraft.version.
 // `core` is this node's Raft state. `core.leading` exists only while the node is the leader, and is a new object in each epoch.
+// `core.members.latest` is the quorum's newest membership, committed or not: its voters and its kraft.version.
 // The `try…` functions change nothing: they return the voters that would result, or a rejection.
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
@@ -38,6 +39,8 @@ import { ownVoter } from './voter-update.ts'
 /** How often to check whether a new voter has caught up. */
 const catchUpPollMs = 50
 const timeoutMsDefault = 30_000
+/** Stands in for the kraft.version range of a new voter that has not reported it yet. It passes every version check. */
+const anyKRaftVersion = { min: 0, max: 99 }
 
 /** A voter is identified by its node id together with its directory id, so a request must have both. */
 const isCompleteKey = ({ id, directoryId }: ReplicaKey): boolean => id >= 0 && directoryId !== undefined
@@ -101,11 +104,10 @@ export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): P
       return rejectChange('INVALID_REQUEST', `A voter needs an id, a directory id and a listener ${listenerName}.`)
     const staticQuorumError = checkDynamicQuorum(core.members.latest, 'add')
     if (staticQuorumError !== undefined) return staticQuorumError
-    // `kraftVersions` is only a placeholder until the voter has reported its range.
-    const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: { min: 0, max: 0 } }
+    const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: anyKRaftVersion }
     return await runExclusively(core, leading, async () => {
-      // Reject a duplicate before contacting the voter. Its supported versions are not known yet, so this check assumes all of them.
-      const precheck = tryAddVoter(core.members.latest, { ...voter, kraftVersions: { min: 0, max: 99 } })
+      // Reject a duplicate before contacting the voter.
+      const precheck = tryAddVoter(core.members.latest, voter)
       if (isRejectedChange(precheck)) return precheck
       const kraftVersions = await core.options.peers.kraftVersionsAt(listener).catch(() => undefined)
       if (core.leading !== leading) return rejectChange('NOT_CONTROLLER', 'The leader has lost its role.')
@@ -130,6 +132,7 @@ export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): P
 /** Waits until the voter has caught up, because it would otherwise delay commits. Returns false on a timeout or a loss of leadership. */
 async function waitUntilCaughtUp(core: Core, leading: Leading, voter: Voter, timeoutMs: number): Promise<boolean> {
   const { clock } = core.options
+  // The voter counts as caught up if it has reached the end of the leader's log within this time.
   const recentMs = core.timeouts.fetchTimeoutMs * 1.5
   const deadlineMs = clock.monotonicMs() + Math.min(timeoutMs, recentMs)
   while (core.leading === leading && !core.stopped) {
@@ -141,7 +144,7 @@ async function waitUntilCaughtUp(core: Core, leading: Leading, voter: Voter, tim
   return false
 }
 
-/** RemoveRaftVoter (81). A leader that removes itself continues until that is committed, and then resigns (`leading.ts`). */
+/** Handles RemoveRaftVoter (81). A leader that removes itself continues until that is committed, and then resigns (`leading.ts`). */
 export function removeVoter(core: Core, request: RequestOf<typeof removeRaftVoter>): Promise<ChangeOutcome> {
   return runAsLeader(core, request.clusterId, async leading => {
     const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
@@ -177,6 +180,7 @@ export async function updateVoter(
       )
     return await applyVoterUpdate(core, leading, voter)
   })
+  // A voter sends this request directly, as it does the other Raft requests, so it expects their error for a wrong leader.
   const error: KafkaErrorName = outcome.error === 'NOT_CONTROLLER' ? 'NOT_LEADER_OR_FOLLOWER' : outcome.error
   const [leader] = leaderEndpoints(core)
   const { host, port } = leader ?? { host: '', port: 0 }
@@ -212,9 +216,10 @@ export function upgradeKRaftVersion(core: Core, level: number, options: { readon
   if (leading === undefined) return 'This node does not lead the quorum.'
   const { latest } = core.members
   if (level === latest.kraftVersion) return undefined
-  const own = ownVoter(core)
+  // The upgrade needs each voter's directory id and versions. The others have reported theirs with UpdateRaftVoter.
   const reportedVoters = new Map(leading.reportedVoters)
-  if (own !== undefined) reportedVoters.set(own.id, own)
+  const thisNode = ownVoter(core)
+  if (thisNode !== undefined) reportedVoters.set(thisNode.id, thisNode)
   const proposal = tryUpgradeVoters(latest, level, reportedVoters)
   if ('why' in proposal) return proposal.why
   const rejection = checkChangeCanStart({

@@ -6,7 +6,9 @@ import type { BatchMemoryPool } from './buffer-pool.ts'
 import { type Appended, numberAfter, ProducerBatch } from './producer-batch.ts'
 
 const epochMax = 32_767
-/** Spare room for a batch that becomes a little larger than the previous one. */
+/** The base sequence of a batch from a producer that is not idempotent. */
+const noSequence = -1
+/** A new batch gets a buffer of the previous batch's size, plus this many bytes. */
 const spareBytes = 256
 
 /** What decides whether a batch can be sent now. */
@@ -33,7 +35,7 @@ export class PartitionBatches {
   #inFlight: ProducerBatch[] = []
   #inFlightBrokerId = -1
   /** The size of the last batch that was sent. */
-  #lastBytes = 0
+  #lastSentBatchBytes = 0
   /** The producer id and epoch that the current sequence numbers belong to. */
   #idAndEpoch: ProducerIdAndEpoch | undefined
   #nextSequence = 0
@@ -68,9 +70,12 @@ export class PartitionBatches {
     return last?.hasRoomFor(bytes, batchSize) === true ? last : undefined
   }
 
-  /** Starts a batch with its first record, and closes the previous one as full. `batchNumber` orders batches by their creation. */
+  /**
+   * Opens a batch with its first record. If the previous batch is still open, it is closed and returned as `full`. A batch's `closedFor`
+   * says why it accepts no more records. `batchNumber` orders batches by their creation.
+   */
   startBatch(
-    first: Appended,
+    firstRecord: Appended,
     batchNumber: number,
     nowMs: number,
   ): { readonly opened: ProducerBatch; readonly full: ProducerBatch | undefined } {
@@ -78,13 +83,13 @@ export class PartitionBatches {
     const isLastStillOpen = last !== undefined && last.closedFor === undefined
     const full = isLastStillOpen ? last : undefined
     if (full !== undefined) full.closedFor = 'full'
-    const expectedBytes = full?.builder.sizeBytes() ?? this.#lastBytes
+    const expectedBytes = full?.builder.sizeBytes() ?? this.#lastSentBatchBytes
     const builder = new BatchBuilder(this.#pool.take(expectedBytes + spareBytes))
     const opened = new ProducerBatch(
       { topic: this.topic, partition: this.partition, number: batchNumber, createdAtMs: nowMs },
       builder,
     )
-    opened.append(first)
+    opened.append(firstRecord)
     this.#waiting.push(opened)
     return { opened, full }
   }
@@ -93,8 +98,10 @@ export class PartitionBatches {
   dueAtMs({ lingerMs, isUrgent, canJoinRequest = false }: Omit<SendConditions, 'nowMs'>): number {
     const first = this.#waiting[0]
     if (first === undefined || !this.#maySendNext(first)) return Number.POSITIVE_INFINITY
-    const isReady = isUrgent || canJoinRequest || this.#waiting.length > 1 || first.closedFor !== undefined
-    return Math.max(first.notBeforeMs, isReady ? 0 : first.createdAtMs + lingerMs)
+    const isComplete = this.#waiting.length > 1 || first.closedFor !== undefined
+    const skipsLinger = isUrgent || canJoinRequest || isComplete
+    const { notBeforeMs: retryBackoffEndMs } = first
+    return Math.max(retryBackoffEndMs, skipsLinger ? 0 : first.createdAtMs + lingerMs)
   }
 
   /** Whether the batch may be sent while earlier ones are in flight. */
@@ -108,13 +115,14 @@ export class PartitionBatches {
   take(brokerId: number, idAndEpoch: ProducerIdAndEpoch, conditions: SendConditions): ProducerBatch | undefined {
     const first = this.#waiting[0]
     if (first === undefined || this.dueAtMs(conditions) > conditions.nowMs) return undefined
-    // The previous leader may still accept the batches that are in flight to it.
-    if (this.#isIdempotent && this.#inFlight.length > 0 && this.#inFlightBrokerId !== brokerId) return undefined
+    // After a leader change, the old leader may still accept the batches in flight to it. Wait for those, to keep the order.
+    const isInFlightToOtherBroker = this.#inFlight.length > 0 && this.#inFlightBrokerId !== brokerId
+    if (this.#isIdempotent && isInFlightToOtherBroker) return undefined
     if (this.#hasSequenceGap) this.#restartSequence()
     this.#waiting.shift()
     first.closedFor ??= chooseCloseReason(conditions)
     this.#stamp(first, idAndEpoch)
-    this.#lastBytes = first.builder.sizeBytes()
+    this.#lastSentBatchBytes = first.builder.sizeBytes()
     this.#inFlight.push(first)
     this.#inFlightBrokerId = brokerId
     return first
@@ -124,9 +132,10 @@ export class PartitionBatches {
   #stamp(batch: ProducerBatch, idAndEpoch: ProducerIdAndEpoch): void {
     if (batch.stamp !== undefined) return
     if (!this.#isIdempotent) {
-      batch.stamp = { ...idAndEpoch, baseSequence: -1 }
+      batch.stamp = { ...idAndEpoch, baseSequence: noSequence }
       return
     }
+    // If the producer has a new id or epoch, the partition switches to it once no batch with the old one is in flight.
     if (this.#inFlight.length === 0 && isNewer(idAndEpoch, this.#idAndEpoch)) this.#startSequence(idAndEpoch)
     batch.stamp = { ...(this.#idAndEpoch ?? idAndEpoch), baseSequence: this.#nextSequence }
     this.#nextSequence = numberAfter(this.#nextSequence, batch.builder.recordCount)
@@ -139,8 +148,8 @@ export class PartitionBatches {
   }
 
   /**
-   * Starts the next epoch with sequence number 0. None of the waiting batches can have been written, because the broker refused
-   * the one before them.
+   * Closes a gap by starting the next epoch with sequence number 0. The waiting batches lose their stamps, and get new ones when they are
+   * sent. That cannot create duplicates: they come after the gap, so the broker has written none of them.
    */
   #restartSequence(): void {
     this.#hasSequenceGap = false

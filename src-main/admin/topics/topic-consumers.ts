@@ -19,6 +19,7 @@ import type { SampledGroup } from '../../sampling/polling/probe.ts'
 /** Older committed offsets may no longer tell whether a group has passed a record. */
 const recentOffsetsMaxAgeMs = 30_000
 
+/** Some groups from the sampler's list, with access to their lag. */
 export interface ConsumersSample<Group extends SampledGroup = SampledGroup> {
   readonly groups: readonly Group[]
   /** Returns the object that follows a group's lag over time. Its `now` is the latest sample of the group. */
@@ -40,6 +41,7 @@ export function isGroupRead(sampler: ClusterSampler, group: string): boolean {
   if (groupSample === undefined || groupSample.asOfMs === null) return false
   const wasLastReadSuccessful = !groupSample.isStale
   const hasKnownTopics = groupSample.topics.length > 0
+  // This is also true for a group that the cluster no longer lists.
   const hasReadError = sampler.listed(group)?.error !== null
   return wasLastReadSuccessful || hasKnownTopics || hasReadError
 }
@@ -144,12 +146,14 @@ function getTopicTotals(topic: string, groupSample: GroupLag): TopicTotals {
 const findSampleTime = ({ asOfMs }: GroupLag, { isLargeCluster }: ConsumersSample): { readonly asOfMs?: number } =>
   isLargeCluster === true && asOfMs !== null ? { asOfMs } : {}
 
-/** The result is cached per array, because it is needed once for each of a group's topics, and there may be thousands. */
+/** `oncePer` caches the result for each array. A group may have thousands of topics, and its partitions should be grouped only once. */
 const groupByTopic = oncePer((partitions: readonly TopicPartition[]) => groupedBy(partitions, it => it.topic))
 
-/** `uncommitted` lists the non-empty partitions for which the group has no committed offset. */
-const sumTopicLag = (topic: string, partitionLags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag =>
-  sumGroupLag(partitionLags, uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? []))
+/** `uncommitted` lists the non-empty partitions for which the group has no committed offset. They make the sum a lower bound. */
+function sumTopicLag(topic: string, partitionLags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag {
+  const uncommittedInTopic = uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? [])
+  return sumGroupLag(partitionLags, uncommittedInTopic)
+}
 
 export function toGroupLagOnTopic(
   group: string,

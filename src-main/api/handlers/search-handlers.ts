@@ -34,6 +34,8 @@ const oneItemAtATime = { bufferedItemsMax: 1 }
 /**
  * Handlers for searching and transferring records. Each job that decodes records or runs a filter gets its own worker process. The
  * histogram, the scan cache, uploads and downloads run in the main process.
+ * `streamWithinLimit` holds one of a limited number of slots while its stream runs. `workers.stream` runs a job in a worker, and yields its
+ * results. It takes the job's request as a function, which it calls again for the next worker if one crashes.
  */
 export function searchHandlers(workbench: Workbench): SearchHandlers {
   const { connections, monitors } = workbench
@@ -43,7 +45,6 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
   const acquireTailSlot = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
   const copies = trackCopies(connections, workers)
   const histograms = createHistogramCache(Date.now)
-  // `workers.stream` takes a function that returns the job's request. It calls that again when it replaces a crashed worker.
   return {
     'records.scan': (request, context) =>
       streamWithinLimit(acquireJobSlot, () => streamScan(workers, request, scanOptions(request, context))),
@@ -62,7 +63,8 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     'records.tail': (request, { signal }) => streamWithinLimit(acquireTailSlot, () => streamTail(workers, request, signal)),
     async 'records.histogram'(request, { signal }) {
       const { topicDetails, histogramClient } = monitors.of(request.connection)
-      // Transaction markers take up offsets, so a topic that has any has no exact record count. `topicDetails` is told if one is found.
+      // The histogram may come across a transaction marker. Markers take up offsets, so the topic's record count is then only an upper
+      // bound. `topicDetails` remembers that for the other views.
       const onTransactionMarker = topicDetails.noteMarker
       const histogram = await computeHistogram(histogramClient, request, signal, onTransactionMarker, histograms)
       // A scan is likely to follow, so its worker is started now.
@@ -84,7 +86,9 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     },
     async *'transfer.import'(request, { signal }) {
       const input = { ...request, path: resolvePath(request.path) }
-      const options = { signal: AbortSignal.any([signal, connections.whileWritable(request.connection)]), writes: true }
+      // This signal aborts when the connection becomes read-only.
+      const untilReadOnly = connections.whileWritable(request.connection)
+      const options = { signal: AbortSignal.any([signal, untilReadOnly]), writes: true }
       const runImport = () => workers.stream('transfer.import', () => input, options)
       yield* streamWithinLimit(acquireJobSlot, runImport, error => toWriteError(error, 'the import'))
     },
@@ -202,7 +206,7 @@ function trackCopies(connections: Pick<Connections, 'whileWritable'>, workers: D
           isDone = progress.done
           yield progress
         }
-        // The usual READ_ONLY error would imply that nothing was written, so this is reported as REFUSED.
+        // A READ_ONLY error would tell the caller that nothing was written. Some records may have been copied, so this is REFUSED instead.
         if (untilReadOnly.aborted && !isDone) throw refused(`the copy was stopped: ${cancelled(untilReadOnly).message}`)
       } finally {
         untilReadOnly.removeEventListener('abort', onReadOnly)

@@ -1,5 +1,7 @@
-// Runs a failure scenario for the CLI, which starts the user's application itself. Once the topics exist, the application is started, and
-// the scenario's timeline of input records and faults begins when it is working. If it crashes, it is restarted or fails the scenario.
+// Runs a failure scenario for the CLI, which starts the user's application itself. `ScenarioRun` does most of the work, in these steps:
+// 1. It creates the scenario's topics, and then calls `prepared`. This file uses that to start the application, and waits until it works.
+// 2. It plays the timeline: feeds produce input records while faults are injected. A crashed application is restarted, or fails the run.
+// 3. It checks the scenario's expectations against the evidence that it has collected.
 import { alterConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
@@ -16,10 +18,11 @@ import { type CommandOptions, UserCommands } from './baseline/user-commands.ts'
 import { clockText, type Report, withOutcome } from './report.ts'
 import { type RunOptions, ScenarioRun } from './scenario-run.ts'
 import { type Scenario, signalledFaults } from './scenario.ts'
-import { timedOut } from './verdicts/verdict.ts'
+import { timedOut as failWithPossibleTimeout } from './verdicts/verdict.ts'
 
 interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 'registry' | 'loadSource'>, CommandOptions {
   readonly command: readonly string[]
+  /** The id of the application's consumer group or share group. */
   readonly group: string
   /** Kills the application's processes if this process dies. */
   readonly guard: Guard
@@ -62,7 +65,7 @@ export class ApplicationRun {
     this.#run = new ScenarioRun({
       ...options,
       application: this.#application,
-      prepared: (tools, client) => this.#start(tools, client),
+      prepared: (tools, client) => this.#startApplication(tools, client),
       readResult: options.commands.result === undefined ? undefined : signal => this.#commands.readResult(signal),
       say: line => this.#say(line),
     })
@@ -70,8 +73,8 @@ export class ApplicationRun {
   }
 
   /**
-   * What the run has shown about the application, with the `lines` that --result printed. For a run without faults, this yields the
-   * baseline that other runs are compared with. Undefined until the run is evaluated.
+   * The run's evidence, and the `lines` that --result printed. Undefined until the run is evaluated. If this is a run without faults, they
+   * become part of the baseline, which the runs with faults are compared with.
    */
   get observed(): BaselineRun | undefined {
     const { evidence } = this.#run
@@ -101,18 +104,20 @@ export class ApplicationRun {
   /** An application that crashed and stayed down fails an implicit expectation. */
   #addCrashFailure(view: ScenarioRunView): ScenarioRunView {
     if (this.isSkipped || this.#finalCrashSentence === undefined) return view
-    // On an overloaded computer, a timeout can crash a correct application too. `review` then makes the failure inconclusive.
-    const verdict = this.#run.overload.review(timedOut(this.#finalCrashSentence))
-    const failure = { title: 'The application keeps running', ...verdict }
-    // This recomputes the outcome from the expectations. The second argument would be the reason why the run did not finish.
-    return withOutcome({ ...view, expectations: [failure, ...view.expectations] }, undefined)
+    // On an overloaded computer, even a correct application may crash after a timeout. So the failure is marked as a possible timeout.
+    // `review` turns such a failure into an inconclusive verdict if the computer was overloaded during the run.
+    const verdict = this.#run.overload.review(failWithPossibleTimeout(this.#finalCrashSentence))
+    const crashExpectation = { title: 'The application keeps running', ...verdict }
+    // The outcome is derived again from the expectations alone, as for a run that has finished normally.
+    const noAbortReason = undefined
+    return withOutcome({ ...view, expectations: [crashExpectation, ...view.expectations] }, noAbortReason)
   }
 
   #say(line: string): void {
     this.#options.write(`${clockText(this.#run.view().elapsedMs)}  ${line}`)
   }
 
-  async #start(tools: RunTools, client: KafkaClient): Promise<void> {
+  async #startApplication(tools: RunTools, client: KafkaClient): Promise<void> {
     const { scenario, group } = this.#options
     assertSignalsSupported(scenario)
     // A share consumer cannot choose where it starts, and would skip the records that arrive before it has reached every broker.
@@ -146,14 +151,17 @@ export class ApplicationRun {
       if (clients.some(it => it.apis.some(({ api }) => workingApis.has(api)))) return true
       return connectedAtMs !== undefined && nowMs - connectedAtMs > workTimeoutMs
     }
-    // `waitFor` polls until the result is defined.
-    await waitFor(tools, 'the application', async () => (await isWorking()) || undefined, Number.POSITIVE_INFINITY)
+    // `waitFor` polls until the result is defined. It needs no timeout, because `isWorking` has its own.
+    const noTimeoutMs = Number.POSITIVE_INFINITY
+    await waitFor(tools, 'the application', async () => ((await isWorking()) ? true : undefined), noTimeoutMs)
   }
 
+  /** Lists the clients that the brokers have seen, except Brokerbench's own. */
   async #listApplicationClients() {
     const { clients } = await this.#options.brokers.traffic.activity('all')
-    // Without a pattern, every client matches except Brokerbench's own.
-    return clients.filter(it => matchesClient(undefined, it.clientId))
+    // `matchesClient` without a pattern for the client id accepts all clients but Brokerbench's.
+    const noPattern = undefined
+    return clients.filter(it => matchesClient(noPattern, it.clientId))
   }
 
   /** Records an exit, and returns whether to restart the application. */
@@ -165,7 +173,7 @@ export class ApplicationRun {
     if (this.#shouldRestart(exit)) {
       this.#say(`${sentence} Restarting it.`)
       this.#restartCount += 1
-      // This spares the new process the wait for the session timeout of the old one.
+      // End the crashed process's group sessions now, so that the new process need not wait for their timeout.
       this.#run.expireSessions()
       this.#run.notes.push(sentence)
       return true
@@ -178,9 +186,10 @@ export class ApplicationRun {
 
   #shouldRestart(exit: ApplicationExit): boolean {
     if (this.#restartCount >= restartsMax) return false
-    // Kafka Streams exits with status 0 after a fatal error, so a scenario that provokes one restarts after any exit.
-    const restartsAfterAnyExit = this.#options.scenario.restarts
-    if (restartsAfterAnyExit) return exit.wasLast
+    // If the scenario itself asks for restarts, any exit counts, because Kafka Streams exits with status 0 after a fatal error.
+    // An instance is restarted only if no other one is still running.
+    const { wasLast: wasLastInstance } = exit
+    if (this.#options.scenario.restarts) return wasLastInstance
     return this.#options.restarts && isApplicationCrash(exit)
   }
 }
@@ -193,6 +202,7 @@ function describeExit(exit: ApplicationExit, elapsedMs: number): string {
   return `${subject} ${isApplicationCrash(exit) ? 'crashed' : 'exited'} ${exit.how} at ${clockText(elapsedMs)}.`
 }
 
+/** A fault's `application` says what it does to the application. Some of those actions, such as `freeze`, need Unix signals. */
 function assertSignalsSupported({ faults }: Scenario): void {
   const signalledFault = faults.find(it => it.application !== undefined && signalledFaults.includes(it.application))
   if (process.platform === 'win32' && signalledFault !== undefined)

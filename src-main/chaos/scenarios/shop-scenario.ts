@@ -1,5 +1,6 @@
-// A scenario is a YAML text with faults to inject and expectations to check. This file builds the one for the sample shop, which is the
-// built-in sample application, and finds the reasons why the shop may prevent a scenario from running.
+// A scenario is a YAML text with faults to inject and expectations to check. The sample shop is a built-in demo application.
+// One built-in scenario tests the shop. The other built-in ones test the user's application, and must not use the shop's topics or groups.
+// This file builds the shop's scenario, and checks whether the shop's current state allows a scenario to run.
 import type { SampleShopView } from '../../contract/views/cluster.ts'
 import { formatFullList, listExpectedGroups, type Scenario } from './scenario.ts'
 
@@ -8,14 +9,15 @@ export type Shop = Pick<SampleShopView, 'state' | 'ordersPerSecond' | 'topics' |
 /** Only offered in the UI, since the CLI has no sample shop. */
 export const shopScenarioName = 'broker-disappears'
 
-/** At a lower rate, a partition may get no records for a while even without a fault. At a higher one, there are too many to compare. */
+/** Below this rate, a partition may get no records for a while even without a fault. */
 const ordersPerSecondMin = 10
+/** Above this rate, there are too many records to compare. */
 const ordersPerSecondMax = 500
 
-/** Why the shop cannot be evaluated in its current state. */
-export function findShopObstacle({ state, isReading, ordersPerSecond }: Shop): string | undefined {
+/** Returns why the shop's own scenario cannot run now, or undefined if it can. */
+export function findShopObstacle({ state, isReading: areConsumersActive, ordersPerSecond }: Shop): string | undefined {
   if (state !== 'running') return 'This scenario is about the sample shop. Start it on the Overview.'
-  if (!isReading) return 'The consumers of the sample shop have left their groups. Resume them first.'
+  if (!areConsumersActive) return 'The consumers of the sample shop have left their groups. Resume them first.'
   if (ordersPerSecond >= ordersPerSecondMin && ordersPerSecond <= ordersPerSecondMax) return undefined
   return `This scenario needs ${ordersPerSecondMin} to ${ordersPerSecondMax} orders a second. Change the rate of the sample shop on the Overview.`
 }
@@ -50,7 +52,7 @@ ${catchUpLines.join('\n')}
 `
 }
 
-/** Reports a shipped scenario that names topics or groups of the shop. It is meant for another application with the same names. */
+/** Takes a built-in scenario for the user's application. Returns an error if the shop already uses some of its topic or group names. */
 export function findShopNameClash({ topics, expectations }: Scenario, shop: Shop): string | undefined {
   const clashingNames = [
     ...topics.map(it => it.name).filter(name => shop.topics.includes(name)),
@@ -61,8 +63,8 @@ export function findShopNameClash({ topics, expectations }: Scenario, shop: Shop
 }
 
 /**
- * Returns why a scenario cannot run next to the shop. `name` is null for a user's own file, which may target the shop on purpose and so is
- * not checked.
+ * Returns why the shop prevents a scenario from running, or undefined if it doesn't. `name` is the name of a built-in scenario.
+ * It is null for a user's own file, which may target the shop on purpose and so is not checked.
  */
 export function findShopConflict(name: string | null, scenario: Scenario, shop: Shop): string | undefined {
   if (name === null) return undefined

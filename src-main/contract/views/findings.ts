@@ -105,9 +105,12 @@ export interface Diagnosis {
   readonly asOfMs: number
   /** Most severe first, and causes before their effects. */
   readonly findings: readonly Finding[]
-  /** The number of problems and risks, not counting advice. They come first in `findings`. With 0, the cluster counts as healthy. */
+  /**
+   * The number of alarms, which come first in `findings`. An alarm is a problem or a risk, unless it is only advice on how clients are
+   * configured or used. Without alarms, the cluster counts as healthy.
+   */
   readonly alarmCount: number
-  /** The number of findings that are only advice on how clients are configured or used. They come last in `findings`. */
+  /** The number of findings that are such advice, whatever their level. They come last in `findings`. */
   readonly adviceCount: number
   /** Null until enough is known. */
   readonly verdict: Verdict | null
@@ -143,7 +146,7 @@ export interface GroupDiagnosis {
   readonly trend: LagTrend
   /** The rate of the trend, in records per second. Null or absent while it is unknown. */
   readonly trendPerSecond?: number | null
-  /** The names of the partitions whose records are merely awaiting the next commit. */
+  /** The names of the partitions whose lag is harmless, because their records are only waiting for the group's next regular commit. */
   readonly keepingUp: readonly string[]
   /** The partitions in which an open transaction blocks the group. */
   readonly held: readonly PartitionPosition[]
@@ -155,6 +158,7 @@ export interface GroupDiagnosis {
   readonly writtenPerSecond: number | null
 }
 
+/** The state of one member of a diagnosed group. */
 export interface MemberDiagnosis {
   readonly memberId: string
   /** The name used in findings. */
@@ -173,7 +177,7 @@ export interface MemberDiagnosis {
   readonly commitsEveryMs: number | null
   /** The member's stalled partitions. */
   readonly standing: readonly StalledPartition[]
-  /** The number of stalled partitions. Only set for a very large group, where `standing` lists only the one that stalled last. */
+  /** Set only in a very large group, where `standing` is cut to the partition that stalled last. It is then the full count. */
   readonly stalledPartitions?: number
 }
 

@@ -22,8 +22,10 @@ import { separatedText, textDecoder, xml } from './text.ts'
 /** The name of a decoder, the decoder itself, or automatic choice. */
 export type DecoderChoice = DecoderName | 'auto' | Decoder
 
-/** The decoders that need no schema. */
-const formats: Readonly<Record<Exclude<DecoderName, 'empty' | 'internal' | 'streams' | 'subject' | TextEncoding>, Decoder>> = {
+/** The excluded names are not fixed decoders: they depend on the topic or on a text encoding, or stand for an empty value. */
+const schemalessDecoders: Readonly<
+  Record<Exclude<DecoderName, 'empty' | 'internal' | 'streams' | 'subject' | TextEncoding>, Decoder>
+> = {
   json,
   xml,
   text: textDecoder,
@@ -42,19 +44,22 @@ const formats: Readonly<Record<Exclude<DecoderName, 'empty' | 'internal' | 'stre
   hex,
 }
 const decodersByName: ReadonlyMap<string, Decoder> = new Map([
-  ...Object.entries(formats),
+  ...Object.entries(schemalessDecoders),
   ...otherEncodings.map(name => [name, encodedText(name)] as const),
 ])
 
-/** The first decoder that recognises the bytes is used. Hex recognises all bytes, so `separatedText` is inserted just before it. */
+/**
+ * The first decoder that recognises the bytes is used. The order is that of the list `decoders`, where hex is the final fallback.
+ * `separatedText` is not in that list. It accepts text with control characters, so it must come after the binary formats.
+ */
 const detectionOrder: readonly Decoder[] = decoders.flatMap(({ name }) =>
   name === 'hex' ? [separatedText, hex] : (decodersByName.get(name) ?? []),
 )
 
-/** A preview decodes only this many bytes: enough to detect the format, and to fill the cell even in hex. */
+/** A preview usually decodes only this many bytes: enough to detect the format, and to fill the cell even in hex. */
 const previewBytes = 2_048
 /** Binary formats can only be decoded whole. A preview does that for values up to this size. */
-const wholePreviewBytes = 65_536
+const wholePreviewBytesMax = 65_536
 /** The `isWhole` argument for bytes that are the entire value. */
 const wholeValue = true
 
@@ -82,7 +87,7 @@ function chooseForPreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoder
   const start = isSmall ? bytes : bytes.subarray(0, previewBytes)
   const choiceFromStart = { bytesToDecode: start, isWhole: isSmall, ...chooseDecoder(start, isSmall, choice, topicDecoders) }
   const isText = ['json', 'xml', 'text'].includes(choiceFromStart.decoder.name)
-  if (isSmall || isText || bytes.length > wholePreviewBytes) return choiceFromStart
+  if (isSmall || isText || bytes.length > wholePreviewBytesMax) return choiceFromStart
   return { bytesToDecode: bytes, isWhole: true, ...chooseDecoder(bytes, wholeValue, choice, topicDecoders) }
 }
 
@@ -172,11 +177,12 @@ export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoder
   const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
   const byteSpans = guardDecoder(decoder, () => decoder.spans?.(bytes))
   if (byteSpans !== undefined) {
+    // `skipped` is the length of a prefix that the byte spans do not count. Here, they count from the start of the value.
     const text = guardDecoder(decoder, () => decoder.decode(bytes))
     return { characters: locateJsonFields(text), bytes: byteSpans, skipped: 0 }
   }
   if (detectLanguage(decoder, bytes) !== 'json') return 'it has no fields'
-  // The text is JSON, but the decoder cannot map it to the bytes, as with a compressed Avro container file.
+  // The text is JSON, but the decoder cannot map it to the bytes. That happens with compressed Avro, and with encodings such as UTF-16.
   return `its fields cannot be located because it is ${decoder.name === 'avro' ? 'compressed' : 'in another encoding'}`
 }
 
@@ -184,7 +190,7 @@ export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoder
 export const detectDecoder = (bytes: Uint8Array, topicDecoders: readonly Decoder[] = []): DecoderName =>
   bytes.length === 0 ? 'empty' : chooseForPreview(bytes, 'auto', topicDecoders).decoder.name
 
-/** Resolves the choice to a decoder, or detects one. `isWhole` is false if the bytes are only the start of the value. */
+/** Returns the chosen decoder, or detects one for `auto`, with a reason for the user. `isWhole` is false for the start of a value. */
 function chooseDecoder(
   bytes: Uint8Array,
   isWhole: boolean,

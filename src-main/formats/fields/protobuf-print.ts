@@ -1,6 +1,6 @@
-// A fast path that prints a Protobuf message as compact JSON, writing UTF-8 straight into the output. It goes through the
-// schema's fields by ascending number, the order in which serializers write them. Any other message goes to the full decoder
-// (`ProtobufReader.message`), which gives the same text more slowly.
+// A fast path that prints a Protobuf message as compact JSON, writing UTF-8 straight into the output. It expects the fields
+// in ascending order of their numbers, which is how serializers write them. A message in another order, or with unusual fields, goes to the
+// full decoder (`ProtobufReader.message`), which gives the same text more slowly.
 // Example: for `message Order { int32 id = 1; string note = 2; }`, the bytes 08 2a are printed as {"id":42,"note":""}.
 import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
@@ -24,13 +24,14 @@ interface PrintedField {
 
 /** The JSON of enum numbers below this is cached. */
 const cachedEnumsMax = 128
-/** A tag has the field number above three bits for the wire type. */
-const wireTypeCount = 8
+/** A tag is the field number times this factor, plus the wire type. */
+const fieldNumberFactor = 8
 /** What `readTag` returns at the end of the message. */
 const endOfMessage = -1
+/** The wire type of proto2's deprecated groups. */
 const groupWireType = 3
 const fieldNumberMax = 2 ** 29 - 1
-/** Null for a type that only the full decoder can print. */
+/** Caches the results of `prepareFields`. */
 const fieldsByType = new WeakMap<MessageType, readonly PrintedField[] | null>()
 
 /**
@@ -41,11 +42,13 @@ export function compileProtobufPrinter(type: MessageType): (output: JsonOutput, 
   return (output, bytes, from) => {
     const reader = new ProtobufReader(bytes)
     reader.at = from
-    printMessage(output, reader, type, bytes.length, 0)
+    const depth = 0
+    printMessage(output, reader, type, bytes.length, depth)
     return true
   }
 }
 
+/** Returns null if only the full decoder can print the type. Well-known types such as `Timestamp` have a special JSON form. */
 function prepareFields(type: MessageType): readonly PrintedField[] | null {
   const hasDuplicateNumbers = new Set(type.fields.map(({ number }) => number)).size < type.fields.length
   if (isWellKnown(type) || hasDuplicateNumbers) return null
@@ -54,11 +57,12 @@ function prepareFields(type: MessageType): readonly PrintedField[] | null {
     const hasValidNumber = field.number >= 1 && field.number <= fieldNumberMax
     const isMap = field.keyType !== undefined
     const isSupported = hasValidNumber && !hasUndefinedType && !isMap && field.wireType !== groupWireType
+    const { key: quotedName, implied: defaultJson } = field
     return {
       field,
-      tag: isSupported ? field.number * wireTypeCount + field.wireType : Number.POSITIVE_INFINITY,
-      prefixJson: Buffer.from(`${field.key}:`),
-      absentJson: field.implied === undefined ? undefined : Buffer.from(`${field.key}:${field.implied}`),
+      tag: isSupported ? field.number * fieldNumberFactor + field.wireType : Number.POSITIVE_INFINITY,
+      prefixJson: Buffer.from(`${quotedName}:`),
+      absentJson: defaultJson === undefined ? undefined : Buffer.from(`${quotedName}:${defaultJson}`),
       enumTexts: [],
     }
   })
@@ -145,7 +149,7 @@ function printValue(
   depth: number,
 ): void {
   if (type === 'string') printString(output, reader)
-  else if (type === 'double') output.addNumber(readDouble(reader.bytes, reader.take(8)))
+  else if (type === 'double') printDouble(output, reader)
   else if (typeof type === 'string') printScalar(output, reader, type)
   else if (type.kind === 'message') printMessage(output, reader, type, readLengthPrefix(reader), depth + 1)
   else if (type.kind === 'enum') printEnum(output, reader.unsigned(), type, enumTexts)
@@ -153,6 +157,12 @@ function printValue(
 
 /** Moves the reader to the content of a length-delimited value, and returns the position after that content. */
 const readLengthPrefix = (reader: ProtobufReader): number => reader.end()
+
+function printDouble(output: JsonOutput, reader: ProtobufReader): void {
+  // `take` moves the reader past these bytes, and returns the position of the first.
+  const start = reader.take(Float64Array.BYTES_PER_ELEMENT)
+  output.addNumber(readDouble(reader.bytes, start))
+}
 
 function printString(output: JsonOutput, reader: ProtobufReader): void {
   const to = readLengthPrefix(reader)
@@ -172,7 +182,7 @@ function printEnum(output: JsonOutput, varint: number | bigint, type: EnumType, 
   output.addJson(enumText(type, Number(BigInt.asIntN(32, BigInt(varint)))))
 }
 
-/** Prints integers that are not negative directly. All other scalars are left to the full decoder. */
+/** Prints a non-negative int32, int64, uint32 or uint64 itself. All other scalars are left to the full decoder. */
 function printScalar(output: JsonOutput, reader: ProtobufReader, type: Extract<FieldType['type'], string>): void {
   const start = reader.at
   const is64Bit = type === 'int64' || type === 'uint64'

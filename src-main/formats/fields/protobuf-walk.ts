@@ -1,11 +1,16 @@
-// Searches a Protobuf message without decoding it. It follows the plan that was compiled from the schema and the query, and:
+// Searches a Protobuf message by walking over its bytes. That is much faster than the *full decoder*, which turns it into JSON.
+// A query has field paths, whose values it needs, and search words (*needles*), which it looks for in that JSON. From the schema and the
+// query, a *plan* is compiled for each message and field. Following the plans, the walk:
 // 1. skips the fields that the query does not need,
-// 2. adds the values at the query's field paths to the scan, including the defaults of absent fields,
-// 3. notes the search words ("needles") that the JSON would contain although the bytes don't, as in a field name or a number.
+// 2. collects the values at the query's paths, including the defaults of absent fields,
+// 3. finds the needles that the JSON would contain although the bytes don't. The caller searches the raw bytes itself.
 // Example: for `message Order { int64 id = 1; string note = 2; }` and the path `id`, it reads field 1 and skips field 2.
-// The `scan` holds the record's bytes and collects the results. Sets of needles are bit masks. `scan.textCharsLeft` is the remaining
-// budget for the length of the JSON, and `scan.varintEnd` is the position after the varint that was read last.
-// The walk gives up on a damaged or unusual message, and on one whose JSON might be too long. The caller then uses the full decoder.
+//
+// The `scan` holds the record's bytes and collects the results. Sets of needles are bit masks. In a plan, `needlesAlwaysShown` are known in
+// advance to be in the JSON, like "note" in a field name. `needlesToCheck` depend on the value, like "42" in a number.
+//
+// The walk gives up, by returning false, on a damaged or unusual message. The caller then uses the full decoder. The walk also gives up if
+// the JSON might be too long for that decoder. So it subtracts each field's longest possible JSON from the budget `scan.textCharsLeft`.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
 import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
@@ -19,7 +24,7 @@ import {
   type FieldWalk,
   hasControlCharacters,
   indentCharsMax,
-  memberCharsMax,
+  memberCharsMax as unknownFieldCharsMax,
   readDouble,
   giveUpPosition,
   walkDepthMax,
@@ -44,26 +49,33 @@ const fixed32Wire = 5
 const wireTypeBits = 3
 const wireTypeMask = 0b111
 const tagMin = 1 << wireTypeBits
-/** The tags of the two fields of an `Any`. */
+/** The tags of the two fields of `google.protobuf.Any`, which wraps a message of any type. */
 const typeUrlTag = (1 << wireTypeBits) | lengthDelimitedWire
 const anyValueTag = (2 << wireTypeBits) | lengthDelimitedWire
+/** A varint of up to this many bytes always fits into an int32. */
+const int32VarintBytesMax = 4
+/** A varint of up to this many bytes always fits into a double. */
+const doubleVarintBytesMax = 7
+/** The nesting depth of a message that is not inside another one. */
+const rootDepth = 0
 
-/** Groups, missing types and messages that arrive in several parts are left to the full decoder. */
+/** Returns the walk for one type and query. It gives up on proto2 groups, undefined types, and duplicate fields that must be merged. */
 export function compileProtobufWalk(type: MessageType, paths: PathTree, needles: Needles): FieldWalk {
   const root = new ProtobufCompiler(needles).compile(type, paths)
-  return (scan, from) => walkMessage(scan, root, from, scan.to, 0)
+  return (scan, from) => walkMessage(scan, root, from, scan.to, rootDepth)
 }
 
-/** Returns false if the message is damaged or unusual. */
+/** Walks the message in the bytes `from` to `to`. Returns false to give up. */
 function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   plan.ensureCompiled()
   if (depth > walkDepthMax || !plan.isSupported) return false
-  // Has the `seenBit` of each field that has occurred so far.
+  // A field whose absence or repetition matters has a `seenBit`. This mask has the bits of those that have occurred so far.
   let seenFieldBits = 0
-  let highestNumber = 0
+  let highestSeenNumber = 0
   // An upper bound for the length of the JSON's names, numbers and default values.
   let textCharsMax = plan.textCharsMax
-  // The bytes that contain all fields with `needsFullDecoder`. The range is empty until the first one is found.
+  // A path may lead into fields that the walk cannot follow (`needsFullDecoder`). This byte range grows to cover all of them, and is
+  // decoded after the loop for that path (`fullDecoderPath`). It starts out empty.
   let fullDecoderFrom = to
   let fullDecoderTo = to
   for (let at = from; at < to; ) {
@@ -73,22 +85,25 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
     if (!isValidTag(tag)) return false
     const number = tag >> wireTypeBits
     const wireType = tag & wireTypeMask
+    // `scan.varintEnd` is always the position after the varint that was read last, which here is the tag.
     const valueAt = scan.varintEnd
     const end = skipValue(scan, wireType, valueAt)
     if (end > to) return false
     const field = findField(plan, number)
     if (field !== undefined && acceptsWireType(field, wireType)) {
-      if (mayBeDuplicate(field, seenFieldBits, highestNumber)) return false
+      if (mayBeDuplicate(field, seenFieldBits, highestSeenNumber)) return false
       if (!field.isSkipped && !walkField(scan, field, wireType, valueAt, end, depth)) return false
       seenFieldBits |= field.seenBit
-      if (number > highestNumber) highestNumber = number
+      if (number > highestSeenNumber) highestSeenNumber = number
       if (field.needsFullDecoder) {
         fullDecoderFrom = Math.min(fullDecoderFrom, at)
         fullDecoderTo = end
       }
-    } else if (isShownAsUnknownField(plan, field)) scan.foundNeedles |= plan.unknownFieldNeedles
-    else return false
-    textCharsMax += (field?.textCharsMax ?? memberCharsMax) + depth * indentCharsMax
+    } else {
+      if (!isShownAsUnknownField(plan, field)) return false
+      scan.foundNeedles |= plan.unknownFieldNeedles
+    }
+    textCharsMax += (field?.textCharsMax ?? unknownFieldCharsMax) + depth * indentCharsMax
     at = end
   }
   if (textCharsMax > scan.textCharsLeft) return false
@@ -100,6 +115,7 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
   return true
 }
 
+/** The scan returns `giveUpPosition` instead of a varint that is truncated or too long. */
 const isValidTag = (tag: number): boolean => tag >= tagMin && tag !== giveUpPosition
 
 const findField = ({ fieldsBySmallNumber, fieldsByLargeNumber }: MessagePlan, number: number): FieldPlan | undefined =>
@@ -108,7 +124,7 @@ const findField = ({ fieldsBySmallNumber, fieldsByLargeNumber }: MessagePlan, nu
 /** A second occurrence of a field replaces the first or is merged into it, which only the full decoder does. */
 function mayBeDuplicate(plan: FieldPlan, seenFieldBits: number, highestSeenNumber: number): boolean {
   if ((seenFieldBits & plan.seenBit) !== 0) return true
-  // The mask has too few bits for a large message. Its other fields cannot be duplicates as long as the numbers ascend.
+  // In a large message, some fields get no `seenBit`. Such a field is certainly new only if its number is the highest so far.
   return plan.requiresAscendingNumbers && plan.field.number <= highestSeenNumber
 }
 
@@ -131,7 +147,7 @@ const acceptsWireType = (field: FieldPlan, wireType: number): boolean =>
 
 /**
  * The fast path: skips consecutive fields that the query does not need, using a table that says for each tag how to skip its value.
- * Returns the position of the first field that needs a closer look.
+ * Returns the position of the first field that it cannot skip, or `to`.
  */
 function skipFields(
   scan: FieldScan,
@@ -153,12 +169,15 @@ function skipFields(
     else if (mode === skipsFixed64) end = valueAt + 8
     else if (mode === skipsFixed32) end = valueAt + 4
     else {
+      // The remaining modes are for length-delimited values.
       const length = bytes[valueAt] as number
       const isOneByteLength = length < 0x80
       if (!isOneByteLength) break
       end = valueAt + 1 + length
     }
-    if (end > to || (mode === skipsUnescapedString && hasControlCharacters(bytes, valueAt + 1, end))) break
+    if (end > to) break
+    // JSON escapes control characters, which can create a needle: a line break before "ote" becomes `\note`.
+    if (mode === skipsUnescapedString && hasControlCharacters(bytes, valueAt + 1, end)) break
     at = end
   }
   scan.textCharsLeft -= count * (skippedFieldTextCharsMax + depth * indentCharsMax)
@@ -183,7 +202,10 @@ function reportAbsentFields(scan: FieldScan, { defaults }: MessagePlan, seenFiel
   }
 }
 
-/** Decodes the message for a path that needs all of it, and for the needles that the JSON of a well-known type may contain. */
+/**
+ * Runs the full decoder on this message in two cases: if a path needs all of it, and if its JSON has a special form that may contain a
+ * needle, such as the ISO time of a `google.protobuf.Timestamp`.
+ */
 function visitWholeMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number): void {
   if (plan.wholeMessagePath !== undefined) scan.addValue(plan.wholeMessagePath, decodeMessage(scan, plan, from, to))
   const needles = plan.needlesToCheck & ~scan.foundNeedles
@@ -201,6 +223,7 @@ function skipValue(scan: FieldScan, wireType: number, from: number): number {
   return wireType === fixed32Wire ? from + 4 : giveUpPosition
 }
 
+/** Walks one occurrence of a field, whose value is in the bytes `from` to `to`. */
 function walkField(scan: FieldScan, field: FieldPlan, wireType: number, from: number, to: number, depth: number): boolean {
   scan.foundNeedles |= field.needlesAlwaysShown
   // For a length-delimited value: the caller has just read the length with `skipValue`, so the content starts after that varint.
@@ -215,6 +238,7 @@ function walkField(scan: FieldScan, field: FieldPlan, wireType: number, from: nu
   return true
 }
 
+/** A packed field has several scalars in one length-delimited value, without tags between them. */
 function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number, depth: number): boolean {
   const textCharsMax = field.textCharsMax + depth * indentCharsMax
   for (let at = from; at < to; ) {
@@ -229,9 +253,10 @@ function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number,
 
 /** Reports a scalar to the scan if a path needs it, and checks its text for needles. */
 function visitScalar(scan: FieldScan, field: FieldPlan, from: number, to: number): void {
-  // The text and the needles of enum numbers that take one byte are precomputed.
-  const symbol = field.symbols.length > 0 && to - from === 1 ? field.symbols[scan.bytes[from] as number] : undefined
-  if (field.path !== undefined) scan.addValue(field.path, symbol?.text ?? readToken(scan, field, from, to))
+  // For an enum, `symbols` has the precomputed JSON and needles of each number that takes one byte.
+  const isOneByteEnum = field.symbols.length > 0 && to - from === 1
+  const symbol = isOneByteEnum ? field.symbols[scan.bytes[from] as number] : undefined
+  if (field.path !== undefined) scan.addValue(field.path, symbol?.text ?? readScalar(scan, field, from, to))
   if (symbol !== undefined) {
     scan.foundNeedles |= symbol.needlesAlwaysShown
     return
@@ -240,21 +265,28 @@ function visitScalar(scan: FieldScan, field: FieldPlan, from: number, to: number
   if (needles === 0) return
   // The bytes of a string differ from its JSON only where characters are escaped, as in `\n`.
   if (field.isString) scan.searchEscapes(scan.skipVarint(from), to, needles)
-  else scan.searchText(readToken(scan, field, from, to), needles)
+  else scan.searchText(readScalar(scan, field, from, to), needles)
 }
 
-/** Reads the most common scalars itself, and leaves the others to the full decoder. */
-function readToken(scan: FieldScan, { field, isString, isPlainInteger }: FieldPlan, from: number, to: number): JsonToken {
+/** Returns a scalar as JSON text or as a number. Reads the most common types itself, and leaves the others to the full decoder. */
+function readScalar(scan: FieldScan, { field, isString, isPlainInteger }: FieldPlan, from: number, to: number): JsonToken {
   const { type } = field
+  // A string's content starts after its length, which is a varint.
   if (isString) return scan.readString(scan.skipVarint(from), to)
   if (type === 'double') return toNumberToken(readDouble(scan.bytes, from))
-  // Seven bytes of a varint always fit into a double, and four into an int32.
-  const exactBytesMax = type === 'int64' || type === 'uint64' ? 7 : 4
+  const exactBytesMax = type === 'int64' || type === 'uint64' ? doubleVarintBytesMax : int32VarintBytesMax
+  // A plain integer is a varint without zigzag encoding.
   if (isPlainInteger && to - from <= exactBytesMax) return scan.readVarint(from, to)
-  if (typeof type === 'object' && type.kind === 'enum' && to - from <= 4) return enumText(type, scan.readVarint(from, to))
-  const reader = new ProtobufBytes(scan.bytes.subarray(from, to))
-  if (typeof type === 'string') return readScalarJson(type, reader)
-  return type.kind === 'enum' ? enumText(type, Number(BigInt.asIntN(32, BigInt(reader.unsigned())))) : 'null'
+  // A built-in type is just its name, such as `sint32`. The others are objects, of which only enums are scalars.
+  if (typeof type === 'string') return readScalarJson(type, new ProtobufBytes(scan.bytes.subarray(from, to)))
+  return type.kind === 'enum' ? enumText(type, readEnumNumber(scan, from, to)) : 'null'
+}
+
+/** An enum is an int32. A negative one is written as a 64-bit varint, so a long varint is cut to its lowest 32 bits. */
+function readEnumNumber(scan: FieldScan, from: number, to: number): number {
+  if (to - from <= int32VarintBytesMax) return scan.readVarint(from, to)
+  const varint = new ProtobufBytes(scan.bytes.subarray(from, to)).unsigned()
+  return Number(BigInt.asIntN(32, BigInt(varint)))
 }
 
 /** Searches the message inside a `google.protobuf.Any` for needles. The caller has already validated the fields of the `Any` itself. */
@@ -276,8 +308,9 @@ function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, d
   return payloadPlan === undefined || walkMessage(scan, payloadPlan, payloadFrom, payloadTo, depth + 1)
 }
 
+/** Returns the JSON of the bytes `from` to `to`, from the full decoder. Its limit for the text depends on the size of the whole value. */
 function decodeMessage(scan: FieldScan, { type }: MessagePlan, from: number, to: number): string {
   const budget = new TextBudget()
   budget.allow(scan.to - scan.from)
-  return new ProtobufReader(scan.bytes.subarray(from, to), budget).message(type as MessageType, to - from, 0)
+  return new ProtobufReader(scan.bytes.subarray(from, to), budget).message(type as MessageType, to - from, rootDepth)
 }

@@ -4,8 +4,10 @@
 // 2. `match-consumers.ts` has tied the connection to one of the group's consumers.
 // 3. The client that received the record later committed past it (`proof-by-commit.ts`).
 // A response that may have gone to the group without such proof is unattributed. The history lists it as "possibly delivered".
+// `record.traffic` has what the brokers saw of the record's partition: the responses with the record, and the members that owned it.
+// A response's `fetcher` is the connection on which it was sent. A connection's `share` is null unless it sends ShareFetch requests.
 import type { Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
-import { isOurOwn } from '../diagnosis/libraries.ts'
+import { isOurOwn as isBrokerbenchClient } from '../diagnosis/libraries.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import { haveSameIsolationLevel, listCommitsPastRecord, proveByCommit } from './proof-by-commit.ts'
 import { isPast } from './commit-series.ts'
@@ -26,11 +28,14 @@ export interface DeliveryAttribution {
   readonly attributed: readonly GroupDelivery[]
   /** The responses that may have gone to the group. */
   readonly unattributed: readonly RecordResponse[]
-  /** Every response that either list accounts for. One attributed delivery may stand for several indistinguishable responses. */
+  /**
+   * The original responses behind both lists. If one of three responses went to the group, but it is unknown which, `attributed` has one
+   * delivery, and this list has all three.
+   */
   readonly listedResponses: readonly RecordResponse[]
 }
 
-/** Decides which responses with the record went to a group. Nothing else assigns a delivery to a group. */
+/** Decides which responses with the record went to a group. */
 export function attributeDeliveries(record: ObservedRecord, state: GroupState): DeliveryAttribution {
   const { responses } = record.traffic
   const shareResponses = responses.filter(it => it.fetcher.share?.groupId === state.group)
@@ -43,10 +48,12 @@ export function attributeDeliveries(record: ObservedRecord, state: GroupState): 
   const unmatched = responses.filter(it => mayFetchForGroup(record, state, it.fetcher, it.time))
   // A commit is needed as proof only if nothing else shows that the group received the record.
   const provenByCommit = deliveries.length === 0 ? proveByCommit(record, state, unmatched) : []
-  // A commit proves one delivery, even if several responses could have been it.
+  // The commit proves that one of these responses went to the group, but not which. So they are merged into one delivery.
   const [firstProven] = provenByCommit
-  if (firstProven !== undefined)
-    deliveries.push(withMember(record, state.group, mergeIndistinguishable(firstProven, provenByCommit), null))
+  if (firstProven !== undefined) {
+    const mergedResponse = mergeIndistinguishable(firstProven, provenByCommit)
+    deliveries.push(withMember(record, state.group, mergedResponse, { connectionOpener: null }))
+  }
   return {
     attributed: deliveries.sort((one, other) => one.time.fromMs - other.time.fromMs),
     unattributed: [...consumerAttributions.flatMap(it => it.unattributed), ...unmatched.filter(it => it !== firstProven)],
@@ -55,8 +62,9 @@ export function attributeDeliveries(record: ObservedRecord, state: GroupState): 
 }
 
 /**
- * One of the consumer's candidate connections is its own, but it is unknown which. That does not matter if all of them received the record
- * equally often. Otherwise their responses stay unattributed.
+ * Finds the responses that went to one consumer. If several consumers with the same client id started together, each has several candidate
+ * connections, and it is unknown which is its own. That does not matter if all candidates received the record equally often, and with the
+ * same isolation level. Otherwise their responses stay unattributed.
  */
 function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): DeliveryAttribution {
   const responsesByCandidate = consumer.candidateConnections.map(fetcher =>
@@ -69,13 +77,17 @@ function attributeToConsumer(record: ObservedRecord, consumer: GroupConsumer): D
   if (!areCandidatesAlike) return { attributed: [], unattributed: listedResponses, listedResponses }
   // The consumer's n-th delivery is the n-th response of one of the candidates.
   const attributed = firstCandidateResponses.map((response, index) => {
-    const alike = responsesByCandidate.flatMap(it => it[index] ?? [])
-    return withMember(record, consumer.groupId, mergeIndistinguishable(response, alike), consumer.member)
+    const nthResponses = responsesByCandidate.flatMap(it => it[index] ?? [])
+    const mergedResponse = mergeIndistinguishable(response, nthResponses)
+    return withMember(record, consumer.groupId, mergedResponse, { connectionOpener: consumer.member })
   })
   return { attributed, unattributed: [], listedResponses }
 }
 
-/** One of these responses went to the group. Merges them into one that states only what holds for all, with a period that covers all. */
+/**
+ * Merges responses of which exactly one went to the group. The result's period covers them all, and it claims only what is known of them
+ * all. Its other fields are those of `first`, which is also in `alike`.
+ */
 const mergeIndistinguishable = (first: RecordResponse, alike: readonly RecordResponse[]): RecordResponse => ({
   ...first,
   time: {
@@ -98,8 +110,9 @@ function withMember(
   record: ObservedRecord,
   groupId: string,
   response: RecordResponse,
-  connectionOpener: ObservedGroupMember | null,
+  { connectionOpener }: { readonly connectionOpener: ObservedGroupMember | null },
 ): GroupDelivery {
+  // A client's `key` combines its address, client id, user and library.
   const owners = listPartitionOwners(record, groupId, response.time).filter(it => it.client.key === response.fetcher.client.key)
   const certainMember = findCertainReceiver(owners, connectionOpener)
   if (certainMember !== undefined) return { ...response, member: certainMember, memberId: certainMember.memberId }
@@ -115,24 +128,29 @@ function findCertainReceiver(
   return owners.length === 1 ? owners[0] : undefined
 }
 
-/** Whether a connection (`fetcher`) that is not tied to any known consumer may have been fetching for the group at this time. */
+/** Whether a connection that is not tied to any known consumer may have been fetching for the group at this time. */
 export function mayFetchForGroup(record: ObservedRecord, state: GroupState, fetcher: FetchConnection, time: Period): boolean {
-  const { traffic, evidence, matchedConnections } = record
-  const isAlreadyAttributed = fetcher.share !== null || matchedConnections.has(fetcher)
+  const isAlreadyAttributed = fetcher.share !== null || record.matchedConnections.has(fetcher)
   if (isAlreadyAttributed || areOwnersConnectedElsewhere(record, state.group, fetcher, time)) return false
-  if (hasClientIdOfMember(record, state.group, fetcher, time)) return true
-  // Each link ties the client to a group. Its `evidence` says how that is known.
+  return hasClientIdOfMember(record, state.group, fetcher, time) || mayOtherClientFetchForGroup(record, state, fetcher)
+}
+
+/** Whether a client whose id matches none of the known members may still be fetching for the group. */
+function mayOtherClientFetchForGroup(record: ObservedRecord, state: GroupState, fetcher: FetchConnection): boolean {
+  const { traffic, evidence } = record
+  // Each link ties the client to a group. `link.evidence` says how that is known.
   const links = traffic.applications.listGroups(fetcher.client.key)
   const commitsWithoutJoining = links.some(it => it.groupId === state.group && it.evidence === 'commit')
   if (commitsWithoutJoining) return true
   // A `sibling` is a helper client of Kafka Streams, such as its restore consumer or global consumer. These never fetch for a group.
   const isStreamsHelperClient = links.some(it => it.evidence === 'sibling')
   if (isStreamsHelperClient) return false
-  // An unrelated client counts only if a member may have gone unnoticed, or if someone must have fetched on the group's behalf.
-  return !evidence.observed.knowsAllMembers || isCommittedWithoutFetching(record, state)
+  // Any other client may be a member that the brokers have forgotten, or may have fetched on the group's behalf.
+  const mayBeForgottenMember = !evidence.observed.knowsAllMembers
+  return mayBeForgottenMember || isCommittedWithoutFetching(record, state)
 }
 
-/** Whether the group had a member with the connection's client id at some time between its first Fetch request and `time`. */
+/** Whether the group had a member with the connection's client id, at some time between the connection's first Fetch and `time`. */
 function hasClientIdOfMember({ traffic }: ObservedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
   return traffic.members.some(member => {
     const wasPresent = member.firstMs <= time.toMs && (member.untilMs ?? Infinity) >= fetcher.firstMs
@@ -144,6 +162,7 @@ function hasClientIdOfMember({ traffic }: ObservedRecord, groupId: string, fetch
 function areOwnersConnectedElsewhere(record: ObservedRecord, groupId: string, fetcher: FetchConnection, time: Period): boolean {
   // Brokerbench's own client is an exception: it may fetch on several connections.
   if (opensSpareConnections(fetcher.client)) return false
+  // Whether `other` was open to the same broker process from the first Fetch request of `fetcher` until the end of `time`.
   const isConcurrent = (other: FetchConnection) =>
     other.brokerIncarnation === fetcher.brokerIncarnation && isOpenAt(other, fetcher.firstMs) && isOpenAt(other, time.toMs)
   const connectedMembers = listConsumers(record, groupId)
@@ -160,7 +179,8 @@ function areOwnersConnectedElsewhere(record: ObservedRecord, groupId: string, fe
 function isCommittedWithoutFetching(record: ObservedRecord, { group, committedOffset }: GroupState): boolean {
   const { offset } = record
   const commitsPastRecord = listCommitsPastRecord(record).filter(it => it.groupId === group)
-  const isResetByBrokerbench = commitsPastRecord.length > 0 && commitsPastRecord.every(it => isOurOwn(it.client))
+  // If only Brokerbench has committed past the record, the user has reset the offsets, and nobody needs to have fetched it.
+  const isResetByBrokerbench = commitsPastRecord.length > 0 && commitsPastRecord.every(it => isBrokerbenchClient(it.client))
   const hasFetchedPast = listConsumers(record, group).some(it =>
     it.candidateConnections.every(fetcher => fetcher.fetchOffset > offset),
   )

@@ -1,5 +1,6 @@
-// Part of a record's history, which tells the user what happened to one record. This file chooses the headline, tone and fix for what one
-// consumer group did with it (its outcome). Each outcome has a default wording, which a more specific one replaces if the cause is known.
+// Part of a record's history, which tells the user what happened to one record. This file chooses the wording for what one consumer
+// group did with it (its outcome). Each outcome has a default wording, which a more specific one replaces if the cause is known.
+// - A wording has a headline (`main`), a tone (its colour), and optionally a further sentence (`consequence`), a fix and a setting to copy.
 // - `observation` is what the brokers saw of the group's fetches and commits. A delivery is a Fetch response that brought it the record.
 // - An interruption is an event after a delivery, such as a crash, that kept the group from committing or made it fetch again.
 // - `state.findings` are the problems that the app's diagnosis has found in the group. A finding may add its own sentence and fix.
@@ -47,40 +48,49 @@ function chooseWording(outcome: GroupOutcome, context: GroupHistoryContext): Wor
     case 'stuck-before':
       return explainStall(defaultWording, context)
     case 'skipped':
-      if (observation.outOfRangeOffset !== null) return groupCauseWordings['out-of-range']
-      return observation.hasResumedWithoutOffset ? groupCauseWordings['resumed-at-end'] : defaultWording
+      return explainSkip(observation) ?? defaultWording
     case 'deleted-unread':
       return record.status.events.some(it => it.cause === 'delete-records')
         ? groupCauseWordings['delete-records']
         : defaultWording
     case 'unknown':
+      // `pastEnd` is set if the committed offset is past the end of the log.
       return state.pastEnd === undefined ? defaultWording : groupCauseWordings['past-end']
     default:
       return defaultWording
   }
 }
 
+/** Explains why a consumer has jumped over the record, if that is known. In both cases, auto.offset.reset has chosen its new offset. */
+function explainSkip({ outOfRangeOffset, hasResumedWithoutOffset }: GroupObservation): Wording | undefined {
+  if (outOfRangeOffset !== null) return groupCauseWordings['out-of-range']
+  return hasResumedWithoutOffset ? groupCauseWordings['resumed-at-end'] : undefined
+}
+
 /** Client libraries spell auto.offset.reset=earliest differently. */
 function adaptSettingToLibrary(wording: Wording, client: Author | undefined): Wording {
-  // The requests that the client has sent (`apis`) are not known here, so the library is identified without them.
-  const library = client && identifyLibrary({ ...client, apis: [] })?.library
+  // The APIs that a client calls can help to identify its library, but a record's history does not have them.
+  const noKnownApis: never[] = []
+  const library = client && identifyLibrary({ ...client, apis: noKnownApis })?.library
   return wording.setting === earliestResetSetting && library !== undefined
     ? { ...wording, setting: resetToEarliest[library] ?? earliestResetSetting }
     : wording
 }
 
-/** The tone is `good` only for one delivery with a commit and no sign of trouble. */
+/** Words the outcome of a group that has fetched the record. The tone is `good` only for one delivery, a commit, and no trouble. */
 function explainDelivery(context: GroupHistoryContext): Wording {
   const { state, observation, isCommittedPast } = context
   const interruption = findWorstInterruption(observation)
   if (interruption !== undefined) return explainInterruption(interruption, context)
   if (observation.fetchCount > 1) return groupWordings.redelivered
+  // The committed offset says nothing if it could not be read, or if the record was lost in a log truncation.
   if (!canJudgeByCommit(context)) return { ...groupWordings.delivered, tone: 'info' }
   if (!isCommittedPast) return withFinding(groupCauseWordings.uncommitted, findRecordFinding(context) ?? state.findings[0])
   return explainCommittedDelivery(context)
 }
 
 function findWorstInterruption({ interruptions }: GroupObservation): Interruption | undefined {
+  // `interruptionCauses` lists the most serious cause first.
   const rank = ({ cause }: Interruption) => interruptionCauses.indexOf(cause)
   return interruptions.toSorted((one, other) => rank(one) - rank(other))[0]
 }
@@ -89,17 +99,18 @@ function findWorstInterruption({ interruptions }: GroupObservation): Interruptio
 function explainCommittedDelivery(context: GroupHistoryContext): Wording {
   const { observation } = context
   const recordFinding = findRecordFinding(context)
-  if (observation.stopAfterCommitText !== undefined) {
+  // This text is set if the consumer stopped right after the commit, when it may not have finished processing the record.
+  const { stopAfterCommitText } = observation
+  if (stopAfterCommitText !== undefined) {
     const wording = groupCauseWordings['stop-after-commit']
-    return withFinding(
-      { ...wording, consequence: joinSentences(observation.stopAfterCommitText, wording.consequence) },
-      recordFinding,
-    )
+    return withFinding({ ...wording, consequence: joinSentences(stopAfterCommitText, wording.consequence) }, recordFinding)
   }
   // `deliveries` has a lower and an upper bound for the number of deliveries. The upper one is null if responses may have been missed.
-  if (observation.deliveries.atLeast === 0) return groupWordings.committed
+  const isAnyDeliveryCertain = observation.deliveries.atLeast !== 0
+  if (!isAnyDeliveryCertain) return groupWordings.committed
   const areAllResponsesKnown = observation.deliveries.atMost !== null
-  if (observation.mayHaveMoreDeliveries && areAllResponsesKnown) return withFinding(groupCauseWordings.unsure, recordFinding)
+  const hasSeenPossibleSecondDelivery = observation.mayHaveMoreDeliveries && areAllResponsesKnown
+  if (hasSeenPossibleSecondDelivery) return withFinding(groupCauseWordings.unsure, recordFinding)
   const consequence =
     observation.receivingMemberName &&
     `It went only to the member ${observation.receivingMemberName}, because the members of a group share its records.`
@@ -109,18 +120,19 @@ function explainCommittedDelivery(context: GroupHistoryContext): Wording {
 function explainInterruption({ cause, text }: Interruption, context: GroupHistoryContext): Wording {
   const { state, observation } = context
   const wording = interruptionWordings[cause]
-  // Except for `restart-at-end`, these headlines say that the record was delivered again, which may not have happened yet.
+  // The headline of every cause but `restart-at-end` says that the record was delivered again. Until a second fetch has made that true,
+  // the headline says that the record is uncommitted instead. A harmless cause gets the milder form, "not committed yet".
   const isHeadlineTrue = observation.fetchCount > 1 || cause === 'restart-at-end'
   const uncommittedMain = wording.tone === 'warn' ? 'Delivered, but not committed.' : groupCauseWordings.uncommitted.main
   const main = isHeadlineTrue ? wording.main : uncommittedMain
-  // Only for a rebalance can a general finding about the group add the reason.
+  // If a rebalance was the cause, the group's most severe finding may explain that rebalance. For other causes, it would be unrelated.
   const groupFinding = cause === 'rebalance-without-commit' ? state.findings[0] : undefined
   const consequence = joinSentences(text, wording.consequence)
   return withFinding({ ...wording, main, consequence }, findRecordFinding(context) ?? groupFinding)
 }
 
 /** These interruptions are the root cause of a stall, so their fix takes precedence over the diagnosis's general fix for stalls. */
-const stallCauses = new Set<InterruptionCause | undefined>([
+const rootCausesOfStalls = new Set<InterruptionCause | undefined>([
   'late-poll',
   'missed-heartbeats',
   'evicted',
@@ -131,10 +143,11 @@ const stallCauses = new Set<InterruptionCause | undefined>([
 function explainStall(defaultWording: Wording, { state, observation }: GroupHistoryContext): Wording {
   const worst = findWorstInterruption(observation)
   // A harmless interruption, such as a prefetch, does not explain a stall.
-  const interruption = worst && interruptionWordings[worst.cause].tone === 'warn' ? worst : undefined
+  const isHarmful = worst !== undefined && interruptionWordings[worst.cause].tone === 'warn'
+  const interruption = isHarmful ? worst : undefined
   const interruptionFix = interruption && interruptionWordings[interruption.cause].fix
-  const stallFix = stallCauses.has(interruption?.cause) ? undefined : state.stall?.fix
-  const fix = stallFix ?? interruptionFix ?? defaultWording.fix
+  const diagnosisFix = rootCausesOfStalls.has(interruption?.cause) ? undefined : state.stall?.fix
+  const fix = diagnosisFix ?? interruptionFix ?? defaultWording.fix
   // An `odd-record` finding says that a consumer may have stopped at an unusual record.
   const oddRecordFinding = state.findings.find(it => it.id === 'odd-record')
   const wording = withFinding({ ...defaultWording, consequence: interruption?.text, fix }, oddRecordFinding)
@@ -144,7 +157,9 @@ function explainStall(defaultWording: Wording, { state, observation }: GroupHist
 
 /** Returns a finding about this very record, if there is one. */
 function findRecordFinding({ record: { evidence, offset }, state }: GroupHistoryContext): Finding | undefined {
-  const position = { topic: evidence.topic, partition: evidence.position?.partition ?? -1, offset }
+  // A record that was not found has no partition, and so matches no finding.
+  const noPartition = -1
+  const position = { topic: evidence.topic, partition: evidence.position?.partition ?? noPartition, offset }
   return state.findings.find(it => namesRecord(it, position))
 }
 

@@ -11,9 +11,10 @@ export const topicsPerConfigPoll = 100
 /** Dynamically set configs, by name. Sensitive ones have a null value. */
 type Settings = ReadonlyMap<string, string | null>
 
+/** The config sources of values that were set at runtime, as opposed to defaults and `server.properties`. */
 const dynamicSources: ReadonlySet<string> = new Set(['topic', 'broker', 'brokersDefault'])
 
-/** The key under which the settings of the cluster-wide broker defaults are remembered, next to those of the topics. */
+/** The last settings are stored by key. A topic's key is its id and name. This is the key for the cluster-wide broker defaults. */
 const brokerDefaultsKey = 'broker '
 /** In DescribeConfigs, an empty broker name stands for the cluster-wide defaults. */
 const brokerDefaults: ConfigResource = { type: 'broker', name: '' }
@@ -69,22 +70,29 @@ const toSettings = ({ configs }: DescribedConfigs): Settings =>
   new Map(configs.filter(it => dynamicSources.has(it.source)).map(it => [it.name, it.isSensitive ? null : it.value]))
 
 /** A change happened between the previous read (`sinceMs`) and this one (`atMs`). */
-interface Times {
+interface ChangePeriod {
   readonly sinceMs: number
   readonly atMs: number
 }
 
-function reportChanges({ type, name }: ConfigResource, before: Settings, after: Settings, times: Times): ReportedEvent[] {
+function reportChanges({ type, name }: ConfigResource, before: Settings, after: Settings, times: ChangePeriod): ReportedEvent[] {
   const subject = type === 'topic' ? `Topic ${name}` : 'Broker (default)'
-  const names = new Set([...before.keys(), ...after.keys()])
-  return [...names]
+  const configNames = new Set([...before.keys(), ...after.keys()])
+  return [...configNames]
     .filter(it => before.get(it) !== after.get(it) || before.has(it) !== after.has(it))
     .map(config => {
-      // `settingChange` takes null for a removed config. A sensitive config has no visible value, and is passed as ''.
-      const value = after.has(config) ? (after.get(config) ?? '') : null
-      const text = `${subject}: ${settingChange(config, before.get(config) ?? undefined, value)}`
+      const text = `${subject}: ${describeChange(config, before, after)}`
       const event = newEvent('configuration', text, { ...times, topic: type === 'topic' ? name : null })
       // `similar` lets the timeline combine many changes of one topic into a single event.
       return { event, similar: { key: `config ${subject}`, text: count => `${subject}: ${plural(count, 'setting')} changed` } }
     })
+}
+
+/** For example `cleanup.policy changed from delete to compact`. */
+function describeChange(config: string, before: Settings, after: Settings): string {
+  // Undefined if the config was not set, or is sensitive.
+  const oldValue = before.get(config) ?? undefined
+  // Null if the config was removed. A sensitive config is still set, so its hidden value becomes an empty string instead.
+  const newValue = after.has(config) ? (after.get(config) ?? '') : null
+  return settingChange(config, oldValue, newValue)
 }

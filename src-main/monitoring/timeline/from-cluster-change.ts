@@ -1,6 +1,7 @@
 // Converts the changes that the sampler detects between two polls of a remote cluster's metadata into timeline events.
-// Two of them have a duration: an unreachable cluster and a missing broker. Such an event gets a name (`span`). The opposite
-// change refers to that name (`endedSpan`) to end the event.
+// Most events are a single moment. Two have a duration, and are reported with an id (`span`) by which a later change ends them.
+// Example: `broker-gone` starts an event with the span `gone 2`, and `broker-came` ends it with the `endedSpan` `gone 2`.
+// The changes `unreachable` and `reachable` do the same for the whole cluster.
 import { plural } from '../../shared/text/numbers.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../contract/views/cluster.ts'
 import type { TimelineKind } from '../../contract/views/timeline.ts'
@@ -43,7 +44,7 @@ export function fromClusterChange(change: ClusterEvent): TimelineReport[] {
   return [{ endedSpan: nameBrokerGoneSpan(change), atMs, ending: ' and came back', fallbackReport: report }]
 }
 
-/** Capitalizes the first word, unless it is the name of a partition, whose case must not change. */
+/** A change's text starts with one of these three words, or with a partition such as `orders-0`, whose case must not change. */
 const capitalize = (text: string): string =>
   /^(broker|topic|the) /.test(text) ? `${text.charAt(0).toUpperCase()}${text.slice(1)}` : text
 

@@ -2,7 +2,8 @@
 // - a remote cluster: polling (see `startSamplerSources`);
 // - the local cluster: its metadata log and the events that its brokers log (see `startLocalSources`);
 // - a broker's log directory that the user has opened offline: its metadata log alone.
-// A `Timeline` collects and stores events, and a `TimelineView` serves them to the UI. The sampler polls a cluster while it is in use.
+// A `Timeline` collects and stores events, and a `TimelineView` serves them to the UI.
+// Each connection in use has a sampler, which polls it in the background. The timeline ends when that sampler stops.
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { openDayFiles } from './day-files.ts'
 import { EventStore } from './event-store.ts'
@@ -86,8 +87,11 @@ function startCollecting(connection: string, cluster: SampledCluster, options: T
   const { folderOf, hostOf, nowMs, timers, reportProblem } = options
   const host = hostOf(connection)
   const store = new EventStore(openDayFiles(folderOf(connection), reportProblem), nowMs)
+  // A background timer does not keep the process alive.
   const timeline = openTimeline({ store, nowMs, after: (delayMs, work) => void timers.after(delayMs, work, inBackground) })
   const { stopped } = cluster.sampler
+  // `sources.read` adds what has happened since its last call to the timeline. `listGaps` returns sentences that tell the user which events
+  // may be missing. The local cluster's sources report no such gaps.
   const sources: TimelineSources =
     host === undefined
       ? startSamplerSources(timeline, cluster, nowMs)
@@ -101,7 +105,6 @@ function startCollecting(connection: string, cluster: SampledCluster, options: T
   const view: TimelineView = {
     window: request => timeline.window(request),
     follow: (filter, signal) => timeline.follow(filter, signal),
-    // A gap is a sentence that tells the user which events may be missing.
     listGaps: () => [...sources.listGaps(), ...(store.isFull ? [storageIsFull] : [])],
   }
   return { timeline, view }
@@ -114,20 +117,25 @@ async function followResets(timeline: Timeline, { sampler }: SampledCluster): Pr
 
 /** The timeline of an opened directory: its whole metadata log, read on demand. */
 function createDirectoryTimeline(metadataLog: string, nowMs: () => number): TimelineView {
-  // The tail starts at offset 0, and each `read` reports what has happened since the previous one.
-  const tail = tailMetadataLog([metadataLog], 0)
+  const fromOffset = 0
+  // Each `read` of the tail reports what has happened since the previous one.
+  const tail = tailMetadataLog([metadataLog], fromOffset)
   const events = new Map<number, TimelineEvent>()
-  // These events are never written to disk, so no size limit applies.
-  const isOverBudget = false
   let lastId = 0
   // The combiner merges bursts of similar events into one. The callback gives each new event its id.
   const combiner = createEventCombiner(event => ({ id: ++lastId, ...event }))
+  const readNewEvents = () => {
+    // An event with a duration, such as a broker that is down, has one report for its start and one for its end.
+    // The ends are ignored here. So no event is left open, and each is shown as a single moment.
+    const eventReports = (tail.read()?.reports ?? []).flatMap(it => ('event' in it ? it : []))
+    const instantReports = eventReports.map(it => ({ ...it, event: { ...it.event, isOpen: false } }))
+    // The combiner merges more events when a timeline takes too much disk space. This one is never written to disk.
+    const isDiskSpaceShort = false
+    for (const event of combiner.take(instantReports, isDiskSpaceShort)) events.set(event.id, event)
+  }
   return {
     window(request) {
-      const reports = (tail.read()?.reports ?? []).flatMap(it => ('event' in it ? it : []))
-      // An open event is ongoing, such as a broker that is down. Nothing could end it here, so each event is shown as a single moment.
-      const instantReports = reports.map(it => ({ ...it, event: { ...it.event, isOpen: false } }))
-      for (const event of combiner.take(instantReports, isOverBudget)) events.set(event.id, event)
+      readNewEvents()
       const oldestMs = [...events.values()].reduce((oldest, it) => Math.min(oldest, it.atMs), Infinity)
       const eventWindow = eventsInWindow(events.values(), request)
       return Promise.resolve({ asOfMs: nowMs(), ...eventWindow, oldestMs: events.size === 0 ? null : oldestMs })

@@ -1,6 +1,7 @@
 // Filters and sorts the keys of a topic for the key list. A key is represented by its id, which is its index in the columns of the
 // key table: `table.offsets[id]` is the offset of that key's newest record.
-// A key's state is `present` or `deleted`. When two points in time are compared (`changes`), it may be `added`, `changed` or `removed`.
+// A key's state is `present`, or `deleted` if its newest record is a tombstone. The user can also compare the topic with an earlier point
+// in time. `changes` then has the differences, and a key may also be `added`, `changed` or `removed` since then.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
@@ -22,6 +23,7 @@ const keysSampled = 1_000
 
 /** The scan stores keys as raw bytes. This detects their format from a sample, and loads their schemas. */
 export async function prepareKeys({ table }: TopicKeys, decoding: Decoding): Promise<void> {
+  // `toKeyRecord` wraps a key in an otherwise empty record, because decoders and filters work on records.
   const toRecord = (id: number) => ({ ...toKeyRecord(table.key(id)), timestampMs: table.timestampsMs[id]! })
   await decoding.prepare(Array.from({ length: Math.min(table.count, keysSampled) }, (_, id) => toRecord(id)))
 }
@@ -35,7 +37,7 @@ export function filterKeys(keys: TopicKeys, allIds: Uint32Array, filter: KeysFil
   const ids = new Uint32Array(allIds.length)
   let count = 0
   for (const id of allIds) {
-    // The scan has already applied the user's query to each key's newest record.
+    // Besides the text to find in the keys, the user may have a query for whole records. The scan has stored its result in `isMatch`.
     const matchesRecordFilter = table.isMatch[id] !== 0
     if (!matchesRecordFilter || !containsText(id)) continue
     const state = getKeyState(table, changes, id)
@@ -45,7 +47,7 @@ export function filterKeys(keys: TopicKeys, allIds: Uint32Array, filter: KeysFil
   return { ids: ids.subarray(0, count), counts }
 }
 
-/** Returns a predicate that matches text like a search does, but only against the key. Very long keys are stored truncated. */
+/** Returns a test for whether a key's decoded text contains `find`. Of a very long key, only the start is stored and searched. */
 function createTextTest(
   { table }: TopicKeys,
   { find, caseSensitive = false }: KeysFilter,
@@ -79,6 +81,7 @@ export function sortKeys(ids: Uint32Array, keys: TopicKeys, { sort, descending }
 /** Returns the number to sort by for each key, indexed by key id. */
 function getSortColumn(sort: Exclude<KeysSorting['sort'], 'key'>, ids: Uint32Array, { table, changes }: TopicKeys) {
   if (sort === 'time') return table.timestampsMs
+  // A key's `versions` is the number of records that have it.
   if (sort === 'versions') return table.versions
   if (sort === 'partition') return table.partitions
   if (sort === 'offset') return table.offsets

@@ -1,6 +1,7 @@
 // Serves the key list of a topic. `read` scans the topic into an in-memory table with one entry per key, and reports its progress along
 // with the table's id. While that call stays open, `page` returns filtered and sorted rows of the table.
 // Within a table, each key has an *id*: 0, 1, 2 and so on, in the order in which the keys were first seen.
+// This code runs in a worker process. `decoding` turns the bytes of the topic's keys and values into text.
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { randomUUID } from 'node:crypto'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -42,16 +43,19 @@ interface KeyTablesEnv {
   readonly busy: (forMs: number) => void
 }
 
-export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
+export function createKeyTables({ nowMs, busy: announceBlockingStep }: KeyTablesEnv): KeyTables {
   /** For each open table, by its id: the function that serves its pages. */
   const pageServers = new Map<string, KeyTables['page']>()
   const scanIntoTable = async (tableRequest: KeyTableRequest, emit: (progress: KeysProgress) => void) => {
     const { client, request, decoding, signal, seed } = tableRequest
+    // The filter is the user's search, which the scan applies to the records. A page request can narrow the keys further.
     const filter = request.filter === null ? undefined : createKeyFilter(request.filter, decoding, client, request)
-    const keys = await openKeys({ client, request, filter, signal, seed })
+    // The table starts out empty. `keyScan.read` below fills it.
+    const keyScan = await openKeys({ client, request, filter, signal, seed })
     const tableId = randomUUID()
-    const readProgress = createProgressReader(keys, filter, nowMs())
-    const servePage = createPageServer(tableRequest, keys, busy)
+    const readProgress = createProgressReader(keyScan, filter, nowMs())
+    const servePage = createPageServer(tableRequest, keyScan, announceBlockingStep)
+    // Settles when the latest page request has been served.
     let pendingPage: Promise<unknown> = Promise.resolve()
     pageServers.set(tableId, async pageRequest => {
       const page = servePage(pageRequest)
@@ -63,7 +67,7 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
       report({ isDone: false })
       let reportedAtMs = performance.now()
       // The scan awaits this callback after each fetched chunk.
-      await keys.read(async () => {
+      await keyScan.read(async () => {
         // Pause the scan while a page is being served, so that the user doesn't wait for it.
         await pendingPage
         if (performance.now() - reportedAtMs < progressIntervalMs) return
@@ -96,12 +100,13 @@ const waitForAbort = (signal: AbortSignal): Promise<void> =>
   })
 
 /** Returns a function that takes a snapshot of the scan's counters. */
-function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
-  const { table, keyRanges, counts } = keys
+function createProgressReader(keyScan: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
+  const { table, keyRanges, counts } = keyScan
   const startMs = performance.now()
   return (isDone: boolean): Omit<KeysProgress, 'table'> => {
+    // `withoutKey` counts the records with a null key, and `leftOut` those whose keys did not fit into the table.
     const { records, withoutKey, leftOut, bytes } = counts
-    const damaged = counts.damaged.summary()
+    const damagedBatches = counts.damaged.summary()
     return {
       isDone,
       asOfMs,
@@ -110,43 +115,52 @@ function createProgressReader(keys: TopicKeys, filter: KeyFilter | undefined, as
       withoutKey,
       leftOut,
       bytes,
-      undecodable: filter?.counting.undecodable ?? 0,
-      firstProblem: filter?.counting.firstProblem ?? null,
-      // The explanation has hints for the user about how the filter matched.
-      ...(filter === undefined ? { explanation: noExplanation } : filter.counting.explain({ isDone, hasTimeRange: false })),
-      // There is one range per partition. The scan advances its `done` offset as it reads.
+      ...describeFilterResults(filter, isDone),
+      // There is one offset range per partition. `done` is the offset up to which the scan has read it.
       offsetsDone: keyRanges.ranges.reduce((sum, { from, done }) => sum + done - from, 0),
       offsetsTotal: keyRanges.offsetsTotal,
       offsetsDeleted: keyRanges.offsetsDeleted,
       tookMs: performance.now() - startMs,
+      // These two tell the user which partitions cannot be read, and what else the result leaves out.
       unreadable: keyRanges.unreadable,
-      coverage: keys.coverage(),
-      ...(damaged === undefined ? {} : { damaged }),
+      coverage: keyScan.coverage(),
+      ...(damagedBatches === undefined ? {} : { damaged: damagedBatches }),
     }
+  }
+}
+
+/** Says on how many records the filter has failed, why it failed first, and how the user's query was understood. */
+function describeFilterResults(filter: KeyFilter | undefined, isDone: boolean) {
+  if (filter === undefined) return { undecodable: 0, firstProblem: null, explanation: noExplanation }
+  const { counting } = filter
+  return {
+    undecodable: counting.undecodable,
+    firstProblem: counting.firstProblem,
+    ...counting.explain({ isDone, hasTimeRange: false }),
   }
 }
 
 /** Returns a function that serves pages of the table. The last sort order is cached until more records are read. */
 function createPageServer(
   { client, request: { topic }, decoding, signal }: KeyTableRequest,
-  keys: TopicKeys,
-  busy: KeyTablesEnv['busy'],
+  keyScan: TopicKeys,
+  announceBlockingStep: KeyTablesEnv['busy'],
 ): KeyTables['page'] {
-  const keyRows = createKeyRows({ client, topic, keys, decoding, signal })
-  const listIdsInOrder = createKeyOrder(keys.table, decoding)
+  const keyRows = createKeyRows({ client, topic, keys: keyScan, decoding, signal })
+  const listIdsInOrder = createKeyOrder(keyScan.table, decoding)
   let lastResult: { readonly cacheKey: string; readonly filteredKeys: FilteredKeys } | undefined
   const filterAndSort = ({ find, caseSensitive, states, sort, descending }: ParsedOf<'keys.page'>): FilteredKeys => {
-    const cacheKey = JSON.stringify([find, caseSensitive, states, sort, descending, keys.counts.records])
+    const cacheKey = JSON.stringify([find, caseSensitive, states, sort, descending, keyScan.counts.records])
     if (lastResult?.cacheKey === cacheKey) return lastResult.filteredKeys
-    busy(sortTimeoutMs)
-    const filteredKeys = filterKeys(keys, listIdsInOrder(), { find, caseSensitive, states }, decoding)
-    sortKeys(filteredKeys.ids, keys, { sort, descending })
+    announceBlockingStep(sortTimeoutMs)
+    const filteredKeys = filterKeys(keyScan, listIdsInOrder(), { find, caseSensitive, states }, decoding)
+    sortKeys(filteredKeys.ids, keyScan, { sort, descending })
     lastResult = { cacheKey, filteredKeys }
     return filteredKeys
   }
   return async (pageRequest: ParsedOf<'keys.page'>): Promise<KeyPage> => {
     // Detects the format of the keys, and loads their schemas.
-    await prepareKeys(keys, decoding)
+    await prepareKeys(keyScan, decoding)
     const { ids, counts } = filterAndSort(pageRequest)
     const pageIds = [...ids.subarray(pageRequest.from, pageRequest.from + pageRequest.count)]
     return { rows: await keyRows.rows(pageIds, pageRequest.fields), total: ids.length, counts }
@@ -167,6 +181,7 @@ function createKeyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array 
     if (sortedIds.length === table.count) return sortedIds
     isText ??= !hasBinaryKeys(table, decoding)
     const compare = isText ? compareText : compareBytes
+    // The same key has one entry for each partition that it occurs in.
     const compareIds = (a: number, b: number) => table.compareKeys(a, b, compare) || table.partitions[a]! - table.partitions[b]!
     // Ids are consecutive, so the new keys are those from `sortedIds.length` on.
     const newIds = Uint32Array.from({ length: table.count - sortedIds.length }, (_, index) => sortedIds.length + index)

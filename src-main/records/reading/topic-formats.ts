@@ -7,10 +7,10 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { TopicReader } from './topic-reader.ts'
 import { readSpreadSample } from './spread-sample.ts'
 
-const topicsMax = 32
-const partitionsMax = 8
+const cachedTopicsMax = 32
+const sampledPartitionsMax = 8
 const recordsMax = 64
-/** Brokers send the first batch whole, so no further partition is read once this much has arrived. */
+/** No further partition is read once this much has arrived. One partition may exceed it, because brokers send a first batch whole. */
 const bytesMax = 16_384
 const partitionBytesMax = bytesMax / 4
 /** Reading from offset 0 starts at the oldest record that still exists. */
@@ -30,10 +30,11 @@ export function createTopicFormats(client: KafkaClient): TopicFormats {
     get(topic) {
       const topicId = client.cluster().topics.get(topic)?.topicId
       const cached = formatsByTopic.get(topic)
-      // A recreated topic has another id, and is sampled again.
+      // A recreated topic has another id, and is sampled again. If the id was unknown last time, the topic is assumed to be the same.
       const isSameTopic = cached !== undefined && (cached.id === undefined || cached.id === topicId)
       const format = isSameTopic ? cached.format : openTopicFormat(() => client, topic)
-      setNewest(formatsByTopic, topic, { id: topicId, format }, topicsMax)
+      // This evicts the least recently used topic if the cache is full.
+      setNewest(formatsByTopic, topic, { id: topicId, format }, cachedTopicsMax)
       return format
     },
     forget(topic) {
@@ -43,23 +44,24 @@ export function createTopicFormats(client: KafkaClient): TopicFormats {
 }
 
 /**
- * Creates a format that samples the topic on demand, and does not call `getClient` before that. The oldest records decide how records are
- * decoded. A second sample from across the topic shows which format is usual, so that deviating records can be marked.
+ * Creates a format that can read two samples of the topic. It calls `getClient` only when it needs one.
+ * 1. The oldest records decide how all records are decoded.
+ * 2. Records from across the topic show which format is usual, so that deviating records can be marked.
  */
 export const openTopicFormat = (getClient: () => KafkaClient, topic: string): TopicFormat =>
-  createTopicFormat(() => readFormatSample(getClient(), topic), {
+  createTopicFormat(() => readOldestRecords(getClient(), topic), {
     read: () => readSpreadSample(getClient(), topic),
     nowMs: () => getClient().env.clock.monotonicMs(),
   })
 
-/** Reads the oldest records of the first partitions, which are the same for every view. */
-async function readFormatSample(client: KafkaClient, topic: string): Promise<readonly LogRecord[]> {
+/** Reads the oldest records of the first partitions. Every view gets the same sample, wherever it is reading. */
+async function readOldestRecords(client: KafkaClient, topic: string): Promise<readonly LogRecord[]> {
   const signal = AbortSignal.timeout(timeoutMs)
   const { partitions } = await client.topic(topic, { signal })
   const reader = new TopicReader(client, { topic, isolation: 'read-uncommitted' })
   const records: LogRecord[] = []
   let bytes = 0
-  for (let partition = 0; partition < Math.min(partitions.length, partitionsMax); partition += 1) {
+  for (let partition = 0; partition < Math.min(partitions.length, sampledPartitionsMax); partition += 1) {
     const sample = await reader
       .sample(partition, oldestOffset, { bytesMax: partitionBytesMax, recordsMax, signal })
       .catch(() => undefined)

@@ -1,16 +1,17 @@
 import type { CanonicalValue } from '../search/record-field.ts'
 import { detach, toCountKey } from './value-counts.ts'
 
-/** A set gets its bitmap when it reaches this size. From then on, the bitmap takes less memory than the set's entries. */
+/** The bitmap is only built for a set of at least this size. Its 32 KB are then small next to the set itself. */
 const bitmapFromSize = 2_048
 const bitCount = 262_144
 
-/** Whether the key is an integer from 0 to `bitCount - 1`. */
+/** Whether the key is an integer from 0 to `bitCount - 1`. `bitCount` is a power of two, so only those survive the mask unchanged. */
 const fitsBitmap = (key: CanonicalValue): key is number => typeof key === 'number' && (key & (bitCount - 1)) === key
 
 /**
- * The set of a field's distinct values. A lookup in a large Set misses the CPU cache several times, so small numbers are also kept in a
- * bitmap. Values are stored as keys: `toCountKey` converts a number with up to two decimals to hundredths, so 12.99 is bit 1299.
+ * The distinct values that one field of the records has had. Each value is first converted to a key by `toCountKey`: a number with up to
+ * two decimals becomes an integer of hundredths, so 12.99 has the key 1299. All keys are stored in a Set.
+ * A lookup in a large Set is slow, because it misses the CPU cache. So small integer keys are also marked in a bitmap, which `has` uses.
  */
 export class DistinctValues {
   readonly #keys = new Set<CanonicalValue>()

@@ -4,8 +4,8 @@ import { DecimalSum } from './decimal-sum.ts'
 
 const bucketsMax = 60
 /**
- * The factors between the bucket lengths: 1 ms, 5 ms, 10 ms, 50 ms and so on, up to a day. After that, the length doubles. Each length is
- * a multiple of the previous one, so that buckets merge without loss.
+ * The factors from one bucket length to the next. The lengths are 1, 5, 10, 50, 100 and 500 ms; 1, 5, 15 and 30 s; 1, 5, 15 and 30 min;
+ * and 1, 3, 6, 12 and 24 h. After that, the length doubles. Each is a multiple of the previous one, so that buckets merge without loss.
  */
 const growthFactors = [5, 2, 5, 2, 5, 2, 5, 3, 2, 2, 5, 3, 2, 2, 3, 2, 2, 2]
 
@@ -19,7 +19,9 @@ export class TimeBuckets {
   /** By index, which is the bucket's start time divided by `#bucketMs`. */
   #buckets = new Map<number, Bucket>()
   #bucketMs = 1
+  /** The index of the next factor in `growthFactors`. */
   #growthStep = 0
+  /** A timestamp in the oldest bucket, and one in the newest. */
   #fromMs = Number.POSITIVE_INFINITY
   #toMs = Number.NEGATIVE_INFINITY
 

@@ -2,39 +2,40 @@
 // A run is a sequence of samples without a gap, in which the lag is always known or always unknown. Each run is cut into
 // batches of 8 samples. The highest sample of each batch is kept, and so are the first and last sample of the run.
 // Example: a run with the lags 1 2 9 3 1 0 0 2 | 4 7 5 keeps 1, 9, 7 and 5.
-import { findHighest, isContinuedBy, isKnown } from './lag-series.ts'
+import { findHighest, isContinuedBy, isKnown as hasKnownLag } from './lag-series.ts'
 import { MemorySegment, type YieldPoint, type LagSegment } from './segment.ts'
 import { decodeSamples, type StoredSample } from './series-codec.ts'
 
+/** The cluster's total lag is stored like the lag of a group, with this in place of the group id. */
+const clusterTotal = null
 const batchSize = 8
 /** Some samples also have the lag of each partition, which takes much more space. Only about one in this many keeps those lags. */
 const keepPartitionsEvery = 8
 
 /**
- * Merges a day's segments, each of which stores one hour. Each lag series is downsampled on its own, while the recorded consumer stalls and
- * restarts are all kept. `pause` lets other tasks run.
+ * Merges the segments of a day into one. A segment stores one hour, as encoded series: the lag of each group, the lag of the whole
+ * cluster, and the stalls and restarts of consumers. Only the lags are downsampled. Awaiting `pause` lets other tasks run.
  */
 export async function downsampleDay(hours: readonly LagSegment[], pause: YieldPoint): Promise<MemorySegment> {
   const day = new MemorySegment()
-  /** By group. The null key is for the cluster's total. */
-  const filters = new Map<string | null, PeakFilter>()
+  const filtersByGroup = new Map<string | null, PeakFilter>()
   const addSamples = (group: string | null, samples: readonly StoredSample[]) => {
-    const filter = filters.get(group) ?? createPeakFilter(sample => day.addSample(group, sample))
-    filters.set(group, filter)
+    const filter = filtersByGroup.get(group) ?? createPeakFilter(sample => day.addSample(group, sample))
+    filtersByGroup.set(group, filter)
     for (const sample of samples) filter.add(sample)
     return pause()
   }
   for (const hour of hours) {
     // A segment stores a group's total lags and its per-partition lags as two series, which are joined when they are decoded.
     const partitionSeriesByGroup = new Map<string, Uint8Array>()
-    for await (const { key, bytes } of hour.scan('partitions')) partitionSeriesByGroup.set(key, bytes)
-    for await (const { key, bytes } of hour.scan('group'))
-      await addSamples(key, decodeSamples(bytes, partitionSeriesByGroup.get(key)))
-    for await (const { bytes } of hour.scan('cluster')) await addSamples(null, decodeSamples(bytes))
+    for await (const { key: group, bytes } of hour.scan('partitions')) partitionSeriesByGroup.set(group, bytes)
+    for await (const { key: group, bytes } of hour.scan('group'))
+      await addSamples(group, decodeSamples(bytes, partitionSeriesByGroup.get(group)))
+    for await (const { bytes } of hour.scan('cluster')) await addSamples(clusterTotal, decodeSamples(bytes))
     for await (const series of hour.scan('stalls')) day.append('stalls', series)
     for await (const series of hour.scan('restarts')) day.append('restarts', series)
   }
-  for (const filter of filters.values()) {
+  for (const filter of filtersByGroup.values()) {
     filter.end()
     await pause()
   }
@@ -54,7 +55,7 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
   /** How many samples have had per-partition lags since those were last kept. Starts at the limit, so the first batch keeps some. */
   let partitionSampleCount = keepPartitionsEvery
 
-  /** Returns the sample of the batch that keeps its per-partition lags, if one is due. */
+  /** Counts the batch's samples with per-partition lags. If the count reaches the limit, resets it and returns the highest of them. */
   function takeSampleWithPartitions(): StoredSample | undefined {
     const candidates = batch.filter(it => it.partitions !== undefined)
     partitionSampleCount += candidates.length
@@ -90,4 +91,4 @@ function createPeakFilter(keep: (sample: StoredSample) => void): PeakFilter {
 }
 
 const areInSameRun = (previous: StoredSample, next: StoredSample): boolean =>
-  isContinuedBy(previous, next) && isKnown(previous) === isKnown(next)
+  isContinuedBy(previous, next) && hasKnownLag(previous) === hasKnownLag(next)

@@ -1,18 +1,21 @@
+// Parses and formats the text with which a user chooses the offsets to start reading a topic at.
 import type { ParsedOf } from '../../contract/contract.ts'
 import { parseWholeNumber } from './typed-number.ts'
 
+/** Either one `offset` for all partitions, or a list of `offsets` by partition. */
 export type OffsetChoice = Extract<ParsedOf<'records.open'>['start'], { readonly kind: 'offset' | 'offsets' }>
 
-type TypedOffset = { readonly choice: OffsetChoice } | { readonly problem: string }
+type ParseResult = { readonly choice: OffsetChoice } | { readonly problem: string }
 
 /**
  * Parses an offset for all partitions such as `1,200`, or one per partition such as `0:1200 3:88412`. Partitions that are not mentioned
  * start at their beginning.
  */
-export function parseOffset(text: string): TypedOffset {
+export function parseOffset(text: string): ParseResult {
   const trimmedText = text.trim()
-  const { value: singleOffset, ambiguity } = parseWholeNumber(trimmedText)
-  if (ambiguity !== undefined) return { problem: ambiguity }
+  // A text such as `2.000` could mean 2 or 2000, and gives a message instead of a value.
+  const { value: singleOffset, ambiguity: ambiguityMessage } = parseWholeNumber(trimmedText)
+  if (ambiguityMessage !== undefined) return { problem: ambiguityMessage }
   if (singleOffset !== undefined) return { choice: { kind: 'offset', offset: singleOffset } }
   const offsets = trimmedText.split(/[\s;]+/).map(parsePartitionOffset)
   if (!offsets.every(it => it !== undefined))
@@ -28,6 +31,7 @@ function parsePartitionOffset(text: string): { partition: number; offset: number
   return offset === undefined ? undefined : { partition: Number(groups.partition), offset }
 }
 
+/** Formats a choice so that `parseOffset` can read it back. */
 export const offsetText = (choice: OffsetChoice): string =>
   choice.kind === 'offset'
     ? String(choice.offset)

@@ -1,12 +1,13 @@
-// Ranks the palette's entries against the typed text. A lower rank is a better match, and undefined or Infinity means no match.
+// Ranks the command palette's entries against the typed text. A lower rank is a better match, and undefined or Infinity means no match.
 // Example: for the text `orders`, the name `orders` has rank 0, `orders-eu` 1, `eu-orders` 2 and `reorders` 4. A name that only
 // has the letters in this order, such as `order-events`, has rank 50.
 import type { ActionName } from './action-texts.ts'
 
 const exactRank = 0
-/** Any other match starts with this rank, and each word adds one of `wordRanks`. */
+/** Any other match starts with this rank. Each typed word then adds one of `wordRanks`, depending on where it occurs. */
 const inexactBaseRank = 1
 const wordRanks = { startOfName: 0, startOfWord: 1, insideWord: 3, inDescription: 5 }
+/** An alias is another name for an entry. It ranks just below an equally good label. */
 const aliasPenalty = 0.5
 const skippedLettersRank = 50
 
@@ -22,24 +23,26 @@ export function matchRank(name: string, words: readonly string[], description = 
   let rank = inexactBaseRank
   for (const word of words) {
     const wordRank = rankWord(lowerCaseName, word, description)
-    if (wordRank === undefined)
-      return words.length === 1 && hasLettersInOrder(lowerCaseName, word) ? skippedLettersRank : undefined
+    if (wordRank === undefined) {
+      const matchesWithSkippedLetters = words.length === 1 && hasLettersInOrder(lowerCaseName, word)
+      return matchesWithSkippedLetters ? skippedLettersRank : undefined
+    }
     rank += wordRank
   }
   return rank
 }
 
-type Group<Item> = readonly [heading: string, items: readonly Item[]]
+type Section<Item> = readonly [heading: string, items: readonly Item[]]
 
-/** Filters and sorts the items by rank. The group with the best match comes first, because Enter selects the first item. */
-export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[], text: string): Group<Item>[] {
+/** Filters and sorts each section by rank. The section with the best match comes first, because Enter selects the first item. */
+export function bestFirst<Item extends ActionName>(sections: readonly Section<Item>[], text: string): Section<Item>[] {
   const words = splitWords(text)
   const rankItems = (items: readonly Item[]) =>
     items
       .map(item => ({ item, rank: rankItem(item, words) }))
       .filter(({ rank }) => rank < Infinity)
       .sort((a, b) => a.rank - b.rank)
-  return groups
+  return sections
     .map(([heading, items]) => ({ heading, matches: rankItems(items) }))
     .filter(({ matches }) => matches.length > 0)
     .toSorted((a, b) => (a.matches[0]?.rank ?? 0) - (b.matches[0]?.rank ?? 0))
@@ -54,24 +57,25 @@ function rankItem({ label, hint, aliases }: ActionName, words: readonly string[]
   return bestRank
 }
 
-/** The rank of a word that occurs only in an action's text, such as `delete`. It is worse than any match in the name. */
-const actionTextRank = 10
-/** The rank of a word that is the whole name. It is better than any of `wordRanks`. */
+/** For `narrowNames`: the rank of a typed word that is the whole name. It is better than any of `wordRanks`. */
 const wholeNameRank = -1
+/** For `narrowNames`: the rank of a typed word that is not in the name, but in the text of an action. It is worse than any of them. */
+const actionTextRank = 10
 
 /**
- * Preselects about `count` topic or group names, in their original order, because building the actions of every name is too slow.
- * `actions` are the actions built for an empty name. A word that does not occur in them must occur in the name: in `delete ord`,
- * `delete` occurs in an action's label, so only `ord` has to be in the name.
+ * The palette offers several actions for each topic or group, such as deleting it. Building them for every name is too slow, so this
+ * preselects the `count` names that match best, plus the first name that matches at all. The names keep their original order.
+ * `actionsWithoutName` are those actions with the name left out. Each typed word must occur either in them or in the name.
+ * Example: for `delete ord`, the word `delete` is in an action's label, so only `ord` has to be in the name.
  */
 export function narrowNames(
   names: readonly string[],
-  actions: readonly ActionName[],
+  actionsWithoutName: readonly ActionName[],
   text: string,
   count: number,
 ): readonly string[] {
   if (names.length <= count) return names
-  const actionText = actions.map(({ label, hint }) => `${label} ${hint}`.toLowerCase()).join(' ')
+  const actionText = actionsWithoutName.map(({ label, hint }) => `${label} ${hint}`.toLowerCase()).join(' ')
   const words = splitWords(text).map(word => ({ word, isInActionText: actionText.includes(word) }))
   const rankName = (lowerCaseName: string) =>
     words.reduce((sum, { word, isInActionText }) => {
@@ -82,14 +86,14 @@ export function narrowNames(
   const rankedNames = names
     .map((name, index) => ({ name, index, rank: rankName(name.toLowerCase()) }))
     .filter(({ rank }) => rank < Infinity)
-  // Keep the first match whatever its rank, because callers put the name of the open page first.
+  // Callers put the name of the open page first, and it must stay whatever its rank.
   const firstMatch = rankedNames.slice(0, 1)
   const bestMatches = rankedNames.sort((a, b) => a.rank - b.rank).slice(0, count)
   const selectedNames = new Set([...firstMatch, ...bestMatches])
   return [...selectedNames].sort((a, b) => a.index - b.index).map(({ name }) => name)
 }
 
-/** Moves the name of the open page to the front, so that it wins among equal matches. A name that is typed in full takes precedence. */
+/** Moves the name of the open page to the front, so that it wins among equal matches. Does nothing if any name is typed in full. */
 export function preferOpen(names: readonly string[], openName: string | undefined, text: string): readonly string[] {
   if (openName === undefined || !names.includes(openName)) return names
   const words = splitWords(text)
@@ -97,7 +101,7 @@ export function preferOpen(names: readonly string[], openName: string | undefine
   return isAnyNameTyped ? names : [openName, ...names.filter(name => name !== openName)]
 }
 
-/** An alias ranks just below an equally good label. It is not shown, so a match that skips letters would only be confusing. */
+/** An alias is not shown, so a match that skips letters would only be confusing. */
 function rankAlias(alias: string, words: readonly string[]): number | undefined {
   const rank = matchRank(alias, words)
   return rank === undefined || rank === skippedLettersRank ? undefined : rank + aliasPenalty

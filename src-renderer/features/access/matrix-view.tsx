@@ -198,6 +198,7 @@ const Grants = ({ cell, topicCount }: { readonly cell: MatrixCell; readonly topi
     {cell.grants.map(grant => (
       <GrantMark key={`${grant.isDenied} ${grant.operation}`} grant={grant} topicCount={topicCount} />
     ))}
+    {/* The number of the user's requests for these resources that the brokers have denied. */}
     {cell.refusals > 0 && <span className={classes(styles.grant, styles.refused)}>{matrixTexts.refused(cell.refusals)}</span>}
   </div>
 )
@@ -222,7 +223,10 @@ function GrantMark({ grant, topicCount }: { readonly grant: Grant; readonly topi
   )
 }
 
-/** A topic column names its topics in its header. A column of other resources does not, so the grant names them. */
+/**
+ * In a topic column, the header names the topics, so a grant shows only its operation, and how many of several topics it covers.
+ * In the other columns, it also lists its resources, or counts them if there are many.
+ */
 function formatGrant(operationLabel: string, resources: readonly string[], topicCount: number | undefined): string {
   if (topicCount !== undefined)
     return topicCount > 1 ? matrixTexts.operationOnSome(operationLabel, resources.length, topicCount) : operationLabel
@@ -231,6 +235,7 @@ function formatGrant(operationLabel: string, resources: readonly string[], topic
     : `${operationLabel} ${resources.join(', ')}`
 }
 
+/** Shows how a grant looks if the user has used it, and if not. */
 const Legend = () => (
   <p className={classes(styles.buttons, 'muted')}>
     <span className={styles.grant}>{texts.operation('READ')}</span>

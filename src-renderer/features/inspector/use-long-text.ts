@@ -8,10 +8,9 @@ import type { PartName } from '../../common/records/read-part.ts'
 
 // A record's detail has only the beginning of a long key, value or header. This hook loads the rest when the user asks for it.
 
-/** The characters per request: few enough to append to the editor without a noticeable pause. */
-const chunkChars = 262_144
-/** The characters that one click on Load more adds. */
-const stepChars = 1_048_576
+/** Few enough to append to the editor without a noticeable pause. */
+const charsPerRequest = 262_144
+const charsPerLoadMore = 1_048_576
 /** The UI shows at most this much of a text. Longer texts can be exported. */
 export const textCharsMax = 33_554_432
 
@@ -38,6 +37,7 @@ interface LongTextSource {
   readonly decoder: DecoderChoice
   /** The beginning of the text, which comes with the record. */
   readonly firstChunk: string
+  /** True if `firstChunk` is already the whole text. */
   readonly isWhole: boolean
 }
 
@@ -69,6 +69,7 @@ export function useLongText(source: LongTextSource): LongText {
   const [storedState, setStoredState] = useState<LoadState>(initialState)
   // The stored state is ignored once a different text is shown.
   const loaded = storedState.textId === textId && storedState.firstChunk === firstChunk ? storedState : initialState
+  // A ref, through which `load` sees the values of the latest render.
   const latest = useLatestValue({ source, loaded })
   const runningLoad = useRef<AbortController | undefined>(undefined)
 
@@ -80,10 +81,11 @@ export function useLongText(source: LongTextSource): LongText {
       if (latest.current.loaded.isLoading) return
       const abort = new AbortController()
       runningLoad.current = abort
-      const start = latest.current.loaded
-      const targetChars = Math.min(textCharsMax, start.chars + moreChars)
-      await loadUntil(latest.current.source, start, targetChars, abort.signal, next => {
-        if (latest.current.loaded.textId === start.textId) setStoredState(next)
+      const stateAtStart = latest.current.loaded
+      const targetChars = Math.min(textCharsMax, stateAtStart.chars + moreChars)
+      await loadUntil(latest.current.source, stateAtStart, targetChars, abort.signal, nextState => {
+        const isSameTextShown = latest.current.loaded.textId === stateAtStart.textId
+        if (isSameTextShown) setStoredState(nextState)
       })
     },
     [latest],
@@ -91,7 +93,7 @@ export function useLongText(source: LongTextSource): LongText {
   return {
     ...loaded,
     isWhole: source.isWhole || (loaded.totalChars !== null && loaded.chars >= loaded.totalChars),
-    loadMore: useCallback(() => void load(stepChars), [load]),
+    loadMore: useCallback(() => void load(charsPerLoadMore), [load]),
     loadAll: useCallback(() => void load(textCharsMax), [load]),
     stop,
   }
@@ -109,7 +111,13 @@ async function loadUntil(
   report(loaded)
   try {
     while (loaded.chars < targetChars && loaded.chars < (loaded.totalChars ?? targetChars)) {
-      const input = { ...record, part, decoder, from: loaded.chars, length: Math.min(chunkChars, targetChars - loaded.chars) }
+      const input = {
+        ...record,
+        part,
+        decoder,
+        from: loaded.chars,
+        length: Math.min(charsPerRequest, targetChars - loaded.chars),
+      }
       const { text, totalChars } = await bridge.call('records.text', input, signal)
       loaded = { ...loaded, laterChunks: [...loaded.laterChunks, text], chars: loaded.chars + text.length, totalChars }
       report(loaded)

@@ -29,6 +29,7 @@ export function NoRows(props: Messages) {
     return <EmptyState title={live.buffer.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
   if (scan !== null) return <NoSearchMatches scan={scan} />
   if (pager.failure !== null) return <FailureState failure={pager.failure} onRetry={pager.retry} />
+  // The pager's session is its open reader of the topic in the main process.
   if (pager.isLoading || pager.session === null) return <Skeleton lines={14} />
   return <NoRecords {...props} />
 }
@@ -64,6 +65,7 @@ function NoRecords({ pager, context, startAt }: Messages) {
   const { connection, topic } = context
   const address = useConnection(connection)?.bootstrap[0]
   const showNewestButton = <Button onClick={() => startAt('newest')}>{words.showNewest}</Button>
+  // `gaps` lists the parts of the topic that the result leaves out, each with its reason.
   const hasUnreadablePartitions = pager.coverage.gaps.some(isFailedRead)
   if (hasUnreadablePartitions) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
   // The main process may explain why there are no records, for example because none is as recent as the requested time.

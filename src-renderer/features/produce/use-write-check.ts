@@ -6,6 +6,7 @@ import { useCall } from '../../bridge/use-call.ts'
 import { useDebounced } from '../../widgets/use-debounced.ts'
 
 // Checks the record in the produce form before it is sent, for example against the topic's schema. The result is called a *verdict*.
+// There are two checks: one runs while the user is typing, and `confirm` runs another just before the record is sent.
 
 type CheckInput = InputOf<'records.checkWrite'>
 
@@ -22,9 +23,9 @@ interface WriteCheck {
 }
 
 interface VerdictState {
-  /** The last result of the check that runs while typing. It is kept to recognize the next result. */
+  /** The latest result of the check while typing. A result that differs from it is new. */
   readonly lastLoaded?: WriteVerdict
-  /** The verdict on screen, which `confirm` may have replaced or `forget` removed. */
+  /** The verdict on screen, from either check. It stays while the next one loads, to avoid flicker. */
   readonly displayed?: WriteVerdict
   /** The key and value that `confirm` has checked, if `displayed` is its result. */
   readonly confirmedContent?: string
@@ -33,11 +34,12 @@ interface VerdictState {
 /** Has the main process check the record while it is being typed. The verdict may have warnings, or a problem that prevents sending. */
 export function useWriteCheck(input: CheckInput | null): WriteCheck {
   const isShort = (input?.key?.text.length ?? 0) + (input?.value?.text.length ?? 0) <= charsMax
-  const { data } = useCall('records.checkWrite', useDebounced(isShort ? input : null, debounceMs))
-  // The last verdict stays while the next one loads, to avoid flicker.
+  // With null, `useCall` makes no call.
+  const { data: typingVerdict } = useCall('records.checkWrite', useDebounced(isShort ? input : null, debounceMs))
   const [state, setState] = useState<VerdictState>({})
   // Each new result of the check while typing replaces whatever is displayed.
-  if (data !== undefined && data !== state.lastLoaded) setState({ lastLoaded: data, displayed: data })
+  const isTypingVerdictNew = typingVerdict !== undefined && typingVerdict !== state.lastLoaded
+  if (isTypingVerdictNew) setState({ lastLoaded: typingVerdict, displayed: typingVerdict })
   // A long record is not checked while typing, so its verdict is shown only while it still has the content that `confirm` checked.
   const isVerdictCurrent = input !== null && (isShort || state.confirmedContent === serializeContent(input))
   const verdict = isVerdictCurrent ? state.displayed : undefined
@@ -49,6 +51,7 @@ export function useWriteCheck(input: CheckInput | null): WriteCheck {
     const seenMessages = listMessages(verdict)
     return listMessages(newVerdict).every(text => seenMessages.includes(text))
   }
+  // `lastLoaded` is kept, or else the next render would take the same verdict for a new one and display it again.
   const forget = () => setState(({ lastLoaded }) => (lastLoaded === undefined ? {} : { lastLoaded }))
   return { verdict, confirm, forget }
 }

@@ -1,4 +1,5 @@
 // Rolls a segment, applies retention or compacts a log on request, without waiting for the periodic work.
+// The tasks are generators that yield between steps, so that the broker can serve requests. Yielding `wait` asks to be resumed later.
 import type { Cleaner } from '../compaction/cleaner.ts'
 import { mayBeCompacted } from '../compaction/compaction-pass.ts'
 import type { Pause } from '../compaction/compaction-run.ts'
@@ -13,7 +14,7 @@ type Removed = { readonly bytes: number; readonly records: number }
 type FailureReason = string
 const nothingRemoved: Removed = { bytes: 0, records: 0 }
 
-/** Runs the task for one log. Like the periodic work, it yields often, so that requests are served in between. Throws StorageFailure. */
+/** Runs the task for one log. Throws StorageFailure. */
 export function* maintainNow(
   log: Log,
   task: MaintenanceTask,
@@ -39,8 +40,8 @@ function* runTask(log: Log, task: MaintenanceTask, cleaner: Cleaner, env: Storag
 }
 
 /**
- * Waits briefly until the high watermark reaches the log end, because only committed records are removed. A follower learns of the high
- * watermark with its next fetch response. Without the wait, it would keep records that the leader removes.
+ * Waits briefly until the high watermark reaches the log end, because only the records below it can be removed. This matters most on a
+ * follower, which learns the high watermark one fetch response later. Without the wait, it would keep records that the leader removes.
  */
 function* waitForReplication(log: Log, { clock }: StorageEnv): Generator<Pause, void> {
   const { logEndOffset } = log
@@ -65,13 +66,14 @@ function applyRetention(log: Log, env: StorageEnv): Removed {
 function* compact(log: Log, cleaner: Cleaner): Generator<Pause, Removed | FailureReason> {
   if (!log.config.compact) return 'its cleanup.policy does not contain compact'
   if (!mayBeCompacted(log)) return 'it is being copied to another log directory'
+  // A log's generation increases whenever it loses segments or is truncated.
   const generationBefore = log.generation
   const result = yield* cleaner.cleanNow(log)
   const problem = cleaner.whyUncleanable(log)
   if (problem !== undefined) return `its records cannot be compacted: ${problem}`
   if (result !== undefined)
     return { bytes: result.bytesBefore - result.bytesAfter, records: result.recordsBefore - result.recordsAfter }
-  // There is no result if there was nothing to compact, or if the pass was abandoned. The generation increases when segments are removed.
+  // Without a result, either there was nothing to compact, or the pass was abandoned because the log lost segments meanwhile.
   const wasAbandoned = log.generation !== generationBefore
   return wasAbandoned ? 'segments were deleted during the pass: try again' : nothingRemoved
 }

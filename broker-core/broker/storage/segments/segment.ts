@@ -1,4 +1,6 @@
 // One segment of a partition's log: a `.log` file with its offset, time and transaction indexes, in Kafka's formats.
+// The indexes are sparse: they get an entry only every `index.interval.bytes`. A lookup finds the nearest entry before its target, and then
+// scans the batch headers from there. A *position* is a byte position in the `.log` file.
 
 import { segmentFileName, type SegmentFileKind } from '../../../kafka/model/file-names.ts'
 import { batchBaseOffset, batchLastOffset, batchMaxTimestamp, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
@@ -193,6 +195,7 @@ export class Segment {
     if (this.#readEnds.length > readEndsMax) this.#readEnds.shift()
   }
 
+  /** Reads up to `sizeBytes` of the `.log` file. `allocate` lets the caller provide the buffer. */
   read(position: number, sizeBytes: number, allocate?: (sizeBytes: number) => Uint8Array): Uint8Array {
     const wantedBytes = Math.min(sizeBytes, this.#sizeBytes - position)
     const bytes = allocate?.(wantedBytes) ?? new Uint8Array(wantedBytes)
@@ -234,8 +237,9 @@ export class Segment {
   reloadMaxTimestamp(): void {
     this.#maxTimestampMs = this.timeIndex.lastTimestampMs
     this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset()
-    const from = this.timeIndex.file.count === 0 ? 0 : this.offsetIndex.positionBefore(this.#offsetOfMaxTimestamp)
-    this.scanHeaders(from, (bytes, batchStart) => {
+    const isTimeIndexEmpty = this.timeIndex.file.count === 0
+    const fromPosition = isTimeIndexEmpty ? 0 : this.offsetIndex.positionBefore(this.#offsetOfMaxTimestamp)
+    this.scanHeaders(fromPosition, (bytes, batchStart) => {
       if (batchMaxTimestamp(bytes, batchStart) <= this.#maxTimestampMs) return
       this.#maxTimestampMs = batchMaxTimestamp(bytes, batchStart)
       this.#offsetOfMaxTimestamp = batchLastOffset(bytes, batchStart)
@@ -246,7 +250,7 @@ export class Segment {
   resetForRecovery(): void {
     this.offsetIndex.truncateTo(this.baseOffset)
     this.timeIndex.truncateTo(this.baseOffset)
-    // A corrupt index may have entries below the base offset, which `truncateTo` keeps.
+    // A corrupt index may have entries below the base offset, which `truncateTo` keeps. So the files are emptied as well.
     this.offsetIndex.file.truncate(0)
     this.timeIndex.file.truncate(0)
     this.transactionIndex.clear()
@@ -297,7 +301,7 @@ export class Segment {
     this.transactionIndex.sync()
   }
 
-  /** Rejects with DiskError `busy` if one of its files is locked. */
+  /** Syncs the files without blocking. Rejects with DiskError `busy` if one of them is locked. */
   async syncInBackground(): Promise<void> {
     for (const path of this.filePaths)
       if (this.#files.exists(path)) await this.#files.syncInBackground(path, { toleratesLocks: true })

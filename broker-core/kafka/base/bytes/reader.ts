@@ -61,6 +61,7 @@ export class Reader {
 
   int16(): number {
     const at = this.advance(2)
+    // The first byte is sign-extended as in `int8`, but shifted back by only 16 bits, so that it becomes the high byte.
     return (((this.bytes[at] as number) << 24) >> 16) | (this.bytes[at + 1] as number)
   }
 
@@ -147,7 +148,7 @@ export class Reader {
     return this.fail('varlong beyond 64 bits')
   }
 
-  /** Undoes the zig-zag encoding. The lowest bit is the sign, which leaves 27 bits of the magnitude in `low`. */
+  /** Undoes the zig-zag encoding of `high * 2^28 + low`. The lowest bit is the sign, so the magnitude is half of that number. */
   private signedFromHalves(high: number, low: number): number {
     const magnitude = high * 2 ** 27 + (low >>> 1)
     if (magnitude > Number.MAX_SAFE_INTEGER) this.fail('varlong beyond 2^53')
@@ -192,6 +193,7 @@ const decodeZigZag = (encoded: number): number => (encoded >>> 1) ^ -(encoded & 
 /** Decodes a short string, through the cache if it is ASCII. */
 function decodeShortText(bytes: Uint8Array, start: number, length: number): string {
   let hash = length
+  // The OR of all bytes. Its top bit is set if any byte is not ASCII.
   let allBits = 0
   for (let i = start; i < start + length; i++) {
     hash = (hash * 31 + (bytes[i] as number)) & 0xff

@@ -2,6 +2,7 @@
 // --result command, is one part of the result, and its records or lines are the entries.
 // Example: both runs give 400 records {orderId, amount, processedAt} that differ only in `processedAt`. That field is ignored, and a run
 // with faults must produce the same 400 pairs of `orderId` and `amount`.
+// A part is an *aggregate* if later entries replace earlier ones with the same key. For the running totals a=1, a=2, a=3, only a=3 counts.
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ScenarioFields } from '../record-fields.ts'
@@ -23,13 +24,19 @@ export interface ExpectedPart {
    * instead of updates, and this lists all of them.
    */
   readonly entriesIfEvents?: Entries | undefined
-  /** Whether a number was seen to decrease within a key. Then a duplicate cannot be told from a loss. */
+  /**
+   * True for an aggregate whose numbers also fall without a fault, such as a balance. Otherwise, a total that is too high shows a
+   * duplicate, and one that is too low shows a loss. With this flag, the two cannot be told apart.
+   */
   readonly canDecrease: boolean
-  /** A field that identifies an input record, and the field of an entry that repeats it. */
+  /** Ties each entry to the input record that caused it. Example: the input's `value.id` reappears in the output as `value.orderId`. */
   readonly link: { readonly input: string; readonly output: string } | undefined
 }
 
-/** Returns what to expect after these two fault-free results, or why they cannot serve as a baseline. */
+/**
+ * Takes the entries of one part from the first and the second fault-free run, and the fields of each input record (`inputs`).
+ * Returns what to expect of that part, or a sentence that says why the two runs cannot serve as a baseline.
+ */
 export function expectPart(
   name: string,
   firstEntries: Entries,
@@ -38,6 +45,7 @@ export function expectPart(
 ): ExpectedPart | string {
   const link = findLink(firstEntries, secondEntries, inputs)
   const hasOneInputPerEntry = link !== undefined || hasOneInputPerKey(firstEntries, inputs)
+  // The command prints a final state, so its lines are never updates of an aggregate.
   const isCommandOutput = name === commandPart
   const aggregate = isCommandOutput ? undefined : expectAggregate(firstEntries, secondEntries, hasOneInputPerEntry)
   if (aggregate !== undefined) return { name, link: undefined, ...aggregate }
@@ -87,7 +95,7 @@ function splitFields(firstEntries: Entries, secondEntries: Entries): FieldSplit 
 
 const dateOrTime = /^(?:\d{4}-\d\d-\d\d|\d\d:\d\d)/
 
-/** Today's date is the same in both fault-free runs, but may not be in a later one. */
+/** Whether all entries have the same date or time in this field. Today's date is equal in both runs, but may differ in a later one. */
 function isCurrentTime(entries: Entries, field: string): boolean {
   const values = entries.map(it => it.fields.get(field))
   return countDistinct(values) === 1 && dateOrTime.test(values[0] ?? '')
@@ -99,24 +107,32 @@ const linkedEntriesMin = 20
 /** Finds a field that is unique in the input, and a field of the entries that repeats it. */
 function findLink(firstEntries: Entries, secondEntries: Entries, inputs: readonly ScenarioFields[]): ExpectedPart['link'] {
   if (firstEntries.length < linkedEntriesMin || firstEntries.length !== secondEntries.length) return undefined
-  const isUnique = (field: string) => countDistinct(firstEntries.map(it => it.fields.get(field))) === firstEntries.length
-  const outputFields = [...(firstEntries[0]?.fields.keys() ?? [])]
-  const candidateFields = outputFields.filter(field => isUnique(field) && haveSameContent(firstEntries, secondEntries, [field]))
+  const outputIdFields = listIdFields(firstEntries, secondEntries)
   for (const inputField of inputs[0]?.keys() ?? []) {
-    const ids = new Set(inputs.flatMap(it => it.get(inputField) ?? []))
-    if (ids.size !== inputs.length) continue
-    const outputField = candidateFields.find(field => firstEntries.every(it => ids.has(it.fields.get(field) ?? '')))
+    const inputIds = new Set(inputs.flatMap(it => it.get(inputField) ?? []))
+    const isUniqueInInput = inputIds.size === inputs.length
+    if (!isUniqueInInput) continue
+    const hasOnlyInputIds = (field: string) => firstEntries.every(it => inputIds.has(it.fields.get(field) ?? ''))
+    const outputField = outputIdFields.find(hasOnlyInputIds)
     if (outputField !== undefined) return { input: inputField, output: outputField }
   }
   return undefined
 }
 
-/** A key that comes from a single input record has nothing to aggregate. */
+/** Lists the fields that could be ids: each entry has a different value in them, and both runs have the same values. */
+function listIdFields(firstEntries: Entries, secondEntries: Entries): string[] {
+  const isUnique = (field: string) => countDistinct(firstEntries.map(it => it.fields.get(field))) === firstEntries.length
+  const allFields = [...(firstEntries[0]?.fields.keys() ?? [])]
+  return allFields.filter(field => isUnique(field) && haveSameContent(firstEntries, secondEntries, [field]))
+}
+
+/** Whether the key of each entry is the key of exactly one input record. Then there is nothing to aggregate. */
 function hasOneInputPerKey(entries: Entries, inputs: readonly ScenarioFields[]): boolean {
   const inputKeys = new Set(inputs.map(it => it.get('key')))
   const areInputKeysUnique = inputKeys.size === inputs.length
-  // A few keys may equal those of the input by chance.
-  const coversMostInputs = keepLastPerKey(entries).length > inputKeys.size / 2
+  // A few output keys may equal input keys by chance, so there must be more than half as many of them.
+  const outputKeyCount = keepLastPerKey(entries).length
+  const coversMostInputs = outputKeyCount > inputKeys.size / 2
   return areInputKeysUnique && coversMostInputs && entries.every(it => inputKeys.has(it.key))
 }
 
@@ -129,15 +145,18 @@ function expectAggregate(
   const finalOfFirst = keepLastPerKey(firstEntries)
   const finalOfSecond = keepLastPerKey(secondEntries)
   const { fields, ignoredFields } = splitFields(finalOfFirst, finalOfSecond)
-  const hasUnstableKeys = ignoredFields.some(field => field.startsWith('key'))
-  if (hasUnstableKeys || !haveSameContent(finalOfFirst, finalOfSecond, fields)) return undefined
+  // The fields of a record's key are named `key`, `key.id` and so on.
+  const doKeysDifferBetweenRuns = ignoredFields.some(field => field.startsWith('key'))
+  if (doKeysDifferBetweenRuns || !haveSameContent(finalOfFirst, finalOfSecond, fields)) return undefined
 
   const { hasUpdates, hasGrowingField, hasDecrease } = describeUpdates(firstEntries, secondEntries, fields)
-  // If each entry comes from a single input record, the growing number may just be that record's id.
+  // There are two signs of an aggregate. The first is a number that grows with each update of a key.
+  // That does not count if each entry comes from a single input record, because the number may just be that record's id.
   const hasRunningTotal = hasGrowingField && !hasOneInputPerEntry
-  // An aggregate may emit more or fewer updates, depending on how its input is batched.
+  // The second is that the runs have different numbers of updates, because an aggregate emits fewer if its input is batched more.
   const dependsOnBatching = hasUpdates && firstEntries.length !== secondEntries.length
-  if (!hasRunningTotal && !dependsOnBatching) return undefined
+  const looksLikeAggregate = hasRunningTotal || dependsOnBatching
+  if (!looksLikeAggregate) return undefined
   return {
     entries: finalOfFirst,
     fields,
@@ -150,6 +169,7 @@ function expectAggregate(
 
 /** Describes how these fields change from each entry to the next one with the same key, in both runs together. */
 function describeUpdates(firstEntries: Entries, secondEntries: Entries, fields: readonly string[]) {
+  // For example, a field with the values 1, 2, 5, 4 has the directions higher, higher, lower.
   const directionsByField = fields
     .map(field => [...findUpdates(firstEntries, [field]), ...findUpdates(secondEntries, [field])])
     .filter(directions => directions.length > 0)

@@ -40,7 +40,9 @@ export function findSchemaDecoders(
   const framing = detectFraming(sources, part, bytes, context)
   // The lookup has the registry's schema, or else tells why it is not available.
   const lookup = framing === undefined ? undefined : schemas?.get(framing.schema)
-  const registryDecoder = framing === undefined ? undefined : createRegistryDecoder(framing, lookup, bytes, local?.message)
+  // A Protobuf `Any` may contain a message type that the registered schema does not define. It is looked up in the schema folder.
+  const findLocalMessage = local?.message
+  const registryDecoder = framing === undefined ? undefined : createRegistryDecoder(framing, lookup, bytes, findLocalMessage)
   // A local file is found by the fingerprint of Avro's single-object encoding, or else because it is named after the topic.
   const localDecoder = local?.ofFingerprint(bytes) ?? local?.ofTopic(topic, part)
   const awsGlueDecoder = glueDecoder(bytes, topic, sources.glue, localDecoder)
@@ -55,7 +57,7 @@ export function findSchemaDecoders(
 /** In internal topics such as `__consumer_offsets`, the key determines the format of the value. */
 function findInternalDecoders(topic: string, part: 'key' | 'value', key: Uint8Array | null): readonly Decoder[] {
   if (part === 'value' && key === null) return noDecoders
-  // Without a key, `internalDecoder` returns the decoder for the keys themselves.
+  // Given a record's key, `internalDecoder` returns the decoder for its value. Given null, it returns the decoder for keys.
   const decoder = internalDecoder(topic, part === 'key' ? null : key)
   return decoder === undefined ? noDecoders : [decoder]
 }
@@ -70,6 +72,7 @@ export function detectFraming(
   const { topic, schemas } = sources
   if (schemas === undefined || part === 'header') return undefined
   const headers = context?.headers ?? noHeaders
+  // Spring Cloud Stream names the schema in the content type header. `hasGlobalIds` is set for Apicurio, whose ids may have eight bytes.
   return readSpringFraming(part, headers) ?? readFraming(part, bytes, headers, topic, schemas.hasGlobalIds === true)
 }
 

@@ -18,9 +18,9 @@ export interface SampledValue {
   count: number
 }
 
-/** What a sample says about values that don't describe themselves. */
+/** The format that a sample suggests for values whose own bytes don't reveal one, such as plain numbers. */
 export interface Guess {
-  /** The guessed decoder, for the values that its `recognise` accepts. Without one, the format of each value is detected separately. */
+  /** It is used for every value that it recognises. If there is none, the format of each value is detected separately. */
   readonly decoder?: Decoder
   readonly ambiguity?: Ambiguity
 }
@@ -29,7 +29,7 @@ export interface Guess {
 export interface Ambiguity {
   readonly current: DecoderName
   readonly others: readonly DecoderName[]
-  /** Describes a possible format that no decoder in the menu reads. */
+  /** Describes another format that fits the sample, but for which the app has no decoder. */
   readonly unsupported?: string
 }
 
@@ -60,8 +60,8 @@ export const measureShare = <T>(items: readonly T[], test: (item: T) => boolean)
 export const countRecords = (values: readonly SampledValue[]): number => values.reduce((sum, { count }) => sum + count, 0)
 
 /**
- * Whether the value is evidence that the topic has a binary format. A value that starts with a zero byte is not, because it is probably a
- * schema id or a small integer, and those also occur in topics of other formats.
+ * Whether the value is evidence that the topic has a binary format. Text in any encoding is no evidence. Neither is a value that starts
+ * with a zero byte: that is probably a schema id or a small integer, and those also occur in topics of other formats.
  */
 export const isOtherBinary = ({ bytes, format, isEncodedText }: SampledValue): boolean =>
   bytes[0] !== 0 && !isEncodedText && !isTextName(format)

@@ -1,5 +1,6 @@
 // Reports records that a share group will not deliver again, because a member rejected them or they reached the delivery limit.
 // Example: a record is released in each of its five deliveries, and there is no dead-letter topic. That gives "1 record was dropped."
+// The results are drafts, which the diagnosis later ranks and turns into the findings that the user sees.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { DroppedRecords, PartitionInFlight } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { plural } from '../../../shared/text/numbers.ts'
@@ -54,6 +55,7 @@ function describeDropCause({ cause, deliveryCount }: DroppedRecords): string {
 
 /** A range of dropped records, and the share partition that they were in. */
 interface PartitionDrop {
+  /** The share partition's state, as its leader reports it. */
   readonly inFlight: PartitionInFlight
   readonly drop: DroppedRecords
 }
@@ -69,20 +71,21 @@ export function checkDrops(context: GroupContext): Draft[] {
     const count = dropsOfKind.reduce((sum, it) => sum + countRecordsInRange(it.drop), 0)
     const memberIds = new Set(dropsOfKind.map(it => it.drop.memberId))
     const { inFlight, drop: newestDrop } = findNewest(dropsOfKind)
-    const record = recordAt(inFlight, newestDrop.lastOffset)
+    const recordPosition = recordAt(inFlight, newestDrop.lastOffset)
     return groupDraft(context, {
       id,
       cure,
-      // A draft with `harm` becomes a finding of the level `problem`.
+      // A loss is a `problem`. That level cannot be set directly: the draft must name the harm, and the observations that prove it.
       ...(isLoss ? { harm: Harm.fromState('records-lost', dropsOfKind) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
-      evidence: `${formatPosition(record)} ${describeDropCause(newestDrop)} ${formatSeconds(newestDrop.agoMs)} ago. It is not delivered to ${context.name} again.`,
+      evidence: `${formatPosition(recordPosition)} ${describeDropCause(newestDrop)} ${formatSeconds(newestDrop.agoMs)} ago. It is not delivered to ${context.name} again.`,
       members: context.members.filter(({ member }) => memberIds.has(member.memberId)),
-      records: [record],
+      records: [recordPosition],
     })
   })
 }
 
+/** `droppedWithinMs` is how long a drop counts as recent. */
 function listRecentDrops({ shareGroup }: GroupContext): PartitionDrop[] {
   if (shareGroup === undefined) return []
   return shareGroup.partitions.flatMap(inFlight => {

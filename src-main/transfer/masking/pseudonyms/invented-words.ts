@@ -1,7 +1,8 @@
 // Creates readable pseudonyms for names, addresses and prose. `Ada Lovelace` may become `Kamiron Tevilas`, and `12 Baker Street`
 // may become `87 Dolameth Lane`. Two values may get the same words, so these pseudonyms are not for ids.
-// Unusual characters, such as accents and quotes, may be what makes a consumer fail. So one example of each
-// kind in the original is inserted into the pseudonym.
+// All choices use `key.random`, which derives bytes from the masking secret and the text. So equal texts get equal pseudonyms.
+// Unusual characters, such as accents and quotes, may be what makes a consumer fail. So the pseudonym gets one example of each
+// kind that the original has. `sampleUnusualCharacters` returns them: `'é` for `Zoë O'Brién`.
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
 import { sampleUnusualCharacters } from './character-classes.ts'
 import type { DomainKey } from './keyed.ts'
@@ -17,16 +18,18 @@ const randomByteCount = 32
 /** The length of the shortest filler word, with its space. */
 const fillerWordCharsMin = 3
 
+const fourLettersPattern = /\p{L}{4}/u
+/** Matches three words in a row, from the last two letters of the first to the first two letters of the third. */
 const threeWordsPattern = /\p{L}{2} \S+ \p{L}{2}/u
 
-/** Returns undefined for a text that is no name, address or prose. */
+/** `kind` is what the field is meant to hold. Returns undefined if words do not suit the text, as for a postcode or an order number. */
 export function inventWords(text: string, kind: PseudonymKind, key: DomainKey): string | undefined {
   if (kind === 'address' && /\d/.test(text)) {
     // An address with digits but without a long word is a postcode or a house number.
-    return /\p{L}{4}/u.test(text) ? inventStreetAddress(text, key) : undefined
+    return fourLettersPattern.test(text) ? inventStreetAddress(text, key) : undefined
   }
   if (kind === 'name' || kind === 'address') return inventName(text, key)
-  // Three words count as prose in any field. Replacing them letter by letter would reveal the length of each word.
+  // Three words count as prose in a field of any kind. The alternative, masking letter by letter, would reveal the length of each word.
   return kind === 'text' || threeWordsPattern.test(text) ? inventProse(text, key) : undefined
 }
 

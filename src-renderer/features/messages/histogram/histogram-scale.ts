@@ -10,22 +10,25 @@ import { texts as words } from './texts.ts'
  * oldest, and edge N is the start of bucket N. Example: with one-minute buckets from 14:00, buckets 2 to 3 cover 14:02 to 14:04.
  */
 
-/** Where the buckets begin and how long they are. With `hasGaps`, not every offset in them has a record. */
+/**
+ * Where the buckets begin, how long they are, and how exact their counts are. `isEstimate` means that timestamps are out of order, so the
+ * records were only sampled. `hasGaps` means that compaction or transactions may have left offsets without a record.
+ */
 export type BucketAxis = Pick<Histogram, 'fromMs' | 'bucketMs' | 'isEstimate'> & { readonly hasGaps: boolean }
 
 export interface HistogramBucket {
-  /** Null for a bucket that is newer than the last count. */
+  /** Null for a bucket that was added for records that arrived after the counting. */
   readonly records: number | null
   /** How many offsets the search has covered. Null without a search, or if offsets cannot be mapped to times. */
   readonly searched: number | null
-  /** Null without a search. */
+  /** The number of matches. Null without a search. */
   readonly hits: number | null
 }
 
 /** An inclusive range of buckets. In a selection, `from` is where dragging started, so it may be the higher one. */
 export type BucketRange = readonly [from: number, to: number]
 
-/** A search's matches, all offset ranges that it has to cover, and the ranges that it has not covered yet. */
+/** `rows` are a search's matches. `whole` has all the offset ranges that it must cover, and `remaining` those that are still left. */
 type Search = Pick<ScanState, 'rows' | 'whole' | 'remaining'>
 
 /** Combines the record counts with the progress and the matches of a search. `newestMs` is the time of the newest record in the list. */
@@ -41,7 +44,10 @@ export function buildBuckets(data: Histogram, search: Search | undefined, newest
 
 const findBucket = ({ fromMs, bucketMs }: Histogram, atMs: number): number => Math.floor((atMs - fromMs) / bucketMs)
 
-/** Adds buckets up to the newest record in the list. A far outlier is ignored, because it would squeeze the other bars. */
+/**
+ * The list may have records that are newer than the counted buckets. Buckets are added to reach them, unless that would more than double
+ * their number and so squeeze the bars.
+ */
 function chooseBucketCount(data: Histogram, newestMs: number): number {
   const countedBuckets = data.counts.length
   const neededBuckets = findBucket(data, newestMs) + 1
@@ -64,6 +70,7 @@ function countHits(data: Histogram, rows: Search['rows']): Map<number, number> {
 function countSearchedOffsets(data: Histogram, search: Search | undefined): number[] {
   if (!search?.whole || data.isEstimate === true) return []
   const { whole: allRanges, remaining: remainingRanges } = search
+  // `remainingRanges` is null until the search first reports its progress.
   const remaining = countOffsets(data, remainingRanges ?? allRanges)
   return countOffsets(data, allRanges).map((total, index) => total - (remaining[index] ?? 0))
 }
@@ -82,7 +89,7 @@ function countOffsets(data: Histogram, ranges: readonly OffsetRange[]): number[]
   )
 }
 
-/** Keeps every bucket that has records visible. */
+/** A bar with any records is at least this high, so that it can be seen. */
 const minBarPercent = 6
 
 /** Returns heights from 0 to 100 percent. */
@@ -99,7 +106,10 @@ export const toTimeRange = ({ fromMs, bucketMs }: BucketAxis, range: BucketRange
 
 const bucketsPerPage = 10
 
-/** The selection after a key press. Arrow keys move both ends, or with Shift only `to`. Home and End go to the oldest and newest. */
+/**
+ * Returns the selection after a key press, or undefined for a key that does not move it. The key moves the end `to`. With Shift, `from`
+ * stays where it is. Otherwise, only the new bucket is selected. Home goes to the oldest bucket, and End to the newest.
+ */
 export function moveSelection(
   [from, to]: BucketRange,
   { key, shiftKey }: { readonly key: string; readonly shiftKey: boolean },
@@ -148,13 +158,13 @@ export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[]
   const isSameDay = from.slice(0, timeEnd.day) === until.slice(0, timeEnd.day)
   return [
     total.records === null ? words.notCounted : recordsText({ ...axis, records: total.records }),
-    ...searchText(total),
+    ...describeSearchProgress(total),
     `${from} to ${isSameDay ? until.slice(timeStart.hour) : until}`,
   ].join(' · ')
 }
 
-/** Says whether the bucket was searched fully, partly or not at all. Returns an empty list if there is nothing to say. */
-function searchText({ records, searched, hits }: HistogramBucket): string[] {
+/** Says whether the bucket was searched fully, partly or not at all. Returns one phrase, or none if there is nothing to say. */
+function describeSearchProgress({ records, searched, hits }: HistogramBucket): string[] {
   if (hits === null || records === 0) return []
   if (searched !== null && searched === records) return [words.found(hits)]
   const isPartlySearched = hits > 0 || (searched ?? 0) > 0
@@ -178,15 +188,16 @@ export function stepText(bucketMs: number): string {
 
 const labelsMax = 7
 
-/** The bucket edges that get a label: a few round times, as short as the range allows. A year or a date has its own line. */
+/** Returns the labels of the time axis, for a few bucket edges at round times. For one hour, they might be `14:10`, `14:20`, … */
 export function axisTimes(axis: BucketAxis, count: number, zone: string): { readonly edge: number; readonly text: string }[] {
   const { fromMs, bucketMs } = axis
   const spanMs = count * bucketMs
   // The step between labels is the shortest round duration that is a whole number of buckets and gives few enough labels.
   const stepMs = roundDurationsMs.find(step => step % bucketMs === 0 && spanMs / step <= labelsMax) ?? spanMs
-  const start = findLabelStart(spanMs, stepMs)
-  const end = findLabelEnd(stepMs)
-  const formatLabel = (atMs: number) => formatTime(atMs, zone).slice(start, end).replace(afterYearOrDate, '\n')
+  // A label is a slice of the full time, such as `11-20 14:03` of `2026-11-20 14:03:00.000`. A leading year or date gets its own line.
+  const startIndex = findLabelStart(spanMs, stepMs)
+  const endIndex = findLabelEnd(stepMs)
+  const formatLabel = (atMs: number) => formatTime(atMs, zone).slice(startIndex, endIndex).replace(afterYearOrDate, '\n')
   const innerEdges = Array.from({ length: count - 1 }, (_, index) => index + 1)
   return innerEdges
     .filter(edge => (fromMs + edge * bucketMs) % stepMs === 0)
