@@ -8,6 +8,9 @@ import type { Destination } from './kafka-client.ts'
 import type { BrokerNode, TopicMetadata } from './metadata/cluster-metadata.ts'
 import type { MetadataCache } from './metadata/metadata-cache.ts'
 
+/** An empty list of topics makes a metadata refresh fetch only the brokers and the controller. */
+const brokersOnly: readonly string[] = []
+
 interface KnownCluster {
   readonly pool: Pick<BrokerPool, 'failedRecently' | 'countPending'>
   readonly metadata: MetadataCache
@@ -52,8 +55,7 @@ export class Router {
 
   /** Chooses a random one of the least loaded brokers, so that a slow one gets no backlog. Avoids those that have failed recently. */
   async #chooseAnyBroker(): Promise<Endpoint> {
-    // With an empty list of topics, only the brokers and the controller are refreshed.
-    if (this.#metadata.brokersAreStale()) await this.#metadata.refresh([])
+    if (this.#metadata.brokersAreStale()) await this.#metadata.refresh(brokersOnly)
     const brokers = [...this.#metadata.cluster().brokers.values()]
     const healthyBrokers = brokers.filter(node => !this.#pool.failedRecently(node))
     const candidates = healthyBrokers.length > 0 ? healthyBrokers : brokers
@@ -64,14 +66,15 @@ export class Router {
     return node
   }
 
+  /** Falls back to any broker if the controller is unknown or has failed recently. */
   async #findController(): Promise<Endpoint> {
-    if (this.#metadata.brokersAreStale()) await this.#metadata.refresh([])
+    if (this.#metadata.brokersAreStale()) await this.#metadata.refresh(brokersOnly)
     const node = this.#metadata.cluster().brokers.get(this.#metadata.cluster().controllerId)
     return node === undefined || this.#pool.failedRecently(node) ? this.#chooseAnyBroker() : node
   }
 
   async #findBroker(nodeId: number): Promise<BrokerNode> {
-    if (!this.#metadata.cluster().brokers.has(nodeId)) await this.#metadata.refresh([])
+    if (!this.#metadata.cluster().brokers.has(nodeId)) await this.#metadata.refresh(brokersOnly)
     const node = this.#metadata.cluster().brokers.get(nodeId)
     if (node === undefined) throw new KafkaClientError('BROKER_NOT_AVAILABLE', { broker: `broker ${nodeId}` })
     return node

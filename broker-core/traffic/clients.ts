@@ -1,5 +1,6 @@
 // Groups a broker's connections into clients (applications), and counts each client's requests, bytes and closed connections.
-// The counters can report either the last few seconds or all time, as selected by `scope`.
+// A `Tally` is one such counter, and a `Count` is its value within a `scope`: either the last 15 to 30 seconds, or all time.
+// `Client` holds the counters of one client, and `ObservedClient` is the snapshot of it that is reported.
 
 import { ipOf } from '../kafka/env/network.ts'
 import type { Api } from '../kafka/protocol/api.ts'
@@ -20,14 +21,15 @@ const countNames = [
   'closedByBroker',
   /** Connections that the client closed while a response was still outstanding. */
   'closedWhileWaiting',
-  // Fetch responses without records, and the number of seconds per connection in which there was at least one.
+  /** Fetch responses without records. */
   'emptyFetches',
+  /** The seconds in which a connection got an empty response, summed over all connections. */
   'emptyFetchSeconds',
 ] as const
 
 /** One application as far as a broker can tell: all connections with the same address, client id, user and library. */
 export interface ObservedClient {
-  /** Identical on all brokers. The other kinds of activity refer to their client by this key. */
+  /** Identical on all brokers. Other statistics, such as those of producers and group members, refer to their client by this key. */
   readonly key: string
   readonly clientId: string
   readonly host: string
@@ -53,6 +55,7 @@ interface ApiUse {
 
 type Identity = Pick<ObservedClient, 'key' | 'clientId' | 'host' | 'user' | 'software'>
 
+/** Beyond this many clients, the least recently active ones are evicted. */
 const clientsMax = 1_000
 
 export class Client {
@@ -61,7 +64,7 @@ export class Client {
   readonly id: number
   readonly tallies = newTallies(countNames)
   connections = 0
-  /** Lets the ErrorTracker skip the responses of healthy clients without a lookup. */
+  /** Set by the ErrorTracker while this client keeps getting errors. For other clients, it then needs no lookup per response. */
   hasOngoingErrors = false
   lastMs: number
   /** Until this time, the client is reported as recently active even if it has no connection. */
@@ -132,7 +135,7 @@ export class ClientTracker {
   readonly table = new ActivityTable<Client>(clientsMax)
   #lastId = 0
 
-  /** Returns the client of a connection. The lookup is repeated only if the client id or the principal has changed. */
+  /** Returns the client of a connection, and caches it on the connection until the client id or the principal changes. */
   identify(connection: Connection, clientId: string | null, peer: Peer, nowMs: number): Client {
     const previousClient = connection.client
     const isSameIdentity = connection.clientId === clientId && connection.principal === peer.principal
@@ -147,6 +150,7 @@ export class ClientTracker {
   }
 
   activity(scope: Scope, nowMs: number): ObservedClient[] {
+    // The recent scope normally leaves out idle clients, but not these.
     const isKept = (client: Client) => client.connections > 0 || nowMs < client.keepReportingUntilMs
     return this.table.rows(scope, nowMs, isKept).map(client => client.activity(scope, nowMs))
   }
@@ -156,7 +160,8 @@ export class ClientTracker {
     const existingClient = this.table.get(key)
     if (existingClient !== undefined) return existingClient
     this.#lastId += 1
-    const client: Client = new Client(identity, this.#lastId, nowMs, () => this.table.get(key) !== client)
+    const isEvicted = (): boolean => this.table.get(key) !== client
+    const client: Client = new Client(identity, this.#lastId, nowMs, isEvicted)
     return this.table.add(key, client)
   }
 }

@@ -19,7 +19,7 @@ import {
 /** The result of a request to change the voters. */
 export interface ChangeOutcome {
   readonly error: KafkaErrorName
-  /** Null with NONE. */
+  /** Null if the change is accepted, in which case `error` is NONE. */
   readonly message: string | null
 }
 
@@ -28,6 +28,7 @@ export const rejectChange = (error: KafkaErrorName, message: string): ChangeOutc
 
 /** What the leader knows when a change is requested. */
 interface LeaderState {
+  /** The latest voter set, the offset of the record that set it (`votersOffset`), and the kraft.version. */
   readonly membership: QuorumMembership
   readonly highWatermark: number
   /** Offset of the record that opened this leader's epoch. */

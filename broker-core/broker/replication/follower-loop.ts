@@ -12,32 +12,37 @@ import type {
 } from './ports.ts'
 
 /**
- * A partition's backoff starts here and doubles. It starts short because a leader briefly rejects fetches for a new partition until it has
- * applied the metadata, and otherwise every new partition would wait for the full backoff.
+ * The leader may hold a fetch for up to `maxWaitMs`. A partition that is added meanwhile should not wait that long. So if the fetch has not
+ * returned after this time, the loop *interrupts* it by closing the connection, and sends a new one.
  */
-const firstBackoffMs = 20
-/** This many retries of a partition interrupt the fetch in flight. Later ones wait for it to return. */
-const eagerRetries = 5
-
-/** LEAD-12: how long throttled partitions are left out before they are considered again. */
-const throttlePauseMs = 250
-
-/** The leader may hold a fetch for up to `maxWaitMs`. If a partition is added meanwhile, the fetch is interrupted after this time. */
 const interruptAfterMs = 5
 /** Interrupting a fetch also ends the session, and a new one must list every partition. So a loop with many partitions waits longer. */
 const interruptAfterMsPerPartition = 0.25
 
 /**
+ * After an error, a partition's backoff starts at this time and doubles. It starts short because errors are normal for a new partition: its
+ * leader rejects fetches until it has applied the metadata.
+ */
+const firstBackoffMs = 20
+/** The first retries of a partition interrupt the fetch in flight, so that they happen at once. Later ones wait for it to return. */
+const interruptingRetriesMax = 5
+
+/** LEAD-12: how long throttled partitions are left out before they are considered again. */
+const throttlePauseMs = 250
+
+/**
  * Replicates the partitions of one leader, like Kafka's replica fetcher thread. It has one connection, one fetch in flight and an
- * incremental fetch session (KIP-227), and truncates by epoch (KIP-595). Following a partition again with a newer epoch replaces it.
- * `ports` are the broker's services, such as timers and the logger. `ports.limit` is the follower replication throttle.
+ * incremental fetch session (KIP-227), and truncates by epoch (KIP-595).
+ * - The session sends only the partitions that were marked with `markPositionChanged` since the last fetch.
+ * - A single partition can be *paused*, which leaves it out of the fetches. The whole loop *sleeps* if all are paused, or a fetch failed.
+ * - `ports` are the broker's services, such as timers and the logger. `ports.limit` is the follower replication throttle.
  */
 export class FollowerLoop {
   readonly #ports: FollowerLoopPorts
   readonly #options: FollowerLoopOptions
   readonly #session = new FollowerSession()
   /** The partitions whose log start offset has moved, but has not been written to the checkpoint file yet. */
-  readonly #unstoredStarts = new Map<Partition, FollowedPartition>()
+  readonly #unflushedLogStarts = new Map<Partition, FollowedPartition>()
   #endpoint: LeaderEndpoint | undefined
   /** Counts the fetches, so that a timer can tell whether the same one is still in flight. */
   #fetchCount = 0
@@ -45,7 +50,7 @@ export class FollowerLoop {
   #isInterrupted = false
   #isRunning = false
   #isStopped = false
-  /** Ends the loop's current pause early. Undefined while it is not paused. */
+  /** Ends the loop's sleep early. Undefined while it is not sleeping. */
   #wake: (() => void) | undefined
 
   constructor(ports: FollowerLoopPorts, options: FollowerLoopOptions) {
@@ -57,15 +62,16 @@ export class FollowerLoop {
     return this.#session.partitionCount
   }
 
+  /** Starts to replicate a partition. If it is already being followed, the new leader epoch replaces the old one. */
   follow(partition: Partition, leaderEpoch: number): void {
     const followed = this.#session.add(partition, leaderEpoch)
-    if (!partition.isLogStartStored) this.#unstoredStarts.set(partition, followed)
-    this.#resume()
+    if (!partition.isLogStartStored) this.#unflushedLogStarts.set(partition, followed)
+    this.#fetchSoon()
   }
 
   unfollow(partition: Partition): void {
     this.#session.remove(partition)
-    this.#unstoredStarts.delete(partition)
+    this.#unflushedLogStarts.delete(partition)
   }
 
   stop(): void {
@@ -75,18 +81,20 @@ export class FollowerLoop {
     this.#wake?.()
   }
 
-  #resume(): void {
+  /** Makes the next fetch go out soon, whether the loop is sleeping, has ended, or is waiting for a response. */
+  #fetchSoon(): void {
     this.#wake?.()
     if (!this.#isRunning) this.#run()
     else this.#interruptFetch()
   }
 
-  /** Closes the connection unless the fetch in flight returns soon. Otherwise a new partition would be followed only after `maxWaitMs`. */
+  /** Closes the connection after a short time, unless the fetch in flight has returned by then. */
   #interruptFetch(): void {
-    const fetchNumber = this.#fetchCount
     if (!this.#isFetching || this.#isInterrupted) return
     this.#isInterrupted = true
-    this.#ports.timers.after(Math.max(interruptAfterMs, this.#session.partitionCount * interruptAfterMsPerPartition), () => {
+    const fetchNumber = this.#fetchCount
+    const delayMs = Math.max(interruptAfterMs, this.#session.partitionCount * interruptAfterMsPerPartition)
+    this.#ports.timers.after(delayMs, () => {
       if (this.#isFetching && this.#fetchCount === fetchNumber) this.#endpoint?.close()
     })
   }
@@ -110,18 +118,19 @@ export class FollowerLoop {
     while (!this.#isStopped && this.#session.partitionCount > 0) {
       if (this.#ports.limit.isOn) this.#pauseThrottled()
       if (this.#session.active.size === 0) {
-        await this.#pause(this.#options.backoffMs)
+        await this.#sleep(this.#options.backoffMs)
         continue
       }
       const response = await this.#fetchOnce()
       if (this.#isStopped) return
-      const delay = response === undefined ? this.#pauseUnlessInterrupted() : this.#handleResponse(response)
-      if (delay !== undefined) await delay
+      const workBeforeNextFetch = response === undefined ? this.#sleepUnlessInterrupted() : this.#handleResponse(response)
+      if (workBeforeNextFetch !== undefined) await workBeforeNextFetch
     }
   }
 
-  #pauseUnlessInterrupted(): Promise<void> | undefined {
-    return this.#isInterrupted ? undefined : this.#pause(this.#options.backoffMs)
+  /** Backs off after a failed fetch, unless the loop itself has interrupted it. */
+  #sleepUnlessInterrupted(): Promise<void> | undefined {
+    return this.#isInterrupted ? undefined : this.#sleep(this.#options.backoffMs)
   }
 
   /** Returns undefined when the leader did not respond; the session is lost then. */
@@ -150,7 +159,8 @@ export class FollowerLoop {
 
   /** While the throttle is exceeded, pauses the throttled partitions that are not in sync (LEAD-12). All others continue. */
   #pauseThrottled(): void {
-    if (this.#ports.limit.roomBytes() > 0) return
+    const remainingQuotaBytes = this.#ports.limit.roomBytes()
+    if (remainingQuotaBytes > 0) return
     for (const followed of this.#session.active) {
       if (!this.#isThrottled(followed.partition)) continue
       this.#session.pause(followed)
@@ -168,7 +178,7 @@ export class FollowerLoop {
   readonly #getFetchPosition = (followed: FollowedPartition): FollowerPosition => {
     const { log, topic, topicId, partition } = followed.partition
     const { partitionMaxBytes } = this.#options
-    // Never 0, because then no data would ever arrive.
+    // A throttled partition requests only the remaining quota, but at least one byte, or else no data would ever arrive.
     const maxBytes = this.#isThrottled(followed.partition)
       ? Math.max(1, Math.min(partitionMaxBytes, Math.floor(this.#ports.limit.roomBytes())))
       : partitionMaxBytes
@@ -188,48 +198,63 @@ export class FollowerLoop {
   #handleResponse(response: FollowerFetchAnswer): Promise<unknown> | undefined {
     if (response.error !== 'NONE') {
       this.#session.reset()
+      // If only the session was invalid, the next fetch can start a new one at once.
       const isSessionError = response.error.includes('FETCH_SESSION')
-      return isSessionError ? undefined : this.#pause(this.#options.backoffMs)
+      return isSessionError ? undefined : this.#sleep(this.#options.backoffMs)
     }
     this.#session.advanceEpoch(response.sessionId)
     // The response's memory is reused by the next request to the leader, so all records are appended before anything is awaited.
-    const pendingErrors: Promise<void>[] = []
+    const errorHandlings: Promise<void>[] = []
     for (const partitionResponse of response.partitions) {
       const followed = this.#session.findRequested(partitionResponse.topicId, partitionResponse.partition)
       if (followed === undefined) continue
-      const pendingError = this.#handlePartition(followed, partitionResponse)
-      if (pendingError !== undefined) pendingErrors.push(pendingError)
+      const errorHandling = this.#handlePartition(followed, partitionResponse)
+      if (errorHandling !== undefined) errorHandlings.push(errorHandling)
     }
-    if (this.#unstoredStarts.size > 0) this.#storeLogStarts()
-    return pendingErrors.length > 0 ? Promise.all(pendingErrors) : undefined
+    if (this.#unflushedLogStarts.size > 0) this.#flushLogStarts()
+    return errorHandlings.length > 0 ? Promise.all(errorHandlings) : undefined
   }
 
-  /** Checkpoints the new log start offsets (RET-08). If the file is locked, replication continues, and the next response tries again. */
-  #storeLogStarts(): void {
-    for (const [partition, followed] of this.#unstoredStarts) {
-      if (!partition.isOffline && !partition.flushLogStartOffset()) return
-      this.#unstoredStarts.delete(partition)
+  /**
+   * Writes the new log start offsets to the checkpoint file (RET-08). A fetch reports only a flushed one to the leader, so this changes the
+   * fetch position. If another program has locked the file, replication continues, and the next response tries again.
+   */
+  #flushLogStarts(): void {
+    for (const [partition, followed] of this.#unflushedLogStarts) {
+      const isDone = partition.isOffline || partition.flushLogStartOffset()
+      if (!isDone) return
+      this.#unflushedLogStarts.delete(partition)
       this.#session.markPositionChanged(followed)
     }
   }
 
-  /** Handles a partition's response at once, except for errors that need another request. */
+  /** Handles one partition of a response. Returns a promise only for an error, whose handling may need another request. */
   #handlePartition(followed: FollowedPartition, response: FollowerPartitionAnswer): Promise<void> | undefined {
     const { partition } = followed
-    if (partition.isOffline || partition.isLeader || partition.leaderEpoch !== followed.leaderEpoch) return undefined
+    const isObsolete = partition.isOffline || partition.isLeader || partition.leaderEpoch !== followed.leaderEpoch
+    if (isObsolete) return undefined
     if (response.error !== 'NONE') return this.#handleError(followed, response.error)
-    if (response.divergingEpoch !== undefined) {
-      this.#session.markPositionChanged(followed)
-      const ownEpochEnd = partition.log.endOffsetOfEpoch(response.divergingEpoch.epoch)
-      const to = truncationPoint(response.divergingEpoch, ownEpochEnd, partition.log.logEndOffset)
-      if (!partition.truncateTo(to)) return this.#retryLater(followed)
-      this.#ports.logger.write('info', 'follower.truncated', {
-        ...toLogFields(partition),
-        to,
-        epoch: response.divergingEpoch.epoch,
-      })
-      return undefined
-    }
+    if (response.divergingEpoch !== undefined) return this.#truncateDivergedLog(followed, response.divergingEpoch)
+    return this.#appendRecords(followed, response)
+  }
+
+  /** Removes the records that the leader does not have. `leaderEpochEnd` is an epoch, with its end offset in the leader's log. */
+  #truncateDivergedLog(
+    followed: FollowedPartition,
+    leaderEpochEnd: { readonly epoch: number; readonly endOffset: number },
+  ): undefined {
+    const { partition } = followed
+    const { epoch } = leaderEpochEnd
+    this.#session.markPositionChanged(followed)
+    const ownEpochEnd = partition.log.endOffsetOfEpoch(epoch)
+    const to = truncationPoint(leaderEpochEnd, ownEpochEnd, partition.log.logEndOffset)
+    if (!partition.truncateTo(to)) return this.#retryLater(followed)
+    this.#ports.logger.write('info', 'follower.truncated', { ...toLogFields(partition), to, epoch })
+    return undefined
+  }
+
+  #appendRecords(followed: FollowedPartition, response: FollowerPartitionAnswer): Promise<void> | undefined {
+    const { partition } = followed
     const hadRecords = response.recordsSizeBytes > 0
     try {
       const isAppended = partition.appendFromLeader(response.records, {
@@ -246,7 +271,7 @@ export class FollowerLoop {
     }
     this.#countThrottledBytes(partition, response.recordsSizeBytes)
     followed.failures = 0
-    if (!partition.isLogStartStored) this.#unstoredStarts.set(partition, followed)
+    if (!partition.isLogStartStored) this.#unflushedLogStarts.set(partition, followed)
     if (hadRecords) this.#session.markPositionChanged(followed)
     return undefined
   }
@@ -261,11 +286,11 @@ export class FollowerLoop {
     this.#ports.logger.write('debug', 'follower.partition-error', { ...toLogFields(followed.partition), error })
     if (action === 'out-of-range' && (await this.#handleOutOfRange(followed))) return
     // 'wait' means until the metadata has a newer leader epoch.
-    if (action === 'wait') this.#suspend(followed)
+    if (action === 'wait') this.#pausePartition(followed)
     else this.#backOff(followed)
   }
 
-  /** Called when the log could not be changed. Retries if a file was locked (DISK-39), but not if the disk has failed. */
+  /** Called when the log could not be changed. Retries if another program had locked a file (DISK-39), but not if the disk has failed. */
   #retryLater(followed: FollowedPartition): undefined {
     if (!followed.partition.isOffline) this.#backOff(followed)
   }
@@ -273,7 +298,7 @@ export class FollowerLoop {
   #backOff(followed: FollowedPartition): void {
     const delayMs = Math.min(firstBackoffMs * 2 ** followed.failures, this.#options.backoffMs)
     followed.failures += 1
-    this.#suspend(followed, delayMs)
+    this.#pausePartition(followed, delayMs)
   }
 
   /**
@@ -285,7 +310,8 @@ export class FollowerLoop {
     const bounds = await this.#endpoint?.logBounds(this.#getFetchPosition(followed)).catch(() => undefined)
     // The partition may be deleted meanwhile, or its disk may have failed: then there is no log to change.
     const isGone = partition.isOffline || partition.leaderEpoch !== followed.leaderEpoch
-    if (bounds === undefined || !('logEndOffset' in bounds) || isGone) return false
+    const hasLeaderOffsets = bounds !== undefined && 'logEndOffset' in bounds
+    if (!hasLeaderOffsets || isGone) return false
     const action = afterOutOfRange(bounds, partition.log.logEndOffset)
     if (action.kind === 'truncate' && !partition.truncateTo(action.to)) return false
     // For a new, empty replica this is no cause for a warning: the leader's log just doesn't begin at offset 0.
@@ -297,17 +323,17 @@ export class FollowerLoop {
   }
 
   /** Leaves the partition out of the session for `delayMs`. Without a delay, it stays out until newer metadata replaces it. */
-  #suspend(followed: FollowedPartition, delayMs?: number): void {
+  #pausePartition(followed: FollowedPartition, delayMs?: number): void {
     this.#session.pause(followed)
     if (delayMs === undefined) return
     this.#ports.timers.after(delayMs, () => {
       if (!this.#session.resume(followed)) return
-      if (followed.failures <= eagerRetries) this.#resume()
+      if (followed.failures <= interruptingRetriesMax) this.#fetchSoon()
       else this.#wake?.()
     })
   }
 
-  #pause(delayMs: number): Promise<void> {
+  #sleep(delayMs: number): Promise<void> {
     return new Promise(resolve => {
       const cancel = this.#ports.timers.after(delayMs, () => done())
       const done = () => {

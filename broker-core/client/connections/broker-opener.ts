@@ -1,5 +1,5 @@
 import type { Endpoint } from '../../kafka/env/network.ts'
-import { newestFirstVersion } from '../../kafka/wire/api-ranges.ts'
+import { newestFirstVersion as preferredVersion } from '../../kafka/wire/api-ranges.ts'
 import { ClosedAtFirstRequest } from '../../kafka/wire/connection-errors.ts'
 import { type ConnectionOptions, openConnection, type OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
 import type { ClientEnv, ClientOptions } from '../client-options.ts'
@@ -8,11 +8,12 @@ import type { ClientEnv, ClientOptions } from '../client-options.ts'
  * Every connection begins with an ApiVersions request, and these are its versions to try in turn. Most brokers respond to an unknown
  * version with the one that they support, but Azure Event Hubs just closes the connection.
  */
-const versionsToTry = [newestFirstVersion, 3, 0]
+const versionsToTry = [preferredVersion, 3, 0]
 
 /** A fallback to an older version expires after this time, because the broker may only have been shutting down. */
-const retryNewestAfterMs = 600_000
+const fallbackDurationMs = 600_000
 
+/** `tls` and `sasl` may also be functions, which are called for each new connection. */
 type OpenerOptions = Omit<ConnectionOptions, 'tls' | 'sasl'> & {
   readonly tls?: ClientOptions['tls']
   readonly sasl?: ClientOptions['sasl']
@@ -26,7 +27,7 @@ export function brokerOpener(
   let fallback: { readonly version: number; readonly untilMs: number } | undefined
   const chooseHighestVersion = (): number => {
     const nowMs = env.clock.monotonicMs()
-    return fallback !== undefined && nowMs <= fallback.untilMs ? fallback.version : newestFirstVersion
+    return fallback !== undefined && nowMs <= fallback.untilMs ? fallback.version : preferredVersion
   }
   return async endpoint => {
     const credentials = typeof sasl === 'function' ? sasl() : sasl
@@ -37,7 +38,7 @@ export function brokerOpener(
     for (const version of versionsToTry.filter(it => it <= highestVersion)) {
       try {
         const connection = await openConnection(endpoint, { ...options, firstVersion: version }, env)
-        if (version < highestVersion) fallback = { version, untilMs: env.clock.monotonicMs() + retryNewestAfterMs }
+        if (version < highestVersion) fallback = { version, untilMs: env.clock.monotonicMs() + fallbackDurationMs }
         return connection
       } catch (error) {
         if (!(error instanceof ClosedAtFirstRequest)) throw error

@@ -81,7 +81,9 @@ function formatCoverage(coverage: DiagnosisScope | null): string {
 
 function formatFindings(findings: readonly PublicFinding[], ignoredCount: number): string {
   const counts = levels.map(level => plural(findings.filter(it => it.level === level).length, level))
-  const summary = `${findings.length === 0 ? 'No findings' : counts.join(', ')}${ignoredCount === 0 ? '' : ` (${ignoredCount} ignored)`}.\n`
+  const countsText = findings.length === 0 ? 'No findings' : counts.join(', ')
+  const ignoredNote = ignoredCount === 0 ? '' : ` (${ignoredCount} ignored)`
+  const summary = `${countsText}${ignoredNote}.\n`
   const sections = findings.map(
     finding => `${formatFinding(finding)}  See: ${formatManualCommand(withoutControls(finding.id))}\n`,
   )

@@ -114,6 +114,10 @@ const messagesByErrorCode: Readonly<Record<string, string>> = {
   ERR_OSSL_PEM_NO_START_LINE: 'the certificates cannot be read: they must be in PEM format',
 }
 
+/** Matches the errors with which Node's HTTP client reports a proxy's status, such as "Proxy response (403) !== 200". */
+const proxyErrorPattern = /Proxy (?:response|Authentication Required) \((?<status>\d+)\)/
+const closedConnectionCodes = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE']
+
 /** Explains why a request got no response. */
 export function describeRequestError(error: unknown, url: string): string {
   const { code, message } = findInnermostCause(error)
@@ -124,16 +128,18 @@ export function describeRequestError(error: unknown, url: string): string {
     return `its certificate is for another host name (${namesInCertificate})`
   }
   if ((error as Error | undefined)?.name === 'TimeoutError') return 'it did not respond in time'
-  const proxyStatus = /Proxy (?:response|Authentication Required) \((?<status>\d+)\)/.exec(message)?.groups?.['status']
+  const proxyStatus = proxyErrorPattern.exec(message)?.groups?.['status']
   if (proxyStatus !== undefined) return describeProxyError(Number(proxyStatus))
-  if (['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'].includes(code))
-    return url.startsWith('https:')
-      ? 'it closed the connection without responding: it may require a client certificate'
-      : 'it closed the connection without responding: it may expect https://'
+  if (closedConnectionCodes.includes(code)) return describeClosedConnection(url)
   const isHttpParserError = /HTTP\/1\.1 protocol|Parse Error/i.test(message) || code.startsWith('HPE_')
   if (isHttpParserError) return 'the program on this port is not a web server'
   return message === '' ? 'the request failed' : message
 }
+
+const describeClosedConnection = (url: string): string =>
+  url.startsWith('https:')
+    ? 'it closed the connection without responding: it may require a client certificate'
+    : 'it closed the connection without responding: it may expect https://'
 
 const describeProxyError = (status: number): string =>
   status === 407

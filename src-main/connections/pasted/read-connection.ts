@@ -1,8 +1,10 @@
 // Turns pasted client settings into a connection. The steps are:
 // 1. Parse the text, in any format, into flat settings.
 // 2. Select one cluster, if the text describes several.
-// 3. Select the settings that are meant for Kafka, and not for example for the application's database.
-// 4. Apply them to a draft of the connection, complete the draft, and report what was left out.
+// 3. Apply the settings that are meant for Kafka, and not for example for the application's database, to a *draft* of the connection.
+// 4. Report what was left out.
+// 5. Complete the draft.
+// The functions that take the draft change it in place, and add their messages to its `problems` and `warnings`.
 // The app calls this for pasted text. The CLI calls it for the file of `--command-config`, and stops if there are `problems`.
 import type { KerberosSettings } from '../../contract/views/app.ts'
 import type { PastedConnection, SettingSource } from '../../contract/views/pasted.ts'
@@ -33,8 +35,10 @@ const addressesMax = 200
 
 /**
  * Converts client settings in any common format into a connection. Referenced files are read with `readFile`. If the text describes
- * several clusters, only one is used: `chosenCluster`, or else the first. With `isCommandConfig`, the rules of Kafka's tools apply
- * to Java's own property names: the last value wins, and `$` is an ordinary character.
+ * several clusters, only one is used: `chosenCluster`, or else a default one.
+ *
+ * `isCommandConfig` is true for the file of `--command-config`, which Kafka's own tools read too. Its Java properties, such as
+ * `sasl.mechanism`, then follow the rules of those tools: the last value wins, and `$` does not start a variable.
  */
 export async function readConnection(
   text: string,
@@ -42,13 +46,16 @@ export async function readConnection(
   chosenCluster?: string,
   isCommandConfig = false,
 ): Promise<PastedConnection> {
-  const { form, settings: parsedSettings, problem: syntaxProblem, warnings: syntaxWarnings = [] } = await readSettingsText(text)
-  // Invalid YAML was read as flat properties, so a database's `password` would look like Kafka's. Only Java's names are safe.
+  // 1. Parse the text.
+  const parsedText = await readSettingsText(text)
+  const { form: formatName, settings: parsedSettings, problem: syntaxProblem, warnings: syntaxWarnings = [] } = parsedText
+  // YAML with a syntax problem is read as flat properties instead. It thereby loses its nesting, so a database's `password` would look like
+  // Kafka's. In that case, only the names of Java properties are trusted.
   const usableSettings = syntaxProblem === undefined ? parsedSettings : parsedSettings.filter(isJavaProperty)
   assertAddressLimit(usableSettings)
   const followsJavaRules = (setting: Setting): boolean => isCommandConfig && isJavaProperty(setting)
 
-  // Select one cluster.
+  // 2. Select one cluster. In pasted text, a repeated address setting means that several files were pasted, one below the other.
   const withoutRepeats = isCommandConfig ? removeOverridden(usableSettings) : separateRepeatedAddresses(usableSettings)
   const clusters = splitByCluster(resolveVariables(withoutRepeats, followsJavaRules))
   const cluster = selectCluster(clusters, chosenCluster, isCommandConfig)
@@ -57,19 +64,20 @@ export async function readConnection(
   if (syntaxProblem !== undefined && !isCommandConfig) draft.problems.push(syntaxProblem)
   if (cluster.problem !== undefined) draft.problems.push(cluster.problem)
 
-  // Apply the settings that are meant for Kafka.
+  // 3. Apply the settings that are meant for Kafka. `scope` sorts the others by why they are left out, such as `unknown`.
   const scope = selectInScope(cluster.settings, followsJavaRules)
   const sources = applySettings(scope.settings, draft, followsJavaRules).slice(0, listedItemsMax)
   applyHostAndPort(draft)
   await readJaasFile(draft, readFile)
   await resolveOauth(draft)
 
-  // Report what was left out. In a misread text, a password can end up as a setting's name, and must not be repeated.
+  // 4. Report what was left out. The report must not show a name that may be a secret. For example, `hunter2` on the line after
+  // `password:` is parsed as the name of a setting.
   const possibleSecrets = findPossibleSecrets([...new Set([...usableSettings, ...scope.unknown])], text)
   draft.warnings.push(...syntaxWarnings)
   reportUnusedLogin(draft, { text, parsedSettings, possibleSecrets, unused: scope.unused })
 
-  // Complete what depends on files or on several settings.
+  // 5. Complete what depends on files or on several settings.
   const storePasswords = await readNamedFiles(draft, readFile)
   const kerberos = resolveKerberos(draft)
   checkTlsHints(draft, scope.tlsHints)
@@ -79,7 +87,7 @@ export async function readConnection(
   if (!isCommandConfig) draft.problems.push(...findUnusedTls(draft), ...draft.warnings)
 
   return {
-    form,
+    form: formatName,
     ...buildConnection(draft, kerberos),
     taken: sources.map(({ name }) => name),
     sources,
@@ -98,7 +106,10 @@ function assertAddressLimit(settings: readonly Setting[]): void {
     throw badInput(`the text has more than ${addressesMax} Kafka addresses: use only the settings of one cluster`)
 }
 
-/** Applies the usable settings to the draft, and adds a problem for each of the others. Returns where the applied ones came from. */
+/**
+ * Applies the usable settings to the draft, and adds a problem for each of the others. Returns the name and line of each applied setting,
+ * and its value unless that is secret. A `KnownSetting` was recognized by its name, and comes with the function that applies it.
+ */
 function applySettings(
   settings: readonly KnownSetting[],
   draft: ConnectionDraft,
@@ -106,12 +117,16 @@ function applySettings(
 ): SettingSource[] {
   const usableSettings: KnownSetting[] = []
   for (const knownSetting of settings) {
-    const problem = findUnresolved(knownSetting.setting, followsJavaRules(knownSetting.setting)) ?? findRunOnProblem(knownSetting)
+    const { setting } = knownSetting
+    // A value is unresolved if it is code, a placeholder or a reference to something outside the text.
+    const problem = findUnresolved(setting, followsJavaRules(setting)) ?? findLostLineBreak(knownSetting)
     if (problem === undefined) usableSettings.push(knownSetting)
     else draft.problems.push(problem)
   }
   const sources: SettingSource[] = []
-  for (const { setting, knownName, apply } of removeConflicts(usableSettings, followsJavaRules, draft.problems)) {
+  // `removeConflicts` appends a message to `draft.problems` for settings that contradict each other.
+  const consistentSettings = removeConflicts(usableSettings, followsJavaRules, draft.problems)
+  for (const { setting, knownName, apply } of consistentSettings) {
     const value = setting.value.trim()
     const problem = apply(value, draft, setting)
     if (problem !== undefined) draft.problems.push(problem)
@@ -120,8 +135,11 @@ function applySettings(
   return sources
 }
 
-/** A value such as `alice sasl.password=hunter2` must not reach its handler, which may quote it in a message. */
-const findRunOnProblem = (known: KnownSetting): string | undefined =>
+/**
+ * If a chat has removed the line breaks, a value can include the next setting: `alice sasl.password=hunter2`. Such a value must not be
+ * applied, because a message about it might quote the password.
+ */
+const findLostLineBreak = (known: KnownSetting): string | undefined =>
   runsIntoSecret(known) ? `${describeSetting(known.setting)} runs into further settings: put each on its own line.` : undefined
 
 function buildConnection(

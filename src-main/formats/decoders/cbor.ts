@@ -47,14 +47,15 @@ function mayBeNonEmptyMap(bytes: Uint8Array): boolean {
 interface DecodedCbor {
   /** Compact JSON. */
   readonly text: string
-  /** The number of keys of the outermost map, if all of them are strings or integers. */
+  /** The number of keys of the outermost map, if all of them are strings or numbers. */
   readonly rootKeyCount: number | undefined
 }
 
 /** Converts CBOR directly to JSON, without allocating memory on the basis of untrusted lengths. Throws DecodeError. */
 function readCbor(bytes: Uint8Array, spans?: SpanRecorder): DecodedCbor {
   const reader = new CborReader(bytes, spans)
-  const text = reader.readItem(0)
+  const rootDepth = 0
+  const text = reader.readItem(rootDepth)
   if (!reader.isAtEnd()) throw new DecodeError(`${bytes.length - reader.at} bytes follow the value`)
   return { text, rootKeyCount: reader.rootKeyCount }
 }
@@ -62,11 +63,19 @@ function readCbor(bytes: Uint8Array, spans?: SpanRecorder): DecodedCbor {
 /** The number of bytes of a string, elements of an array, or entries of a map. */
 type Length = number | bigint | 'indefinite'
 
-/** Reads items as JSON. `this.at` is the read position. */
+/**
+ * Reads items as JSON. `this.at` is the read position, which these inherited methods advance by `n` bytes: `uint(n)` returns an integer,
+ * `part(n)` the bytes, `text(n)` a string, and `take(n)` the position at which the bytes begin.
+ */
 class CborReader extends ByteReader {
+  /** Set by `#readMap`, as described in `DecodedCbor`. */
   rootKeyCount: number | undefined
+  /** Its `claim` throws if arrays and maps declare more elements than the bytes can hold. */
   readonly #elementBudget = decodeBudget(this.bytes.length)
-  /** Records which bytes belong to which value of the JSON, so that the UI can highlight them. */
+  /**
+   * A span is the range of bytes that belongs to one value of the JSON, so that the UI can highlight it. `begin` and `end` record the
+   * span of an item. `element` and `member` then attach that span to the enclosing array or map.
+   */
   readonly #spans: SpanRecorder | undefined
 
   constructor(bytes: Uint8Array, spans: SpanRecorder | undefined) {

@@ -6,9 +6,16 @@ import { DecodeError, type Decoder } from './decoder.ts'
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true })
 const lenientUtf8 = new TextDecoder('utf-8')
 
+/** Matches every ASCII control character except tabs and line breaks. */
+// oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
+const allControls = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F]/g
+
+const hasControls = (characters: string): boolean => characters.search(allControls) >= 0
+
 /** Matches `{"` and `[{"`. A bracket alone is not enough, because log lines such as `[INFO] started` have one too. */
 export const startsLikeJson = (characters: string): boolean => /^\s*(?:\[\s*)?\{\s*"/.test(characters)
 
+/** A decoder's `recognise` returns the reason why the bytes are in its format, or undefined if they are not. */
 export const textDecoder: Decoder = {
   name: 'text',
   language: 'plaintext',
@@ -26,9 +33,13 @@ export const textDecoder: Decoder = {
   preview: (bytes, isWhole) => oneLine(withControlSymbols(readText(bytes, isWhole) ?? lenientUtf8.decode(bytes))),
 }
 
-/** Matches ANSI escape sequences, even if they are cut off, and the separators of FIX, Hive, HL7, JSON text sequences and ASCII itself. */
-// oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
-const escapesAndSeparators = /\u001B(?:\[[0-?]*[ -/]*(?:[@-~]|$)|\(B|$)|[\u0001\u000B\u000C\u001C-\u001F]/g
+/** What follows ESC in a control sequence such as the colour code `ESC[1;31m`. Its final letter may be cut off by the end of the text. */
+const controlSequence = String.raw`\[[0-?]*[ -/]*(?:[@-~]|$)`
+/** An ANSI escape is ESC followed by a control sequence, by `(B` (which resets the character set), or by the end of a truncated text. */
+const ansiEscape = String.raw`\u001B(?:${controlSequence}|\(B|$)`
+/** The control characters that separate fields or records in FIX, Hive, HL7, JSON text sequences and ASCII itself. */
+const separator = String.raw`[\u0001\u000B\u000C\u001C-\u001F]`
+const escapesAndSeparators = new RegExp(`${ansiEscape}|${separator}`, 'g')
 
 /** Text with colour codes or separators. Binary formats use the same bytes, so this is tried after them. */
 export const separatedText: Decoder = {
@@ -36,9 +47,9 @@ export const separatedText: Decoder = {
   recognise(bytes, isWhole) {
     const characters = readText(bytes, isWhole) ?? ''
     const visible = characters.replace(escapesAndSeparators, '')
-    const controlChars = characters.length - visible.length
+    const removedCount = characters.length - visible.length
     const hasColourCodes = characters.includes('\u001B[')
-    const isText = visible.length >= 4 && (hasColourCodes || visible.length > controlChars)
+    const isText = visible.length >= 4 && (hasColourCodes || visible.length > removedCount)
     return isText && !hasControls(visible) ? 'UTF-8 with colour codes or separators' : undefined
   },
 }
@@ -52,14 +63,15 @@ const withControlSymbols = (characters: string): string =>
     control === '\u007F' ? '␡' : String.fromCharCode(firstControlSymbol + control.charCodeAt(0)),
   )
 
+/** Matches `<?xml`, `<!DOCTYPE`, a comment, or the start of an element such as `<order>` or `<ns:order id="1">`. */
+const xmlStart = /^<(\?xml|!DOCTYPE|!--|[A-Za-z_][\w:.-]*[\s/>])/
+
 export const xml: Decoder = {
   name: 'xml',
   language: 'xml',
   recognise(bytes, isWhole) {
     const characters = readText(bytes, isWhole)?.trimStart()
-    return characters !== undefined && /^<(\?xml|!DOCTYPE|!--|[A-Za-z_][\w:.-]*[\s/>])/.test(characters)
-      ? 'starts with <'
-      : undefined
+    return characters !== undefined && xmlStart.test(characters) ? 'starts with <' : undefined
   },
   decode: textDecoder.decode,
   preview: textDecoder.preview,
@@ -93,11 +105,6 @@ function decodeUtf8(bytes: Uint8Array, isWhole: boolean): string | undefined {
 /** Collapses all whitespace into single spaces. */
 export const oneLine = (characters: string): string => characters.replace(/\s+/g, ' ').trim()
 
-// oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
-const allControls = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F]/g
-
-const hasControls = (characters: string): boolean => characters.search(allControls) >= 0
-
 const backslash = 0x5c
 const del = 0x7f
 const tab = 0x09
@@ -110,8 +117,9 @@ const littleEndian = true
 const highBits = 0x8080_8080 | 0
 
 /**
- * Creates a test for whether a range of these bytes is plain text, which every automatic decoder shows unchanged: UTF-8 without control
- * characters or backslashes (JSON's escapes). It runs for every record of a search, so it checks four bytes at a time.
+ * Creates a test for whether a range of these bytes is plain text: UTF-8 without control characters or backslashes (JSON's escapes).
+ * Such text looks the same after decoding, so a search can use its raw bytes. The test runs for every record, so it checks four bytes
+ * at a time.
  */
 export function createPlainTextTest(bytes: Uint8Array): (from: number, to: number) => boolean {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

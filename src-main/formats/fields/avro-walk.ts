@@ -1,9 +1,14 @@
-// Searches an Avro value without decoding it. It follows the plan that `avro-plan.ts` has compiled from the schema, and for each value:
+// Searches an Avro value without decoding it to JSON. It *walks* over the bytes, following a *plan* that was compiled from the schema and
+// the query. The plan has a node for each type, and for each value the walk:
 // 1. finds where the value ends,
-// 2. adds it to the scan if one of the query's field paths leads to it,
-// 3. notes the search words ("needles") that its JSON would contain although its bytes don't, as in a field name or a number.
+// 2. stores it if one of the query's field paths leads to it,
+// 3. notes the search words (*needles*) that its JSON would contain although its bytes don't, as in a field name or a number.
 // Example: for {id: long, note: string} and the path `id`, it reads `id` and skips `note`.
-// On a damaged or unusual value it gives up, and the caller uses the full decoder.
+//
+// The `scan` holds the input (`bytes`, between `from` and `to`), and receives the results. Its `readShortVarint` returns a number, and
+// leaves the position after that number in `scan.varintEnd`.
+// On a damaged or unusual value the walk gives up, and the caller uses the full decoder. To give up, a function returns `giveUpPosition`,
+// which is beyond the end of any value. So one comparison with `scan.to` detects both that and a truncated value.
 import { avroReader } from '../decoders/avro/avro.ts'
 import { AvroCursor } from '../decoders/avro/avro-cursor.ts'
 import type { AvroType } from '../decoders/avro/avro-type.ts'
@@ -22,10 +27,12 @@ import {
 } from './field-scan.ts'
 import type { Needles } from './needles.ts'
 
+const rootDepth = 0
+
 export function compileAvroWalk(type: AvroType, paths: PathTree, needles: Needles): FieldWalk {
   const root = new AvroCompiler(needles).compile(type, paths)
   // The walk succeeds only if the value ends exactly where the bytes do.
-  return (scan, from) => walk(scan, root, from, 0) === scan.to
+  return (scan, from) => walk(scan, root, from, rootDepth) === scan.to
 }
 
 // Avro writes integers, lengths and indexes in zigzag encoding: 0, -1, 1, -2 become 0, 1, 2, 3.
@@ -33,20 +40,18 @@ const isNegative = (zigzag: number): boolean => (zigzag & 1) === 1
 const decodeNonNegative = (zigzag: number): number => zigzag >> 1
 const decodeAbsolute = (zigzag: number): number => (zigzag + 1) >> 1
 
-/**
- * Walks one value and returns the position after it, or `giveUpPosition`, which is beyond the end of any value. Sets of needles are bit
- * masks: `scan.foundNeedles` collects those that the value's JSON contains.
- */
+/** Walks one value, and returns the position after it. A set of needles is a bit mask, with one bit for each needle. */
 function walk(scan: FieldScan, plan: ValuePlan, from: number, depth: number): number {
   const to = plan.isScalar ? skipScalar(scan, plan, from) : walkContainer(scan, plan, from, depth)
   if (to > scan.to) return giveUpPosition
+  // The plan already knows which needles occur in the type's field names, and in each of its enum symbols.
   scan.foundNeedles |= plan.needlesAlwaysShown
   if (plan.encoding === 'enum') scan.foundNeedles |= plan.needlesShownByIndex[readSymbolIndex(scan, from)] as number
   if (plan.wantedPath !== undefined) scan.addValue(plan.wantedPath, readToken(scan, plan, from, to))
-  // Some needles depend on the actual value, such as "42" for a long. Check those that have not been found yet.
+  // Other needles depend on the actual value, such as "42" for a long. Check those that have not been found yet.
   const missingNeedles = plan.needlesToCheck & ~scan.foundNeedles
   if (missingNeedles === 0) return to
-  // A string's bytes are its text, apart from the escapes that JSON adds. Other values have to be converted to text.
+  // The caller searches the raw bytes, so a string only needs a search here if JSON adds escapes to it. Other values are converted to text.
   if (plan.isString) scan.searchEscapes(scan.skipVarint(from), to, missingNeedles)
   else scan.searchText(readToken(scan, plan, from, to), missingNeedles)
   return to
@@ -77,12 +82,16 @@ function walkUnion(scan: FieldScan, plan: ValuePlan, from: number, depth: number
   const index = decodeNonNegative(zigzag)
   if (isNegative(zigzag) || index >= plan.children.length) return giveUpPosition
   const branch = plan.children[index] as ValuePlan
+  // The JSON may show the name of the branch, which can contain needles too.
   scan.foundNeedles |= plan.needlesShownByIndex[index] as number
   return walk(scan, branch, scan.varintEnd, depth)
 }
 
+/**
+ * The full decoder rejects a value whose JSON is too long, so the walk must not accept one either. It deducts an upper bound for the JSON
+ * of each container (`textCharsMax`, plus indentation) from a budget (`scan.textCharsLeft`), and gives up when that is used up.
+ */
 function walkRecord(scan: FieldScan, { children, textCharsMax }: ValuePlan, from: number, depth: number): number {
-  // The full decoder rejects a value whose JSON is too long, so the walk gives up well before that.
   if (textCharsMax > scan.textCharsLeft) return giveUpPosition
   scan.textCharsLeft -= textCharsMax + children.length * depth * indentCharsMax
   let at = from
@@ -91,6 +100,7 @@ function walkRecord(scan: FieldScan, { children, textCharsMax }: ValuePlan, from
   return at
 }
 
+/** Skips a value that the query does not need, if that can be done quickly. Otherwise walks it. */
 function skipOrWalk(scan: FieldScan, plan: ValuePlan, from: number, depth: number): number {
   const end = plan.isSkippable ? tryQuickSkip(scan.bytes, plan, from, scan.to) : giveUpPosition
   return end <= scan.to ? end : walk(scan, plan, from, depth)
@@ -112,6 +122,7 @@ function walkBlocks(
     // A negative count is followed by the size in bytes.
     at = isNegative(zigzag) ? scan.skipVarint(scan.varintEnd) : scan.varintEnd
     let count = decodeAbsolute(zigzag)
+    // As for a record, the JSON is deducted from a budget. The number of elements has a budget too.
     const blockChars = count * (textCharsMax + depth * indentCharsMax)
     if (count > scan.elementsLeft || blockChars > scan.textCharsLeft) return giveUpPosition
     scan.elementsLeft -= count
@@ -139,6 +150,7 @@ function tryQuickSkipScalar(bytes: Uint8Array, plan: ValuePlan, from: number, to
   if (plan.encoding === 'fixed-size') return from + plan.sizeBytes
   if (plan.encoding === 'varint') return afterVarint(bytes, from, to)
   if (plan.encoding === 'enum') return readOneByteCount(bytes, from, to) < plan.symbols.length ? from + 1 : giveUpPosition
+  // What remains is a string or bytes, with its length in front.
   const contentFrom = from + 1
   const end = contentFrom + readOneByteCount(bytes, from, to)
   if (end > to) return giveUpPosition
@@ -168,10 +180,18 @@ function readToken(scan: FieldScan, plan: ValuePlan, from: number, to: number): 
   if (plan.isDouble) return toNumberToken(readDouble(scan.bytes, from))
   if (plan.encoding === 'enum') return plan.symbols[readSymbolIndex(scan, from)] as string
   if (plan.encoding === 'fixed-size' && plan.type.kind === 'null') return 'null'
-  if (plan.encoding !== 'varint' || to - from > exactVarintBytesMax)
-    return avroReader(plan.type)(new AvroCursor(scan.bytes.subarray(scan.from, scan.to), from - scan.from))
+  const isSafeInteger = plan.encoding === 'varint' && to - from <= exactVarintBytesMax
+  return isSafeInteger ? readInteger(scan, plan, from, to) : readWithFullDecoder(scan, plan, from)
+}
+
+function readWithFullDecoder(scan: FieldScan, plan: ValuePlan, from: number): JsonToken {
+  const readJson = avroReader(plan.type)
+  return readJson(new AvroCursor(scan.bytes.subarray(scan.from, scan.to), from - scan.from))
+}
+
+function readInteger(scan: FieldScan, plan: ValuePlan, from: number, to: number): JsonToken {
   const zigzag = scan.readVarint(from, to)
-  // The number may exceed 32 bits, so it is divided instead of shifted.
+  // The number may exceed 32 bits, so it is divided instead of shifted, and its sign is taken from its first byte.
   const value = isNegative(scan.bytes[from] as number) ? -(zigzag + 1) / 2 : zigzag / 2
   // A logical type, such as a date, has its own text.
   return plan.logical?.show(value) ?? value

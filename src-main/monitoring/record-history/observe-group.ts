@@ -1,7 +1,11 @@
 // Part of the record history, which explains what happened to one record. This file summarizes what one group did with that record, based
 // on the requests that the brokers have observed. `group-outcome.ts` judges the result.
-// A "delivery" is a Fetch response that took the record to the group. Fetch requests do not name a group, so a response is "attributed" to
-// one by matching its connection with the group's members. A "passing commit" moved the group's committed offset past the record.
+// - A *response* is a Fetch response whose offsets included the record. Its `fetcher` is the connection on which it was sent. Its `time`
+//   is only known as a period, from `fromMs` to `toMs`.
+// - Fetch requests do not name a group. A response is *attributed* to one if its connection can be matched with one of the group's
+//   consumers. An attributed response is also called a *delivery*.
+// - A *passing commit* moved the group's committed offset past the record.
+// The record's `status` says what has become of it in the log (`outcome`), and whether the brokers have observed every request for it.
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { isPast, nonMemberId, type PassingCommit } from './commit-series.ts'
@@ -15,24 +19,25 @@ import { isDroppedByClient, mayBeDroppedByClient, type ObservedGroupMember, type
 import { attributeToClient, createEvent, type GroupState } from './record-evidence.ts'
 import { listPassingCommits, describeOffsetChanges } from './offset-changes.ts'
 
-/** What the requests and samples show of one group and the record. */
+/** What the observed requests, and the app's polls of committed offsets, show of one group and the record. */
 export interface GroupObservation extends GroupFetchPosition {
   /** The lower and upper bound of how often the application got the record. */
   readonly deliveries: DeliveryCount
   /** The number of responses that took the record to the group, even if their arrival is not confirmed. */
   readonly fetchCount: number
-  /** True if the application may have got the record from yet another response. */
+  /** True if the application may also have got the record from a response that `fetchCount` does not include. */
   readonly mayHaveMoreDeliveries: boolean
   /** The client id of the member that received it, if the group had other members at that time. */
   readonly receivingMemberName: string | undefined
   /** The names of the clients that may have received the record for the group. */
   readonly possibleReceivers: readonly string[]
-  /** The responses that are listed under this group, and so need no separate entry. */
+  /** The responses that the history lists under this group, so that it need not list them again elsewhere. */
   readonly listedResponses: readonly RecordResponse[]
   /** Why the record was delivered again, or not committed after its last delivery. */
   readonly interruptions: readonly Interruption[]
   /** One sentence, if the consumer stopped when it had just committed the record. */
   readonly stopAfterCommitText: string | undefined
+  /** The entries that the history's timeline shows for this group. */
   readonly events: readonly HistoryEvent[]
   /** True if a tool moved the committed offset past the record, and no consumer is known to have committed past it. */
   readonly wasReset: boolean
@@ -63,8 +68,10 @@ interface GradedResponses {
 export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
   const { status, offset, traffic } = record
   const attribution = attributeDeliveries(record, state)
-  // If the record was lost in a truncation, the commits refer to another record that has reused its offset, so they are ignored.
-  const commitSeries = status.outcome === 'lost' ? [] : traffic.commitSeries.filter(it => it.groupId === state.group)
+  // If the record was lost in a truncation, another record has reused its offset. The commits refer to that one, so they are ignored.
+  const isLost = status.outcome === 'lost'
+  // A series is a run of consecutive commits by one client.
+  const commitSeries = isLost ? [] : traffic.commitSeries.filter(it => it.groupId === state.group)
   const passingCommits = listPassingCommits(record, commitSeries)
   const graded = gradeResponses(record, attribution, passingCommits)
   const { possiblySent, possiblyReceived, fetched, certainlyReceived } = graded
@@ -73,8 +80,7 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
   const groupTraffic = { commitSeries, passingCommits, responses: possiblySent, isUndelivered: deliveries.atMost === 0 }
   const offsetChanges = describeOffsetChanges(record, state, groupTraffic)
   const position = findFetchPosition(record, state.group, commitSeries, { mayBeDelivered: possiblyReceived.length > 0 })
-  const lateConnection = position.connectionStartedAfterRecord
-  const interruptions = status.outcome === 'lost' ? [] : listInterruptions(record, state, fetched)
+  const interruptions = isLost ? [] : listInterruptions(record, state, fetched)
   const isCommittedPastRecord = isPast(state.committedOffset, offset)
   const onlyDelivery = fetched.length === 1 ? fetched[0] : undefined
   return {
@@ -93,11 +99,16 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
       ...describeResponses(record, graded),
       ...limitEvents(interruptions.flatMap(describeInterruption)),
       ...offsetChanges.events,
-      ...(lateConnection === undefined ? [] : [describeStart(lateConnection, 'Without a committed offset')]),
+      ...describeLateStart(position),
     ],
     isReadCommitted: possiblySent.length > 0 && possiblySent.every(it => it.fetcher.isReadCommitted),
     isFiltered: wasAlwaysDropped(record, graded, isCommittedPastRecord),
   }
+}
+
+/** Returns an event if a consumer missed the record because the group had no committed offset, and it began at a higher offset. */
+function describeLateStart({ connectionStartedAfterRecord: connection }: GroupFetchPosition): HistoryEvent[] {
+  return connection === undefined ? [] : [describeStart(connection, 'Without a committed offset')]
 }
 
 function gradeResponses(
@@ -107,9 +118,9 @@ function gradeResponses(
 ): GradedResponses {
   const possiblySent = [...attributed, ...unattributed]
   const possiblyReceived = possiblySent.filter(it => !isDroppedByClient(status, it))
-  const fetched = attributed.filter(
-    it => it.isKnownToContainRecord && !isDroppedByClient(status, it) && !mayBeDroppedByClient(status, it) && !isAfterExit(it),
-  )
+  const mayNotReachApplication = (delivery: GroupDelivery) =>
+    isDroppedByClient(status, delivery) || mayBeDroppedByClient(status, delivery) || wasSentWhileClosing(delivery)
+  const fetched = attributed.filter(it => it.isKnownToContainRecord && !mayNotReachApplication(it))
   // The consumer's next Fetch request confirms that a response has arrived. The last response may be confirmed by a commit instead.
   const certainlyReceived = fetched.filter(
     it => it.isKnownToHaveArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, passingCommits, possiblyReceived)),
@@ -117,17 +128,21 @@ function gradeResponses(
   return { attributed, unattributed, possiblySent, possiblyReceived, fetched, certainlyReceived }
 }
 
-/** A library may wait this long for its last Fetch request after it has left the group. */
+/** After a consumer has left its group, its library may wait this long for the last Fetch response before it closes the connection. */
 const closeWithinMs = 6_000
 
 /** Whether the response was sent to a consumer that had left the group and was closing. The application never sees such a response. */
-function isAfterExit({ member, fetcher, time }: GroupDelivery): boolean {
+function wasSentWhileClosing({ member, fetcher, time }: GroupDelivery): boolean {
   const departure = member?.departures.findLast(it => it.atMs < time.fromMs)
-  return departure?.how === 'left' && (fetcher.connection.closedMs ?? Infinity) - departure.atMs < closeWithinMs
+  // A member that was expelled, and did not leave by itself, keeps running.
+  if (departure?.how !== 'left') return false
+  const closedAfterMs = (fetcher.connection.closedMs ?? Infinity) - departure.atMs
+  return closedAfterMs < closeWithinMs
 }
 
+/** Counts the responses from which the application may have got the record. */
 const countPossibleDeliveries = ({ possiblyReceived, attributed }: GradedResponses): number =>
-  possiblyReceived.length - attributed.filter(isAfterExit).length
+  possiblyReceived.length - attributed.filter(wasSentWhileClosing).length
 
 /** True if the group was sent the record, and its client library dropped it each time. */
 function wasAlwaysDropped({ status }: ObservedRecord, graded: GradedResponses, isCommittedPastRecord: boolean): boolean {
@@ -139,9 +154,10 @@ function wasAlwaysDropped({ status }: ObservedRecord, graded: GradedResponses, i
 
 /** Names the receiver if the group had other members then, because two services that share a group id miss each other's records. */
 function nameReceivingMember({ traffic }: ObservedRecord, { member, time }: GroupDelivery): string | undefined {
-  const isOther = ({ groupId, memberId, firstMs, untilMs }: ObservedGroupMember) =>
-    groupId === member?.groupId && memberId !== member.memberId && firstMs <= time.toMs && (untilMs ?? Infinity) > time.toMs
-  return member !== null && traffic.members.some(isOther) ? clientName(member.client) : undefined
+  if (member === null) return undefined
+  const otherMembers = traffic.members.filter(it => it.groupId === member.groupId && it.memberId !== member.memberId)
+  const wasInGroupThen = ({ firstMs, untilMs }: ObservedGroupMember) => firstMs <= time.toMs && time.toMs < (untilMs ?? Infinity)
+  return otherMembers.some(wasInGroupThen) ? clientName(member.client) : undefined
 }
 
 /**
@@ -158,10 +174,12 @@ function isConfirmedByCommit(
   // A consumer that uses `assign()` belongs to neither a consumer group nor a share group, and commits without a member id.
   const assignsPartitionsItself = member === null && fetcher.share === null
   const committerId = assignsPartitionsItself ? nonMemberId : memberId
-  const isWithinResponse = (commit: PassingCommit) => commit.time.toMs >= time.fromMs && commit.committedOffset <= endOffset
-  return passingCommits.some(it => it.memberId === committerId && isWithinResponse(it))
+  const laterCommits = passingCommits.filter(it => it.memberId === committerId && it.time.toMs >= time.fromMs)
+  // `endOffset` is the offset after the last record that the connection was sent before it stopped.
+  return laterCommits.some(it => it.committedOffset <= endOffset)
 }
 
+/** Returns an event for each response. `limitEvents` shortens a long list to its first events and its last one. */
 function describeResponses(
   { status }: ObservedRecord,
   { attributed, unattributed, certainlyReceived }: GradedResponses,

@@ -1,6 +1,7 @@
 // Observes a scan, so that its query can be explained afterwards: which terms match how many records?
 // The scan itself cannot tell. It stops at the first term that fails, and it rules out most records by their raw bytes without decoding
 // them. So every term is also applied to a sample, which includes some of the records that were ruled out.
+// Each sampled record has a *weight*: the number of scanned records that it stands for. If one record in 100 is sampled, that is 100.
 import type { QueryNode } from '../../shared/query/query-node.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import type { RecordFilter } from '../search/combine-filters.ts'
@@ -10,9 +11,6 @@ import { findForeignSyntax, type ForeignSyntax } from './foreign-syntax.ts'
 import { ThinningSampler } from './thinning-sampler.ts'
 import { WatchedTerm } from './watched-term.ts'
 
-/** This many of the scan's first matches are searched for each query's `excerpts` (see below), in case the sample misses them. */
-const checkedMatchesMax = 1_000
-
 /** Collects which terms of one query have matched during a scan. */
 export class WatchedQuery {
   readonly text: string
@@ -21,8 +19,8 @@ export class WatchedQuery {
   /** From left to right. */
   readonly terms: WatchedTerm[] = []
   /**
-   * The pieces of the query that look like another query language, such as SQL's `lower(status)`, and are probably mistakes. Each has a
-   * plain text search, because if a record contains the piece, the user did mean it as text.
+   * The pieces of the query that look like another query language, such as SQL's `lower(status)`. Such a piece is probably a mistake,
+   * unless some record contains it as text. Its `textSearch` finds that out.
    */
   readonly excerpts: readonly { readonly syntax: ForeignSyntax; readonly textSearch: WatchedTerm }[]
 
@@ -36,34 +34,44 @@ export class WatchedQuery {
     }))
   }
 
-  /** Adds the next term, whose field `read` extracts. Returns a filter that works like the given one, and also notes its results. */
-  track(filter: RecordFilter, read?: JsonReader): RecordFilter {
-    const term = new WatchedTerm(filter, read)
+  /**
+   * Adds the next term, and returns a filter that works like the term's own but also notes its results. For a term about a field, such as
+   * `status:PAID`, `readField` reads that field from a record.
+   */
+  track(filter: RecordFilter, readField?: JsonReader): RecordFilter {
+    const term = new WatchedTerm(filter, readField)
     this.terms.push(term)
     return term.filter
   }
 
   /** Notes which of the `excerpts` the record contains. */
   checkExcerpts(partition: number, record: LogRecord): void {
-    // The weight is the number of records that a sampled one stands for. It is 0 here, because only whether an excerpt occurs matters.
+    // It only matters whether an excerpt occurs, and not how often, so the record needs no weight.
     const weight = 0
     for (const { textSearch } of this.excerpts) if (!textSearch.hasMatched) textSearch.sample(partition, record, weight)
   }
 }
+
+/** The sample may miss the few records that contain an excerpt. So this many of the scan's first matches are checked for excerpts too. */
+const checkedMatchesMax = 1_000
 
 /** Applies every term of a filter's queries to a sample of the scanned records. */
 export class QueryWatch {
   readonly queries: WatchedQuery[] = []
   /** The matches of the whole filter. */
   matchCount = 0
-  /** The number of records that the sample stands for. */
+  /** The sum of the weights of all sampled records. */
   representedCount = 0
-  /** Candidates are the records that are not ruled out by their raw bytes. They are often few, so they have a sampler of their own. */
+  /**
+   * Candidates are the records that are not ruled out by their raw bytes. They are often few, so they have a sampler of their own.
+   * A sampler takes every record at first, and then ever fewer. Its `isDue` counts a record, and says whether the sample needs one.
+   * Its `choose` takes that record, and returns its weight.
+   */
   readonly #candidateSampler = new ThinningSampler()
   readonly #ruledOutSampler = new ThinningSampler()
   /**
    * A ruled-out record is sampled in two steps: it is reserved while only its bytes are known, and sampled once it has been decoded.
-   * This map holds the reserved records by offset and then by partition, each with the number of records that it stands for.
+   * This map holds the weights of the reserved records, by offset and then by partition.
    */
   readonly #reservedWeights = new Map<number, Map<number, number>>()
 
@@ -98,7 +106,9 @@ export class QueryWatch {
 
   /** Call it for each decoded record that may match. */
   observeCandidate(partition: number, record: LogRecord): void {
-    if (this.#candidateSampler.isDue()) this.#sample(partition, record, this.#candidateSampler.choose(sizeOf(record)))
+    if (!this.#candidateSampler.isDue()) return
+    const weight = this.#candidateSampler.choose(sizeOf(record))
+    this.#sample(partition, record, weight)
   }
 
   noteMatch(partition: number, record: LogRecord): void {

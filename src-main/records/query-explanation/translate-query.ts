@@ -7,16 +7,20 @@ import { findForeignSyntax } from './foreign-syntax.ts'
 /** Returns the query in our language, or undefined if some of it would still be misread. */
 export function translateQuery(query: string): string | undefined {
   const translated = rewrites.reduce((result, rewrite) => rewrite(result), query)
-  // The translation must parse, and have no syntax of another language left. The kind `pair` is tolerated: it only means two plain words
-  // that could be a field and a value without a colon.
-  const isUnderstood = parseQuery(translated).error === null && findForeignSyntax(translated).every(it => it.kind === 'pair')
-  if (isUnderstood && translated !== query) return translated
+  if (isUnderstood(translated) && translated !== query) return translated
   // JavaScript that cannot be translated can still be run as it is, with the prefix `js:`.
   const expression = query.replace(/^return\s+/, '').replace(/;$/, '')
   return isJavaScript(expression) ? `js: ${expression}` : undefined
 }
 
-/** Applied in this order. */
+/**
+ * Whether a query parses, and has no syntax of another language left. `findForeignSyntax` also reports each `pair`: two plain words such as
+ * `status PAID`, which might be a field and a value without a colon. They are valid in our language, so they are tolerated.
+ */
+const isUnderstood = (query: string): boolean =>
+  parseQuery(query).error === null && findForeignSyntax(query).every(it => it.kind === 'pair')
+
+/** Applied in this order. In our language, `a:b` compares the field `a`, `*` is a wildcard, and `/b/` is a regular expression. */
 const rewrites: readonly ((query: string) => string)[] = [
   // Remove `SELECT … WHERE` or `return` from the start.
   query => query.replace(/^(?:select\s.*?\s)?where\s+|^return\s+/is, ''),
@@ -46,12 +50,14 @@ const rewrites: readonly ((query: string) => string)[] = [
   query => uppercaseWords(query, /^(?:is|and|or|not)$/),
 ]
 
-// These patterns match calls such as `name.includes("a")`, `.name | contains("a")` and `name contains "a"`.
+// The parts of a call such as `name.includes("a")`.
 const pathPattern = String.raw`(?<path>[\p{L}\p{N}_.@[\]]+)`
 const quotedTextPattern = String.raw`(?<quote>["'])(?<text>[^"'\\]+)\k<quote>`
 const methodPattern = '(?<method>contains|includes|startswith|endswith)'
 const textMethodPatterns = [
+  // `name.includes("a")`, and jq's `.name | contains("a")`
   new RegExp(String.raw`${pathPattern}(?:\.|\s*\|\s*)${methodPattern}\(${quotedTextPattern}\)`, 'giu'),
+  // `name contains "a"`
   new RegExp(String.raw`${pathPattern}\s+${methodPattern}\s+${quotedTextPattern}`, 'giu'),
 ]
 
@@ -63,6 +69,7 @@ function toWildcardCondition(...match: unknown[]): string {
   return `${groups.path}:${before}${formatOperand(groups.text)}${after}`
 }
 
+/** Uppercases the words that match `pattern`. Only whole, unquoted words are changed. */
 function uppercaseWords(query: string, pattern: RegExp): string {
   return parseQuery(query)
     .tokens.filter(({ kind, from, to }) => kind === 'word' && pattern.test(query.slice(from, to)))

@@ -1,9 +1,10 @@
 // Runs a filter over fetched batches. For speed, each record takes the cheapest of three paths:
 // - If the filter accepts every record, the listener reads it *in place*: straight from the batch's bytes, through a cursor.
-// - It is ruled out by the filter's *screen*, a quick check of its raw bytes.
-// - It is materialized as a `LogRecord` object, and passed to the real filter. Such records are matched later, a group at a time.
-// Some records are materialized although they cannot match, because they serve as samples for hints to the user. The first records show
-// which formats and fields the topic has (`fieldWatch`), and some ruled-out ones show how often each query term matches (`queryWatch`).
+// - It is ruled out by the filter's *screen*, a quick check of its raw bytes. For the query `PAID`, the screen looks for that text.
+// - It is *materialized* as a `LogRecord` object. Such records are collected into groups, and each group then goes to the real filter.
+// Some records are materialized although they cannot match, because the filter needs samples for its hints to the user:
+// - Its `fieldWatch` learns from the first records which formats and fields the topic has, for example to point out a misspelt field.
+// - Its `queryWatch` also needs some ruled-out records, to estimate how often each term of the query matches.
 import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
@@ -19,6 +20,7 @@ import type { CountingFilter } from './counting-filter.ts'
 import { CursorRecord, isWellFormed } from './cursor-record.ts'
 import { DecompressAhead } from './decompress-ahead.ts'
 import { sampledBytesMax, sampledRecordsMax } from './field-watch.ts'
+import type { SegmentCache } from './needle-search.ts'
 import type { Gap } from '../../contract/coverage.ts'
 import type { Explained } from '../../contract/views/search.ts'
 import { createRegexTimeout, type RunWithTimeout } from './regex-timeout.ts'
@@ -30,14 +32,14 @@ export interface SearchOptions {
   readonly compression: Compression
   readonly regexTimeoutMs?: number | undefined
   /**
-   * The size of the sample for the hints about formats and fields. The first records with a known schema bypass the screen until it is
-   * full. 0 turns off all sampling of records that the screen rules out.
+   * How many of the first records `fieldWatch` gets. Until then, a record with a known schema is materialized even if the screen would
+   * rule it out. With 0, neither `fieldWatch` nor `queryWatch` gets any ruled-out records.
    */
   readonly sampledRecords?: number
 }
 
 export interface SearchListener {
-  /** Called for each match, and for each record with `damage`, which may hide matches. */
+  /** Called for each match. Also called for each record with `damage`, which stands for unreadable records that might have matched. */
   found(record: LogRecord): void
   /** If given, it is called instead of `found` for each match that can be read in place. The record is valid only during the call. */
   readonly visit?: (record: LogRecord) => void
@@ -51,10 +53,12 @@ export interface SearchListener {
   flush?(): Promise<boolean> | boolean
 }
 
-/** State that `read` shares with the selector: the selector sets the flag, and `read` clears it after each group of records. */
-interface RecordGroup {
-  /** Whether there are materialized records that the listener has not received yet. */
-  hasPendingRecords: boolean
+/** Chooses one of the three paths for each record of a chunk. */
+interface Selector {
+  /** Is called once per batch. The function that it returns is called once per record, and returns true to materialize the record. */
+  readonly select: NonNullable<BatchReadOptions['select']>
+  /** Tells the selector that all records that it has materialized so far have been matched, so that none is pending. */
+  readonly clearPending: () => void
 }
 
 /** Finds and counts the matching records in fetched chunks. Search, export, browse, copy and slice share it, so they always agree. */
@@ -87,11 +91,11 @@ export class RecordSearch {
   async read(chunk: FetchedChunk, listener: SearchListener): Promise<boolean> {
     // Yield between chunks, so that this process can respond to liveness pings.
     await this.#pause.take()
-    const group: RecordGroup = { hasPendingRecords: false }
-    const select = this.#createSelector(chunk, listener, group)
+    const { select, clearPending } = this.#createSelector(chunk, listener)
     const batches = chunk.batches.filter(batch => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset) < chunk.to)
     const decompressor = new DecompressAhead(batches, this.#options.compression)
     for (const batch of batches) {
+      // The next batches may be decompressed in the background. This returns the codec to read the current one with.
       const compressionOrPromise = decompressor.takeNext()
       const compression = compressionOrPromise instanceof Promise ? await compressionOrPromise : compressionOrPromise
       if (!isDamaged(batch) && batchIsControl(batch.bytes, 0)) listener.onTransactionMarker?.(batch)
@@ -99,7 +103,7 @@ export class RecordSearch {
       if (!isDamaged(batch)) listener.passed?.(batch)
       for (const records of recordsOfBatch(batch, { compression, from: chunk.from, select })) {
         await this.#matchAll(chunk.partition, records, listener)
-        group.hasPendingRecords = false
+        clearPending()
         const shouldContinue = await listener.flush?.()
         if (shouldContinue === false) return false
       }
@@ -130,26 +134,20 @@ export class RecordSearch {
     return batchIsControl(batch.bytes, 0) || (this.#options.range.isolation === 'read-committed' && batch.outcome === 'aborted')
   }
 
-  /**
-   * Creates the selector, which chooses one of the three paths for each record. Its outer function is called once per batch. Its inner
-   * function is called once per record, and returns true if the record must be materialized.
-   */
-  #createSelector(
-    { partition, to }: FetchedChunk,
-    { visit }: SearchListener,
-    group: RecordGroup,
-  ): NonNullable<BatchReadOptions['select']> {
+  #createSelector({ partition, to }: FetchedChunk, { visit }: SearchListener): Selector {
     const { fromMs, untilMs } = timeBoundsOf(this.#options.range)
-    const { filter } = this
-    const canDecodeInPlace = createInPlaceTest(filter)
-    return (cursor, batch) => {
+    const canDecodeInPlace = createInPlaceTest(this.filter)
+    /** Whether there are materialized records that the listener has not received yet. */
+    let hasPendingRecords = false
+    const select: Selector['select'] = (cursor, batch) => {
       const mayMatch = this.#prepareScreen(cursor)
       const readsInPlace = visit !== undefined && this.#canReadBatchInPlace(cursor)
       const cursorRecord = readsInPlace ? new CursorRecord(cursor, batch) : undefined
       return (offset, timestampMs) => {
-        if (offset >= to || timestampMs < fromMs || timestampMs >= untilMs) return false
+        const isOutOfRange = offset >= to || timestampMs < fromMs || timestampMs >= untilMs
+        if (isOutOfRange) return false
         // Read the record in place, unless it would then reach the listener before earlier records that are still pending.
-        if (cursorRecord !== undefined && !group.hasPendingRecords && canDecodeInPlace(cursor)) {
+        if (cursorRecord !== undefined && !hasPendingRecords && canDecodeInPlace(cursor)) {
           cursorRecord.offset = offset
           cursorRecord.timestampMs = timestampMs
           visit?.(cursorRecord)
@@ -161,11 +159,15 @@ export class RecordSearch {
         if (isCandidate) this.#candidateCount += 1
         const isMaterialized = isCandidate || this.#reserveForExplanation(partition, offset, cursor)
         // A materialized record is counted later, when it reaches the filter.
-        if (isMaterialized) group.hasPendingRecords = true
+        if (isMaterialized) hasPendingRecords = true
         else this.scanned += 1
         return isMaterialized
       }
     }
+    const clearPending = () => {
+      hasPendingRecords = false
+    }
+    return { select, clearPending }
   }
 
   /** Records need not be materialized if all of them match, and none is needed as a sample. */
@@ -175,13 +177,14 @@ export class RecordSearch {
 
   /** Returns the screen for the records of one batch, or undefined if none can be ruled out. */
   #prepareScreen(cursor: RecordCursor): ReturnType<ScreenCheck> | undefined {
-    // The field watch is settled once further records cannot change its hints.
-    const screenCheck = this.filter.fieldWatch.isSettled ? this.#screenCheck : this.#wideScreenCheck
-    // The second argument is a cache for the batch's bytes as text, which starts out empty.
-    return screenCheck?.(cursor, [])
+    const areFieldHintsFinal = this.filter.fieldWatch.isSettled
+    const screenCheck = areFieldHintsFinal ? this.#screenCheck : this.#wideScreenCheck
+    if (screenCheck === undefined) return undefined
+    const emptyTextCache: SegmentCache = []
+    return screenCheck(cursor, emptyTextCache)
   }
 
-  /** Offers a record that cannot match to the sample from which the query is explained. Returns true if the sample takes it. */
+  /** Offers a ruled-out record to `queryWatch`. Returns true if it takes the record for its sample. */
   #reserveForExplanation(partition: number, offset: number, { valueLength }: RecordCursor): boolean {
     const { queryWatch } = this.filter
     if (queryWatch === undefined || this.#options.sampledRecords === 0) return false
@@ -190,12 +193,12 @@ export class RecordSearch {
     return true
   }
 
-  /** The hints about formats and fields come from the first records. */
+  /** Whether `fieldWatch` still needs records for its sample. */
   get #isSamplingFormats(): boolean {
     return this.#candidateCount < (this.#options.sampledRecords ?? sampledRecordsMax)
   }
 
-  /** Whether a record with a known schema bypasses the screen, as part of the first sample. */
+  /** Whether the record bypasses the screen because `fieldWatch` needs it. That only applies to records with a known schema. */
   #isInFormatSample(cursor: RecordCursor): boolean {
     const { key, value } = this.filter.reader
     if (!this.#isSamplingFormats || cursor.valueLength > sampledBytesMax) return false
@@ -203,8 +206,9 @@ export class RecordSearch {
     return (value.findEnvelope(cursor) ?? key.findEnvelope(cursor)) !== undefined
   }
 
+  /** Passes a group of materialized records to the filter, with a pause for the event loop whenever one is due. */
   async #matchAll(partition: number, records: readonly LogRecord[], listener: SearchListener): Promise<void> {
-    // This is needed even without a schema registry, because it also detects the topic's format from the records.
+    // `loadSchemas` is needed even without a schema registry, because it also detects the topic's format from the records.
     await this.filter.loadSchemas(records)
     let nextIndex = 0
     let isPauseDue = false

@@ -1,11 +1,15 @@
 // Imports the lag history in format 1, which releases up to 0.3.0 wrote: one file of JSON lines per day.
-// Format 1 skipped zeros: of a group's consecutive samples without lag, it stored only the first of each day. So a long
-// interval after a zero means that the group stayed caught up, while a long interval after a lag is a gap in the sampling. The
-// current format instead links each sample to the one that it continues (`previousMs`). The import adds those links and the missing zeros.
+// A *poll* is one round of sampling all groups. It wrote one line per group, all with the same time. A *zero* is a sample without lag.
+// Format 1 skipped zeros: of a group's consecutive zeros, it stored only the first of each day. So a long interval after a zero means
+// that the group stayed caught up, while a long interval after a lag is a gap in the sampling.
+// The current format instead links each sample to the one before it (`previousMs`). Without that link, the chart shows a gap.
+// The import adds the links, and the last zero of each run. Example: a zero at 9:00:00 and a lag of 7 at 10:00:00 become three linked
+// samples: the zero, another zero at 9:59:45, and the lag of 7.
+// In both formats, the first sample after a known interruption has `gapSinceMs`: the time of the last poll before the interruption.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Lag, isCaughtUp, sumLags, toLag, unknownLag } from '../../contract/lag.ts'
-import { storedEveryMs } from './lag-recorder.ts'
+import { storedEveryMs as sampleIntervalMs } from './lag-recorder.ts'
 import { isPollLine, type LegacyLine, parseLines, type PollLine } from './legacy-lines.ts'
 import { MemorySegment, type YieldPoint } from './segment.ts'
 import { formatHour, parsePeriod, toDay } from './segment-names.ts'
@@ -40,8 +44,8 @@ export async function importLegacyDay(folder: string, day: string, pause: YieldP
 }
 
 /**
- * Returns the lines of a day's first poll, which is one round of sampling all groups. If the app ran past midnight, they show which zeros
- * of the day before lasted until then.
+ * Returns the lines of a day's first poll, which show how long the last zeros of the day before lasted. Returns no lines unless the app was
+ * running through midnight: the file must exist, and must not begin with a start of the app.
  */
 async function readFirstPoll(folder: string, day: string, pause: YieldPoint): Promise<LegacyLine[]> {
   const samples: PollLine[] = []
@@ -83,23 +87,26 @@ interface DayLimits {
   readonly gapMs: number
 }
 
-/** The partitions of a group. */
-interface EncodedList {
+/** The names of a group's partitions, already encoded in the current format. */
+interface EncodedPartitionList {
   readonly bytes: Uint8Array
   readonly count: number
 }
 
+/** The total lag of the cluster is stored like that of a group, with this in place of the group id. */
+const clusterTotal = null
+
 /** Takes the lines of a file in order, and adds their content to `segment`. */
 function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: LegacyLine): void; end(): void } {
-  const partitionLists = new Map<string, EncodedList>()
-  /** The last sample of each group since the app was last started. The null key is for the cluster's total. */
+  const partitionLists = new Map<string, EncodedPartitionList>()
+  /** The last sample of each group, and of the cluster's total, since the app was last started. */
   const latestSamples = new Map<string | null, StoredSample>()
   let hasRestarted = false
   /** The poll whose lines are being read. */
   let poll: { readonly atMs: number; total?: Lag; gapSinceMs?: number | undefined } | undefined
   function addSample(group: string | null, sample: StoredSample): void {
     const linkedSamples = linkSample(latestSamples.get(group), sample, { ...limits, hasRestarted })
-    // Samples of the next day are only read for the zeros that they add to this one.
+    // A sample of the next day is left out. Only the zero that `linkSample` may have inserted before it belongs to this day.
     for (const it of linkedSamples) if (it.atMs < limits.endMs) segment.addSample(group, it)
     latestSamples.set(group, sample)
   }
@@ -108,7 +115,7 @@ function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: 
     if (poll === undefined) return
     const { atMs, gapSinceMs } = poll
     const total = poll.total ?? sumGroups(latestSamples, atMs)
-    addSample(null, { atMs, gapSinceMs, lag: total, lagMs: null, committedPerSecond: null, appendedPerSecond: null })
+    addSample(clusterTotal, { atMs, gapSinceMs, lag: total, lagMs: null, committedPerSecond: null, appendedPerSecond: null })
     poll = undefined
   }
   function addPollLine(line: PollLine): void {
@@ -130,6 +137,7 @@ function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: 
   return {
     add(line) {
       if (isPollLine(line)) addPollLine(line)
+      // A stall is a period in which a group was stuck at one offset.
       else if (line.kind === 'stall') segment.addStalls(line.stall.group, [line.stall])
       else if (line.kind === 'app-start') addRestart(line.startedAtMs)
       else partitionLists.set(line.group, { bytes: encodePartitionList(line.partitions), count: line.partitions.length })
@@ -139,7 +147,10 @@ function createImporter(segment: MemorySegment, limits: DayLimits): { add(line: 
 }
 
 /** The lags of the partitions are only kept if they match the group's latest list of partitions. */
-function toStoredSample(line: Extract<LegacyLine, { kind: 'group-sample' }>, list: EncodedList | undefined): StoredSample {
+function toStoredSample(
+  line: Extract<LegacyLine, { kind: 'group-sample' }>,
+  list: EncodedPartitionList | undefined,
+): StoredSample {
   const { atMs, partitionLags, lagMs, committedPerSecond, appendedPerSecond, gapSinceMs } = line
   return {
     atMs,
@@ -158,7 +169,7 @@ const staleMs = 120_000
 /** Computes the cluster's total, which releases before 0.3.0 did not store. An old zero still counts, since further zeros were skipped. */
 function sumGroups(latestSamples: ReadonlyMap<string | null, StoredSample>, atMs: number): Lag {
   const countedGroups = [...latestSamples].filter(
-    ([group, last]) => group !== null && (isCaughtUp(last.lag) || atMs - last.atMs <= staleMs),
+    ([group, last]) => group !== clusterTotal && (isCaughtUp(last.lag) || atMs - last.atMs <= staleMs),
   )
   return sumLags(countedGroups.map(([, last]) => last.lag))
 }
@@ -169,14 +180,19 @@ function linkSample(
   sample: StoredSample,
   { endMs, gapMs, hasRestarted }: DayLimits & { readonly hasRestarted: boolean },
 ): StoredSample[] {
-  // Unless the app has restarted on this day, a group's first sample continues any recent one of the day before.
-  if (last === undefined) return [linkTo(sample, hasRestarted ? undefined : sample.atMs - gapMs)]
+  if (last === undefined) return [hasRestarted ? markAfterGap(sample) : linkToPreviousDay(sample, gapMs)]
   const hasClockGoneBack = sample.atMs < last.atMs
   if (hasClockGoneBack) return [sample]
   if (isCaughtUp(last.lag)) return linkAfterZero(last, sample, endMs)
   const isGap = sample.atMs - last.atMs > gapMs
-  return [linkTo(sample, isGap ? undefined : last.atMs)]
+  return [isGap ? markAfterGap(sample) : linkTo(sample, last.atMs)]
 }
+
+/**
+ * Links a group's first sample of the day, whose predecessor is in another file and has an unknown time. The chart connects a sample to
+ * the stored one before it if that is not older than `previousMs`. So linking to the earliest possible time accepts any recent sample.
+ */
+const linkToPreviousDay = (sample: StoredSample, gapMs: number): StoredSample => linkTo(sample, sample.atMs - gapMs)
 
 /** Restores the end of a period without lag, so that the chart stays at zero instead of rising slowly towards the next sample. */
 function linkAfterZero(zero: StoredSample, sample: StoredSample, dayEndMs: number): StoredSample[] {
@@ -196,12 +212,14 @@ function linkAfterZero(zero: StoredSample, sample: StoredSample, dayEndMs: numbe
 /** The group stayed caught up until sampling was interrupted, or else until one interval before its next stored sample. */
 function findCaughtUpUntilMs(zero: StoredSample, next: StoredSample): number {
   if (next.gapSinceMs !== undefined) return next.gapSinceMs
-  const hasSkippedZeros = next.atMs - zero.atMs > 2 * storedEveryMs
-  return hasSkippedZeros ? next.atMs - storedEveryMs : zero.atMs
+  const hasSkippedZeros = next.atMs - zero.atMs > 2 * sampleIntervalMs
+  return hasSkippedZeros ? next.atMs - sampleIntervalMs : zero.atMs
 }
 
 /** Returns the sample as continuing the one at `previousMs`, unless the file itself says that there was a gap. */
-const linkTo = (sample: StoredSample, previousMs: number | undefined): StoredSample => ({
+const linkTo = (sample: StoredSample, previousMs: number): StoredSample => ({
   ...sample,
   previousMs: sample.gapSinceMs === undefined ? previousMs : undefined,
 })
+
+const markAfterGap = (sample: StoredSample): StoredSample => ({ ...sample, previousMs: undefined })

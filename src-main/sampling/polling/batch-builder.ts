@@ -1,20 +1,21 @@
-// A batch is a set of groups and topics whose offsets are read together. `PollBatchBuilder` fills one up to a number of bytes, by estimating
-// the traffic that each group and topic will cause.
+// To compute lag, the app polls the committed offsets of groups and the end offsets of topics. In a large cluster, it does so in batches,
+// to limit its traffic. A batch is a set of groups and topics whose offsets are read together. `PollBatchBuilder` fills one up to a number
+// of bytes, by estimating the traffic that each group and topic will cause.
 import { knownRecords } from '../../contract/lag.ts'
 import type { ClusterOffsets } from '../cluster-offsets.ts'
 import type { TrackedGroup } from '../groups/tracked-groups.ts'
 import type { TopicOffsets } from '../topics/topic-offsets.ts'
 
-/** The sizes on the wire, request and response together. They only size the batches; the budget is charged with the real traffic. */
+// Estimated sizes on the wire, for request and response together. They only decide the size of a batch: the real traffic is measured.
 const offsetFetchBytesPerPartition = 21
 export const listOffsetsBytesPerPartition = 44
-/** More than a group's name and framing take, because each group also costs CPU time and memory. */
+/** The fixed cost of a group. It is more than its name and framing take, because each group also costs CPU time and memory. */
 const groupBytes = 300
-/** Assumed for a group that has not been read yet. */
+/** The number of committed offsets that is assumed for a group that has not been read yet. */
 const usualOffsetCount = 10
-/** Assumed for the start and end offsets of the topics of such a group. */
+/** The topics of such a group are unknown too. Reading their start and end offsets is assumed to cost as much as 30 partitions. */
 const unknownTopicsBytes = 3 * usualOffsetCount * listOffsetsBytesPerPartition
-/** The number of ListOffsets requests for each partition. */
+/** A partition needs one ListOffsets request for its end offset, and a second one if its start offset is read too. */
 const requestsForEnds = 1
 const requestsForEndsAndStarts = 2
 /** What a topic's entry in a request or response needs besides its name. */
@@ -30,6 +31,7 @@ export type GroupOrTopic = TrackedGroup | TopicOffsets
 
 export const isGroup = (item: GroupOrTopic): item is TrackedGroup => 'group' in item
 
+/** Estimates the traffic for fetching a group's committed offsets. */
 export const estimateCommittedBytes = (group: TrackedGroup): number =>
   groupBytes + (group.committedCount ?? usualOffsetCount) * offsetFetchBytesPerPartition
 
@@ -71,8 +73,9 @@ export class PollBatchBuilder {
     this.#bytes += estimateCommittedBytes(group)
     const areTopicsUnknown = group.committedCount === undefined || group.sampleCount === 0
     if (areTopicsUnknown) this.#bytes += unknownTopicsBytes
-    // A group with lag also needs the start offsets.
-    const isCaughtUp = knownRecords(group.lag.now.lag) === 0
+    const latestSample = group.lag.now
+    const isCaughtUp = knownRecords(latestSample.lag) === 0
+    // A group with lag also needs the start offsets, because some of the records that it has not consumed may have been deleted.
     const requestCount = isCaughtUp ? requestsForEnds : requestsForEndsAndStarts
     for (const topic of group.topics) this.#addTopic(topic, requestCount)
   }
@@ -80,10 +83,11 @@ export class PollBatchBuilder {
   #addTopic(topic: string, requestCount: number): void {
     if (this.#topics.has(topic)) return
     this.#topics.add(topic)
-    const partitions = this.#offsets.topics.get(topic)?.metadata.partitions.length ?? 0
+    const partitionCount = this.#offsets.topics.get(topic)?.metadata.partitions.length ?? 0
+    const leaderCount = Math.min(partitionCount, this.#brokerCount)
     // The topic's name appears in the request to each of its leaders, and again in the response.
-    const nameBytes = 2 * (topic.length + topicFramingBytes) * Math.min(partitions, this.#brokerCount)
+    const nameBytes = 2 * (topic.length + topicFramingBytes) * leaderCount
     // The extra byte gives a cost even to a topic whose partitions are unknown.
-    this.#bytes += requestCount * (partitions * listOffsetsBytesPerPartition + nameBytes) + 1
+    this.#bytes += requestCount * (partitionCount * listOffsetsBytesPerPartition + nameBytes) + 1
   }
 }

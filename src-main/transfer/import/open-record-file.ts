@@ -59,7 +59,10 @@ export async function openCheckedFile(
   return withWriteCheck(file, check, shouldEncode)
 }
 
-/** Encoding needs the types of a table's columns, which the file learns while it is being read. So it is read once, without a result. */
+/**
+ * Encoding a CSV row in the topic's format needs the types of the columns. A `RecordFile` learns them as a side effect of being read, so
+ * this reads it once and discards the result.
+ */
 async function learnColumnTypes(file: RecordFile, bytesMax = Number.POSITIVE_INFINITY): Promise<void> {
   // Without `keepPartition`, the partition count is not used.
   await validateRecords(file, { keepPartition: false, partitionCount: 0, bytesMax })
@@ -86,7 +89,7 @@ function openLineRecords(file: TextFile, reading: ImportParseOptions): RecordFil
   }
 }
 
-/** Passes the records of a file through the check, and encodes them like the topic's records if the user chose that. */
+/** Passes the records of a file through the check. With `shouldEncode`, they are first encoded in the topic's format. */
 function withWriteCheck(file: RecordFile, check: WriteCheck, shouldEncode: boolean): RecordFile {
   if (!shouldEncode && !check.mayReject) return file
   return {

@@ -1,7 +1,8 @@
 // A domain is a set of fields in which equal values get equal pseudonyms (masked values). By default every field has its own,
 // so that guessing the originals of one field, such as a counter, reveals nothing about another. Fields that hold the same
-// identifiers are joined, and then share one domain.
-// Which fields do is decided from the surveys: the first pass over each topic, which collects statistics for its fields.
+// identifiers are *joined*, and then share one domain. For example, `value.customerId` of orders joins the domain `customers:key`.
+// The input is one *survey* per topic: a first pass over its records. A survey has a `FieldNode` for each field, with the field's path,
+// statistics about its values (`stats`), and the user's masking rule for it, if there is one (`rule`).
 import type { Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
 import {
@@ -36,8 +37,9 @@ export class Domains {
     this.#shiftsTimes = masking.times === 'shift'
     const { fields, foundJoins, possiblyJoined } = findJoins(surveys)
     this.possiblyJoined = possiblyJoined
+    const hasVersion1RulesFile = masking.version === 1
     if (earlier !== undefined) this.joins = new Map(earlier.joins)
-    else if (masking.version === 1) this.joins = joinByKind(fields, foundJoins, masking.rules)
+    else if (hasVersion1RulesFile) this.joins = joinByKind(fields, foundJoins, masking.rules)
     else this.joins = foundJoins
 
     const domains = [...groupByDomain(fields, this.joins)]
@@ -46,7 +48,7 @@ export class Domains {
     for (const [name, nodes] of domains) this.#byName.set(name, this.#createDomain(name, nodes))
   }
 
-  /** Returns the field's domain, and caches it on the node. A `FieldNode` is one field of a topic, such as `value.customer.id`. */
+  /** Returns the field's domain, and caches it on the node. */
   get(node: FieldNode): Domain {
     if (node.domain !== undefined) return node.domain
     const name = findDomainName(node, this.joins)
@@ -65,7 +67,7 @@ export class Domains {
       hasSchemaLimits: nodes.some(node => node.stats.hasSchemaLimits),
       isHex: this.hexDomains.has(name),
       range,
-      // Times inside the records are only shifted together with the timestamps. Otherwise, comparing them would reveal the shift.
+      // With `times: 'shift'`, masking moves the records' timestamps into the past, and the times in their fields by the same amount.
       eventTimes: this.#shiftsTimes ? chooseEventTimeDetection(nodes) : undefined,
     }
   }
@@ -74,8 +76,9 @@ export class Domains {
   #holdsIds(name: string, nodes: readonly FieldNode[], kind: PseudonymKind): boolean {
     const canIdentify = kind === 'id' || kind === 'number' || kind === 'phone'
     if (!canIdentify) return false
-    // `joins` has the domains that several fields share, and those of fields that may be primary keys.
-    return this.joins.has(name) || nodes.some(node => isNamedExactlyByRule(node) || isIdField(node))
+    // `joins` has an entry for each shared domain, and also for each field that may be a primary key.
+    const isSharedOrPrimaryKey = this.joins.has(name)
+    return isSharedOrPrimaryKey || nodes.some(node => isNamedExactlyByRule(node) || isIdField(node))
   }
 }
 
@@ -115,7 +118,10 @@ function hasMostlyUniqueValues(nodes: readonly FieldNode[]): boolean {
   )
 }
 
-/** Decides how to recognize event times, which are shifted instead of replaced. Undefined if the fields have none. */
+/**
+ * An event time says when something happened, and is shifted instead of being replaced by a pseudonym. Returns how event times are
+ * recognized in these fields, or undefined if none of their values may be shifted.
+ */
 function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTimes'] {
   // A shift can be guessed, so it would not hide a date of birth.
   if (nodes.some(node => node.rule?.kind === 'date' || hasBirthName(node.path))) return undefined
@@ -130,9 +136,9 @@ function chooseEventTimeDetection(nodes: readonly FieldNode[]): Domain['eventTim
 /** Whether the field's name is a sign of private data, as `email` is. */
 const hasPrivateName = ({ path }: FieldNode): boolean => findPrivacySignInName(path) !== undefined
 
-/** `range` limits the pseudonyms of a field such as a month to its valid values. */
+/** `isKey`: the domain's values are used as record keys or map keys. `range` keeps pseudonyms valid, such as 1 to 12 for a month. */
 function describeDomain(name: string, nodes: readonly FieldNode[]): Pick<Domain, 'kind' | 'range'> & { isKey: boolean } {
-  // A domain that a rule declares by name is treated as a key, because another run may use it for one.
+  // A rule can put its field into a domain with an explicit name. Another run may put a key into that domain, so it counts as a key.
   const isKey = isDeclaredDomain(name) || isKeyDomain(name) || nodes.some(node => isInKey(node) || node.isMapKey)
   const range = isKey ? undefined : findValidRange(nodes[0]?.path ?? '')
   return { kind: chooseDomainKind(nodes, isKey), isKey, range }
@@ -147,8 +153,8 @@ function chooseDomainKind(nodes: readonly FieldNode[], isKey: boolean): Pseudony
 }
 
 /**
- * A rules file of version 1 can't declare domains. It promises that equal values of the same kind get equal pseudonyms in every run, so
- * all fields of a kind share one domain.
+ * The rest of this file is for rules files of version 1, which can't name domains. They promise that equal values of the same kind get
+ * equal pseudonyms in every run. So all fields of a kind share one domain: for example, all fields that are masked as 'date'.
  */
 function joinByKind(fields: readonly FieldNode[], foundJoins: Joins, rules: readonly MaskRule[]): Joins {
   const joins = new Map(foundJoins)
@@ -158,6 +164,7 @@ function joinByKind(fields: readonly FieldNode[], foundJoins: Joins, rules: read
     // Fields with a range, such as months, and fields that no rule masks keep their domains.
     if (range !== undefined || !hasRule) continue
     const sharedName = nameSharedDomain(toSharedKind(kind, rules), rules)
+    // A shared domain has an entry too, which maps its name to itself.
     if (!joins.has(sharedName)) joins.set(sharedName, sharedName)
     for (const node of nodes) joins.set(nameOwnDomain(node), sharedName)
   }
@@ -168,16 +175,17 @@ const isKeyRule = (rule: MaskRule): boolean => rule.field.startsWith('key')
 const getRuleKind = (rule: MaskRule): PseudonymKind => rule.as ?? choosePseudonymKind(rule.field)
 
 /**
- * Keys are masked like ids. So a kind that a rule uses for a key shares the domain of ids, unless it is 'date'. If no rule is for a
- * key, numbers and phone numbers share that domain.
+ * Returns the kind whose domain the fields of `kind` use. That is `kind` itself, or 'id' if such a field may have to match a key, because
+ * keys are masked as ids. Example: with the rule `key=phone`, all phone numbers use the domain of ids. Dates always keep their own.
  */
 function toSharedKind(kind: PseudonymKind, rules: readonly MaskRule[]): PseudonymKind {
   const keyRules = rules.filter(isKeyRule)
-  const idKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getRuleKind) : ['number', 'phone']
-  return kind !== 'date' && idKinds.includes(kind) ? 'id' : kind
+  // Without a rule for a key, any number or phone number is assumed to be one.
+  const keyKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getRuleKind) : ['number', 'phone']
+  return kind !== 'date' && keyKinds.includes(kind) ? 'id' : kind
 }
 
-/** Names the domain of a kind after the first rule of that kind. Rules for keys come first. */
+/** Names the domain of a kind after the first rule of that kind, as in `orders:key`. Rules for keys are preferred. */
 function nameSharedDomain(sharedKind: PseudonymKind, rules: readonly MaskRule[]): string {
   const rulesWithoutRange = rules.filter(rule => findValidRange(rule.field) === undefined)
   const candidates = [...rules.filter(isKeyRule), ...rulesWithoutRange]

@@ -1,7 +1,9 @@
-// Combines the surveys of several topics into the maskers for them, and reports what was masked. A survey is a first pass over
-// a topic's records, which builds a tree of its fields with statistics for each (`node.stats`). A domain is a set of fields in
-// which equal values get equal pseudonyms (masked values), also across topics. For example, a customer id gets the same
-// pseudonym as the key of `customers` and as a field of `orders`. Such fields are *joined*.
+// Creates the maskers for the topics of one run, and reports what they have masked. Masking replaces private values with *pseudonyms*.
+// - A *survey* is a first pass over a topic's records. It builds a tree with a node for each field, and statistics (`node.stats`).
+// - A *domain* is a set of fields in which equal values get equal pseudonyms, also across topics. For example, a customer id gets the same
+//   pseudonym as the key of `customers` and as a field of `orders`. Such fields are *joined*.
+// - In JSON without a schema, a property name can itself be data, as in a map keyed by email address. The survey guesses which names are
+//   fields, and the others are masked. A name is *reviewed* if a rule mentions it or the user has confirmed it.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
 import { formatList } from '../../shared/text/lists.ts'
@@ -21,8 +23,8 @@ export interface MaskerOptions {
   /** The topics to mask, whose records have all been surveyed. */
   readonly surveys: readonly TopicSurvey[]
   /**
-   * Topics that rules name, but that are not masked in this run. Their keys restrict the choice of pseudonyms too, so that the
-   * pseudonyms are the same in a run that does mask those topics.
+   * Topics that rules name, but that are not masked in this run. The pseudonym of a key must hash to the same partition as the original.
+   * These topics are considered in that choice too, so that a run that does mask them arrives at the same pseudonyms.
    */
   readonly otherTopicSurveys?: readonly TopicSurvey[]
   /** What an interrupted run had decided. */
@@ -89,8 +91,8 @@ export class Masker {
   /** What a resumed run needs in order to produce the same pseudonyms. It has names of fields, but no values. */
   state(): MaskingState {
     const nodes = this.surveys.flatMap(survey => survey.tree.listNodes())
-    // In plain JSON, the survey guesses which property names are fields and which are masked as data. A resumed run surveys other
-    // records, so it needs the paths of the names that were kept.
+    // A resumed run surveys other records, and might guess differently which property names are data. So it gets the names that were
+    // left unmasked by a guess: the unreviewed fields, and the map keys that were kept because most objects have them.
     const unreviewedPaths = nodes.filter(node => !node.isReviewed).map(node => node.path)
     const keptMapKeyPaths = nodes.flatMap(node => Array.from(node.keptMapKeys, name => `${node.path}.${name}`))
     const { joins, hexDomains } = this.#domains
@@ -116,7 +118,7 @@ export class Masker {
     return { masked: this.#listMasked(reports), reports }
   }
 
-  /** The summary for a file that is shared with other people. It omits the property names that nobody has reviewed, which may be data. */
+  /** The summary for a file that is shared with other people. It omits the unreviewed property names, which may be data. */
   summarizeForSharing(): MaskSummary {
     const trees = this.surveys.map(survey => survey.tree)
     return withoutUnreviewedNames(this.summarize(), trees)
@@ -126,15 +128,17 @@ export class Masker {
   #listMasked(reports: readonly MaskReport[]): string[] {
     const maskedFields = reports.flatMap(report => this.#findMaskedFields(report))
     const maskedNames = new Set(maskedFields.map(formatRuleName))
+    const nonEmptyTopics = reports.filter(report => report.records !== 0).map(report => report.topic)
+    const isMaskedSomewhere = (field: string) => maskedFields.some(other => other.field === field)
     const isMaskedEverywhere = (field: string) =>
-      maskedFields.some(other => other.field === field) &&
-      reports.every(({ topic, records }) => records === 0 || maskedNames.has(formatRuleName({ topic, field })))
+      isMaskedSomewhere(field) && nonEmptyTopics.every(topic => maskedNames.has(formatRuleName({ topic, field })))
     const globalRules = this.#masking.rules.filter(rule => rule.topic === null)
     const fieldsMaskedEverywhere = globalRules.map(rule => rule.field).filter(isMaskedEverywhere)
     const perTopicNames = maskedFields.filter(({ field }) => !fieldsMaskedEverywhere.includes(field)).map(formatRuleName)
     return [...new Set([...fieldsMaskedEverywhere, ...perTopicNames])]
   }
 
+  /** Returns the fields that a topic's report lists as masked. Each is named as in its rule, or by its path if it has none. */
   #findMaskedFields({ topic, masked }: MaskReport): { topic: string; field: string }[] {
     const nodes = this.topics.get(topic)?.survey.tree.listNodes() ?? []
     const paths = new Set(masked)
@@ -180,7 +184,10 @@ export class Masker {
   }
 }
 
-/** A masked field may turn out to have only values that are safe to keep. Until a record has been written, that is not known. */
+/**
+ * A field that is to be masked may turn out to have only values that are safe to keep. `tally` counts its masked and kept values in the
+ * output. Without a tally, nothing has been written yet, so the field is assumed to have masked values.
+ */
 const hasMaskedValues = ({ isMasked, tally }: FieldNode): boolean => isMasked && (tally === undefined || tally.masked > 0)
 
 const isCounter = ({ stats }: FieldNode): boolean => stats.smallIncrements > stats.values * counterShareMin
@@ -191,18 +198,22 @@ const formatPaths = (nodes: readonly FieldNode[]): string =>
   formatList([...new Set(nodes.map(node => node.path))], listedPathsMax)
 const formatWithTopic = (node: FieldNode): string => `${node.tree.topic}:${node.path}`
 
-function masksNothing({ unread }: TopicSurvey, { records, kept, masked, partlyMasked }: MaskReport): boolean {
-  // Records that could not be read were replaced or skipped, so nothing unmasked was written for them.
-  const hasOnlyPlaceholders = kept.length === 0 && unread.all().length > 0
-  return records > 0 && !hasOnlyPlaceholders && masked.length + partlyMasked.length === 0
+function masksNothing({ unread: decodingFailures }: TopicSurvey, { records, kept, masked, partlyMasked }: MaskReport): boolean {
+  const hasMaskedFields = masked.length + partlyMasked.length > 0
+  if (records === 0 || hasMaskedFields) return false
+  // Records that cannot be decoded are replaced or skipped. If no field was kept either, no unmasked data was written.
+  const hasOnlyUndecodableRecords = kept.length === 0 && decodingFailures.all().length > 0
+  return !hasOnlyUndecodableRecords
 }
 
 /**
  * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That also changes the pseudonyms of every field that
- * is joined with the key. It is usually allowed. The exception is a rules file of version 1 without automatic masking (`anonymize` or
- * `proposed`), which promises the same pseudonyms whichever topics are masked. It needs a rule for this topic, or for all topics' keys.
+ * is joined with the key, so they then depend on which topics a run includes. A rules file of version 1 promises that they don't. With such
+ * a file, only the topics that its rules cover may therefore influence the pseudonyms.
  */
 function mayKeepPartitions({ version, anonymize, proposed, rules }: Masking, topic: string): boolean {
-  if (version !== 1 || anonymize === true || proposed === true) return true
-  return rules.some(rule => rule.topic === topic || (rule.topic === null && rule.field.startsWith('key')))
+  const choosesFieldsAutomatically = anonymize === true || proposed === true
+  if (version !== 1 || choosesFieldsAutomatically) return true
+  const isForKeysOfAllTopics = (rule: MaskRule) => rule.topic === null && rule.field.startsWith('key')
+  return rules.some(rule => rule.topic === topic || isForKeysOfAllTopics(rule))
 }

@@ -34,21 +34,22 @@ interface TopicHeadProps {
   readonly groupsBadge: TabBadge | undefined
 }
 
-/** The name of a topic, the tabs of its views, and a few facts, on one line. */
+/** The header of a topic's page: its name, its tabs, its size and rate, its schemas and the Produce button, on one line. */
 export function TopicHead({ route, detail, groupsBadge }: TopicHeadProps) {
   const { connection, topic, view } = route
   const { favourites } = useTopicMarks(connection)
-  const hasDeadLetters = useHasDeadLetters(connection, topic) || view === 'dead-letters'
+  // The extra tab makes the line crowded, so a narrow window then hides the figures and the schemas.
+  const showsDeadLetterTab = useHasDeadLetters(connection, topic) || view === 'dead-letters'
   const tabs = views
-    .filter(({ value }) => value !== 'dead-letters' || hasDeadLetters)
+    .filter(({ value }) => value !== 'dead-letters' || showsDeadLetterTab)
     .map(tab => (tab.value === 'consumers' ? { ...tab, badge: groupsBadge } : tab))
   return (
-    <div className={styles.head} data-crowded={hasDeadLetters}>
+    <div className={styles.head} data-crowded={showsDeadLetterTab}>
       <Title>{topic}</Title>
       <FavouriteStar connection={connection} topic={topic} isOn={favourites.has(topic)} />
       <SubTabs label={topicTexts.viewsLabel} tabs={tabs} value={view} onChange={next => openPage({ ...route, view: next })} />
       <Grow />
-      <TopicFacts connection={connection} detail={detail} />
+      <TopicFigures connection={connection} detail={detail} />
       <TopicSubjects connection={connection} topic={topic} />
       <Button
         tone="primary"
@@ -74,26 +75,26 @@ function useHasDeadLetters(connection: string, topic: string): boolean {
   return content === 'letters'
 }
 
-interface TopicFactsProps {
+interface TopicFiguresProps {
   readonly connection: string
   readonly detail: TopicDetail | undefined
 }
 
-function TopicFacts({ connection, detail }: TopicFactsProps) {
+function TopicFigures({ connection, detail }: TopicFiguresProps) {
   const summary = useTopicSummary(connection, detail?.name ?? '')
   if (detail === undefined) return null
   const rate = summary?.recordsInPerSecond ?? 0
-  const facts = summary && [
+  const figures = summary && [
     recordsText(summary),
     ...(summary.sizeBytes === null ? [] : [formatBytes(summary.sizeBytes)]),
     ...(rate >= 1 ? [topicTexts.newPerSecond(rate)] : []),
   ]
-  const tooltipFacts = [topicTexts.partitions(detail.partitionCount), topicTexts.replication(detail.replicationFactor)]
+  const tooltipOnlyFigures = [topicTexts.partitions(detail.partitionCount), topicTexts.replication(detail.replicationFactor)]
   return (
     <>
       {detail.internal && <Chip>{topicTexts.internal}</Chip>}
-      <span className="muted cut" title={[...(facts ?? []), ...tooltipFacts].join(', ')}>
-        {facts?.join(', ')}
+      <span className="muted cut" title={[...(figures ?? []), ...tooltipOnlyFigures].join(', ')}>
+        {figures?.join(', ')}
       </span>
     </>
   )
@@ -102,12 +103,13 @@ function TopicFacts({ connection, detail }: TopicFactsProps) {
 /** A topic with many record types has a subject for each. Beyond this many, a link leads to the full list. */
 const shownSubjectsMax = 2
 
-/** The schema subjects that belong to a topic, judging by their names. */
+/** The schema subjects that belong to a topic, judging by their names, such as `orders-value` and `orders-shop.Order`. */
 function TopicSubjects({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const hasRegistry = (useConnection(connection)?.registry ?? null) !== null
   const subjects = useCall('registry.subjects', hasRegistry ? { connection } : null).data
-  const topicSubjects = (subjects ?? []).filter(subject => topicOfSubject(subject, name => name === topic) !== undefined)
   if (!subjects) return null
+  const isThisTopic = (name: string) => name === topic
+  const topicSubjects = subjects.filter(subject => topicOfSubject(subject, isThisTopic) !== undefined)
   // Don't suggest adding a schema to a topic that looks internal, such as `_schemas`.
   if (topicSubjects.length === 0 && topic.startsWith('_')) return null
   if (topicSubjects.length === 0)

@@ -40,8 +40,9 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
     () => buildPartitionRows(detail, growth, feed.history, diagnosis),
     [detail, growth, feed.history, diagnosis],
   )
-  // The headline links to the record that the group will consume next. This one is set only if the group has no members.
-  const oldestWaitingRecord = findOldestWaitingRecord(detail)
+  // The headline links to a record that the group will consume next. For a group without members, that is the one at which it stopped.
+  const stoppedAtRecord = findStoppedAtRecord(detail)
+  const nextRecord = stoppedAtRecord ?? findNextRecord(detail)
   const isLongList = rows.length > fittedRowsMax
   return (
     <Scroll>
@@ -52,8 +53,8 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
             group={detail.summary.group}
             verdict={diagnosis.verdict}
             findings={diagnosis.findings}
-            nextRecord={oldestWaitingRecord ?? findNextRecord(detail)}
-            isStopped={oldestWaitingRecord !== undefined}
+            nextRecord={nextRecord}
+            isStopped={stoppedAtRecord !== undefined}
           />
         )}
       </StableHeight>
@@ -96,11 +97,12 @@ function findNextRecord({ summary, partitions }: GroupDetail): PartitionPosition
  * Returns the oldest unconsumed record of a group without members, if it is certain which one that is. If the consumer has crashed on a
  * record, this is the likeliest cause.
  */
-function findOldestWaitingRecord({ summary, partitions, members, abridged }: GroupDetail): PartitionPosition | undefined {
+function findStoppedAtRecord({ summary, partitions, members, abridged }: GroupDetail): PartitionPosition | undefined {
   // The detail of a very large group is abridged, and may not have its members or its time lag yet.
   const isIncomplete = abridged !== undefined && (summary.memberCount === null || summary.lagMs === null)
   if (isIncomplete || members.length > 0 || summary.lag.kind !== 'exact') return undefined
   const laggingPartitions = partitions.filter(hasLag)
+  // `lagMs` is the time lag: the age of the oldest unconsumed record. It is null if that is unknown.
   const isOldestCertain = laggingPartitions.length === 1 || laggingPartitions.every(it => it.lagMs !== null)
   if (!isOldestCertain) return undefined
   const [oldestPartition] = laggingPartitions.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
@@ -158,6 +160,7 @@ function findOldestPartition(partitions: readonly GroupPartition[]): GroupPartit
   return oldest
 }
 
+/** Returns the note below the time lag, which is usually the name of the partition that has it. */
 function describeTimeLag(lag: Lag, lagMs: number | null, oldestPartition: GroupPartition | undefined) {
   if (isCaughtUp(lag)) return lagTexts.allConsumed
   if (lagMs === null) return lagTexts.unknownAge

@@ -156,9 +156,10 @@ const listChunksToParse = ({ isLoading, laterChunks }: LongText): readonly strin
 function useTreeNodes({ name, part, tree }: TextPaneProps, longText: LongText) {
   const firstChunk = part.text ?? ''
   const laterChunks = listChunksToParse(longText)
-  const truncated = part.truncated && (longText.isLoading || !longText.isWhole)
+  const hasAllChunks = longText.isWhole && !longText.isLoading
+  const truncated = part.truncated && !hasAllChunks
   const isKeyOrValue = name === 'key' || name === 'value'
-  // Only a key or a value can be shown as a tree, whose paths then start with that name.
+  // Only a key or a value can be shown as a tree, whose paths then start with that name. `rootName` is null if no tree is shown.
   const rootName = tree !== null && isKeyOrValue && hasTree(part) ? name : null
   return useMemo(
     () => rootName && listPartNodes(rootName, { language: part.language, text: firstChunk + laterChunks.join(''), truncated }),
@@ -166,7 +167,10 @@ function useTreeNodes({ name, part, tree }: TextPaneProps, longText: LongText) {
   )
 }
 
-/** Returns the editor's text, and the chunks to append to it. XML is indented in one piece, unless its bytes are shown next to it. */
+/**
+ * Returns the editor's text, and the chunks to append to it. XML is indented as a whole, so its text includes all chunks. While the bytes
+ * are shown next to it, XML is not indented, because its characters must then keep their positions.
+ */
 function useEditorText({ part, link }: TextPaneProps, longText: LongText) {
   const firstChunk = part.text ?? ''
   const laterChunks = listChunksToParse(longText)
@@ -179,14 +183,17 @@ function useEditorText({ part, link }: TextPaneProps, longText: LongText) {
   return { text, appendedChunks: isIndented ? noChunks : longText.laterChunks }
 }
 
-/** Returns the index of the character to mark as a syntax error. Only plain text has one, since other languages are reformatted. */
-function findErrorIndex({ poison, language }: DecodedPart, { chars, isWhole }: LongText): number | undefined {
+/**
+ * Returns the index of the character at which a poison record has a syntax error. The index refers to the original text, so it only applies
+ * to plain text, which is not reformatted.
+ */
+function findErrorIndex({ poison, language }: DecodedPart, { chars: loadedChars, isWhole }: LongText): number | undefined {
   const index = poison?.charIndex
   if (language !== 'plaintext' || index === undefined) return undefined
-  const isNotLoadedYet = index >= chars && !isWhole
+  const isNotLoadedYet = index >= loadedChars && !isWhole
   if (isNotLoadedYet) return undefined
   // If the text ends too early, its last character is marked.
-  return Math.min(index, chars - 1)
+  return Math.min(index, loadedChars - 1)
 }
 
 /**

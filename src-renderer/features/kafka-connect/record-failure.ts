@@ -21,12 +21,15 @@ export interface JsonFailure {
 const bothParts = ['key', 'value'] as const
 const jsonConverter = 'org.apache.kafka.connect.json.JsonConverter'
 
+/** Connect accepts the converter's full class name, `JsonConverter`, or just `Json`. */
 const usesJson = (config: ConnectorConfig, part: ConvertedPart): boolean =>
   /(^|\.)Json(Converter)?$/.test(config[`${part}.converter`]?.trim() ?? '')
 
+/** Returns undefined unless the stack trace shows a failure in the JsonConverter. */
 export function parseJsonFailure(trace: string, config: ConnectorConfig): JsonFailure | undefined {
   const lacksSchema = trace.includes('JsonConverter with schemas.enable requires')
-  if (!lacksSchema && !/JsonConverter[\s\S]*Json(Parse|EOF)Exception/.test(trace)) return undefined
+  const isSyntaxError = /JsonConverter[\s\S]*Json(Parse|EOF)Exception/.test(trace)
+  if (!lacksSchema && !isSyntaxError) return undefined
   const textPattern = lacksSchema ? '' : extractTextPattern(trace)
   return { lacksSchema, textPattern, ...findSuspectedParts(config, textPattern !== '') }
 }
@@ -38,6 +41,7 @@ function findSuspectedParts(config: ConnectorConfig, hasTextPattern: boolean): P
   const possibleParts = bothParts.filter(part => jsonParts.includes(part) || usesWorkerConverter(part))
   const hasOneCandidate = possibleParts.length <= 1
   const areBothJson = jsonParts.length === bothParts.length
+  // A text pattern is specific enough for the scan to find out which of the parts has failed.
   if (hasTextPattern || hasOneCandidate || areBothJson) return { isCertain: true, parts: possibleParts }
   // The worker's converter may not be JSON, and a scan would then blame a valid part, such as a plain string key. So only the
   // likeliest part is suspected.
@@ -55,11 +59,13 @@ function extractTextPattern(trace: string): string {
   if (token !== undefined) return String.raw`(^|[\[:,])\s*${token}\b`
   const code = /Unexpected character \('[ -~]' \(code (\d+)\)/.exec(trace)?.[1]
   // Text that starts with a letter would have been reported as an unrecognized token.
-  if (code !== undefined) return String.raw`^(?!\s*[A-Za-z])[^]*\x${Number(code).toString(16)}`
+  const noLetterAtStart = String.raw`^(?!\s*[A-Za-z])`
+  if (code !== undefined) return String.raw`${noLetterAtStart}[^]*\x${Number(code).toString(16)}`
   return trace.includes('Unexpected end-of-input') ? String.raw`^\s*[{\["]` : ''
 }
 
-// These build JavaScript filters for a record scan, in which a missing key or value is null and objects and arrays are already parsed.
+// The next functions return JavaScript source code for the scan's filter. In that code, `key` and `value` are variables. Each is null if
+// it is missing, already parsed if it is a JSON object or array, and otherwise a string.
 const failsToParse = (part: ConvertedPart): string =>
   `(() => { try { JSON.parse(${part}); return false } catch { return true } })()`
 const isNotJson = (part: ConvertedPart): string =>
@@ -95,10 +101,12 @@ export interface FailingRecord {
 
 /** Returns the first failing record in each partition. A worker converts the key before the value. */
 export function pickFirstPerPartition(failingRecords: readonly FailingRecord[]): FailingRecord[] {
-  const valueBeforeKey = (a: FailingRecord, b: FailingRecord) => Number(b.part === 'value') - Number(a.part === 'value')
-  const lastFirst = failingRecords.toSorted((a, b) => b.row.offset - a.row.offset || valueBeforeKey(a, b))
-  // A map keeps the last entry for each partition, which in this order is the earliest failure.
-  return [...new Map(lastFirst.map(record => [record.row.partition, record])).values()]
+  const conversionOrder = ({ part }: FailingRecord) => bothParts.indexOf(part)
+  const latestFirst = failingRecords.toSorted((a, b) => b.row.offset - a.row.offset || conversionOrder(b) - conversionOrder(a))
+  const firstByPartition = new Map<number, FailingRecord>()
+  // Each earlier failure replaces the later one of its partition.
+  for (const record of latestFirst) firstByPartition.set(record.row.partition, record)
+  return [...firstByPartition.values()]
 }
 
 /**
@@ -107,18 +115,26 @@ export function pickFirstPerPartition(failingRecords: readonly FailingRecord[]):
  */
 export type FailureExtent = 'some' | 'every' | 'settings' | 'unknown'
 
-/** Matches unsuitable converter or transform settings, network and TLS errors, and a schema registry that denies access or fails. */
-const configErrorPattern =
-  /schemas\.enable requires|Only (Struct|Map) objects supported|java\.net\.\w+Exception|javax\.net\.ssl\.|RestClientException: [^\n]*error code: (401|403|5\d\d)/
+/** The errors that no single record causes. */
+const configErrorPatterns = [
+  // The settings of the converter or of a transform don't suit the topic.
+  /schemas\.enable requires/,
+  /Only (Struct|Map) objects supported/,
+  // A network or TLS error.
+  /java\.net\.\w+Exception/,
+  /javax\.net\.ssl\./,
+  // The schema registry denies access, or fails.
+  /RestClientException: [^\n]*error code: (401|403|5\d\d)/,
+]
 
-/** `scanResult` comes from a scan of the sink's pending records. */
+/** `scanResult` says how many of the sink's pending records fail, and whether any is readable. One failing record alone proves nothing. */
 export function classifyFailure(
   trace: string,
   scanResult?: { readonly failing: number; readonly hasReadable: boolean },
 ): FailureExtent {
   if (scanResult?.hasReadable === true && scanResult.failing > 0) return 'some'
   if (scanResult !== undefined && scanResult.failing > 1) return 'every'
-  return configErrorPattern.test(trace) ? 'settings' : 'unknown'
+  return configErrorPatterns.some(pattern => pattern.test(trace)) ? 'settings' : 'unknown'
 }
 
 /** The worker applies a connector's converter settings only if the connector also sets the converter class. */

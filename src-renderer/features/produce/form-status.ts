@@ -1,18 +1,19 @@
+// Chooses the message above the Produce form. Warnings come from two sources:
+// - The form's own checks, for example for a JSON field whose type differs from that in other records.
+// - The *write check* in the main process, which compares the record with the topic's usual format.
+// A warning may come with a fix. For plain text in an Avro topic, the write check offers an encoding, shown as an "Encode as …" button.
 import type { UsualTypes, WriteWarning } from '../../../src-main/contract/views/records.ts'
 import { isTemplate, type ProduceForm } from './produce-form.ts'
 import { withEncoding, withText } from './part-field.ts'
 import { texts } from './texts.ts'
 import { type TypeMismatch, valueWarning } from './value-warning.ts'
 
-/**
- * Chooses the message above the Produce form. Warnings come from two sources: the form's own checks, such as a JSON field with an
- * unusual type, and the write check in the main process. A warning may come with a fix. For example, for plain text in an Avro
- * topic, the write check offers an encoding, which becomes an "Encode as …" button.
- */
-
 const words = texts.status
 
-/** What the page says above the form. Only a warning has a headline, which consists of `main` and the `rest` after it. */
+/**
+ * What the page says above the form. Every status has a `note`. A warning also has a headline in two parts, such as "The value may not fit
+ * this topic." (`main`) and "Its consumers may fail." (`rest`). `mismatch` is set if the warning is about the type of a JSON field.
+ */
 export type FormStatus = { readonly note: string; readonly mismatch?: TypeMismatch } & (
   | { readonly tone: 'good' }
   | { readonly tone: 'warn'; readonly main: string; readonly rest: string }
@@ -46,18 +47,25 @@ type CheckedStatus = FormStatus & {
   readonly hasWarning: boolean
 }
 
-/** Adds the warnings of the write check. The form's own warning is more specific, so it stays unless the check offers an encoding. */
+/**
+ * Combines the form's own `status` with the `warnings` of the write check. The first of these that exists is shown:
+ * 1. A warning of the write check that offers an encoding.
+ * 2. The form's own warning, which is more specific than the others of the write check.
+ * 3. Any other warning of the write check.
+ */
 export function addWriteWarnings(status: FormStatus, form: ProduceForm, warnings: readonly WriteWarning[]): CheckedStatus {
   const warningWithEncoding = warnings.find(({ offer }) => offer !== undefined)
   if (warningWithEncoding !== undefined) return describeWriteWarnings(warningWithEncoding, warnings, form)
   const [firstWarning] = warnings
-  if (firstWarning !== undefined && status.tone === 'good') return describeWriteWarnings(firstWarning, warnings, form)
+  const hasOwnWarning = status.tone === 'warn'
+  if (firstWarning !== undefined && !hasOwnWarning) return describeWriteWarnings(firstWarning, warnings, form)
   const fix = findConversionFix(status.mismatch, form)
   return { ...status, fix, hasWarning: fix !== undefined || warnings.length > 0 }
 }
 
 /** The headline and the fix are those of `mainWarning`. The note lists all warnings. */
 function describeWriteWarnings(mainWarning: WriteWarning, warnings: readonly WriteWarning[], form: ProduceForm): CheckedStatus {
+  // `part` is the key or the value.
   const { part, offer } = mainWarning
   const fix = offer && { label: texts.encodeAs(offer.name), form: { ...form, [part]: withEncoding(form[part], offer.encoding) } }
   return { tone: 'warn', ...texts.warnings.misfit(part), note: warnings.map(it => it.text).join(' '), fix, hasWarning: true }

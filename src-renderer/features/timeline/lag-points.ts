@@ -13,17 +13,20 @@ const samplesMax = 2_000
  */
 const slowSampleIntervalMs = 900_000
 
+/** The total lag over time. A point with the value null starts a gap, in which the lag is unknown. */
+export type LagPoints = readonly ChartPoint[]
+
 export interface LagChart {
   readonly points: LagPoints
   /** The points split at gaps, for drawing. */
   readonly parts: readonly LagPoints[]
 }
 
-/** Loads the lag of one group or of all groups, for the visible period and the same length again on either side. */
+/** Loads the lag for the visible period, with a margin on either side. If `group` is null, it is the total lag of all groups. */
 export function useLag(connection: string, group: string | null, { fromMs, toMs }: TimeRange): LagChart {
   const period = periodToLoad({ fromMs: fromMs - slowSampleIntervalMs, toMs: toMs + slowSampleIntervalMs })
   const state = useCall('timeline.lag', { connection, group, ...period, max: samplesMax }, { refreshMs })
-  // Keep the previous response on screen until the next period has loaded.
+  // Keep the previous response on screen until the next period has loaded. `asOfMs` is the time of that response.
   const [cached, setCached] = useState<{ readonly response: TimelineLag; readonly asOfMs: number } | undefined>(undefined)
   if (state.data !== undefined && state.data !== cached?.response) setCached({ response: state.data, asOfMs: state.asOfMs })
   return useMemo(() => {
@@ -43,9 +46,6 @@ export function periodToLoad({ fromMs, toMs }: TimeRange): TimeRange {
   const alignedToMs = Math.ceil(toMs / stepMs) * stepMs
   return { fromMs: Math.max(0, alignedFromMs - stepMs), toMs: alignedToMs + stepMs }
 }
-
-/** The total lag over time, with a null at the start of each gap. */
-export type LagPoints = readonly ChartPoint[]
 
 /** How long a sample counts as the current lag. */
 const sampleValidityMs = 30_000

@@ -44,11 +44,13 @@ export function useListbox({ options, onChoose, initialValue, allowsFreeText = f
   const isExpanded = options.length > 0
   const defaultIndex = isExpanded && !allowsFreeText ? 0 : noIndex
   const activeIndex = foundIndex < 0 ? defaultIndex : foundIndex
+  /** An index beyond either end of the list activates the option at that end. */
+  const activateNearest = (index: number) => activate(options[Math.max(0, Math.min(options.length - 1, index))]?.value)
   const onKeyDown = (event: KeyboardEvent) => {
     if (!isExpanded || event.nativeEvent.isComposing) return
     const step = stepsByKey[event.key]
     const activeOption = options[activeIndex]
-    if (step !== undefined) activate(options[Math.max(0, Math.min(options.length - 1, activeIndex + step))]?.value)
+    if (step !== undefined) activateNearest(activeIndex + step)
     else if (event.key === 'Home' && !allowsFreeText) activate(options[0]?.value)
     else if (event.key === 'End' && !allowsFreeText) activate(options.at(-1)?.value)
     else if (event.key === 'Enter' && activeOption !== undefined) onChoose(activeOption.value)
@@ -85,7 +87,10 @@ export function OptionList({ label, listbox, isChosen, isMultiple = false, cutsS
     estimateSize: () => rowHeightPx,
     overscan: 10,
     // Screen readers need the active option even when it is scrolled out of view.
-    rangeExtractor: range => [...new Set([...defaultRangeExtractor(range), Math.max(0, activeIndex)])].sort((a, b) => a - b),
+    rangeExtractor: range => {
+      const renderedIndexes = new Set(defaultRangeExtractor(range)).add(Math.max(0, activeIndex))
+      return [...renderedIndexes].sort((a, b) => a - b)
+    },
   })
   useEffect(() => {
     if (activeIndex !== noIndex) virtualizer.scrollToIndex(activeIndex)

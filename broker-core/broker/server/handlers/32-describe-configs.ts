@@ -170,7 +170,10 @@ function listBrokerProperties({ given: staticProperties, image, nodeId }: Broker
   return names
 }
 
-/** An unknown property gets the type `unknown`, whose value is hidden because it may be a secret. */
+/**
+ * An unknown property gets the type `unknown`, whose value is hidden because it may be a secret. A property with a listener prefix, such as
+ * `listener.name.internal.ssl.protocol`, has the type of the plain one, and is reported as read-only.
+ */
 function describeProperty(property: string): Pick<DescribedConfig, 'name' | 'type' | 'doc' | 'readOnly'> {
   const definition = brokerConfigEntry(property)
   const isUnprefixed = Object.hasOwn(brokerConfigTable, property)

@@ -28,7 +28,10 @@ import { type Cleanable, groupSegments } from './cleanable.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
 import { OffsetMap } from './offset-map.ts'
 
-/** What a step yields: undefined if it can continue at once, or `wait` if it is waiting for background work such as a sync. */
+/**
+ * Compaction is a generator, so that the broker can do other work between its steps. It yields undefined if it can continue at once, and
+ * `wait` if it is waiting for background work such as a sync.
+ */
 export type Pause = 'wait' | undefined
 
 export interface CompactionResult {
@@ -79,8 +82,8 @@ export interface CompactionOutput {
   onRecordChecked?(record: RecordCursor, batch: Uint8Array, removal: Removal | undefined, newestOffset: number): void
 }
 
-// The `batch…` functions take the position of the batch in the bytes. Each batch here has its own array, so that is always 0.
-
+/** The position of a batch within its bytes, which the `batch…` functions need. Here, each batch has an array of its own. */
+const batchAt = 0
 const writeBufferBytes = 1024 * 1024
 const unknownOffset = -1
 
@@ -95,6 +98,7 @@ export class CompactionRun {
   readonly #env: StorageEnv
   readonly #cleanable: Cleanable
   readonly #output: CompactionOutput
+  /** The newest offset of each key. It covers the dirty part up to its `latestOffset`, which is -1 while it covers nothing. */
   readonly #map: OffsetMap
   readonly #nowMs: number
   readonly #rules: FilterRules
@@ -130,16 +134,15 @@ export class CompactionRun {
     const hasMappedNothing = this.#map.latestOffset < 0
     if (this.#output.isStale || hasMappedNothing) return undefined
     const endOffset = this.#map.latestOffset + 1
+    // Whole segments are rewritten, from the start of the log, even if the map ends in the middle of the last one.
     const sources = this.#log.segments.all.filter(
       segment => segment.baseOffset < endOffset && segment.baseOffset < this.#cleanable.firstUncleanableOffset,
     )
     const bytesBefore = sources.reduce((sum, segment) => sum + segment.sizeBytes, 0)
-    // Whole segments are rewritten, even if the map ends within one.
     const limits = this.#groupLimits(sources)
     // Tracks which batches are aborted. The callback receives the aborted transactions that must stay in the new segment's index.
-    const transactions = new CleanedTransactions(this.#listAborted(0, limits.endOffset), transaction =>
-      this.#output.appendAborted(transaction),
-    )
+    const abortedTransactions = this.#listAborted({ from: 0, to: limits.endOffset })
+    const transactions = new CleanedTransactions(abortedTransactions, transaction => this.#output.appendAborted(transaction))
     let bytesAfter = 0
     for (const group of groupSegments(sources.map(toGroupableSegment), limits)) {
       const cleanedBytes = yield* this.#cleanGroup(
@@ -154,6 +157,7 @@ export class CompactionRun {
     return { firstDirtyOffset: endOffset, bytesBefore, bytesAfter, recordsBefore, recordsAfter }
   }
 
+  /** Adjacent segments are merged into one new segment. Returns the limits for the size of such a group, and where the last one ends. */
   #groupLimits(sources: readonly Segment[]) {
     const { config, segments, logEndOffset } = this.#log
     return {
@@ -166,13 +170,15 @@ export class CompactionRun {
   /** Adds the keys of the dirty part to the map, as far as it has room (CLEAN-08). */
   *#fillMap(): Generator<Pause, void> {
     const { firstDirtyOffset, firstUncleanableOffset } = this.#cleanable
+    const abortedTransactions = this.#listAborted({ from: firstDirtyOffset, to: firstUncleanableOffset })
     // No segment is written yet, so the callback for the transaction index does nothing.
-    const transactions = new CleanedTransactions(this.#listAborted(firstDirtyOffset, firstUncleanableOffset), () => undefined)
+    const transactions = new CleanedTransactions(abortedTransactions, () => undefined)
     for (const segment of [...this.#log.segments.from(firstDirtyOffset)]) {
       if (segment.baseOffset >= firstUncleanableOffset) return
       for (const batch of batchesOfSegment(segment, this.#env.crc32c)) {
-        if (batchLastOffset(batch, 0) < firstDirtyOffset) continue
-        if (!this.#mapBatch(batch, transactions)) return
+        if (batchLastOffset(batch, batchAt) < firstDirtyOffset) continue
+        const didAllKeysFit = this.#mapBatch(batch, transactions)
+        if (!didAllKeysFit) return
         yield undefined
         if (this.#output.isStale) return
       }
@@ -182,16 +188,16 @@ export class CompactionRun {
     }
   }
 
-  /** Returns false if the map has no room for all keys of the batch. */
+  /** Adds the keys of a batch to the map, unless it is a control batch or was aborted. Returns false if they don't all fit. */
   #mapBatch(batch: Uint8Array, transactions: CleanedTransactions): boolean {
-    if (batchIsControl(batch, 0)) {
-      transactions.trackMarker(transactionMarkerIn(batch, 0, this.#env.compression))
+    if (batchIsControl(batch, batchAt)) {
+      transactions.trackMarker(transactionMarkerIn(batch, batchAt, this.#env.compression))
     } else {
       // The keys of an aborted batch must not replace any others.
-      const isAborted = transactions.trackDataBatch(batch, 0)
+      const isAborted = transactions.trackDataBatch(batch, batchAt)
       if (!isAborted && !this.#mapKeys(batch)) return false
     }
-    this.#map.latestOffset = Math.max(this.#map.latestOffset, batchLastOffset(batch, 0))
+    this.#map.latestOffset = Math.max(this.#map.latestOffset, batchLastOffset(batch, batchAt))
     return true
   }
 
@@ -200,16 +206,17 @@ export class CompactionRun {
    * as many keys as possible are added, so that compaction makes progress even if one batch has more keys than the map can hold.
    */
   #mapKeys(batch: Uint8Array): boolean {
-    if (!this.#map.isEmpty && !this.#map.hasRoomFor(batchRecordCount(batch, 0))) return false
-    const records = openRecords(batch, 0, this.#env.compression)
-    const baseOffset = batchBaseOffset(batch, 0)
+    if (!this.#map.isEmpty && !this.#map.hasRoomFor(batchRecordCount(batch, batchAt))) return false
+    const records = openRecords(batch, batchAt, this.#env.compression)
+    const baseOffset = batchBaseOffset(batch, batchAt)
     while (records.next()) {
       const offset = baseOffset + records.offsetDelta
       const { bytes, keyAt, keyLength } = records
       if (offset < this.#cleanable.firstDirtyOffset || !hasKey(records)) continue
       if (!this.#map.put(bytes, keyAt, keyAt + keyLength, offset)) return false
-      // PROD-14: an offset delta may point beyond its batch, which would make the cleaner run forever.
-      this.#map.latestOffset = Math.min(offset, batchLastOffset(batch, 0))
+      // A faulty producer can send a record whose offset is beyond the end of its batch (PROD-14). The map must not claim to cover that
+      // offset, or the cleaner would run forever.
+      this.#map.latestOffset = Math.min(offset, batchLastOffset(batch, batchAt))
     }
     this.#output.onKeysMapped?.(batch, this.#map.count)
     return true
@@ -251,23 +258,25 @@ export class CompactionRun {
   /** Returns the batch without its obsolete records, or undefined if the whole batch is removed. */
   #filter(batch: Uint8Array, transactions: CleanedTransactions): Uint8Array | undefined {
     this.#batch = batch
-    return batchIsControl(batch, 0) ? this.#filterControlBatch(batch, transactions) : this.#filterDataBatch(batch, transactions)
+    return batchIsControl(batch, batchAt)
+      ? this.#filterControlBatch(batch, transactions)
+      : this.#filterDataBatch(batch, transactions)
   }
 
   #filterDataBatch(batch: Uint8Array, transactions: CleanedTransactions): Uint8Array | undefined {
-    const isAborted = transactions.trackDataBatch(batch, 0)
+    const isAborted = transactions.trackDataBatch(batch, batchAt)
     this.#batchRemoval = isAborted ? 'aborted' : undefined
     const kept = filterBatch(batch, this.#rules, { keepsEmpty: this.#mustKeepEmpty(batch), isMarkerOfEmptyTransaction: false })
-    this.#recordsBefore += batchRecordCount(batch, 0)
-    this.#recordsAfter += kept === undefined ? 0 : batchRecordCount(kept, 0)
+    this.#recordsBefore += batchRecordCount(batch, batchAt)
+    this.#recordsAfter += kept === undefined ? 0 : batchRecordCount(kept, batchAt)
     return kept
   }
 
   /** A transaction marker is removed once its transaction has no data left and its delete horizon has passed. */
   #filterControlBatch(batch: Uint8Array, transactions: CleanedTransactions): Uint8Array | undefined {
-    const marker = transactionMarkerIn(batch, 0, this.#env.compression)
+    const marker = transactionMarkerIn(batch, batchAt, this.#env.compression)
     // Control records other than transaction markers are always kept.
-    const hasOtherControlRecord = marker === undefined && batchRecordCount(batch, 0) > 0
+    const hasOtherControlRecord = marker === undefined && batchRecordCount(batch, batchAt) > 0
     // `trackMarker` returns true if the marker's transaction has no data left.
     const isMarkerOfEmptyTransaction = !hasOtherControlRecord && transactions.trackMarker(marker)
     this.#batchRemoval = isMarkerOfEmptyTransaction && this.#isPastDeleteHorizon(batch) ? 'marker' : undefined
@@ -276,26 +285,27 @@ export class CompactionRun {
 
   /** KIP-534: whether the batch's tombstones or marker may be removed now. That time is stored in the base timestamp field. */
   #isPastDeleteHorizon(batch: Uint8Array): boolean {
-    return batchHasDeleteHorizon(batch, 0) && batchBaseTimestamp(batch, 0) <= this.#nowMs
+    return batchHasDeleteHorizon(batch, batchAt) && batchBaseTimestamp(batch, batchAt) <= this.#nowMs
   }
 
   /** CLEAN-06: the last batch below the high watermark, and the last one of each known producer, stay even without records. */
   #mustKeepEmpty(batch: Uint8Array): boolean {
-    if (batchLastOffset(batch, 0) + 1 === this.#log.highWatermark) return true
-    const producer = this.#log.producerStates.get(batchProducerId(batch, 0))
+    if (batchLastOffset(batch, batchAt) + 1 === this.#log.highWatermark) return true
+    const producer = this.#log.producerStates.get(batchProducerId(batch, batchAt))
     if (producer === undefined) return false
     const lastDataBatch = producer.batches[producer.batches.length - 1]
-    if (lastDataBatch !== undefined) return lastDataBatch.lastOffset === batchLastOffset(batch, 0)
+    if (lastDataBatch !== undefined) return lastDataBatch.lastOffset === batchLastOffset(batch, batchAt)
     // The producer has no data batch in its current epoch, so only a marker preserves that epoch.
-    return batchIsControl(batch, 0) && batchProducerEpoch(batch, 0) === producer.producerEpoch
+    return batchIsControl(batch, batchAt) && batchProducerEpoch(batch, batchAt) === producer.producerEpoch
   }
 
   /** Decides about one record of the current batch, and reports the decision to the output. */
   #keeps(record: RecordCursor): boolean {
     const batch = this.#batch
-    const offset = batchBaseOffset(batch, 0) + record.offsetDelta
-    // Records beyond the mapped range are left for the next pass.
-    const isCompactedByKey = this.#batchRemoval === undefined && !batchIsControl(batch, 0) && offset <= this.#map.latestOffset
+    const offset = batchBaseOffset(batch, batchAt) + record.offsetDelta
+    // A record's key decides only in a data batch that is not removed as a whole. Records beyond the map are left for the next pass.
+    const isCompactedByKey =
+      this.#batchRemoval === undefined && !batchIsControl(batch, batchAt) && offset <= this.#map.latestOffset
     const newestOffset = isCompactedByKey ? this.#findNewestOffset(record) : unknownOffset
     const removal = isCompactedByKey ? this.#findRemovalByKey(record, offset, newestOffset) : this.#batchRemoval
     this.#output.onRecordChecked?.(record, batch, removal, newestOffset)
@@ -314,7 +324,7 @@ export class CompactionRun {
   }
 
   /** Lists the aborted transactions in an offset range. Includes those whose marker is after `to`, perhaps in the active segment. */
-  #listAborted(from: number, to: number) {
+  #listAborted({ from, to }: { readonly from: number; readonly to: number }) {
     const indexedSegments = this.#log.segments.from(from).filter(segment => segment.transactionIndex.exists)
     return abortedOverlapping(
       indexedSegments.map(segment => segment.transactionIndex.entries()),

@@ -40,7 +40,8 @@ const noDelayMs = 0
  */
 export function claimDirectory(path: string, disk: Disk): void {
   disk.makeDirectory(path, { isPrivate: true })
-  // `readSettled` shows the directory as it will be after the renames and removals that locked files have postponed.
+  // If another program had a file open, the broker may have postponed renaming or removing it. `readSettled` returns a view of the disk in
+  // which those changes have already happened.
   if (isFormatted(path, readSettled(path, disk))) return
   const reservedEntry = disk.list(path).find(name => isReservedEntry(path, name, disk))
   if (reservedEntry !== undefined)
@@ -117,6 +118,7 @@ interface FoundPartition {
 
 interface DirectoryBeingOpened {
   readonly options: LogDirectoryOptions
+  /** What all logs of the directory share, such as its `files`, its `journal`, and the record of missing offsets. */
   readonly context: LogContext
   readonly checkpoints: DirectoryCheckpoints
   /** Whether the last shutdown was clean. */
@@ -168,11 +170,13 @@ function noteMissingDirectories(opening: DirectoryBeingOpened): void {
   for (const name of listVanishedPartitions(opening)) {
     const partition = parsePartitionDirectoryName(name)
     const expectedEnd = findExpectedEnd(opening, name)
-    if (partition === undefined || expectedEnd === 0) continue
+    const isKnownToHaveHadRecords = expectedEnd !== 0
+    if (partition === undefined || !isKnownToHaveHadRecords) continue
     // The range has at least one offset, so that the loss is recorded even if all records had been deleted.
     const expectedStart = Math.min(checkpoints.offsetsAtStartup(name).logStartOffset ?? 0, expectedEnd - 1)
-    // After a crash, the log may have been longer than the checkpoints say, so the range has an open end.
-    context.missingRecords.set(partition, [{ kind: wasClean ? 'end' : 'open-end', from: expectedStart, to: expectedEnd }])
+    // Both kinds mean that the end of the log is missing. `open-end` adds that the log may have been even longer, as it can after a crash.
+    const kind = wasClean ? 'end' : 'open-end'
+    context.missingRecords.set(partition, [{ kind, from: expectedStart, to: expectedEnd }])
   }
 }
 
@@ -186,7 +190,8 @@ function listVanishedPartitions(opening: DirectoryBeingOpened): string[] {
   return [...knownNames].filter(name => {
     // The journal records a log that the broker has removed as offset 0.
     const wasRemoved = journalOffsets.get(name) === 0
-    // If `orders-0` and `Orders-0` shared one directory, the broker has just renamed it to `-stray` (DISK-41).
+    // On a case-insensitive file system, `orders-0` and `Orders-0` may have shared one directory. An earlier step of the startup has then
+    // renamed it to `…-stray`, so it has not vanished (DISK-41).
     const wasRenamedAfterCollision = ignoresCase && collidingNames.has(name.toLowerCase())
     return !namesOnDisk.has(name) && !wasRemoved && !wasRenamedAfterCollision
   })

@@ -1,5 +1,5 @@
 // The interface through which the rest of the broker uses one log directory: to create and delete logs, to move replicas between
-// directories, to run retention and compaction, and to shut down. Ids such as DISK-38 refer to docs/rules.
+// directories, to run retention and compaction, and to shut down.
 
 import type { Clock, Random, Timers } from '../../../kafka/env/clock.ts'
 import type { Compression, Crc32c } from '../../../kafka/env/codec.ts'
@@ -57,7 +57,7 @@ export interface LogDirectoryOptions {
   configOf(topic: string): LogConfigInput
   /** Bytes of recent batches kept in memory for all partitions of this directory; default 2 MiB. */
   readonly tailBytesMax?: number
-  /** The present producer.id.expiration.ms (KIP-854); default one day. */
+  /** The current producer.id.expiration.ms (KIP-854); default one day. */
   producerIdExpirationMs?(): number
   /** log.cleaner.dedupe.buffer.size: the memory for the keys of one pass; default 128 MiB. */
   readonly cleanerMapBytesMax?: number
@@ -88,7 +88,10 @@ export interface LogDirectory {
   readonly ignoresCase: boolean
   /** Defined once the directory is offline: its logs throw StorageFailure. */
   readonly failure: StorageFailure | undefined
-  /** The offsets that its logs have lost (DISK-42). Includes partitions whose whole directory is gone, and that have no log yet. */
+  /**
+   * The offsets that the logs once had but no longer have, for example because a segment file was deleted by hand (DISK-42). This includes
+   * partitions that have no log, because their whole directory is gone.
+   */
   readonly missingRecords: Pick<MissingRecords, 'all' | 'get' | 'set' | 'flush'>
   logs(): Iterable<PartitionLog>
   log(topic: string, partition: number): PartitionLog | undefined
@@ -139,11 +142,11 @@ export interface LogDirectory {
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult | undefined>
   /** Applies retention to all logs now, for tests. */
   runRetention(): void
-  /** Compacts everything that is due at once, however long it takes. Does nothing while another pass is running. */
+  /** Compacts every log that is due, and blocks until that is done. Does nothing while another pass is running. */
   runCompaction(): void
   /**
-   * Prepares the files for a snapshot, which copies or hard-links them while this thread stays blocked. Returns the files to add
-   * to the copy. Throws StorageFailure, or DiskError `busy`.
+   * Prepares the running broker's files for a snapshot. The caller must then keep this thread blocked while it copies or hard-links
+   * them, so that they don't change. Returns the files to add to the copy. Throws StorageFailure, or a DiskError `busy`.
    */
   readyForCopy(brokerEpoch: number): StopFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */

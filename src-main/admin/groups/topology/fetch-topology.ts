@@ -16,6 +16,12 @@ import { inferTopology, listInternalTopics } from './inferred-topology.ts'
 import { readReportedTopology } from './reported-topology.ts'
 
 const firstPollTimeoutMs = 5_000
+/** Instead of a list of topics, this requests the metadata of all of them. */
+const allTopics = null
+const unknownServerErrorCode = -1
+
+/** `asOfMs` is the time of the sampler's last successful poll, and 0 until there has been one. */
+const hasPolled = ({ asOfMs }: ClusterSample): boolean => asOfMs > 0
 
 interface TopologySources {
   /** Has the connection's client, and the sampler that polls metadata, groups and offsets in the background. */
@@ -31,8 +37,8 @@ interface TopologySources {
 export async function fetchTopology(group: string, sources: TopologySources): Promise<StreamsTopology> {
   const { monitor, observe, signal } = sources
   const { client, sampler } = monitor
-  const isBeforeFirstPoll = sampler.now.value.asOfMs === 0
-  if (isBeforeFirstPoll) await sampler.nextRound(firstPollTimeoutMs)
+  // `sampler.now.value` is the result of the latest poll.
+  if (!hasPolled(sampler.now.value)) await sampler.nextRound(firstPollTimeoutMs)
   const options = { signal, timeoutMs: 10_000, includeTopologyDescription: true }
   const lastPoll = sampler.now.value
   const sampledGroup = lastPoll.groups.find(it => it.group === group)
@@ -54,9 +60,10 @@ export async function fetchTopology(group: string, sources: TopologySources): Pr
 /** Looks up the partition count and the produce rate of every topic in the topology. */
 function describeTopics(
   topology: Omit<StreamsTopology, 'topics'>,
-  { cluster, asOfMs, failure }: ClusterSample,
+  lastPoll: ClusterSample,
   { monitor: { sampler }, commitIntervalMs }: TopologySources,
 ): Pick<StreamsTopology, 'topics' | 'rateWindowMs'> {
+  const { cluster } = lastPoll
   const topicNames = listTopicNames(topology)
   const averages = averageTopicRates(sampler.topicRates(topicNames), commitIntervalMs)
   const findRate = (topic: string) => {
@@ -65,7 +72,7 @@ function describeTopics(
     // The averages leave out idle topics, whose rate is 0.
     return averages.perSecond.get(topic) ?? 0
   }
-  const didLastPollSucceed = asOfMs > 0 && failure === null
+  const didLastPollSucceed = hasPolled(lastPoll) && lastPoll.failure === null
   // An inferred topology takes its topics from assignments. If the metadata omits one of those, the user may just lack the ACL to see it.
   const canDetectMissingTopics = didLastPollSucceed && !topology.isInferred
   const topics = [...topicNames].map(name => ({
@@ -81,6 +88,7 @@ function describeTopics(
 const countPartitions = (cluster: ClusterMetadata, topic: string): number | undefined =>
   cluster.topics.get(topic)?.partitions.length || undefined
 
+/** An inferred topology may have `unattributed` topics, whose producing subtopology is unknown. */
 function listTopicNames(topology: Omit<StreamsTopology, 'topics'>): Set<string> {
   const { subtopologies, otherStores, unattributed = [], globalTopics = [] } = topology
   const stores = [...subtopologies.flatMap(it => it.stores), ...otherStores]
@@ -100,10 +108,11 @@ export async function fetchInferredTopology(
 ): Promise<Omit<StreamsTopology, 'topics'> | undefined> {
   const { type, assignor } = await describeGroup(client, group, { signal })
   if (type !== 'classic' || assignor !== 'stream') return undefined
-  const [cluster, groupList] = await Promise.all([client.refresh(null, { signal }), listGroups(client, { signal })])
+  const [cluster, groupList] = await Promise.all([client.refresh(allTopics, { signal }), listGroups(client, { signal })])
   return inferTopology({
     group,
     members: await client.retry(() => fetchClassicMembers(client, group, signal), { signal }),
+    // The topics with committed offsets only matter if no member has an assignment, so they are not fetched.
     committedTopics: [],
     internalTopics: listInternalTopics(group, { cluster, groups: groupList.groups.map(it => ({ group: it.groupId })) }),
     countPartitions: topic => countPartitions(cluster, topic),
@@ -114,7 +123,11 @@ export async function fetchInferredTopology(
 /** Sends DescribeGroups directly, because `describeGroup` drops the user data of an assignment, where Streams lists the tasks. */
 async function fetchClassicMembers(client: KafkaClient, group: string, signal: AbortSignal) {
   const body = { groups: [group], includeAuthorizedOperations: false }
-  const [described] = (await client.send(describeGroups, body, coordinatorOf(group), { signal })).groups
-  throwOnError(described?.errorCode ?? -1, { api: describeGroups.name, group }, described?.errorMessage)
-  return described?.members ?? []
+  const [groupResponse] = (await client.send(describeGroups, body, coordinatorOf(group), { signal })).groups
+  throwOnError(
+    groupResponse?.errorCode ?? unknownServerErrorCode,
+    { api: describeGroups.name, group },
+    groupResponse?.errorMessage,
+  )
+  return groupResponse?.members ?? []
 }

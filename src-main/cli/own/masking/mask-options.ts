@@ -1,6 +1,6 @@
 // Declares and parses the masking options of `copy`, `slice` and `mask`. Masking replaces private fields with pseudonyms. For example,
 // `--mask orders:value.email=email` replaces `value.email` in the topic `orders` with fake email addresses. Such rules come from the
-// command line (`given`) and from a rules file.
+// command line and from a rules file.
 import type { z } from 'zod'
 import { describeLimit } from '../../../base/calls/parse-input.ts'
 import { keepRule, maskingRules, maskRule, type Masking, type MaskRule } from '../../../contract/masking.ts'
@@ -32,6 +32,7 @@ export const maskOptions = inGroup('masking', {
   times: oneOf(timeChoices, 'with --anonymize: shift moves all times into the past; default: keep for copy, shift for slice'),
 })
 
+/** `given` has the values of these options on the command line. */
 type MaskContext = Pick<CommandContext<typeof maskOptions>, 'given' | 'io'>
 
 /** Returns undefined if nothing is to be masked. If two rules name the same field, the command line takes precedence over the file. */
@@ -46,8 +47,9 @@ export function readMaskingOptions({ given, io }: MaskContext): Masking | undefi
   const anonymize = given.anonymize || rulesFile?.anonymize === true
   const masksProposed = given['mask-proposed'] || rulesFile?.proposed === true
   const keepSafe = given['keep-safe'] || rulesFile?.keepSafe === true
-  if (keepSafe && !anonymize) throw new UsageFailure('--keep-safe needs --anonymize')
   const { unmaskable, times } = given
+
+  if (keepSafe && !anonymize) throw new UsageFailure('--keep-safe needs --anonymize')
   if (times === 'shift' && !anonymize)
     throw new UsageFailure('--times shift needs --anonymize: any unmasked time would reveal the shift')
   const masksAnything = anonymize || masksProposed || rules.length > 0
@@ -57,6 +59,7 @@ export function readMaskingOptions({ given, io }: MaskContext): Masking | undefi
       throw new UsageFailure('--unmaskable needs --mask or --anonymize: without them, nothing is masked')
     return undefined
   }
+
   return {
     ...rulesFile,
     ...(keepSafe && { keepSafe }),
@@ -93,16 +96,20 @@ export const readMaskingSecret = (io: CommandIo, dataDirectory = defaultFolder(i
   maskingSecret(maskingSecretFile(dataDirectory), name => io.environment(name))
 
 /**
- * Returns a rule for each sampled field that looks private. If only some records have the field, its rule is optional, because the next
- * sample may not contain it.
+ * Returns a rule for each sampled field that looks private, with the kind of pseudonym (`as`) that suits it. If only some records have the
+ * field, its rule is optional, because the next sample may not contain it.
  */
 export const proposedRules = (topic: string, { fields, records: sampledRecords }: MaskProposal): MaskRule[] =>
   fields
     .filter(({ privateBecause }) => privateBecause !== null)
     .map(it => ({ topic, field: it.field, as: it.as, isOptional: it.records < sampledRecords }))
 
-/** A field's name may contain a colon too. So the text before a colon is only a topic if `key`, `value` or `header` follows. */
+/**
+ * Splits `orders:value.email=email` into the topic `orders` and the rest. The topic is optional, and a field's name may contain a colon
+ * too. So the text before a colon is only a topic if `key`, `value` or `header` follows.
+ */
 const ruleWithTopic = /^(?:(?<topic>[\w.-]+):(?=key|value|headers?[.[]))?(?<rest>.*)$/s
+/** Splits `value.email=email` at its last `=`. */
 const fieldWithKind = /^(?<field>.*)=(?<as>[^=]*)$/s
 
 /** Parses `[TOPIC:]FIELD[=KIND]`. A rule of `--keep` has no kind. */
@@ -134,8 +141,9 @@ function readRulesFile(path: string, io: CommandIo): Masking {
     const newerFields = neededVersion === 2 ? 'anonymize, proposed, keep and domain' : 'keepSafe and names'
     throw new CommandFailure(`${path}: ${newerFields} need "version": ${neededVersion}`)
   }
-  // In version 1, all fields of the same kind share their pseudonyms, so that topics can still be joined. That is kept for rules that span
-  // topics. Within one topic it is not needed, because each run detects which fields have the same values.
+  // In version 1, all fields of the same kind shared their pseudonyms, so that topics could still be joined after masking. A file whose
+  // rules span several topics keeps that behaviour. A file for one topic doesn't need it, because each run detects which fields have the
+  // same values. Returning `version` turns the old behaviour on.
   const needsVersion1Pseudonyms = version === 1 && spansTopics(data.rules)
   if (!needsVersion1Pseudonyms) return data
   io.printError(`Note: ${path} has version 1, so its fields of the same kind share their pseudonyms. Version 2 separates them.`)

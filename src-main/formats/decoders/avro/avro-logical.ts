@@ -53,7 +53,7 @@ export const timeOfDay = (ticksPerSecond: times.TicksPerSecond): NumberLogical =
     value => times.timeText(value, ticksPerSecond),
     text => times.parseTimeOfDay(text, ticksPerSecond),
   )
-const instant = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
+const utcTimestamp = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
   textLogical(
     value => {
       const text = times.timestampText(value, ticksPerSecond)
@@ -61,7 +61,7 @@ const instant = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
     },
     text => times.parseAvroTimestamp(text, ticksPerSecond, { isLocal: false }),
   )
-const localTime = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
+const localTimestamp = (ticksPerSecond: times.TicksPerSecond): NumberLogical =>
   textLogical(
     value => times.timestampText(value, ticksPerSecond),
     text => times.parseAvroTimestamp(text, ticksPerSecond, { isLocal: true }),
@@ -73,12 +73,12 @@ const intTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
 ])
 const longTypes: ReadonlyMap<unknown, NumberLogical> = new Map([
   ['time-micros', timeOfDay(microsPerSecond)],
-  ['timestamp-millis', instant(millisPerSecond)],
-  ['timestamp-micros', instant(microsPerSecond)],
-  ['timestamp-nanos', instant(nanosPerSecond)],
-  ['local-timestamp-millis', localTime(millisPerSecond)],
-  ['local-timestamp-micros', localTime(microsPerSecond)],
-  ['local-timestamp-nanos', localTime(nanosPerSecond)],
+  ['timestamp-millis', utcTimestamp(millisPerSecond)],
+  ['timestamp-micros', utcTimestamp(microsPerSecond)],
+  ['timestamp-nanos', utcTimestamp(nanosPerSecond)],
+  ['local-timestamp-millis', localTimestamp(millisPerSecond)],
+  ['local-timestamp-micros', localTimestamp(microsPerSecond)],
+  ['local-timestamp-nanos', localTimestamp(nanosPerSecond)],
 ])
 
 /** Undefined when the schema has no logical type, an unknown one, or one that does not fit the type. */
@@ -132,7 +132,8 @@ const bigDecimal: BytesLogical = {
       const scale = Number(cursor.long())
       const hasTrailingBytes = cursor.at < bytes.length
       if (hasTrailingBytes || !isShownScale(scale)) return undefined
-      const text = formatAvroDecimal(unscaled, Math.max(0, scale), Number.POSITIVE_INFINITY)
+      const anyPrecision = Number.POSITIVE_INFINITY
+      const text = formatAvroDecimal(unscaled, Math.max(0, scale), anyPrecision)
       // A negative scale is shown as an exponent: 12 at scale -2 is `12E+2`. Plain `1200` would be encoded back as different bytes.
       return text === undefined || scale >= 0 ? text : `${text}E+${-scale}`
     } catch (error) {

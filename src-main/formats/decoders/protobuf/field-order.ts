@@ -19,7 +19,10 @@ const lengthBytesMax = 4
 /** Returns the field number of a one-byte tag. */
 export const readShortTagNumber = (tag: number): number => tag >> wireTypeBits
 
-/** Whether the message between `from` and `to` is complete, and has only known, unpacked fields in order, and no oneofs or maps. */
+/**
+ * Whether the message between `from` and `to` is complete, and has its fields in order. Also returns false for a field that is unknown,
+ * packed, a map or part of a oneof, or whose number is above 15.
+ */
 export function hasFieldsInOrder(type: MessageType, bytes: Uint8Array, from: number, to: number): boolean {
   const sortedFields = type.byNumber
   let fieldIndex = 0
@@ -33,11 +36,13 @@ export function hasFieldsInOrder(type: MessageType, bytes: Uint8Array, from: num
     // The index only moves forward, so a field that is out of order is not found, just like an unknown one.
     while (fieldIndex < sortedFields.length && (sortedFields[fieldIndex] as FieldType).number < number) fieldIndex += 1
     const field = sortedFields[fieldIndex]
-    if (field?.number !== number || field.wireType !== (tag & wireTypeMask)) return false
-    const isDuplicate = number === previousNumber && !field.isRepeated
+    if (field?.number !== number) return false
+    // A packed field fails here, because its wire type is length-delimited instead of that of its elements.
+    if (field.wireType !== (tag & wireTypeMask)) return false
+    const isSingularFieldRepeated = number === previousNumber && !field.isRepeated
     const isOneofOrMap = field.oneof !== undefined || field.keyType !== undefined
     const isNumberDeclaredTwice = sortedFields[fieldIndex + 1]?.number === number
-    if (isDuplicate || isOneofOrMap || isNumberDeclaredTwice) return false
+    if (isSingularFieldRepeated || isOneofOrMap || isNumberDeclaredTwice) return false
     previousNumber = number
     const valueEnd = findValueEnd(bytes, at + 1, field.wireType)
     if (valueEnd === undefined) return false

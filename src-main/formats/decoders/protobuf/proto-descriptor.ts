@@ -76,7 +76,10 @@ function bodyLines(message: MessageDescriptor, file: FileDescriptor): readonly s
   ]
 }
 
-/** In a descriptor, a map or a group is a field plus a nested message. Such a field is written here, at the position of its message. */
+/**
+ * Writes a nested message, together with its field if it belongs to a map or a group. In a descriptor, each of those is a field plus a
+ * nested message. For example, `map<string, int32> stock` is the repeated field `stock` plus the entry message `StockEntry`.
+ */
 function nestedMessageLines(
   nestedMessage: MessageDescriptor,
   parent: MessageDescriptor,
@@ -91,8 +94,9 @@ function nestedMessageLines(
 }
 
 /**
- * A record identifies a nested message by its index, and the entry messages of maps count towards that index. Writing `map<…>` hides the
- * entry, which could shift the indexes of other nested messages. If there are any, the entries stay explicit, as in Confluent's registry.
+ * In Confluent's wire format, a Kafka record names its message type by position, such as "the second nested message". Entry messages
+ * count in those positions, but `map<…>` removes them from the source, which could shift the others. So `map<…>` is only written if all
+ * nested messages are entries. Confluent's registry does the same.
  */
 const canUseMapSyntax = ({ nested_type: nestedMessages = [] }: MessageDescriptor): boolean => nestedMessages.every(isMapEntry)
 
@@ -148,25 +152,31 @@ function mapLine(field: FieldDescriptor, { field: entryFields = [] }: MessageDes
   return `${mapType} ${field.name} = ${field.number}${fieldOptions(field)};`
 }
 
+/** Returns the options in brackets that follow a field, such as ` [default = 5, deprecated = true]`, or an empty string. */
 function fieldOptions(field: FieldDescriptor): string {
   const { name, json_name: jsonName, default_value: value, type = '' } = field
-  const defaultJsonName = name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
-  const parts = [
-    ...(value === undefined ? [] : [`default = ${/STRING|BYTES/.test(type) ? quoteDefault(value, type) : value}`]),
-    ...(jsonName === undefined || jsonName === defaultJsonName ? [] : [`json_name = ${JSON.stringify(jsonName)}`]),
+  const hasCustomJsonName = jsonName !== undefined && jsonName !== toCamelCase(name)
+  return bracketOptions([
+    ...(value === undefined ? [] : [`default = ${formatDefault(value, type)}`]),
+    ...(hasCustomJsonName ? [`json_name = ${JSON.stringify(jsonName)}`] : []),
     ...optionTexts('FieldOptions', field.options),
-  ]
-  return parts.length === 0 ? '' : ` [${parts.join(', ')}]`
+  ])
 }
 
+const bracketOptions = (options: readonly string[]): string => (options.length === 0 ? '' : ` [${options.join(', ')}]`)
+
+const toCamelCase = (name: string): string => name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
+
 /** The descriptor stores the default of a bytes field already escaped, and that of a string field unescaped. */
-const quoteDefault = (value: string, type: string): string => (type === 'TYPE_BYTES' ? `"${value}"` : JSON.stringify(value))
+function formatDefault(value: string, type: string): string {
+  if (type === 'TYPE_BYTES') return `"${value}"`
+  return type === 'TYPE_STRING' ? JSON.stringify(value) : value
+}
 
 function enumLines(enumType: EnumDescriptor): readonly string[] {
-  const values = (enumType.value ?? []).map(({ name, number = 0, options }) => {
-    const parts = optionTexts('EnumValueOptions', options)
-    return `${name} = ${number}${parts.length === 0 ? '' : ` [${parts.join(', ')}]`};`
-  })
+  const values = (enumType.value ?? []).map(
+    ({ name, number = 0, options }) => `${name} = ${number}${bracketOptions(optionTexts('EnumValueOptions', options))};`,
+  )
   return block(`${formatVisibility(enumType)}enum ${enumType.name}`, [
     ...optionLines('EnumOptions', enumType.options),
     ...reservedLines(enumType, 'inclusive'),
@@ -210,8 +220,8 @@ function rangeText({ start = 0, end = 0 }: NumberRange, rangeEnd: RangeEnd): str
   return last === start ? String(start) : `${start} to ${last >= fieldNumberMax ? 'max' : last}`
 }
 
-const optionLines = (type: string, options: Options | undefined): readonly string[] =>
-  optionTexts(type, options).map(text => `option ${text};`)
+const optionLines = (optionsMessageName: string, options: Options | undefined): readonly string[] =>
+  optionTexts(optionsMessageName, options).map(text => `option ${text};`)
 
 /**
  * Formats each option as `name = value`, and nested ones as `features.field_presence = IMPLICIT`. Strings need quotes and enum names don't,

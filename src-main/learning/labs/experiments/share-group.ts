@@ -1,5 +1,6 @@
 // Helpers for the interactive labs about share groups: they set up the group, start members and acknowledge records.
-// `stage.report` shows each step to the learner, together with a picture that has one tile per record.
+// The `stage` is what a running lab works with: its brokers, an admin client, and `report`, which shows one step to the learner.
+// A step is an arrow in a sequence diagram, from `actor` to `to`. It comes with a picture that has one tile per record.
 // The records are presented as orders, numbered from 1, so offset 0 is "Order 1".
 import { describeGroup } from '../../../../broker-core/client/admin/describe-group.ts'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
@@ -52,7 +53,8 @@ export interface LabShareMember {
 /** With `recordsMax`, the member never gets more than that many records at a time. Otherwise it gets whole batches. */
 export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: string, recordsMax?: number): LabShareMember {
   signal.throwIfAborted()
-  const { env, kill } = killableEnv(nodeEnv({ logger: { write: () => undefined } }))
+  const silentLogger = { write: () => undefined }
+  const { env, kill } = killableEnv(nodeEnv({ logger: silentLogger }))
   atEnd(async () => kill())
   // The result of the latest acknowledgement. The callback below sets it before `commit` resolves.
   let errorCode: string | null = null
@@ -101,7 +103,7 @@ export const nextRecord = (stage: Stage, member: LabShareMember): Promise<Acquir
 export const inFlight = (stage: Stage): Promise<PartitionInFlight> =>
   waitFor(stage, 'the records in flight', async () => (await stage.brokers.traffic.inFlight({ groupId }))[0])
 
-/** Draws one tile per order, labelled with its delivery state. */
+/** Draws one tile per order, labelled with its delivery state. The offset serves as a colour index, so an order keeps its colour. */
 export async function shareGroupPicture(stage: Stage): Promise<Picture> {
   const [state, entries] = await Promise.all([inFlight(stage), logEntries(stage, sharedTopic)])
   const tiles = entries.map(({ value, record }) => ({
@@ -121,6 +123,7 @@ function describeTileState(
     range.firstOffset <= offset && offset <= range.lastOffset
   const stateRange = offsetRanges.find(containsOffset)
   if (archivedRanges.some(containsOffset)) return { note: 'archived', tone: 'bad' }
+  // The start offset only moves past records that are finished.
   if (offset < startOffset || stateRange?.state === 'acknowledged') return { note: 'done', tone: 'good' }
   if (stateRange?.lock === undefined) return { note: 'waiting' }
   const holder = members.find(({ memberId }) => memberId === stateRange.lock?.memberId)?.clientId ?? 'a member'
@@ -141,8 +144,8 @@ export function reportDelivery(
   const deliveryCount = firstRecord?.deliveryCount ?? 1
   const text = `${name} gets ${orderNumbers.length === 1 ? 'order' : 'orders'} ${orderNumbers.join(', ')}`
   const position = firstRecord && { topic: sharedTopic, partition: 0, offset: firstRecord.offset }
-  // `stored` draws the orders as a tile on the member's line in the diagram.
-  const step = { actor: 'Broker', to: name, stored: { actors: [name], record: orderNumbers.join(' '), position } }
+  const tileOnMemberLifeline = { actors: [name], record: orderNumbers.join(' '), position }
+  const step = { actor: 'Broker', to: name, stored: tileOnMemberLifeline }
   return stage.report(
     deliveryCount === 1 ? { ...step, text } : { ...step, text: `${text}: delivery ${deliveryCount}`, tone: 'warn' },
     () => drawPicture(stage),

@@ -17,8 +17,9 @@ const commitRateWindowMs = 10_000
 const errorMargin = 1.1
 
 /**
- * Returns the lag at each commit that the samples prove. A point is one sample, and its `records` is the total lag. `commitRate` is the
- * average number of records per second by which the committed offsets advance.
+ * Returns the lag at each commit that the samples prove. `commitRate` is the average number of records per second by which the committed
+ * offsets advance. A point is one sample: `records` is the total lag, `lagDelta` is its change since the previous sample, and `total` has
+ * the rates at which records were being appended and committed.
  */
 export function listCommitLags(points: readonly LagPoint[], commitRate: number): CommitLag[] {
   const commits: CommitLag[] = []
@@ -54,7 +55,9 @@ function showsCommit({ lagDelta, records, sincePreviousMs, total }: LagPoint): b
 function estimateArrivedMax(previous: LagPoint, point: LagPoint, knownRate: number): number {
   const previousRisePerSecond = (previous.lagDelta * 1_000) / previous.sincePreviousMs
   const rate = Math.max(knownRate, previousRisePerSecond)
-  return (errorMargin * rate * Math.min(point.sincePreviousMs, commitIntervalMaxMs)) / 1_000
+  // Even if the samples are far apart, the last commit is assumed to be no older than the longest usual commit interval.
+  const periodMs = Math.min(point.sincePreviousMs, commitIntervalMaxMs)
+  return (errorMargin * rate * periodMs) / 1_000
 }
 
 /** A run of commits in which each one has left a lower lag than the previous one. */

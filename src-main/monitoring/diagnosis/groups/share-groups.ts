@@ -3,6 +3,7 @@
 // Example: one member holds the record at the start offset, and all later ones are done. Once the limit of records in flight is
 // reached, no more can be delivered, which gives "One record is blocking orders-0".
 // In a draft, `of` tells findings with the same id apart, `cure` is the fix, and `harmless` says when the user can ignore the finding.
+// A draft has either the `level` "risk", or `harm`: proof of real damage. With that proof it becomes a problem, and without it a risk.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
@@ -19,7 +20,7 @@ import { groupDraft, formatPosition } from './group-draft.ts'
 
 /** A record counts as blocking after this time. A partition that is merely busy is at its limit too, but its start offset advances. */
 const blockedMinMs = 5_000
-/** If a larger fraction of the records is unfinished, the members are merely busy. */
+/** If the unfinished records exceed this fraction of the in-flight limit, the members are merely busy, and no single record is to blame. */
 const unfinishedFractionMax = 0.1
 /** A single expired lock is just a retry. */
 const expiredLocksMin = 2
@@ -68,7 +69,8 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
     const lock = runs[0]?.lock
     if (lock === undefined) return []
     const [partition] = findPartition(inFlight)
-    // A renewed lock has a low age, so also consider how long the start offset has been stalled.
+    // A member can renew its lock, which resets the lock's age. So also consider how long the start offset has been stalled.
+    // For a share group, a partition's `committed` offset is its start offset.
     const stalledAtStartMs = partition?.committed === startOffset ? partition.stalledMs : 0
     const heldMs = Math.max(lock.ageMs, stalledAtStartMs)
     if (heldMs < blockedMinMs || isMerelyBusy(inFlight)) return []
@@ -95,6 +97,7 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
  * acknowledgements are also rejected after a leader change, which is not the member's fault.
  */
 function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroupActivity): Draft[] {
+  // Each entry of `lostLocks` counts a member's expired locks and its rejected acknowledgements.
   const byMember = groupedBy(lostLocks, it => it.memberId)
   const lockDuration = formatSeconds(partitions[0]?.lockDurationMs ?? 0)
   return context.members.flatMap(consumer => {
@@ -107,8 +110,7 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
     return groupDraft(context, {
       id: acknowledgesTooLate ? 'acknowledged-too-late' : 'locks-run-out',
       of: consumer.member.memberId,
-      // With `harm`, the finding is a problem. An empty list gives no harm, so the finding is then only a risk.
-      harm: Harm.fromState('records-rejected', acknowledgesTooLate ? memberLosses : []),
+      harm: acknowledgesTooLate ? Harm.fromState('records-rejected', memberLosses) : undefined,
       harmless: 'This is harmless if the member was restarted.',
       sentence: acknowledgesTooLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} keep expiring.`,
       evidence: joinSentences(

@@ -1,6 +1,8 @@
 // Creates a sample value for an Avro schema, in Avro's JSON form: a union's value is wrapped in its branch, as in { "string": "Ada" }.
-// `values` makes all choices, either for one fixed example (`isExample`) or for random records. A field's name guides its value, so that
-// `email` gets an address. `Nesting` ends recursive types and limits the size: beyond the limit, optional values are left out.
+// `values` supplies the contents and makes all choices, either for one fixed example (`isExample`) or at random. A field's name guides
+// its value, so that `email` gets an address.
+// A schema can be recursive or huge, so `Nesting` limits a sample in two ways. `tryEnter` fails if a record type already encloses the
+// value too often. `tryAddContainer` counts records and nested collections, and fails for an optional one once the sample is large enough.
 import { convertDefault } from '../../../formats/decoders/avro/avro-default.ts'
 import {
   branchName,
@@ -24,7 +26,8 @@ const optional: Presence = { isOptional: true }
 
 /** Creates a value for the Avro encoder. Throws an Error if the type has none. */
 export function createAvroSample(type: AvroType, values: SampleValues): unknown {
-  const sample = new AvroSampler(values).create(type, '', required)
+  const noFieldName = ''
+  const sample = new AvroSampler(values).create(type, noFieldName, required)
   if (sample === undefined) throw new Error(infiniteRecursionReason)
   return sample
 }
@@ -74,18 +77,21 @@ class AvroSampler {
     }
   }
 
+  /** Creates the items of an array, or the values of a map. `type` is that of one item. */
   #createItems(type: AvroType, name: string): unknown[] {
-    // Nested arrays multiply just as nested records do.
-    const isNested = type.kind === 'array' || type.kind === 'map' || type.kind === 'union'
-    if (isNested && !this.#values.isExample) {
-      const hasRoom = this.#nesting.tryAddContainer(optional.isOptional)
-      if (!hasRoom) return []
+    // A random array of arrays grows exponentially with its depth, so it counts towards the size limit, as a record does.
+    const mayHoldCollections = type.kind === 'array' || type.kind === 'map' || type.kind === 'union'
+    if (mayHoldCollections && !this.#values.isExample) {
+      // Items are always optional, because a collection may be empty.
+      const isOptional = true
+      if (!this.#nesting.tryAddContainer(isOptional)) return []
     }
     const singularName = name.replace(/s$/, '')
     const items = Array.from({ length: this.#values.chooseLength() }, () => this.create(type, singularName, optional))
     return items.filter(item => item !== undefined)
   }
 
+  /** Uses the first branch that yields a value. A branch is optional as long as there is an alternative, such as null or a later branch. */
   #createUnion({ branches }: AvroUnion, name: string, isOptional: boolean): unknown {
     const nonNullBranches = branches.filter(branch => branch.kind !== 'null')
     const isNullable = nonNullBranches.length < branches.length
@@ -98,8 +104,13 @@ class AvroSampler {
     }
     if (isNullable) return null
     if (isOptional) return undefined
-    // A value is required, but the last branch has no finite one. Retry the earlier branches, which the size limit may have ruled out.
-    for (const branch of orderedBranches.slice(0, -1)) {
+    // A value is required, but the last branch has no finite one. The earlier branches may only have failed because of the size limit.
+    return this.#createRequiredBranch(orderedBranches.slice(0, -1), name)
+  }
+
+  /** Uses the first branch that has a finite value, regardless of the size limit. */
+  #createRequiredBranch(branches: readonly AvroType[], name: string): unknown {
+    for (const branch of branches) {
       const value = this.create(branch, name, required)
       if (value !== undefined) return { [branchName(branch)]: value }
     }
@@ -113,6 +124,7 @@ class AvroSampler {
     return members && Object.fromEntries(members)
   }
 
+  /** Returns undefined if a field has neither a finite value nor a default. */
   #createMembers(record: AvroRecord): [string, unknown][] | undefined {
     const members: [string, unknown][] = []
     for (const field of record.fields) {
@@ -131,12 +143,12 @@ class AvroSampler {
  * invalid defaults, such as `""` for a UUID.
  */
 function hasUsableDefault(record: AvroRecord, field: AvroField): boolean {
-  // `fallback` is the field's `default` in the schema.
-  if (field.fallback === undefined) return false
-  const defaultValue = convertDefault(field.type, field.fallback)
+  const { fallback: defaultInSchema } = field
+  if (defaultInSchema === undefined) return false
+  const defaultValue = convertDefault(field.type, defaultInSchema)
   if (defaultValue === undefined || defaultValue === null) return false
   try {
-    // Check an empty object against a record with only this field, which makes the encoder use the default.
+    // Encode `{}` as a record with only this field, so that the encoder uses the default. It throws if that has the wrong type.
     return findInvalidUuid({ ...record, fields: [field] }, '{}') === undefined
   } catch {
     return false

@@ -1,18 +1,21 @@
-// Before a record is produced, its format is compared with a sample of the topic. This file caches that sample. It consists of "windows":
-// runs of consecutive records from several positions in the topic. It is "provisional", and expires sooner, if the topic has so few
-// records that the next ones may change its usual format, or if it could not be renewed.
+// Before a record is produced, its format is compared with a sample of the topic. This file caches that sample.
+// A sample consists of *windows*: runs of consecutive records from several positions in the topic.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
 import { oncePer } from '../../../base/once.ts'
 import type { SpreadSample } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
 import { readSpreadSample } from '../../reading/spread-sample.ts'
 
-/** Fewer records without a schema do not establish a format. */
+/** If its records have no schema, a topic needs at least this many before their format counts as its usual one. */
 export const recordsToEstablishFormat = 3
 
 const cachedTopicsMax = 8
 const metadataTimeoutMs = 3_000
 const maxAgeMs = 300_000
+/**
+ * A sample is provisional, and expires sooner, in two cases: the topic has so few records that the next ones may change its usual format,
+ * or the sample is an old one that could not be renewed.
+ */
 const provisionalMaxAgeMs = 10_000
 
 type Windows = SpreadSample['windows']
@@ -24,15 +27,15 @@ interface CachedSample {
   readonly untilMs: number
 }
 
+/** Each client has its own cache. Both maps are keyed by topic, and `pending` lets concurrent callers share one read. */
 const getCache = oncePer((_client: KafkaClient) => ({
   samples: new Map<string, CachedSample>(),
   pending: new Map<string, Promise<Windows>>(),
 }))
 
 /**
- * Returns a topic's sample, which is taken in the same way as the one from which the message list detects the topic's format. It is cached
- * per client. An expired sample is renewed through `backgroundClient`, whose downloads may be limited, and stays in use if that fails.
- * Rejects if there is no cached sample and the topic cannot be read.
+ * Returns a topic's sample. The first one is read with `client`, and the promise rejects if that fails. An expired one is renewed with
+ * `backgroundClient`, whose downloads may be limited. If the renewal fails, the expired sample stays in use.
  */
 export function readWriteSample(client: KafkaClient, topic: string, backgroundClient = client): Promise<Windows> {
   const { pending } = getCache(client)
@@ -44,7 +47,7 @@ export function readWriteSample(client: KafkaClient, topic: string, backgroundCl
 async function readThroughCache(client: KafkaClient, topic: string, backgroundClient: KafkaClient): Promise<Windows> {
   const { samples } = getCache(client)
   const { clock } = client.env
-  const cachedSample = await findValidSample(client, topic)
+  const cachedSample = await findCachedSample(client, topic)
   if (cachedSample !== undefined && clock.monotonicMs() < cachedSample.untilMs) return cachedSample.windows
   const { windows, isProvisional } =
     cachedSample === undefined
@@ -54,12 +57,15 @@ async function readThroughCache(client: KafkaClient, topic: string, backgroundCl
   // The next record may decide the format of an almost empty topic, so its sample is not cached.
   const isAlmostEmpty = isProvisional && windows.flat().length < recordsToEstablishFormat
   if (isAlmostEmpty) samples.delete(topic)
-  else setNewest(samples, topic, { topicId: client.cluster().topics.get(topic)?.topicId, windows, untilMs }, cachedTopicsMax)
+  else {
+    const topicId = client.cluster().topics.get(topic)?.topicId
+    setNewest(samples, topic, { topicId, windows, untilMs }, cachedTopicsMax)
+  }
   return windows
 }
 
 /** Returns the cached sample, even an expired one, unless fresh metadata shows that the topic has been recreated. */
-async function findValidSample(client: KafkaClient, topic: string): Promise<CachedSample | undefined> {
+async function findCachedSample(client: KafkaClient, topic: string): Promise<CachedSample | undefined> {
   const cachedSample = getCache(client).samples.get(topic)
   if (cachedSample === undefined) return undefined
   const { topics } = await client.refresh([topic], { timeoutMs: metadataTimeoutMs })

@@ -4,7 +4,10 @@ import type { FieldNode } from '../survey/field-node.ts'
 
 const moreBytesFlag = 0x80
 
-/** A varint has seven bits in each byte, the lowest first. The eighth bit (0x80) says that more follow. A negative number takes 64 bits. */
+/**
+ * A varint has seven bits in each byte, the lowest first. The eighth bit (0x80) says that more follow. A negative value must be passed as a
+ * bigint, and is written as its 64-bit two's complement.
+ */
 export function encodeVarint(value: number | bigint): Uint8Array {
   if (typeof value === 'number' && value < 0x80) return Uint8Array.of(value)
   const bytes: number[] = []

@@ -1,3 +1,4 @@
+// The form of the dialog that copies records to another topic: its fields, its initial values, and the request that is built from it.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
 import { anonymizeExcept, type Treatment } from '../../../common/masking/anonymize.ts'
@@ -10,6 +11,7 @@ const words = texts.copy
 
 /** The state of the message list when the user starts a copy. */
 export interface CopyOrigin {
+  /** What the list is reading: the connection, the topic, the decoders, and the range of partitions, offsets or times. */
   readonly context: ReadContext
   /** The search whose hits are shown. */
   readonly scanFilter: ScanFilter | null
@@ -20,14 +22,15 @@ export interface CopyOrigin {
 /** Which records the message list shows. `table-range` means that it is limited to some partitions, offsets or times. */
 export type ListScope = 'search-matches' | 'table-range' | 'whole-topic'
 
-/** The fields of the dialog that copies records to another topic. Numbers stay text until they are parsed. */
+/** The dialog's fields. Numbers stay text until they are parsed. */
 export interface CopyForm {
   /** Which records to copy. */
   readonly scope: ListScope | 'selected-rows' | 'typed-offsets'
+  /** This field and the two offsets only apply to the scope `typed-offsets`. An empty one sets no limit. */
   readonly partition: string
   readonly firstOffset: string
   readonly lastOffset: string
-  /** Undefined if all connections are read-only. */
+  /** The target's connection. Undefined if all connections are read-only. */
   readonly connection: string | undefined
   readonly topic: string
   readonly keepPartition: boolean
@@ -81,11 +84,14 @@ export function initialCopyForm(origin: CopyOrigin, writableConnections: readonl
   }
 }
 
-/** Builds the options that mask everything but the kept fields. `anonymizeExcept` takes its lists as pairs of topic and names. */
-export const buildCopyMasking = (topic: string, { keptFields, confirmedNames, keepSafe, treatment }: CopyForm) => ({
-  ...anonymizeExcept([[topic, keptFields]], confirmedNames === undefined ? [] : [[topic, confirmedNames]], keepSafe),
-  ...treatment,
-})
+type NamesByTopic = readonly (readonly [topic: string, names: readonly string[]])[]
+
+/** Builds the options that mask everything but the kept fields. */
+export function buildCopyMasking(topic: string, { keptFields, confirmedNames, keepSafe, treatment }: CopyForm) {
+  const keptFieldsByTopic: NamesByTopic = [[topic, keptFields]]
+  const confirmedNamesByTopic: NamesByTopic = confirmedNames === undefined ? [] : [[topic, confirmedNames]]
+  return { ...anonymizeExcept(keptFieldsByTopic, confirmedNamesByTopic, keepSafe), ...treatment }
+}
 
 const validTopicName = /^[\w.-]{1,249}$/
 
@@ -144,7 +150,7 @@ function selectRecords({ context, scanFilter, selected = [] }: CopyOrigin, form:
 function parseOffsetRange(form: CopyForm): Partial<CopyRequest> | FormProblem {
   const filledInTexts = [form.partition, form.firstOffset, form.lastOffset].filter(text => text.trim() !== '')
   const invalidNumber = filledInTexts.map(parseWholeNumber).find(({ value }) => value === undefined)
-  // `ambiguity` is the error message for a number whose separator could be read in two ways.
+  // A number whose separator could be either a decimal point or a thousands separator has its own message, `ambiguity`.
   if (invalidNumber !== undefined) return { problem: invalidNumber.ambiguity ?? words.badOffsets }
   const partition = parseWholeNumber(form.partition).value ?? null
   const firstOffset = parseWholeNumber(form.firstOffset).value ?? null

@@ -22,13 +22,14 @@ const words = texts.menu
 
 interface ViewsMenuProps {
   readonly page: OpenTopic
+  /** The state of the topic's message list, such as its search and its sorting. */
   readonly messages: Messages
   readonly columns: ColumnsInView | null
 }
 
 /** A view is a saved query with its columns and decoders. This menu opens, saves and manages views, and its button names the open one. */
 export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
-  // The file in which the saved views are stored. Undefined until it has been read.
+  // Watches the file that stores the saved views, which needs no input. `file` is undefined until it has been read.
   const file = useLatest('saved.watch', undefined).data
   const [openView, setOpenView] = useOpenView()
   const [dialog, setDialog] = useState<'save' | 'manage' | null>(null)
@@ -69,15 +70,16 @@ export function ViewsMenu({ page, messages, columns }: ViewsMenuProps) {
   )
 }
 
-/** Lists the views of this topic, then those for any topic, and the others in a submenu. */
+/** Lists the views of this topic, and then the generic ones, which have no topic. The views of other topics go into a submenu. */
 function useViewEntries(views: readonly SavedView[], page: OpenTopic): MenuEntry[] {
   const [history] = useSearchHistory()
   if (views.length === 0) return []
-  // A view without a topic applies to any topic. It comes last, unless the user pinned its query to this topic in an earlier release.
-  const isListedFirst = ({ name, topic }: SavedView) =>
-    topic !== null || isPinnedTo(history, name, scanKey(page.connection, page.topic))
-  const rank = (view: SavedView) => (isListedFirst(view) ? 0 : 1)
-  const appliesHere = ({ topic }: SavedView) => topic === null || topic === page.topic
+  const isGeneric = (view: SavedView) => view.topic === null
+  const appliesHere = (view: SavedView) => isGeneric(view) || view.topic === page.topic
+  // Earlier releases let the user pin a saved query to a topic. Such a generic view is sorted among the topic's own views.
+  const topicKey = scanKey(page.connection, page.topic)
+  const isPinnedHere = (view: SavedView) => isPinnedTo(history, view.name, topicKey)
+  const rank = (view: SavedView) => (isGeneric(view) && !isPinnedHere(view) ? 1 : 0)
   const toEntry = (view: SavedView): MenuEntry => ({
     label: view.name,
     hint: shortenLabel(view.topic === page.topic ? view.query : summarizeView(view)),

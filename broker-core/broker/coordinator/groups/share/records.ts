@@ -1,6 +1,9 @@
-// Converts between a share group's *facts* (its state changes) and Kafka's records in `__consumer_offsets`. A fact without a
-// value is a tombstone. The *ledger* is Kafka's ShareGroupStatePartitionMetadata: the partitions whose state in the share
-// coordinator is being initialized, is initialized, or is being deleted.
+// Converts between a share group's *facts* (its state changes) and Kafka's records in `__consumer_offsets`. A fact has the fields of the
+// record's key, which are the group id and sometimes a member id, and those of its value. If the value is undefined, it is a tombstone.
+// Two of our types have other names than Kafka's records:
+// - A member's *progress* is its ShareGroupCurrentMemberAssignment: its epoch and its assigned partitions.
+// - The *ledger* is ShareGroupStatePartitionMetadata: the partitions whose state in the share coordinator is being initialized, is
+//   initialized, or is being deleted.
 
 import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import type { GroupRecord } from '../../../../kafka/protocol/persisted/group/group-record.ts'
@@ -23,7 +26,10 @@ type StoredSubscription = RecordValueOf<typeof shareGroupMemberMetadataRecord>
 type StoredProgress = RecordValueOf<typeof shareGroupCurrentMemberAssignmentRecord>
 type StoredLedger = RecordValueOf<typeof shareGroupStatePartitionMetadataRecord>
 
-/** Returns the record for a fact (INT-03 in docs/rules), or undefined for a fact that is kept only in memory. */
+/**
+ * Returns the record for a fact (INT-03 in docs/rules), or undefined for a fact that is kept only in memory. `groupRecord` takes a schema,
+ * a key and a value. The fact itself serves as the key, since the schema picks only the key's fields from it.
+ */
 export function encodeShareFact(fact: ShareFact): PersistedRecord | undefined {
   switch (fact.kind) {
     case 'share-epoch': {
@@ -47,11 +53,12 @@ export function encodeShareFact(fact: ShareFact): PersistedRecord | undefined {
     case 'share-ledger':
       return groupRecord(shareGroupStatePartitionMetadataRecord, fact, fact.ledger && encodeLedger(fact.ledger))
     case 'share-waiting':
+      // This fact only notes since when the group has been waiting for the share coordinator.
       return undefined
   }
 }
 
-/** Undefined for a record of another kind of group. */
+/** Returns the fact for a record, or undefined if the record belongs to another kind of group. */
 export function shareFactOf({ type, key, value }: GroupRecord): ShareFact | undefined {
   switch (type) {
     case 'ShareGroupMetadata':
@@ -84,6 +91,7 @@ const decodeSubscription = ({ subscribedTopicNames, ...client }: StoredSubscript
 const encodeProgress = (progress: ShareProgress): StoredProgress => ({
   memberEpoch: progress.epoch,
   previousMemberEpoch: progress.previousEpoch,
+  // A member of a share group never has to revoke partitions first, so it is always stable. The record stores the state's number.
   state: memberStates.indexOf('stable'),
   assignedPartitions: listPartitions(progress.assigned),
 })
@@ -112,10 +120,9 @@ function decodeLedger(stored: StoredLedger): StateLedger {
     partitions.map(partition => ({ topicId, name, partition })),
   )
   const deleting = new Map(stored.deletingTopics.map(({ topicId, topicName }) => [topicId, topicName]))
-  return withInitializing(
-    { initializing: new Map(), initialized: decodePartitions(stored.initializedTopics), deleting },
-    initializing,
-  )
+  const initialized = decodePartitions(stored.initializedTopics)
+  const ledgerWithoutInitializing: StateLedger = { initializing: new Map(), initialized, deleting }
+  return withInitializing(ledgerWithoutInitializing, initializing)
 }
 
 const encodePartitions = (topics: NamedPartitions): StoredLedger['initializedTopics'] =>
