@@ -32,7 +32,7 @@ import { createConnectionMonitors, type ConnectionMonitor, type ConnectionMonito
 import { rebalanceLeadersAfterStart } from '../admin/brokers/preferred-leaders.ts'
 import { openLagStore } from '../sampling/lag-history/lag-store.ts'
 import { createYielder } from '../base/scheduling/async.ts'
-import { metadataDirectory } from '../storage-inspection/directories/known-directories.ts'
+import { createMetadataLogFinder } from '../storage-inspection/directories/known-directories.ts'
 import { createTimelines, type Timelines } from '../monitoring/timeline/timelines.ts'
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 import type { PollingLeases } from '../sampling/polling/polling-leases.ts'
@@ -239,7 +239,7 @@ function createMonitoring(
   const timelines = createTimelines({
     folderOf: connection => findHistoryFolder('timeline', connection),
     hostOf: connection => (connection === localConnection ? host : undefined),
-    metadataLogOf: metadataDirectory(noLocalCluster, openTarget),
+    metadataLogOf: createMetadataLogFinder(noLocalCluster, openTarget),
     nowMs,
     timers,
     reportProblem,

@@ -22,7 +22,7 @@ import { ScanCache } from '../records/reading/scan-cache.ts'
 import { createCrashingValues } from './workers/decode-guard.ts'
 import { createDedicatedWorkers, toFilterError } from './workers/dedicated-worker.ts'
 import { createSharedWorker } from './workers/shared-worker.ts'
-import { startNodeWorker, workerStore } from './workers/worker-process.ts'
+import { startNodeWorker, createWorkerStore } from './workers/worker-process.ts'
 
 /** Creates the pool on first use. `Workbench` holds the app's services, such as its connections and settings. */
 export const getWorkerPool = oncePer((workbench: Workbench) => {
@@ -31,7 +31,7 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
     notices.add('warning', 'Schema folder', `${file} ${problem}`.trim()),
   )
   void schemaFolder.use(settings.preferences().schemaFolder)
-  const workerProcesses = workerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
+  const workerProcesses = createWorkerStore(join(mainFolder, 'worker.js'), startWorker, workbench.timers)
   const workerOptions = {
     workers: workerProcesses,
     // Remembers the values whose decoding has crashed a worker, so that they are not decoded again.

@@ -1,5 +1,5 @@
 import { KafkaClientError, type ClientErrorCode, type ErrorContext } from '../../broker-core/client/client-error.ts'
-import { replacementOf } from '../../broker-core/client/connections/cluster-guard.ts'
+import { findClusterReplacedError } from '../../broker-core/client/connections/cluster-guard.ts'
 import { isReadOnlyError } from '../../broker-core/client/write-guard.ts'
 import { CompressionError } from '../../broker-core/kafka/env/codec.ts'
 import { CorruptRecords } from '../../broker-core/kafka/records/record-varint.ts'
@@ -65,7 +65,7 @@ function toClientFailure(error: KafkaClientError): Failure {
   const permission = missingPermission(error.code, error.context)
   const hint = permission === undefined ? hints[error.code] : 'An administrator of the cluster can give it with an ACL.'
   // Set if the connection's address now leads to a different cluster.
-  const replacement = replacementOf(error)
+  const replacement = findClusterReplacedError(error)
   return {
     code: failureCodes[error.code] ?? 'BROKER',
     message: permission === undefined ? error.message : `The user of this connection lacks the permission ${permission}.`,
@@ -123,7 +123,7 @@ export const cancelled = ({ reason }: AbortSignal): FailureError =>
 /** Describes an error in a few words, for lists of data that could not be loaded. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof KafkaClientError)) return toFailure(error).message
-  if (replacementOf(error) !== undefined || error.code === 'UNSUPPORTED_VERSION') return error.detail
+  if (findClusterReplacedError(error) !== undefined || error.code === 'UNSUPPORTED_VERSION') return error.detail
   // After retries have timed out, the last error before the timeout is more helpful than the timeout itself.
   const last = error.code === 'TIMED_OUT' && error.cause instanceof KafkaClientError ? error.cause : error
   const permission = missingPermission(last.code, last.context)

@@ -29,7 +29,7 @@ const batchBytesMax = 104_857_600
 const isIntactBatch = (batch: Uint8Array): boolean => batchEnd(batch, 0) !== -1 && batchCrcIsValid(batch, 0, crc32c)
 
 /** The largest timestamp of a span; -1 if it has none. */
-export const newestMsOf = ({ header, old }: BatchSpan): number =>
+export const getMaxTimestamp = ({ header, old }: BatchSpan): number =>
   header === undefined ? (old?.newestMs ?? -1) : batchMaxTimestamp(header, 0)
 
 /** Converts the bytes to batches of the current format, skipping damaged ones. */

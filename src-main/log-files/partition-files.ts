@@ -10,7 +10,7 @@ import {
   type BatchSpan,
   type SegmentFile,
   asBatches,
-  newestMsOf as getMaxTimestamp,
+  getMaxTimestamp,
   readValidBatches,
 } from './batch-spans.ts'
 import { offsetEntries, searchEntries, timeEntries, isValidTimeEntry, findLastValidEntry } from './index-files.ts'

@@ -8,7 +8,7 @@ import { decodeText } from '../shared/text/decode-text.ts'
 import { didYouMean } from '../base/yaml/yaml-fields.ts'
 import { shippedViews } from '../chaos/scenarios/local-scenarios.ts'
 import { readScenario, scenarioBytesMax } from '../chaos/scenarios/read-scenario.ts'
-import { junitOf } from '../chaos/scenarios/junit.ts'
+import { formatJunitReport } from '../chaos/scenarios/junit.ts'
 import { renameInScenario } from '../chaos/scenarios/rename.ts'
 import { markdownOf, markdownOfSuite, toOneLine } from '../chaos/scenarios/report.ts'
 import { shippedScenarios } from '../chaos/scenarios/shipped.ts'
@@ -63,7 +63,7 @@ async function run(options: ScenarioOptions): Promise<number> {
   const markdown = single === undefined ? markdownOfSuite(suite) : markdownOf(single)
   await print(options.isJson ? `${JSON.stringify(single ?? suite)}\n` : markdown)
   if (reportFile !== undefined) writeFileSync(reportFile, markdown)
-  if (junitFile !== undefined) writeFileSync(junitFile, junitOf(suite))
+  if (junitFile !== undefined) writeFileSync(junitFile, formatJunitReport(suite))
   return exitStatuses[suite.outcome]
 }
 

@@ -8,7 +8,7 @@ import type { FetchedChunk } from '../../broker-core/client/reading/read-ranges.
 import { refused } from '../base/failures.ts'
 import { formatCount } from '../shared/text/numbers.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
-import { readRange } from '../records/search/record-selection.ts'
+import { toReadRange } from '../records/search/record-selection.ts'
 import { TopicReader } from '../records/reading/topic-reader.ts'
 
 /**
@@ -28,7 +28,7 @@ interface MarkedTopic {
 }
 
 /** Returns a mark for the last acknowledged record of each partition of the target. */
-export const marksOfWritten = ({ partitions }: ImportPosition): LogMark[] =>
+export const listWrittenMarks = ({ partitions }: ImportPosition): LogMark[] =>
   partitions.flatMap(({ partition, last }) => (last === undefined ? [] : { partition, ...last }))
 
 /**
@@ -66,7 +66,7 @@ async function findReplacedMark({ client, topic, signal }: MarkedTopic, marks: r
     if (!isSame) replaced ??= mark
     return true
   }
-  const ranges = marks.map(({ partition, offset }) => readRange({ partition, fromOffset: offset, toOffset: offset + 1 }))
+  const ranges = marks.map(({ partition, offset }) => toReadRange({ partition, fromOffset: offset, toOffset: offset + 1 }))
   try {
     await new TopicReader(client, { topic, isolation: 'read-uncommitted' }).readRanges({ ranges, signal, onChunk })
   } catch (error) {

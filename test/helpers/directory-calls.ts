@@ -9,7 +9,7 @@ import type { CallContext } from '../../src-main/base/calls/handlers.ts'
 import { openedConnection } from '../../src-main/connections/connections.ts'
 import { metadataHandlers, type StorageHandlers, storageHandlers } from '../../src-main/api/handlers/file-handlers.ts'
 import { replicaFiles } from '../../src-main/records/messages/replica-files.ts'
-import { metadataDirectory } from '../../src-main/storage-inspection/directories/known-directories.ts'
+import { createMetadataLogFinder } from '../../src-main/storage-inspection/directories/known-directories.ts'
 
 type FileCall = Extract<CallName, keyof StorageHandlers | `metadata.${string}`>
 
@@ -33,7 +33,7 @@ export function openDirectoryCalls(path: string): DirectoryCalls {
       filesOf: replicaFiles(undefined, opened),
       host: undefined,
     }),
-    ...metadataHandlers(metadataDirectory(undefined, opened)),
+    ...metadataHandlers(createMetadataLogFinder(undefined, opened)),
   }
   const context: CallContext = { signal: new AbortController().signal, caller: { id: 'test', onClose: () => undefined } }
   return {

@@ -30,7 +30,7 @@ import type { PlacedBatches } from '../replication/placed-batches.ts'
 import { closeListeners, openListeners, type ListenerPair } from './listener-pair.ts'
 import { type MetadataNode, metadataNode } from './metadata-node.ts'
 import type { SecurityChange } from './security-change.ts'
-import { openStorage, type OpenStorage, blockingOnLockedFiles } from './open-storage.ts'
+import { openStorage, type OpenStorage, runWhenFilesUnlocked } from './open-storage.ts'
 import { readStoredConfigs } from '../metadata-log/stored-configs.ts'
 import type { ConnectToPeer } from '../peers/peer-connector.ts'
 import { brokerConnector } from './peer-wiring.ts'
@@ -135,8 +135,8 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   const lateBound: { metadata?: MetadataView } = {}
   const layers = createConfigLayers(config, () => lateBound.metadata)
   const traffic = createTrafficMonitor(env, layers)
-  // `blockingOnLockedFiles` runs a step of the startup, and waits while another program has locked one of its files.
-  const readConfigs = () => blockingOnLockedFiles(env, () => readStoredConfigs(config, env))
+  // `runWhenFilesUnlocked` runs a step of the startup, and waits while another program has locked one of its files.
+  const readConfigs = () => runWhenFilesUnlocked(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   const shared = { config, given: properties, env, layers, security, traffic, faults }
   const settings = coordinatorSettings(config, layers)
@@ -144,7 +144,7 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   // A disk failure is fatal during the start. Once the broker is running, the handler is replaced by one that takes only the
   // failed directory offline.
   const diskFailureHandler: { report(failure: StorageFailure): void } = { report: stopWithError }
-  const storage = blockingOnLockedFiles(env, () =>
+  const storage = runWhenFilesUnlocked(env, () =>
     openStorage(config, env, {
       configOf: topic => effectiveTopicConfig(layers, topic),
       // A cordoned log directory gets no new replicas.
@@ -283,7 +283,7 @@ async function openNode(
   try {
     listeners = await openListeners(config, security, env)
     const options = { config, security, env, storage, listeners, bug: reportBug }
-    return { listeners, node: blockingOnLockedFiles(env, () => metadataNode(options)) }
+    return { listeners, node: runWhenFilesUnlocked(env, () => metadataNode(options)) }
   } catch (error) {
     if (listeners !== undefined) await closeListeners(listeners)
     for (const directory of storage.directories.all) directory.abandon()

@@ -14,7 +14,7 @@ import { accessChecks, brokerSecurity } from '../security/broker-security.ts'
 import { metadataNode, type MetadataNode } from './metadata-node.ts'
 import { readStoredConfigs } from '../metadata-log/stored-configs.ts'
 import { watchKeyStoreConfigs } from './follow-stores.ts'
-import { openStorage, blockingOnLockedFiles } from './open-storage.ts'
+import { openStorage, runWhenFilesUnlocked } from './open-storage.ts'
 
 const readyPollMs = 10
 /** A controller never registers as a broker, so it has no broker epoch to write into the clean-shutdown marker. */
@@ -27,7 +27,7 @@ const noBrokerEpoch = -1
 export async function startControllerOnly(config: BrokerConfig, env: Env): Promise<RunningBroker> {
   // `failure.fail` reports a fatal error, such as a disk failure or a bug, which then kills the node.
   const failure = brokerFailure()
-  const storage = blockingOnLockedFiles(env, () => openStorage(config, env, { configOf: () => ({}), onFailure: failure.fail }))
+  const storage = runWhenFilesUnlocked(env, () => openStorage(config, env, { configOf: () => ({}), onFailure: failure.fail }))
   // The listener needs the configs (`layers`), some of which are in the metadata image. It is empty until the node is created below.
   const nodeRef: { node?: MetadataNode } = {}
   const initialImage = emptyImage('')
@@ -38,7 +38,7 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
     throw error
   })
   const listeners = { client: listener, others: [], controller: listener }
-  const node = blockingOnLockedFiles(env, () => metadataNode({ config, security, env, storage, listeners, bug: failure.fail }))
+  const node = runWhenFilesUnlocked(env, () => metadataNode({ config, security, env, storage, listeners, bug: failure.fail }))
   nodeRef.node = node
   const dispatch: Dispatch = createDispatch({
     handlers: controllerListenerHandlers({
@@ -102,7 +102,7 @@ const createEmptyTraffic = ({ clock, compression }: Pick<Env, 'clock' | 'compres
 /** Sets up TLS, SASL and ACLs, and opens the controller listener with them. */
 async function openSecuredListener(config: BrokerConfig, layers: BrokerLayers, env: Env) {
   const traffic = createEmptyTraffic(env)
-  const readConfigs = () => blockingOnLockedFiles(env, () => readStoredConfigs(config, env))
+  const readConfigs = () => runWhenFilesUnlocked(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   return { security, listener: await openControllerListener(config, security, env) }
 }

@@ -1,7 +1,7 @@
 // Opens the log directories of a starting broker or controller, and determines its cluster id.
 import { type Disk, DiskError, withLockWait } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
-import { readSettled } from '../../kafka/env/postponed/settled-view.ts'
+import { readSettledView } from '../../kafka/env/postponed/settled-view.ts'
 import {
   LogDirectoryRefused,
   type LogDirectory,
@@ -74,7 +74,7 @@ export function openStorage(
 }
 
 /** Runs a step of the startup, and blocks while another program has locked a file that it reads. Nothing is served yet (DISK-39). */
-export function blockingOnLockedFiles<T>({ disk, logger }: Env, step: () => T): T {
+export function runWhenFilesUnlocked<T>({ disk, logger }: Env, step: () => T): T {
   const onWaiting = (path: string) => logger.write('warn', 'log-directory.start-delayed', { path, timeoutMs: startLockWaitMs })
   return withLockWait(disk, { timeoutMs: startLockWaitMs, onWaiting }, step)
 }
@@ -107,7 +107,7 @@ function readStoredClusterId(config: BrokerConfig, env: Env): string | undefined
 
 function readProperties(directory: string, env: Env): MetaProperties | undefined {
   // This view shows the directory as it will be once the renames and removals that the last run had to postpone are done.
-  const disk = readSettled(directory, env.disk)
+  const disk = readSettledView(directory, env.disk)
   const path = `${directory}/meta.properties`
   return disk.exists(path) ? parseMetaProperties(new TextDecoder().decode(readWhole(path, disk))) : undefined
 }

@@ -16,7 +16,7 @@ import { checkSecurity } from './security-checks.ts'
 import {
   brokerValueProblem,
   isDefaultValue,
-  togetherProblems as findCombinationProblems,
+  findCombinationProblems,
   unsupportedProblem,
 } from '../../kafka/model/broker-config-rules.ts'
 

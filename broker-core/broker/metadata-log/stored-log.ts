@@ -1,7 +1,7 @@
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import { DiskError, type ReadableDisk } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
-import { readSettled } from '../../kafka/env/postponed/settled-view.ts'
+import { readSettledView } from '../../kafka/env/postponed/settled-view.ts'
 import { readWhole } from '../../kafka/env/whole-file.ts'
 import { baseOffsetsIn, checkpointFileName, parseCheckpointFileName, segmentFileName } from '../../kafka/model/file-names.ts'
 import { batchCrcIsValid, batchLastOffset } from '../../kafka/records/batch-header.ts'
@@ -12,8 +12,8 @@ export type ReadingEnv = Pick<Env, 'disk' | 'crc32c' | 'compression'>
 
 /** Reads the KRaft metadata log in a log directory without changing it. Visits the batches of the latest snapshot, then all later ones. */
 export function visitStoredLog(directory: string, realEnv: ReadingEnv, visit: (batch: Uint8Array) => void): void {
-  // A broker may have postponed some renames and deletions of files. `readSettled` shows the directory as if they were done.
-  const env = { crc32c: realEnv.crc32c, disk: readSettled(directory, realEnv.disk) }
+  // A broker may have postponed some renames and deletions of files. `readSettledView` shows the directory as if they were done.
+  const env = { crc32c: realEnv.crc32c, disk: readSettledView(directory, realEnv.disk) }
   const logDirectory = `${directory}/__cluster_metadata-0`
   const names = env.disk.exists(logDirectory) ? env.disk.list(logDirectory) : []
   const [latestSnapshot] = names.flatMap(name => parseCheckpointFileName(name) ?? []).sort((a, b) => b.endOffset - a.endOffset)

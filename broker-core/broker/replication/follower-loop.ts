@@ -1,5 +1,5 @@
 import { CorruptRecords } from '../../kafka/records/record-varint.ts'
-import { afterError, afterOutOfRange, truncationPoint } from './follower-rules.ts'
+import { chooseErrorAction, chooseOutOfRangeAction, truncationPoint } from './follower-rules.ts'
 import { FollowerSession, type FollowedPartition } from './follower-session.ts'
 import type { Partition } from './partition.ts'
 import type {
@@ -282,7 +282,7 @@ export class FollowerLoop {
   }
 
   async #handleError(followed: FollowedPartition, error: string): Promise<void> {
-    const action = afterError(error)
+    const action = chooseErrorAction(error)
     this.#ports.logger.write('debug', 'follower.partition-error', { ...toLogFields(followed.partition), error })
     if (action === 'out-of-range' && (await this.#handleOutOfRange(followed))) return
     // 'wait' means until the metadata has a newer leader epoch.
@@ -312,7 +312,7 @@ export class FollowerLoop {
     const isGone = partition.isOffline || partition.leaderEpoch !== followed.leaderEpoch
     const hasLeaderOffsets = bounds !== undefined && 'logEndOffset' in bounds
     if (!hasLeaderOffsets || isGone) return false
-    const action = afterOutOfRange(bounds, partition.log.logEndOffset)
+    const action = chooseOutOfRangeAction(bounds, partition.log.logEndOffset)
     if (action.kind === 'truncate' && !partition.truncateTo(action.to)) return false
     // For a new, empty replica this is no cause for a warning: the leader's log just doesn't begin at offset 0.
     const level = partition.log.logEndOffset === 0 ? 'info' : 'warn'

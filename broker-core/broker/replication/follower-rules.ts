@@ -24,7 +24,7 @@ type OutOfRangeAction =
   | { readonly kind: 'continue' }
 
 /** REPL-14: decides what to do after OFFSET_OUT_OF_RANGE. `restart` deletes the follower's whole log, and starts it again at `at`. */
-export function afterOutOfRange(
+export function chooseOutOfRangeAction(
   leader: { readonly logStartOffset: number; readonly logEndOffset: number },
   ownLogEndOffset: number,
 ): OutOfRangeAction {
@@ -34,7 +34,7 @@ export function afterOutOfRange(
 }
 
 /** REPL-16: how to react to the error of one partition. `wait`: do nothing until the metadata has a newer epoch. */
-export function afterError(error: string): 'out-of-range' | 'wait' | 'back-off' {
+export function chooseErrorAction(error: string): 'out-of-range' | 'wait' | 'back-off' {
   switch (error) {
     case 'OFFSET_OUT_OF_RANGE':
       return 'out-of-range'
@@ -49,7 +49,7 @@ export function afterError(error: string): 'out-of-range' | 'wait' | 'back-off' 
  * After DeleteRecords, the leader's log may start in the middle of a batch, but a follower can only append whole batches. If the
  * follower's log is empty and the first fetched batch starts before it, this moves the start of the log back to that batch.
  */
-export function startWithWhole(log: PartitionLog, records: Uint8Array): void {
+export function alignEmptyLogToBatch(log: PartitionLog, records: Uint8Array): void {
   const { logStartOffset, logEndOffset } = log
   if (logStartOffset !== logEndOffset) return
   const isFirstBatchIncomplete = batchEnd(records, 0) < 0

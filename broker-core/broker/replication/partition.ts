@@ -9,7 +9,7 @@ import {
   type ReadResult,
 } from '../storage/partition-log.ts'
 import { WatchList } from './delayed/watch-list.ts'
-import { startWithWhole as alignEmptyLogToBatch } from './follower-rules.ts'
+import { alignEmptyLogToBatch } from './follower-rules.ts'
 import { Leadership } from './leadership.ts'
 import type { AppendOptions, AppendOutcome, PartitionAssignment, PartitionPorts } from './partition-types.ts'
 import { appendPlaced as appendAtOwnOffsets, type PlacedBatches } from './placed-batches.ts'

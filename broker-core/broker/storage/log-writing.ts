@@ -101,7 +101,7 @@ export function roll(log: LogState, baseOffset = log.logEndOffset): void {
  * Validates the batches that a follower has fetched, and returns how much of them to append: all complete batches before the first one
  * whose leader epoch is above `leaderEpochMax`. Throws CorruptRecords if one of those has a wrong CRC or overlaps earlier offsets.
  */
-export function validFromLeader(
+export function measureValidBatches(
   log: LogState,
   batches: Uint8Array,
   leaderEpochMax: number,

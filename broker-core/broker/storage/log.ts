@@ -28,7 +28,7 @@ import {
   type LoadedLog,
   type LogState,
 } from './log-state.ts'
-import { appendBatches, roll, validFromLeader } from './log-writing.ts'
+import { appendBatches, roll, measureValidBatches } from './log-writing.ts'
 import { isGap, type MissingRange } from './recovery/missing-ranges.ts'
 import type {
   AbortedRange,
@@ -156,7 +156,7 @@ export class Log implements PartitionLog {
   appendAsFollower(batches: Uint8Array, options: { leaderEpochMax: number }): { lastOffset: number; batchCount: number } {
     assertOpen(this.#state)
     // Only the valid batches at the start are appended. For example, the response may end with a partial batch.
-    const { sizeBytes: validBytes, batchCount } = validFromLeader(this.#state, batches, options.leaderEpochMax)
+    const { sizeBytes: validBytes, batchCount } = measureValidBatches(this.#state, batches, options.leaderEpochMax)
     for (let position = 0; position < validBytes; position = batchEnd(batches, position)) {
       const epoch = batchLeaderEpoch(batches, position)
       if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, position))

@@ -37,14 +37,14 @@ export async function findHangingTransactions(
   const descriptions = await Promise.all(
     listedTransactions.map(({ transactionalId }) => describeIfExists(client, transactionalId, options)),
   )
-  return hangingAmong(
+  return filterHanging(
     suspects,
     descriptions.filter(description => description !== undefined),
   )
 }
 
 /** Returns the open transactions that no coordinator knows. */
-export function hangingAmong(
+export function filterHanging(
   openTransactions: readonly OpenTransaction[],
   coordinatorTransactions: readonly Pick<TransactionDescription, 'producerId' | 'partitions'>[],
 ): readonly OpenTransaction[] {

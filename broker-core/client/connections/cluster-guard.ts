@@ -40,7 +40,7 @@ export const isOtherCluster = (error: unknown): error is KafkaClientError =>
   error instanceof KafkaClientError && error.code === 'INCONSISTENT_CLUSTER_ID'
 
 /** Returns the details if the error means that the whole cluster was replaced. Undefined for any other error. */
-export const replacementOf = (error: unknown): ClusterReplacedError | undefined =>
+export const findClusterReplacedError = (error: unknown): ClusterReplacedError | undefined =>
   isOtherCluster(error) && error.cause instanceof ClusterReplacedError ? error.cause : undefined
 
 /**

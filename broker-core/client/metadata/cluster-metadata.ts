@@ -32,7 +32,8 @@ export interface PartitionMetadata {
  * Whether a partition is unavailable because it is stored on another broker. That happens when the app opens a single broker's log
  * directory as if it were a whole cluster.
  */
-export const isElsewhere = ({ leaderId, error }: PartitionMetadata): boolean => leaderId < 0 && error === 'REPLICA_NOT_AVAILABLE'
+export const isStoredOnOtherBroker = ({ leaderId, error }: PartitionMetadata): boolean =>
+  leaderId < 0 && error === 'REPLICA_NOT_AVAILABLE'
 
 export interface TopicMetadata {
   readonly name: string

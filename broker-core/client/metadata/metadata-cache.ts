@@ -12,7 +12,7 @@ import { KafkaClientError } from '../client-error.ts'
 import type { ClientSettings } from '../client-options.ts'
 import type { SendOptions } from '../kafka-client.ts'
 import type { BrokerPool } from '../connections/broker-pool.ts'
-import { addressOf, isOtherCluster, replacementOf } from '../connections/cluster-guard.ts'
+import { addressOf, isOtherCluster, findClusterReplacedError } from '../connections/cluster-guard.ts'
 import { type BrokerNode, type ClusterMetadata, noMetadata, RepliedTopics, withLeader, withReply } from './cluster-metadata.ts'
 import { sendHedged } from './hedged-request.ts'
 import { LargeReply, largeReplyBytes } from './large-reply.ts'
@@ -306,7 +306,7 @@ function isSameAtEveryBroker(error: KafkaClientError): boolean {
  * 3. The later error.
  */
 function chooseMoreHelpfulError(earlierError: KafkaClientError, laterError: KafkaClientError): KafkaClientError {
-  const wasClusterReplaced = replacementOf(laterError) !== undefined
+  const wasClusterReplaced = findClusterReplacedError(laterError) !== undefined
   if (wasClusterReplaced) return laterError
   return isOtherCluster(earlierError) ? earlierError : laterError
 }

@@ -3,7 +3,7 @@
 import type { Identity as ProducerIdAndEpoch } from './producer-identity.ts'
 import { BatchBuilder } from './batch-builder.ts'
 import type { BatchMemoryPool } from './buffer-pool.ts'
-import { type Appended, numberAfter, ProducerBatch } from './producer-batch.ts'
+import { type Appended, advanceSequence, ProducerBatch } from './producer-batch.ts'
 
 const epochMax = 32_767
 /** The base sequence of a batch from a producer that is not idempotent. */
@@ -138,7 +138,7 @@ export class PartitionBatches {
     // If the producer has a new id or epoch, the partition switches to it once no batch with the old one is in flight.
     if (this.#inFlight.length === 0 && isNewer(idAndEpoch, this.#idAndEpoch)) this.#startSequence(idAndEpoch)
     batch.stamp = { ...(this.#idAndEpoch ?? idAndEpoch), baseSequence: this.#nextSequence }
-    this.#nextSequence = numberAfter(this.#nextSequence, batch.builder.recordCount)
+    this.#nextSequence = advanceSequence(this.#nextSequence, batch.builder.recordCount)
   }
 
   #startSequence(idAndEpoch: ProducerIdAndEpoch): void {

@@ -92,10 +92,11 @@ export class ProducerBatch {
     half.closedFor = 'full'
     half.attempts = this.attempts + 1
     const { stamp } = this
-    if (stamp !== undefined) half.stamp = { ...stamp, baseSequence: numberAfter(stamp.baseSequence, firstRecordIndex) }
+    if (stamp !== undefined) half.stamp = { ...stamp, baseSequence: advanceSequence(stamp.baseSequence, firstRecordIndex) }
     return half
   }
 }
 
 /** Advances a sequence number by `count` records. The -1 of a producer without idempotence stays as it is. */
-export const numberAfter = (sequence: number, count: number): number => (sequence < 0 ? sequence : sequenceAfter(sequence, count))
+export const advanceSequence = (sequence: number, count: number): number =>
+  sequence < 0 ? sequence : sequenceAfter(sequence, count)

@@ -1,6 +1,6 @@
 // Chooses how many bytes to request for an offset range. A Fetch request cannot name the offset at which to stop, so only its size limit
 // keeps the broker from sending much more than the range. The limit is estimated from the batches that were received so far.
-import { type AnswerBatch, isDamaged } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged } from './fetched-batch.ts'
 import type { KnownTopic } from './read-partition.ts'
 import type { SpareBatches } from './spare-batches.ts'
 
@@ -33,7 +33,7 @@ export function getSharedSizes(topic: KnownTopic): BatchSizes {
 }
 
 /** Adds the batches to the totals in `sizes`. */
-export function noteSizes(sizes: BatchSizes, batches: readonly AnswerBatch[]): void {
+export function noteSizes(sizes: BatchSizes, batches: readonly FetchedOrDamagedBatch[]): void {
   for (const batch of batches) {
     if (isDamaged(batch)) continue
     sizes.bytes += batch.bytes.length

@@ -30,13 +30,13 @@ export interface FetchedBatch {
 }
 
 /** A valid batch, or the damaged bytes in its place. */
-export type AnswerBatch = FetchedBatch | DamagedBatch
+export type FetchedOrDamagedBatch = FetchedBatch | DamagedBatch
 
-export const isDamaged = (batch: AnswerBatch): batch is DamagedBatch => 'damage' in batch
+export const isDamaged = (batch: FetchedOrDamagedBatch): batch is DamagedBatch => 'damage' in batch
 
 export interface ReadAnswer {
   /** Batches that end at or after `fromOffset`, in order of offsets. The first one may start before it. */
-  readonly batches: readonly AnswerBatch[]
+  readonly batches: readonly FetchedOrDamagedBatch[]
   /** Set if the response starts with damaged bytes, and it is unknown where the next valid batch begins. */
   readonly unclear: Uint8Array | undefined
 }
@@ -48,7 +48,7 @@ export function readAnswer(fetched: FetchedPartition, fromOffset: number, env: C
   const { batches, unclear } = batchesInAnswer(fetched.records, { from: fromOffset, highWatermark: fetched.highWatermark }, env)
   // A valid batch is still a plain Uint8Array here, and a damaged one is a `DamagedBatch`.
   const outcomes = findTransactionOutcomes(fetched, batches, env.compression)
-  const allBatches = batches.map((batch, index): AnswerBatch => {
+  const allBatches = batches.map((batch, index): FetchedOrDamagedBatch => {
     if (!(batch instanceof Uint8Array)) return batch
     const outcome = outcomes[index] ?? 'none'
     return { header: readBatchHeader(batch), lastOffset: batchLastOffset(batch, 0), bytes: batch, outcome }

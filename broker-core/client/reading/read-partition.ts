@@ -6,7 +6,7 @@ import { withContext, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
 import type { FetchTogether } from './fetch-together.ts'
-import { type AnswerBatch, readAnswer, isDamaged, type TransactionOutcome } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, readAnswer, isDamaged, type TransactionOutcome } from './fetched-batch.ts'
 import { batchIsControl, batchProducerId, batchHeaderBytes, batchSizeBytes } from '../../kafka/records/batch-header.ts'
 import type { ClientEnv } from '../client-options.ts'
 import { damagedBatch } from './answer-batches.ts'
@@ -36,7 +36,7 @@ export interface PartitionRequest extends TopicPartition {
 
 export interface PartitionAnswer {
   /** In order of offsets, including aborted batches and transaction markers. */
-  readonly batches: readonly AnswerBatch[]
+  readonly batches: readonly FetchedOrDamagedBatch[]
   /** The requested offset, or the start of the log if that is later. The first batch may start before it. */
   readonly fromOffset: number
   /** The offset after the last batch. The requested offset if there were no batches. */
@@ -110,7 +110,7 @@ async function extractBatches(
   request: PartitionRequest,
   fetched: FetchedPartition,
   endOffset: number,
-): Promise<readonly AnswerBatch[]> {
+): Promise<readonly FetchedOrDamagedBatch[]> {
   const { offset } = request
   const isUnexpectedlyEmpty = fetched.records.length === 0 && offset < endOffset
   // Brokers with tiered storage may need a moment, and return nothing unless the request waits.
@@ -201,12 +201,13 @@ const markerFetchBytes = 1_048_576
  */
 async function resolveOpenTransactions(
   client: KafkaClient,
-  batches: readonly AnswerBatch[],
+  batches: readonly FetchedOrDamagedBatch[],
   highWatermark: number,
   fetch: (offset: number, bytesMax: number) => Promise<FetchedPartition>,
-): Promise<readonly AnswerBatch[]> {
+): Promise<readonly FetchedOrDamagedBatch[]> {
   // Returns -1 unless the batch belongs to an open transaction.
-  const findOpenProducerId = (batch: AnswerBatch) => (isDamaged(batch) || batch.outcome !== 'open' ? -1 : batch.header.producerId)
+  const findOpenProducerId = (batch: FetchedOrDamagedBatch) =>
+    isDamaged(batch) || batch.outcome !== 'open' ? -1 : batch.header.producerId
   const openProducerIds = new Set(batches.map(findOpenProducerId).filter(id => id >= 0))
   const outcomesByProducerId = new Map<number, TransactionOutcome>()
   let offset = (batches.at(-1)?.lastOffset ?? highWatermark) + 1
@@ -249,7 +250,7 @@ const followingBytes = 65_536
  * Finds the end of a damaged part that is longer than the response, by requesting more bytes or later offsets. Returns that part as a
  * damaged batch, so that the caller can continue after it.
  */
-async function skipDamage(position: DamagedPosition): Promise<readonly AnswerBatch[]> {
+async function skipDamage(position: DamagedPosition): Promise<readonly FetchedOrDamagedBatch[]> {
   const { offset, endOffset, env } = position
   const fetched = await fetchMoreBytes(position)
   const { batches } = readAnswer(fetched, offset, env)

@@ -19,7 +19,7 @@ import {
   partitionBytesMax,
   fetchResponseBytesMax,
 } from './fetch-size.ts'
-import { type AnswerBatch, isDamaged, readAnswer as parseBatches } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged, readAnswer as parseBatches } from './fetched-batch.ts'
 import { isOtherTopic, type KnownTopic, type PartitionAnswer, topicRecreated, readPartition } from './read-partition.ts'
 import type { SpareBatches } from './spare-batches.ts'
 
@@ -45,7 +45,7 @@ export interface FetchedChunk {
   readonly from: number
   /** The end of the range, exclusive. The last batch may continue after it. */
   readonly to: number
-  readonly batches: readonly AnswerBatch[]
+  readonly batches: readonly FetchedOrDamagedBatch[]
   /** The number of bytes received. */
   readonly bytes: number
 }
@@ -284,9 +284,9 @@ async function advanceRanges(
   return { steps, newUnstableRanges }
 }
 
-const getFirstOffset = (batch: AnswerBatch): number => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset)
+const getFirstOffset = (batch: FetchedOrDamagedBatch): number => (isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset)
 
-function findOffsetAfter(batches: readonly AnswerBatch[]): number | undefined {
+function findOffsetAfter(batches: readonly FetchedOrDamagedBatch[]): number | undefined {
   const lastBatch = batches.at(-1)
   return lastBatch === undefined ? undefined : lastBatch.lastOffset + 1
 }

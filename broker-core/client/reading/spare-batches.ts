@@ -1,4 +1,4 @@
-import { type AnswerBatch, type FetchedBatch, isDamaged } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, type FetchedBatch, isDamaged } from './fetched-batch.ts'
 
 interface OffsetRange {
   readonly from: number
@@ -23,7 +23,7 @@ export class SpareBatches {
   }
 
   /** Caches the received batches that have offsets outside of the range that is being read. */
-  keep(received: readonly AnswerBatch[], { from, to }: OffsetRange): void {
+  keep(received: readonly FetchedOrDamagedBatch[], { from, to }: OffsetRange): void {
     let bytes = this.#batches.reduce((sum, it) => sum + it.bytes.length, 0)
     for (const batch of received) {
       if (isDamaged(batch)) continue

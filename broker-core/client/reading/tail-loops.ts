@@ -6,7 +6,7 @@ import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { TopicMetadata } from '../metadata/cluster-metadata.ts'
 import { fetchPartitions, type FetchedPartition } from './fetch-partitions.ts'
-import { type AnswerBatch, isDamaged, readAnswer as splitIntoBatches } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged, readAnswer as splitIntoBatches } from './fetched-batch.ts'
 import { readPartition } from './read-partition.ts'
 import type { OnTailError, Receive, TailOptions } from './topic-tail.ts'
 
@@ -272,7 +272,7 @@ export class Tail {
    * Returns the batches of a response from an offset on. If the response does not show where damaged bytes end, or whether a transaction
    * was aborted, `readPartition` reads the partition again to find out.
    */
-  async #readBatches(fetched: FetchedPartition, offset: number): Promise<readonly AnswerBatch[]> {
+  async #readBatches(fetched: FetchedPartition, offset: number): Promise<readonly FetchedOrDamagedBatch[]> {
     const { batches, unclear: damageOfUnknownLength } = splitIntoBatches(fetched, offset, this.#client.env)
     const isConclusive =
       damageOfUnknownLength === undefined && batches.every(batch => isDamaged(batch) || batch.outcome !== 'unknown')

@@ -4,7 +4,7 @@ import type { CancelSignal } from '../cancel.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { FetchedPartition } from './fetch-partitions.ts'
-import type { AnswerBatch } from './fetched-batch.ts'
+import type { FetchedOrDamagedBatch } from './fetched-batch.ts'
 import { Tail } from './tail-loops.ts'
 
 export interface TailOptions {
@@ -30,7 +30,7 @@ export interface TailOptions {
 }
 
 export interface TailBatches extends TopicPartition {
-  readonly batches: readonly AnswerBatch[]
+  readonly batches: readonly FetchedOrDamagedBatch[]
   /** The first batch may start before this offset. Those records were already delivered. */
   readonly fromOffset: number
   readonly highWatermark: number

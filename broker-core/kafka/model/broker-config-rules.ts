@@ -116,7 +116,7 @@ const combinationRules: readonly CombinationRule[] = [
  * configured, and the problem is reported under that name. Example: `replica.fetch.wait.max.ms=60000` exceeds the default of
  * `replica.lag.time.max.ms`.
  */
-export function togetherProblems(configuredValues: ReadonlyMap<string, string>): { name: string; message: string }[] {
+export function findCombinationProblems(configuredValues: ReadonlyMap<string, string>): { name: string; message: string }[] {
   const readText: ReadText = name => configuredValues.get(name) ?? brokerConfigEntry(name)?.fallback ?? null
   const readNumber: ReadNumber = name => Number(readText(name) ?? Number.NaN)
   return combinationRules.flatMap(({ isBroken, requirement, names }) => {

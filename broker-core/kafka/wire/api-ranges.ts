@@ -21,7 +21,7 @@ export interface ApiRanges {
 export const newestFirstVersion = 4
 
 /** Sends ApiVersions. If the peer does not know the version, sends it again in the one that the peer names (KIP-511). */
-export async function apiRangesOf(link: Pick<Link, 'call'>, firstVersion = newestFirstVersion): Promise<ApiRanges> {
+export async function requestApiRanges(link: Pick<Link, 'call'>, firstVersion = newestFirstVersion): Promise<ApiRanges> {
   const request = {
     ...apiVersions.request.zero,
     ...clientSoftware,

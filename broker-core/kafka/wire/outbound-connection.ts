@@ -6,12 +6,12 @@ import type { Env } from '../env/env.ts'
 import type { ConnectOptions, Endpoint, NetworkError, Socket, TlsOptions } from '../env/network.ts'
 import type { Api, RequestOf, ResponseOf } from '../protocol/api.ts'
 import { decodeResponse, encodeRequest } from '../protocol/frames.ts'
-import { apiRangesOf, newestFirstVersion, type ApiRanges } from './api-ranges.ts'
+import { requestApiRanges, newestFirstVersion, type ApiRanges } from './api-ranges.ts'
 import { createBorrowingSplitter } from './borrowing-splitter.ts'
 import { ConnectionLost } from './connection-errors.ts'
 import { createFrameSplitter, frameBytesMaxDefault } from './frame-splitter.ts'
 import { createRequestQueue, type OnBytes, type RequestQueue } from './request-queue.ts'
-import { authenticate, exchangeOf, type SaslCredentials } from './sasl-client.ts'
+import { authenticate, prepareSaslExchange, type SaslCredentials } from './sasl-client.ts'
 
 export interface ConnectionOptions {
   readonly clientId: string
@@ -96,7 +96,7 @@ export async function openConnection(
   const socket = await env.network.connect(endpoint, connectOptions)
   const link = createLink(socket, endpoint, options, env)
   try {
-    const apiRanges = await apiRangesOf(link, options.firstVersion ?? newestFirstVersion)
+    const apiRanges = await requestApiRanges(link, options.firstVersion ?? newestFirstVersion)
     const connection = { ...link, apiRanges, negotiatedVersion: apiRanges.newest }
     if (options.sasl !== undefined) await openSession(connection, options.sasl, env)
     return connection
@@ -193,7 +193,7 @@ export async function openSession(
   async function renew(): Promise<void> {
     // Preparing the SASL exchange fails if no new token can be obtained. The current session then runs until it expires, and the next
     // connection reports the error.
-    const exchange = await exchangeOf(credentials, connection.endpoint, env).catch(() => undefined)
+    const exchange = await prepareSaslExchange(credentials, connection.endpoint, env).catch(() => undefined)
     if (exchange === undefined) return
     try {
       const lifetimeMs = await authenticate(connection, credentials.mechanism, exchange)
@@ -203,7 +203,7 @@ export async function openSession(
     }
   }
   void connection.closed.then(() => cancelRenewal?.())
-  const firstExchange = await exchangeOf(credentials, connection.endpoint, env)
+  const firstExchange = await prepareSaslExchange(credentials, connection.endpoint, env)
   const firstLifetimeMs = await authenticate(connection, credentials.mechanism, firstExchange)
   scheduleRenewal(firstLifetimeMs)
 }

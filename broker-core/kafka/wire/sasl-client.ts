@@ -1,4 +1,4 @@
-// The client side of SASL authentication. `exchangeOf` prepares the messages of a mechanism, and `authenticate` sends them to a broker.
+// The client side of SASL authentication. `prepareSaslExchange` prepares the messages of a mechanism, and `authenticate` sends them to a broker.
 import type { Env } from '../env/env.ts'
 import type { Endpoint } from '../env/network.ts'
 import { errorName } from '../model/kafka-errors.ts'
@@ -58,7 +58,7 @@ export interface SaslExchange {
 }
 
 /** Prepares the exchange, which needs no connection yet. Rejects with AuthenticationFailed when no token is available. */
-export async function exchangeOf(
+export async function prepareSaslExchange(
   credentials: SaslCredentials,
   endpoint: Endpoint,
   env: Pick<Env, 'random' | 'digest'>,

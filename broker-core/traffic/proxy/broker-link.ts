@@ -6,7 +6,7 @@ import type { Endpoint, NetworkError, Socket } from '../../kafka/env/network.ts'
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../kafka/protocol/frames.ts'
 import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
-import { type ApiRanges, apiRangesOf } from '../../kafka/wire/api-ranges.ts'
+import { type ApiRanges, requestApiRanges } from '../../kafka/wire/api-ranges.ts'
 import { ConnectionLost } from '../../kafka/wire/connection-errors.ts'
 import { replyMemory } from '../../kafka/wire/inbound-memory.ts'
 import { openSession } from '../../kafka/wire/outbound-connection.ts'
@@ -130,7 +130,7 @@ export class BrokerLink {
 
   /** Sends ApiVersions, once. Every broker knows version 0, and some close the connection on newer ones. */
   apiRanges(): Promise<ApiRanges> {
-    this.#ranges ??= apiRangesOf({ call: (api, version, request) => this.#call(api, version, request) }, 0)
+    this.#ranges ??= requestApiRanges({ call: (api, version, request) => this.#call(api, version, request) }, 0)
     return this.#ranges
   }
 

@@ -1,4 +1,4 @@
-import { isElsewhere as isUnavailable, type ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { isStoredOnOtherBroker, type ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { LocalClusterView } from '../../contract/views/local-cluster.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
@@ -42,7 +42,7 @@ export function brokerStartTimes({
 export function nextBalanceStep({ topics }: Pick<ClusterMetadata, 'topics'>): 'elect' | 'wait' | 'done' {
   const ledByOtherReplica = [...topics.values()]
     .flatMap(topic => topic.partitions)
-    .filter(it => !isUnavailable(it) && it.leaderId !== it.replicas[0])
+    .filter(it => !isStoredOnOtherBroker(it) && it.leaderId !== it.replicas[0])
   if (ledByOtherReplica.length === 0) return 'done'
   return ledByOtherReplica.some(({ isr, replicas }) => isr.includes(replicas[0] ?? -1)) ? 'elect' : 'wait'
 }

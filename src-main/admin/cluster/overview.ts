@@ -2,7 +2,7 @@
 import { describeCluster, describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
 import type { ClusterDescription, QuorumDescription } from '../../../broker-core/client/admin/cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { isElsewhere, type PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { isStoredOnOtherBroker, type PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ConnectionView } from '../../contract/views/app.ts'
 import type { BrokerView, ClusterHealth, ClusterOverview, QuorumView } from '../../contract/views/cluster.ts'
 import { reasonOf } from '../../base/failures.ts'
@@ -157,7 +157,7 @@ export function computeClusterHealth(topics: Topics, topicDetails: Pick<TopicDet
 
 function isUnderMinIsr(partition: PartitionMetadata, minIsr: number): boolean {
   // When the app opens one broker's log directory as a cluster, nothing is known about the partitions on the other brokers.
-  if (isElsewhere(partition)) return false
+  if (isStoredOnOtherBroker(partition)) return false
   // Brokers cap min.insync.replicas at the replication factor.
   return partition.isr.length < Math.min(minIsr, partition.replicas.length)
 }

@@ -1,5 +1,9 @@
 // Builds a topic's row in the list of topics from values that are already in memory, without sending a request.
-import { isElsewhere, type PartitionMetadata, type TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import {
+  isStoredOnOtherBroker,
+  type PartitionMetadata,
+  type TopicMetadata,
+} from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 import type { TopicSummary } from '../../contract/views/topics.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
@@ -14,7 +18,7 @@ interface SummarySources {
 export function summarizeTopic(topic: TopicMetadata, sources: SummarySources): TopicSummary {
   const { sampler, topicDetails } = sources
   // The app can open one broker's log directory as a cluster. The partitions on other brokers are then left out of the totals.
-  const readableTopic = { ...topic, partitions: topic.partitions.filter(it => !isElsewhere(it)) }
+  const readableTopic = { ...topic, partitions: topic.partitions.filter(it => !isStoredOnOtherBroker(it)) }
   const retention = topicDetails.config(topic.name, 'retention.ms')
   const cleanupPolicy = topicDetails.config(topic.name, 'cleanup.policy') ?? null
   const records = countRecords(readableTopic, sources)

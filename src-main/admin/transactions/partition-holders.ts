@@ -3,7 +3,7 @@
 import { listOffsets, type OffsetAnswer } from '../../../broker-core/client/admin/offsets.ts'
 import { type ActiveProducer, describeProducersOn } from '../../../broker-core/client/admin/transactions.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { type ClusterMetadata, isElsewhere } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { type ClusterMetadata, isStoredOnOtherBroker } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 
@@ -31,9 +31,9 @@ export async function findUnstablePartitions(
   { topics }: ClusterMetadata,
   signal: AbortSignal,
 ): Promise<{ readonly unstablePartitions: readonly PartitionEnds[]; readonly failedPartitions: readonly TopicPartition[] }> {
-  // The app can open one broker's log directory as a cluster. `isElsewhere` is then true for the partitions of other brokers.
+  // The app can open one broker's log directory as a cluster. `isStoredOnOtherBroker` is then true for the partitions of other brokers.
   const queries = [...topics].flatMap(([topic, { partitions }]) =>
-    partitions.filter(it => !isElsewhere(it)).map(({ partition }) => ({ topic, partition, at: 'latest' }) as const),
+    partitions.filter(it => !isStoredOnOtherBroker(it)).map(({ partition }) => ({ topic, partition, at: 'latest' }) as const),
   )
   const options = { signal, timeoutMs: requestTimeoutMs }
   // The end offsets must be read first. Otherwise, records that arrive between the two requests would seem to be held back.

@@ -2,7 +2,7 @@
 // state of a transaction, such as Ongoing or PrepareCommit.
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { isDamaged, type AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { isDamaged, type FetchedOrDamagedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { tailPartitions } from '../../../broker-core/client/reading/topic-tail.ts'
 import {
   decodeTransactionRecord,
@@ -134,7 +134,7 @@ async function findStartPositions(client: KafkaClient, fromMs: number, signal: A
   }))
 }
 
-function decodeSteps(client: KafkaClient, batches: readonly AnswerBatch[], from: number): TransactionStep[] {
+function decodeSteps(client: KafkaClient, batches: readonly FetchedOrDamagedBatch[], from: number): TransactionStep[] {
   const readOptions = { compression: client.env.compression, from }
   const steps: TransactionStep[] = []
   for (const batch of batches) {

@@ -1,7 +1,7 @@
 // Finds the groups that cannot advance until an open transaction ends.
 // Example: the last stable offset is 100. A group that has committed 100 is waiting, and so is one at 99 if that offset is a marker.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { type AnswerBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
@@ -76,7 +76,7 @@ export async function readCommittedBatches(
   signal: AbortSignal,
 ) {
   const reader = new TopicReader(client, { topic: from.topic, isolation: 'read-committed' })
-  const batches: AnswerBatch[] = []
+  const batches: FetchedOrDamagedBatch[] = []
   let nextOffset = from.offset
   try {
     for (let bytes = 0; nextOffset < end && bytes < readBytesMax; ) {
@@ -93,5 +93,5 @@ export async function readCommittedBatches(
 }
 
 /** Whether a read_committed consumer would get anything from the batch. A damaged batch is assumed to have records. */
-export const hasRecords = (batch: AnswerBatch): boolean =>
+export const hasRecords = (batch: FetchedOrDamagedBatch): boolean =>
   isDamaged(batch) || (!batchIsControl(batch.bytes, 0) && batch.outcome !== 'aborted')

@@ -170,7 +170,7 @@ export async function loadConsumersSample({ sampler }: ConnectionMonitor): Promi
 }
 
 /** Tells the sampler that a topic and its first consumer groups are on screen, so that it samples them before the others. */
-export function showConsumers(
+export function markConsumersOnScreen(
   { sampler }: ConnectionMonitor,
   topic: string,
   groups: readonly { readonly group: string }[],
@@ -205,7 +205,7 @@ function consumerHandlers({ monitors }: Workbench): ConsumerHandlers {
       await sampler.untilRead(allGroupsTimeoutMs)
       const sampleInfo = { asOfMs: sampler.now.value.asOfMs, ...describeMissingGroups(sampler) }
       const groups = await listTopicConsumers(topic, selectConsumers(sampler, topic), createTimeSlicer(monitor.client.env))
-      showConsumers(monitor, topic, groups)
+      markConsumersOnScreen(monitor, topic, groups)
       return { topic, ...sampleInfo, groups }
     },
     'topics.watchConsumers': ({ connection, topic }, { signal }) =>

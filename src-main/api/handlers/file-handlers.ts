@@ -1,7 +1,7 @@
 import {
   knownDirectories,
   type KnownDirectory,
-  metadataDirectory,
+  createMetadataLogFinder,
 } from '../../storage-inspection/directories/known-directories.ts'
 import { notFound, refused } from '../../base/failures.ts'
 import type { HandlersOf, Handlers } from '../../base/calls/handlers.ts'
@@ -38,7 +38,7 @@ import { watchTopicStorage } from '../../storage-inspection/segments/topic-stora
 export function fileHandlers(workbench: Workbench): HandlersOf<'storage' | 'metadata' | 'directories'> {
   // `host` runs the local cluster, and `openTarget` is the cluster or log directory that was named on the command line.
   const { host, open: openTarget } = workbench
-  const metadataOf = metadataDirectory(host, openTarget)
+  const metadataOf = createMetadataLogFinder(host, openTarget)
   const regularFilesOf = replicaFiles(host, openTarget)
   const filesOf = (connection: string) => {
     // The temporary practice cluster, on which the interactive labs run, has its own data directory.

@@ -4,12 +4,12 @@
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
-import { emitted as streamEmittedItems } from '../../base/calls/emitted.ts'
+import { streamEmitted } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { Failure } from '../../contract/failure.ts'
 import type { ClusterFigures, ConnectionHealth, RateSample } from '../../contract/views/cluster.ts'
 import { knownRecords } from '../../contract/lag.ts'
-import { listedBrief } from '../../monitoring/diagnosis/cluster/brief.ts'
+import { buildListBrief } from '../../monitoring/diagnosis/cluster/brief.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { computeClusterHealth } from '../../admin/cluster/overview.ts'
 import type { Clusters } from '../../connections/clusters.ts'
@@ -46,7 +46,7 @@ export function healthHandlers(sources: HealthSources): Pick<Handlers, 'health.w
       const pollAll = async (emit: (item: HealthItem) => void, stop: AbortSignal) => {
         await Promise.all(connections.map(id => pollHealth(id, sources, health => emit([health]), stop)))
       }
-      return streamEmittedItems(signal, pollAll, mergeUnreadItems)
+      return streamEmitted(signal, pollAll, mergeUnreadItems)
     },
   }
 }
@@ -86,7 +86,7 @@ async function checkHealth(
     const localClusterView = connection === localConnection ? host?.view.value : undefined
     const diagnosis = monitor === undefined ? undefined : await findingsOf(connection).now()
     // The brief is a one-line status, such as "All replicas in sync".
-    const brief = listedBrief({ figures, local: localClusterView, diagnosis })
+    const brief = buildListBrief({ figures, local: localClusterView, diagnosis })
     return { connection, failure: null, figures: { ...figures, brief } }
   } catch (error) {
     return { connection, failure: toShortFailure(error), figures: null }

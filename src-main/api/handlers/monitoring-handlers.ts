@@ -19,7 +19,7 @@ import {
   listGroupProgress,
   selectConsumers,
 } from '../../admin/topics/topic-consumers.ts'
-import { loadConsumersSample, showConsumers as markAsOnScreen } from './cluster-handlers.ts'
+import { loadConsumersSample, markConsumersOnScreen } from './cluster-handlers.ts'
 import type { Workbench } from '../workbench.ts'
 import { getProxies } from './proxy-handlers.ts'
 import { getDiagnoses } from './finding-handlers.ts'
@@ -54,7 +54,7 @@ function applicationHandlers(workbench: Workbench): HandlersOf<'applications'> {
       const [{ asOfMs }, responses] = await Promise.all([loadConsumersSample(monitor), producerQuery])
       const sample = selectConsumers(monitor.sampler, record.topic)
       // The sampler polls the topics and groups that are on screen first.
-      markAsOnScreen(monitor, record.topic, sample.groups)
+      markConsumersOnScreen(monitor, record.topic, sample.groups)
       const producer = [...(responses?.values() ?? [])].find(it => it !== null)
       return {
         author: producer === undefined ? null : { name: clientName(producer), client: producer.key },

@@ -5,7 +5,7 @@ import { jobsMax, tailsMax } from '../../contract/limits.ts'
 import type { ScanItem, TailItem } from '../../contract/views/search.ts'
 import type { CallContext, Handlers, HandlersOf } from '../../base/calls/handlers.ts'
 import { openUiFiles } from '../../transfer/ui-files.ts'
-import { withUnfinishedFile } from '../../transfer/export/export.ts'
+import { withPartialFileCleanup } from '../../transfer/export/export.ts'
 import {
   limitConcurrency,
   describeFilterCrash,
@@ -74,9 +74,9 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
     async *'transfer.export'(request, { signal }) {
       validateFilter(request.filter)
       const path = resolvePath(request.path)
-      // `withUnfinishedFile` deletes the partial file if the worker is killed.
+      // `withPartialFileCleanup` deletes the partial file if the worker is killed.
       const runExport = () => workers.stream('transfer.export', () => ({ ...request, path }), { signal })
-      yield* streamWithinLimit(acquireJobSlot, () => withUnfinishedFile(path, runExport))
+      yield* streamWithinLimit(acquireJobSlot, () => withPartialFileCleanup(path, runExport))
     },
     'transfer.upload': chunk => files.upload(chunk),
     'transfer.download': chunk => files.download({ ...chunk, path: resolvePath(chunk.path) }),

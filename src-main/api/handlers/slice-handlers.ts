@@ -3,7 +3,7 @@
 // - The local cluster (`workbench.host`). The slice is read into a temporary staging folder, and imported from there at once.
 // Before an import, the user is shown the `takenNames`: the slice's topics that already exist in the local cluster.
 import { stat } from 'node:fs/promises'
-import { emitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, newest } from '../../base/calls/emitted.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import { discardPath } from '../../base/files/file-operations.ts'
@@ -20,7 +20,7 @@ import { localConnection } from '../../connections/connections.ts'
 import { checkImport, findExistingTopics } from '../../transfer/slices/import/check-import.ts'
 import { importSlice, type ImportTarget } from '../../transfer/slices/import/import-slice.ts'
 import { noProgress, summarizeSlice } from '../../transfer/slices/slice-meter.ts'
-import { withUnfinishedFile } from '../../transfer/export/export.ts'
+import { withPartialFileCleanup } from '../../transfer/export/export.ts'
 import { limitConcurrency, createDedicatedWorkers } from '../workers/dedicated-worker.ts'
 import { WorkerLost } from '../workers/worker-watch.ts'
 import { streamWithinLimit, getRegistries, getWorkerPool } from '../worker-pool.ts'
@@ -49,9 +49,9 @@ export function sliceHandlers(workbench: Workbench): HandlersOf<'slices'> {
       const { target } = request
       if (target.kind === 'local') return yield* runAsJob(() => takeIntoCluster(workbench, request, target.names, signal))
       const path = resolvePath(target.path)
-      // `withUnfinishedFile` removes the partial bundle if the worker is killed.
+      // `withPartialFileCleanup` removes the partial bundle if the worker is killed.
       yield* runAsJob(() =>
-        withUnfinishedFile(path, () => readSlice(workbench, { ...request, target: { ...target, path } }, signal)),
+        withPartialFileCleanup(path, () => readSlice(workbench, { ...request, target: { ...target, path } }, signal)),
       )
     },
     async 'slices.inspect'(request) {
@@ -184,5 +184,5 @@ function runImport(
       throw clusterReplaced.aborted ? cancelled(clusterReplaced) : error
     })
   // Turns the emitted progress into a stream. A slow reader gets only the newest item.
-  return emitted(signal, runUntilReplaced, newest)
+  return streamEmitted(signal, runUntilReplaced, newest)
 }

@@ -75,11 +75,8 @@ export function schemaCalls(context: WorkerContext): Partial<Handlers> {
     // Checks whether a topic's newest records can be read with a schema. The code for this is loaded on first use.
     async 'registry.fit'(request, { signal }) {
       const { checkRecords } = await import('../../records/schema-check/check-records.ts')
-      const decoding = createRequestDecoding(
-        context,
-        autoDecoders(request.topic),
-        (await connections.open(request.connection)).schemas,
-      )
+      const { schemas } = await connections.open(request.connection)
+      const decoding = createRequestDecoding(context, autoDecoders(request.topic), schemas)
       return await checkRecords({ ...(await openCheckSources(request)), decoding }, request, signal)
     },
     async 'registry.outlines'({ connection, subject, versions }, { signal }) {

@@ -2,10 +2,11 @@
 // Most of them return a stream, and have the same structure:
 // - `sources.run` gives the job its own Kafka client. `runScan` does too, and lets that client reuse batches from earlier scans.
 // - `createRequestDecoding` creates the key and value decoders that the request names.
-// - `emitted` turns the job's `emit` calls into a stream. If the caller reads slowly, its last argument merges the unread items.
-import { emitted, newest as keepNewestItem } from '../../base/calls/emitted.ts'
+// - `streamEmitted` turns the job's `emit` calls into a stream. If the caller reads slowly, its last argument merges the unread items.
+import { streamEmitted, newest as keepNewestItem } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput } from '../../base/failures.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
 import type { ComparisonItem } from '../../contract/views/comparison.ts'
 import type { ScanItem } from '../../contract/views/search.ts'
 import type { FieldStats } from '../../contract/views/stats.ts'
@@ -21,6 +22,22 @@ import { autoDecoders, createRequestDecoding, newSeed, runScan, scanClientId, ty
 
 const tailClientId = 'brokerbench'
 
+/** Compares two topics, which may be on different clusters. Streams the progress, and then the result. */
+function runComparison(context: WorkerContext, request: ParsedOf<'records.compare'>, signal: AbortSignal) {
+  const { sources } = context
+  return sources.run(request.connection, scanClientId, firstSource =>
+    sources.run(request.to.connection, scanClientId, secondSource => {
+      const first = { client: firstSource.client, decoding: createRequestDecoding(context, request, firstSource.schemas) }
+      const second = { client: secondSource.client, decoding: createRequestDecoding(context, request.to, secondSource.schemas) }
+      const run = async (emit: (item: ComparisonItem) => void, runSignal: AbortSignal) => {
+        const onProgress = (progress: number) => emit({ state: 'running', progress })
+        emit(await compareTopics({ request, first, second, signal: runSignal, onProgress, busy: context.announceSlowStep }))
+      }
+      return streamEmitted(signal, run, keepNewestItem)
+    }),
+  )
+}
+
 export const searchWorkerCalls = (context: WorkerContext) => {
   const { sources } = context
   // A key table lists the distinct keys of a topic. `keys.read` builds one, and `keys.page` returns pages of it.
@@ -30,7 +47,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
     'records.scan': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
-        return emitted(
+        return streamEmitted(
           signal,
           (emit, runSignal) => scan({ client, request, decoding, signal: runSignal, emit }),
           dropOutdatedProgress,
@@ -39,25 +56,13 @@ export const searchWorkerCalls = (context: WorkerContext) => {
     'records.stats': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) => {
         const source = { client, request, decoding: createRequestDecoding(context, request, schemas) }
-        return emitted<FieldStats>(
+        return streamEmitted<FieldStats>(
           signal,
           async (emit, runSignal) => emit(await computeStats({ ...source, signal: runSignal, onProgress: emit })),
           keepNewestItem,
         )
       }),
-    'records.compare': (request, { signal }) =>
-      sources.run(request.connection, scanClientId, firstSource =>
-        sources.run(request.to.connection, scanClientId, secondSource => {
-          const first = { client: firstSource.client, decoding: createRequestDecoding(context, request, firstSource.schemas) }
-          const secondDecoding = createRequestDecoding(context, request.to, secondSource.schemas)
-          const second = { client: secondSource.client, decoding: secondDecoding }
-          const run = async (emit: (item: ComparisonItem) => void, runSignal: AbortSignal) => {
-            const onProgress = (progress: number) => emit({ state: 'running', progress })
-            emit(await compareTopics({ request, first, second, signal: runSignal, onProgress, busy: context.announceSlowStep }))
-          }
-          return emitted(signal, run, keepNewestItem)
-        }),
-      ),
+    'records.compare': (request, { signal }) => runComparison(context, request, signal),
     async 'records.testFilter'(request, { signal }) {
       const { client, schemas } = await sources.open(request.connection)
       const decoding = createRequestDecoding(context, request, schemas)
@@ -75,7 +80,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
     'trace.follow': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const decodingFor = (topic: string) => createRequestDecoding(context, autoDecoders(topic), schemas)
-        return emitted(signal, (emit, runSignal) =>
+        return streamEmitted(signal, (emit, runSignal) =>
           traceTopics({ client, request, decodingOf: decodingFor, signal: runSignal, emit }),
         )
       }),
@@ -91,7 +96,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
         const { runCompactionForecast } = await import('../../storage-inspection/forecast/worker-forecast.ts')
         const { directory } = sources.get(request.connection)
         const logSource = { client, files, directory }
-        yield* emitted(
+        yield* streamEmitted(
           signal,
           (emit, runSignal) => runCompactionForecast(request, { ...logSource, signal: runSignal, emit }),
           keepNewestItem,

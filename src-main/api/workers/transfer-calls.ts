@@ -3,7 +3,7 @@
 // Short calls share one pair, from `sources.open`. A long job gets its own from `sources.run`, which also takes the client id to use.
 import { setMaxListeners } from 'node:events'
 import { basename, isAbsolute } from 'node:path'
-import { emitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, newest } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { CopyProgress } from '../../contract/views/copy.ts'
@@ -46,7 +46,7 @@ import {
 const streamProgress = <Progress>(
   signal: AbortSignal,
   job: (emit: (progress: Progress) => void, runSignal: AbortSignal) => Promise<void>,
-): AsyncGenerator<Progress, void> => emitted<Progress>(signal, job, newest)
+): AsyncGenerator<Progress, void> => streamEmitted<Progress>(signal, job, newest)
 
 /** Handlers that write records or files. The main process checks whether that is allowed, and passes absolute paths. */
 export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {
@@ -258,7 +258,7 @@ export function deadLetterCalls(context: WorkerContext): Partial<Handlers> {
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
         // Each item carries records, so all items are streamed, and not just the newest.
-        return emitted(signal, async (emit, runSignal) => {
+        return streamEmitted(signal, async (emit, runSignal) => {
           const reader = { ...request, client, signal: runSignal }
           // An unreadable journal is ignored here, because `deadLetters.sent` reports it.
           const replays = (await openJournal(request.connection, reader).catch(() => undefined))?.entries() ?? []

@@ -92,7 +92,7 @@ export interface WorkerStore {
 }
 
 /** Keeps one worker ready for a minute after its last use. An idle worker does not keep the app from exiting. */
-export function workerStore(entryPath: string, start: StartWorker, timers: Timers): WorkerStore {
+export function createWorkerStore(entryPath: string, start: StartWorker, timers: Timers): WorkerStore {
   let spareWorker: { readonly worker: WorkerProcess; readonly stopWatching: () => void } | undefined
   let isClosed = false
   const takeSpareWorker = () => {

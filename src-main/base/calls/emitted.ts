@@ -11,7 +11,7 @@ export const newest = <Item>(_previous: Item, next: Item): Item => next
  * Runs `work`, and yields the items that it emits. Items are queued while the reader is busy, and `merge` can keep that queue short. If the
  * reader stops early, the work is cancelled, and the generator waits for it to end.
  */
-export async function* emitted<Item>(
+export async function* streamEmitted<Item>(
   signal: AbortSignal,
   work: (emit: (item: Item) => void, signal: AbortSignal) => Promise<void>,
   merge: Merge<Item> = () => undefined,

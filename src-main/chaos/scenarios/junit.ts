@@ -26,7 +26,7 @@ function formatCase(report: Report): string {
 }
 
 /** One test case for each scenario. */
-export function junitOf({ scenarios, notRun, skipped }: SuiteReport): string {
+export function formatJunitReport({ scenarios, notRun, skipped }: SuiteReport): string {
   const count = (outcome: Report['outcome']) => scenarios.filter(it => it.outcome === outcome).length
   const time = formatSeconds(scenarios.reduce((sum, it) => sum + it.elapsedMs, 0))
   const testCount = scenarios.length + notRun.length + skipped.length

@@ -14,7 +14,7 @@ import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { nodeProperties } from '../../local-cluster/cluster-shape.ts'
 import { describeSteps, listDoubts, type ScenarioClusterState } from './describe-plan.ts'
 import { readScenario } from './read-scenario.ts'
-import { markdownOf, reportedFinding } from './report.ts'
+import { markdownOf, toReportedFinding } from './report.ts'
 import { ScenarioRun } from './scenario-run.ts'
 import { type Scenario, describeExpectation } from './scenario.ts'
 import { shippedScenarios } from './shipped.ts'
@@ -163,7 +163,7 @@ async function awaitFinalView(
 ): Promise<ScenarioRunView> {
   await run.ended
   const reportedFindings = await findings().then(
-    all => all.map(reportedFinding),
+    all => all.map(toReportedFinding),
     () => null,
   )
   const view = run.view()

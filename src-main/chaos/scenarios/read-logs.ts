@@ -13,7 +13,7 @@ import type { LoggedRecord, Offsets, TopicLog } from './verdicts/run-evidence.ts
 import { recordsMax } from './scenario.ts'
 import { lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
-import { readRange as toReadRange } from '../../records/search/record-selection.ts'
+import { toReadRange } from '../../records/search/record-selection.ts'
 
 interface ListedPartition extends TopicPartition {
   readonly leaderId: number

@@ -23,10 +23,10 @@ export function createScenarioFieldReader(topic: string, registry: HttpAddress |
     await decoding.prepare(records.map(it => ({ ...it, headers: it.headers.map(({ key, value }) => ({ name: key, value })) })))
     return records.map(({ key, value, headers }) => {
       const fields = new Map<string, string>()
-      addPart(fields, 'key', decodePart(decoding, 'key', key))
-      addPart(fields, 'value', decodePart(decoding, 'value', value))
+      addTextAndJsonFields(fields, 'key', decodePart(decoding, 'key', key))
+      addTextAndJsonFields(fields, 'value', decodePart(decoding, 'value', value))
       for (const header of headers)
-        addPart(fields, appendStep('headers', header.key), decodePart(decoding, 'header', header.value))
+        addTextAndJsonFields(fields, appendStep('headers', header.key), decodePart(decoding, 'header', header.value))
       return fields
     })
   }
@@ -45,7 +45,12 @@ function decodePart(decoding: Decoding, part: 'key' | 'value' | 'header', bytes:
  * Adds the text of a key, value or header to `fields`, under `path`. If the text is JSON, its scalar fields are added too, and the
  * paths of those that are strings are added to `stringPaths`.
  */
-export function addPart(fields: Map<string, string>, path: string, text: string | undefined, stringPaths?: Set<string>): void {
+export function addTextAndJsonFields(
+  fields: Map<string, string>,
+  path: string,
+  text: string | undefined,
+  stringPaths?: Set<string>,
+): void {
   if (text === undefined) return
   fields.set(path, text)
   try {

@@ -58,7 +58,7 @@ export interface Report extends Omit<ScenarioRunView, 'report' | 'phase'> {
 /** Removes the record keys that a finding quotes, because they may be personal data such as the names of customers. */
 const withoutKeys = (text: string): string => text.replace(/([Tt]he key) ".*"/s, '$1 …')
 
-export function reportedFinding(finding: Finding): PublicFinding {
+export function toReportedFinding(finding: Finding): PublicFinding {
   const publicFinding = toPublicFinding(finding)
   return { ...publicFinding, sentence: withoutKeys(publicFinding.sentence), evidence: withoutKeys(publicFinding.evidence) }
 }

@@ -8,7 +8,7 @@ import { startGuard } from '../../base/process/child-processes.ts'
 import { ApplicationRun } from '../../chaos/scenarios/application-run.ts'
 import { type RenamableScenario, runWithBaseline } from '../../chaos/scenarios/baseline/run-with-baseline.ts'
 import { listExpectedGroups } from '../../chaos/scenarios/scenario.ts'
-import { type Report, reportedFinding, type SuiteReport, toOneLine } from '../../chaos/scenarios/report.ts'
+import { type Report, toReportedFinding, type SuiteReport, toOneLine } from '../../chaos/scenarios/report.ts'
 import { type Attempt, type NamedScenario, runSuite } from '../../chaos/scenarios/run-suite.ts'
 import { sessionSecrets } from '../../settings/secret-store.ts'
 import { openApp, type RunningApp } from '../../app/running-app.ts'
@@ -133,5 +133,5 @@ async function awaitOutcome(
   // Collect the findings while the application is still connected. Otherwise they would describe how we stopped it.
   const bridge = bridgeTo(api.dispatcher('cli'), 'scenario')
   const findings = signal.aborted ? undefined : await bridge.call('findings.all', { connection: 'local' }).catch(() => undefined)
-  return { ...(await run.finish()), findings: findings?.map(reportedFinding) ?? null }
+  return { ...(await run.finish()), findings: findings?.map(toReportedFinding) ?? null }
 }

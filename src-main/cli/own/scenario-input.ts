@@ -11,7 +11,7 @@ import type { InputRecord, InputSource } from '../../chaos/scenarios/feed.ts'
 import type { ScenarioLink } from '../../chaos/scenarios/link-field.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { addressInUrl, type RegistryClient, registryClient } from '../../connections/registry/client.ts'
-import { latestSchema } from '../../connections/registry/registry-schemas.ts'
+import { fetchSubjectSchema } from '../../connections/registry/registry-schemas.ts'
 import { schemaVersion } from '../../connections/registry/subjects.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import { framedEncoder } from '../../formats/decoders/schemas/schema-encoders.ts'
@@ -74,7 +74,7 @@ export async function readScenarioInput(options: ScenarioOptions['input'], topic
       if (subject === undefined) return toSource(file?.records ?? [])
       const hint =
         registryUrl === undefined ? ' (the application must register it at startup, unless you give --registry URL)' : ''
-      const { id, ...schema } = await withErrorPrefix(`--schema ${subject}${hint}`, () => latestSchema(registry, subject))
+      const { id, ...schema } = await withErrorPrefix(`--schema ${subject}${hint}`, () => fetchSubjectSchema(registry, subject))
       const encode = framedEncoder(id, schema)
       if (file !== undefined) return toSource(encodeValues(file.records, encode))
       const linkedFieldName = link?.input[0] === 'value' ? link.input.at(-1) : undefined
@@ -112,14 +112,14 @@ function encodeValues(records: readonly InputRecord[], encode: (json: string) =>
 
 /** Returns the schemas that the latest version of a subject references, followed by that version itself. */
 async function readSubject(address: HttpAddress, subject: string): Promise<SlicedSchema[]> {
-  const { id, registeredAs } = await latestSchema(address, subject)
+  const { id, registeredAs } = await fetchSubjectSchema(address, subject)
   const schemas = new Map<string, SlicedSchema>()
   if (registeredAs === undefined) throw new Error(`the registry does not report the version of schema ${id}`)
   await collectVersion(registryClient(address), registeredAs, schemas)
   return [...schemas.values()]
 }
 
-/** Adds a version to `schemas`, after those that it references. The recursion ends, because `latestSchema` has rejected cycles. */
+/** Adds a version to `schemas`, after those that it references. The recursion ends, because `fetchSubjectSchema` has rejected cycles. */
 async function collectVersion(
   client: RegistryClient,
   { subject, version }: SlicedSchema['versions'][number],

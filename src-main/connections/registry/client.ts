@@ -38,7 +38,7 @@ const apicurioPath = /\/apis\/(ccompat|registry)\/v(\d+)$/
 export const isApicurio = ({ url }: Pick<HttpAddress, 'url'>): boolean => serviceUrls(url).some(it => apicurioPath.test(it))
 
 /** True when the URL is that of Apicurio's own API, which Confluent's serializers cannot use. */
-export const namesApicurioApi = ({ url }: Pick<HttpAddress, 'url'>): boolean =>
+export const isApicurioApiUrl = ({ url }: Pick<HttpAddress, 'url'>): boolean =>
   serviceUrls(url).some(it => apicurioPath.exec(it)?.[1] === 'registry')
 
 /** Returns the base URL of an API. Apicurio serves both APIs side by side, so each can be derived from the URL of the other. */

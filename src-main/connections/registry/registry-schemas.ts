@@ -1,6 +1,6 @@
 // Fetches the schemas that records refer to from a schema registry, and caches them. A lookup is described by a `SchemaKey`, which is
 // usually the path of the request, such as `/schemas/ids/7?subject=orders-value`. The subject in it is named after the record's topic.
-// The functions `idIn`, `globalIdIn`, `subjectIn` and `pathIn` extract the parts of such a key, and `idKey` builds one.
+// The functions `idIn`, `globalIdIn`, `subjectIn` and `toRequestPath` extract the parts of such a key, and `idKey` builds one.
 // If the id is not found under that subject, the registry's other contexts (separate namespaces of ids and subjects) are searched too.
 import { z } from 'zod'
 import type { HttpAddress } from '../http/http-address.ts'
@@ -13,8 +13,8 @@ import {
   idKey,
   isEitherId,
   isGuidKey,
-  pathIn,
-  hasContexts,
+  toRequestPath,
+  canRetryInContexts,
   keyInContext,
   subjectIn,
   type SchemaKey,
@@ -68,14 +68,14 @@ function readAsBothIdKinds(registry: Registry, key: SchemaKey): Promise<Register
 /** Reads a schema together with its subject and version. Tries the key as it is, and then the other contexts. */
 async function readInAnyContext({ client, reader, listContexts }: Registry, key: SchemaKey): Promise<RegisteredSchema> {
   const readWithSubject = async (keyToTry: SchemaKey): Promise<RegisteredSchema> => {
-    const schema = await reader.read(pathIn(keyToTry))
+    const schema = await reader.read(toRequestPath(keyToTry))
     // Not every registry names the subject in its response.
     return { ...schema, registeredAs: schema.registeredAs ?? (await findSubject(client, keyToTry, subjectIn(key))) }
   }
   try {
     return await readWithSubject(key)
   } catch (error) {
-    const mayBeInOtherContext = isNotFound(error) && hasContexts(key)
+    const mayBeInOtherContext = isNotFound(error) && canRetryInContexts(key)
     if (!mayBeInOtherContext) throw error
     const readInContext = (context: string) => readWithSubject(keyInContext(key, context))
     return await readFromFirstContext(await listContexts(), readInContext, error)
@@ -152,7 +152,7 @@ function createContextLookup(client: RegistryClient, nowMs: () => number): () =>
 }
 
 /** Fetches this version of a subject. The default is the newest one, which producers write with. */
-export const latestSchema = (
+export const fetchSubjectSchema = (
   address: HttpAddress,
   subject: string,
   version?: number,

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { decompileProto } from '../../formats/decoders/protobuf/proto-descriptor.ts'
 import { resolveReferences, type FetchedSchema, type SchemaReference } from '../../formats/decoders/schemas/schema-references.ts'
 import type { RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts'
-import { pathIn, type SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
+import { toRequestPath, type SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
 import type { WriteRule } from '../../formats/decoders/schemas/schema-rules.ts'
 import type { RegistryClient } from './client.ts'
 import { HttpError } from '../http/http-error.ts'
@@ -164,7 +164,7 @@ function createReferenceReader(client: RegistryClient): ReadReference {
 
 /** Returns the numeric id of a schema that is known by its GUID. `key` contains the schema's URL path in the registry. Throws HttpError. */
 export async function readIdOfGuid(client: Pick<RegistryClient, 'request'>, key: SchemaKey): Promise<number> {
-  const schemaPath = pathIn(key)
+  const schemaPath = toRequestPath(key)
   const [first] = parseResponse(await client.request(`${schemaPath}/ids`), z.array(z.object({ id: schemaId })))
   if (first === undefined) throw new HttpError('missing', 'the registry has no id for it')
   return first.id

@@ -5,7 +5,7 @@ import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import {
   stripSchemaId,
   idKey,
-  pathIn,
+  toRequestPath,
   subjectIn,
   versionsPath,
   type SchemaKey,
@@ -75,7 +75,7 @@ async function fetchByKey(state: FetchState, key: SchemaKey): Promise<number> {
   if (!key.startsWith('/schemas/')) throw new HttpError('refused', "Apicurio's global ids are not supported")
   const idInKey = /^\/schemas\/ids\/(\d+)/.exec(key)?.[1]
   if (idInKey !== undefined && state.schemas.has(Number(idInKey))) return Number(idInKey)
-  const response = parseResponse(await state.request(pathIn(key)), responseWithOptionalId)
+  const response = parseResponse(await state.request(toRequestPath(key)), responseWithOptionalId)
   const id = idInKey === undefined ? (response.id ?? (await readIdOfGuid(state, key))) : Number(idInKey)
   await addSchema(state, { ...response, id, subject: response.subject ?? subjectIn(key) })
   return id

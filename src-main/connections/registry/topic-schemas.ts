@@ -2,7 +2,7 @@ import type { SubjectVersion, TopicSchemas } from '../../contract/views/registry
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { HttpAddress } from '../http/http-address.ts'
-import { latestSchema } from './registry-schemas.ts'
+import { fetchSubjectSchema } from './registry-schemas.ts'
 import { HttpError } from '../http/http-error.ts'
 
 interface TopicRecords {
@@ -39,7 +39,7 @@ export async function topicSchemas(
 /** Undefined if there is no such subject. */
 async function fetchLatestVersion(registry: HttpAddress, subject: string): Promise<SubjectVersion | undefined> {
   try {
-    return (await latestSchema(registry, subject)).registeredAs
+    return (await fetchSubjectSchema(registry, subject)).registeredAs
   } catch (error) {
     if (error instanceof HttpError && error.kind === 'missing') return undefined
     throw error

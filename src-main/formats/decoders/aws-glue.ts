@@ -24,7 +24,7 @@ import type { Envelope } from '../../contract/envelope.ts'
 import { listGlueMessages } from './schemas/glue-messages.ts'
 import { glueZlib } from './schemas/write-envelope.ts'
 import { ProtobufBytes } from './protobuf/protobuf-bytes.ts'
-import { registeredMessages } from './protobuf/protobuf-typed.ts'
+import { parseRegisteredMessages } from './protobuf/protobuf-typed.ts'
 import { structuredDecoder } from './structured.ts'
 import { createJsonCheck } from './schemas/json-validator.ts'
 
@@ -139,7 +139,7 @@ function createAvroLayoutFinder(registered: RegisteredSchema): () => SharedLayou
 
 /** A Protobuf payload starts with a varint: the index of its message among the sorted full names of all messages in the schema. */
 function createProtobufLayoutFinder({ schema }: RegisteredSchema): (payload: Uint8Array) => SharedLayout {
-  const messages = registeredMessages(schema, noReferences)
+  const messages = parseRegisteredMessages(schema, noReferences)
   const names = listGlueMessages(schema)
   return payload => {
     const reader = new ProtobufBytes(payload)

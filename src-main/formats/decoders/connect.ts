@@ -1,7 +1,7 @@
 // Decodes what Kafka Connect's JsonConverter writes, which Debezium uses too: `{"schema":…,"payload":…}`. It walks the payload together
 // with its schema, and shows decimals as numbers, and dates and times as text. For example, a field of Connect's type Decimal with scale 2
 // and the payload "BNI=" (1234 in Base64) is shown as 12.34.
-import { formatAvroDecimal, isShownScale } from './avro/avro-decimal.ts'
+import { formatAvroDecimal, isScaleWithinLimit } from './avro/avro-decimal.ts'
 import { type NumberLogical, numberLogical, timeOfDay } from './avro/avro-logical.ts'
 import { LongNumber, parseExactJson, type ExactJson } from '../json/exact-json.ts'
 import { DecodeError } from './decoder.ts'
@@ -134,4 +134,4 @@ const unlimitedPrecision = Number.POSITIVE_INFINITY
  * Returns undefined if the scale is too large to show.
  */
 export const formatDecimal = (unscaled: Buffer, scale: number): string | undefined =>
-  isShownScale(scale) ? formatAvroDecimal(unscaled, scale, unlimitedPrecision) : undefined
+  isScaleWithinLimit(scale) ? formatAvroDecimal(unscaled, scale, unlimitedPrecision) : undefined

@@ -5,7 +5,7 @@
 // A `PathTree` merges all paths by prefix: `user.id` and `user.name` are two children of one node `user`.
 import {
   afterBlanks as skipWhitespace,
-  afterMember as skipAnyValue,
+  afterMemberValue as skipAnyValue,
   closeBrace,
   colon,
   comma,

@@ -58,7 +58,7 @@ export const afterBlanks = (bytes: Uint8Array, at: number): number =>
   at < bytes.length && (bytes[at] as number) <= space ? afterSpace(bytes, at) : at
 
 /** Skips the value of an object's member. Works like `afterValue`, with a fast path for strings and numbers, which most values are. */
-export function afterMember(bytes: Uint8Array, from: number): number {
+export function afterMemberValue(bytes: Uint8Array, from: number): number {
   if (from >= bytes.length) return failed
   const first = bytes[from] as number
   if (first === openBrace || first === openBracket) return afterValue(bytes, from)

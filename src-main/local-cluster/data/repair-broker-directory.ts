@@ -19,7 +19,7 @@ import type { ReadableDisk } from '../../../broker-core/kafka/env/disk.ts'
 import { nodeDisk } from '../../../broker-core/kafka/env/node/disk/disk.ts'
 import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
-import { readSettled } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
+import { readSettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { readWhole, replaceWhole } from '../../../broker-core/kafka/env/whole-file.ts'
 import {
   parseCheckpointFileName,
@@ -77,7 +77,8 @@ function repairFromNewestLog(
 ): string | undefined {
   const isFormatted = startingBroker.names.includes('meta.properties')
   // A broker that is not a voter may simply start with an empty directory.
-  if (!isFormatted) return isVoter(cluster, brokerId) ? recreateVoter(cluster, startingBroker, newestBroker) : undefined
+  if (!isFormatted)
+    return isVoter(cluster, startingBroker.brokerId) ? recreateVoter(cluster, startingBroker, newestBroker) : undefined
   if (startingBroker.logEnd === undefined) {
     copyMetadataLog(cluster, newestBroker, startingBroker)
     return `its metadata log was missing or incomplete, and was copied from broker ${newestBroker.brokerId}`
@@ -111,7 +112,7 @@ function repairLaggingBroker(
 function inspectDirectory({ dataDirectory }: Cluster, brokerId: number): BrokerFiles {
   const path = brokerDirectory(dataDirectory, brokerId)
   // A broker postpones renaming and deleting files that are locked. This view of the disk shows those changes as done.
-  const disk = readSettled(path, nodeDisk)
+  const disk = readSettledView(path, nodeDisk)
   const names = disk.exists(path) ? disk.list(path) : []
   const marker = names.includes(cleanShutdownName) ? readWhole(`${path}/${cleanShutdownName}`, disk) : undefined
   const cleanShutdownEpoch = marker && parseCleanShutdown(new TextDecoder().decode(marker))

@@ -41,7 +41,7 @@ export function mergeAccess(brokers: readonly AccessActivity[], nowMs: number): 
   }
   return {
     ...combined,
-    clients: mergeByKey([...combined.clients, ...handshakeRefusals(combined, nowMs)], clientKey, mergeClientAccess),
+    clients: mergeByKey([...combined.clients, ...findCertificateRejections(combined, nowMs)], clientKey, mergeClientAccess),
   }
 }
 
@@ -85,7 +85,7 @@ const attemptsWithinMs = 10_000
  * Finds the clients that have probably rejected the brokers' certificate. Node clients do that by just closing the connection during the
  * TLS handshake. But healthy clients abandon handshakes too, when they drop a spare connection, so those are left out first.
  */
-export function handshakeRefusals(activity: AccessActivity, nowMs: number): ClientAccess[] {
+export function findCertificateRejections(activity: AccessActivity, nowMs: number): ClientAccess[] {
   const suspects = activity.abandoned.filter(it => !mayBeSpareConnection(it, activity, nowMs))
   const rejections = suspects.filter(suspect => {
     const hasPassedTlsSince = hasPassedTls(activity, suspect.host, suspect.firstMs, nowMs)

@@ -34,7 +34,7 @@ interface LogContents {
  * - the next producer id, because running producers keep their ids;
  * - the passwords of `users`, because the generated client configuration files have the current ones.
  */
-export async function forwardMetadata(restoredFolder: string, currentFolder: string, users: readonly string[]): Promise<void> {
+export async function carryOverMetadata(restoredFolder: string, currentFolder: string, users: readonly string[]): Promise<void> {
   const newestLogPath = findNewestLog(restoredFolder)
   if (newestLogPath === undefined) return
   const current = tryReadCurrentLog(currentFolder)

@@ -14,7 +14,7 @@ import {
 import { dirname, join } from 'node:path'
 import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory/directory-opening.ts'
 import { nodeDisk } from '../../../broker-core/kafka/env/node/disk/disk.ts'
-import { readSettled, type SettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
+import { readSettledView, type SettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { baseOffsetsIn, parseSegmentFileName, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
 import { refused } from '../../base/failures.ts'
 import { discardPathSync, retryWhileLockedSync } from '../../base/files/file-operations.ts'
@@ -69,7 +69,7 @@ export const brokerFoldersIn = (folder: string): string[] => readdirSync(folder)
 export function brokerFilesIn(folder: string, hasFinalizedIndexes: (broker: string) => boolean = () => false): BrokerFile[] {
   return brokerFoldersIn(folder).flatMap(broker => {
     // This view shows the directory as it will be once the broker's postponed renames and deletions are done.
-    const view = readSettled(`${folder}/${broker}`, nodeDisk)
+    const view = readSettledView(`${folder}/${broker}`, nodeDisk)
     const names = view.list(`${folder}/${broker}`)
     const areIndexesFinal = hasFinalizedIndexes(broker) || names.includes(cleanShutdownName)
     return names.flatMap(name => {

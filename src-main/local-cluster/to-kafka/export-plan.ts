@@ -6,7 +6,7 @@ import { ownProperties } from '../cluster-shape.ts'
 import { endpointsOf, fixedProperties, type KafkaCluster, type KafkaNode, nodeFiles } from './kafka-nodes.ts'
 import { needsStartError, type SourceCluster } from './source-cluster.ts'
 import type { StoredMetadata } from './stored-metadata.ts'
-import { brokerValueProblem, togetherProblems } from '../../../broker-core/kafka/model/broker-config-rules.ts'
+import { brokerValueProblem, findCombinationProblems } from '../../../broker-core/kafka/model/broker-config-rules.ts'
 import { brokerConfigEntry } from '../../../broker-core/kafka/model/broker-config-table.ts'
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import { cordonedDirectoriesProperty } from '../../../broker-core/kafka/model/cordoned-directories.ts'
@@ -181,7 +181,7 @@ const findTopicProblem: FindProblem = (name, value) => topicConfigProblem(name, 
 
 function findServerProblem(name: string, value: string, all: Settings): string | undefined {
   if (brokerConfigEntry(name) === undefined) return 'Kafka does not recognize it'
-  const findConflictWithOthers = () => togetherProblems(all).find(problem => problem.name === name)?.message
+  const findConflictWithOthers = () => findCombinationProblems(all).find(problem => problem.name === name)?.message
   return brokerValueProblem(name, value) ?? findConflictWithOthers()
 }
 

@@ -19,7 +19,7 @@ import { messageOf } from '../../base/process/process-end.ts'
 import { diskFullFailure } from '../../base/files/file-errors.ts'
 import { discardPath, removePath } from '../../base/files/file-operations.ts'
 import { describeCaseConflict, findCaseConflict } from '../../base/files/letter-case.ts'
-import { readSettled } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
+import { readSettledView } from '../../../broker-core/kafka/env/postponed/settled-view.ts'
 
 export interface ExportJob extends KafkaExportOptions {
   readonly source: SourceCluster
@@ -75,7 +75,7 @@ function assertExportable(directory: string, brokerId: number, env: Env): void {
   if (!existsSync(join(directory, metadataDirectoryName))) throw needsStartError(`broker ${brokerId} has no metadata log`)
   // A broker cannot always change a file that another program has open, so it postpones that change. If the broker stops in the
   // meantime, its files are outdated until its next start.
-  const { hasPostponedChanges } = readSettled(directory, env.disk)
+  const { hasPostponedChanges } = readSettledView(directory, env.disk)
   if (hasPostponedChanges) throw needsStartError(`broker ${brokerId} stopped while another program was using its files`)
   refuseNewerDirectory(directory, env)
 }

@@ -1,7 +1,7 @@
 // Polls the configs of a remote cluster's topics and the cluster-wide broker defaults, and reports each change as a timeline event.
 import { plural } from '../../shared/text/numbers.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { newEvent, type ReportedEvent, settingChange } from './reported-event.ts'
+import { newEvent, type ReportedEvent, formatSettingChange } from './reported-event.ts'
 import { describeConfigs, type ConfigResource, type DescribedConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 
@@ -94,5 +94,5 @@ function describeChange(config: string, before: Settings, after: Settings): stri
   const oldValue = before.get(config) ?? undefined
   // Null if the config was removed. A sensitive config is still set, so its hidden value becomes an empty string instead.
   const newValue = after.has(config) ? (after.get(config) ?? '') : null
-  return settingChange(config, oldValue, newValue)
+  return formatSettingChange(config, oldValue, newValue)
 }

@@ -16,7 +16,7 @@ export interface DayFiles {
   remove(day: string): void
 }
 
-export const dayOfFile = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10)
+export const toDayName = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10)
 
 export function openDayFiles(folder: string, reportProblem: (problem: string) => void): DayFiles {
   const toPath = (day: string) => join(folder, `${day}.jsonl`)

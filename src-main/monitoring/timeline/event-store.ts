@@ -6,7 +6,7 @@
 // Some events come from the cluster's metadata log. So the files also have lines with the position up to which that log has been read.
 import { dayMs } from '../../shared/time/time-units.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
-import { dayOfFile, type DayFiles } from './day-files.ts'
+import { toDayName, type DayFiles } from './day-files.ts'
 import { formatEventLine, formatPositionLine, parseEventLine, type ReadPosition, type StoredEvent } from './event-lines.ts'
 
 const daysKept = 14
@@ -71,7 +71,7 @@ export class EventStore {
   constructor(files: DayFiles, nowMs: () => number) {
     this.#files = files
     this.#nowMs = nowMs
-    this.#today = dayOfFile(nowMs())
+    this.#today = toDayName(nowMs())
     this.#removeExpiredDays()
     const newestDay = files.days().at(-1)
     if (newestDay !== undefined) this.#resume(newestDay)
@@ -124,7 +124,7 @@ export class EventStore {
     }
     // Newest day first, so that an event of several days is visited in its latest state.
     for (const dayName of this.#listDays().reverse()) {
-      if (dayName < dayOfFile(fromMs) || dayName > dayOfFile(toMs)) continue
+      if (dayName < toDayName(fromMs) || dayName > toDayName(toMs)) continue
       const { events } = await this.#loadDay(dayName)
       for (const { event } of events.values()) {
         if (visitedIds.has(event.id)) continue
@@ -155,7 +155,7 @@ export class EventStore {
    */
   flush(scope: 'due' | 'all' = 'due'): void {
     const nowMs = this.#nowMs()
-    if (dayOfFile(nowMs) !== this.#today) this.#beginDay(nowMs)
+    if (toDayName(nowMs) !== this.#today) this.#beginDay(nowMs)
     if (scope === 'due' && nowMs < this.#retryAtMs) return
     // Write the position before the events: a crash in between may then lose an event, but never shows one twice.
     if (!this.#isPositionWritten && this.#position !== undefined)
@@ -210,14 +210,14 @@ export class EventStore {
 
   /** Starts a new day. Its file gets the read position and the ongoing events again, because `#resume` reads only the newest file. */
   #beginDay(nowMs: number): void {
-    this.#today = dayOfFile(nowMs)
+    this.#today = toDayName(nowMs)
     this.#removeExpiredDays()
     this.#isPositionWritten = false
     for (const [span, event] of this.ongoingEvents) this.put(event, span)
   }
 
   #removeExpiredDays(): void {
-    const oldest = dayOfFile(this.#nowMs() - (daysKept - 1) * dayMs)
+    const oldest = toDayName(this.#nowMs() - (daysKept - 1) * dayMs)
     for (const dayName of this.#files.days()) if (dayName < oldest) this.#files.remove(dayName)
     for (const dayName of this.#days.keys()) if (dayName < oldest) this.#days.delete(dayName)
   }
@@ -244,7 +244,7 @@ export class EventStore {
     const lastMs = Math.max(atMs, endMs)
     const days: string[] = []
     const oldestMs = nowMs - (daysKept - 1) * dayMs
-    for (let at = Math.max(atMs, oldestMs); dayOfFile(at) <= dayOfFile(lastMs); at += dayMs) days.push(dayOfFile(at))
+    for (let at = Math.max(atMs, oldestMs); toDayName(at) <= toDayName(lastMs); at += dayMs) days.push(toDayName(at))
     return days
   }
 
@@ -285,7 +285,7 @@ export class EventStore {
 }
 
 const mayBeInSeveralFiles = ({ isOpen, atMs, untilMs }: TimelineEvent): boolean =>
-  isOpen || (untilMs !== null && dayOfFile(untilMs) !== dayOfFile(atMs))
+  isOpen || (untilMs !== null && toDayName(untilMs) !== toDayName(atMs))
 
 /** Each line is an event or a read position. Lines that cannot be parsed are skipped. */
 const parseLines = (text: string) => text.split('\n').flatMap(line => (line === '' ? [] : (parseEventLine(line) ?? [])))

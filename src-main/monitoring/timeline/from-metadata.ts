@@ -9,7 +9,7 @@ import {
   newEvent,
   type ReportedEvent,
   type NewEvent,
-  settingChange,
+  formatSettingChange,
   settingText,
   neverCombined,
   type TimelineReport,
@@ -189,7 +189,7 @@ export class MetadataReader {
       group: resourceType === resourceTypes.group ? resourceName : null,
       brokerId: resourceType === resourceTypes.broker && resourceName !== '' ? Number(resourceName) : null,
     }
-    const event = newEvent('configuration', `${subject}: ${settingChange(name, before, value)}`, { atMs, ...eventFields })
+    const event = newEvent('configuration', `${subject}: ${formatSettingChange(name, before, value)}`, { atMs, ...eventFields })
     return [{ event, similar: { key: `config ${subject}`, text: n => `${subject}: ${plural(n, 'setting')} changed` } }]
   }
 

@@ -93,7 +93,7 @@ export function settingText(name: string, value: string): string {
 }
 
 /** Describes a config change without revealing secrets. `value` is null if the config was removed. */
-export function settingChange(name: string, before: string | undefined, value: string | null): string {
+export function formatSettingChange(name: string, before: string | undefined, value: string | null): string {
   if (isSecretName(name)) return `${name} ${value === null ? 'removed' : 'changed'}`
   if (value === null) return `${name} reset to its default (was ${settingText(name, before ?? '')})`
   const valueText = settingText(name, value)

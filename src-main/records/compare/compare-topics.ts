@@ -249,7 +249,7 @@ async function buildResult(
  * The result lists some examples of each difference with their links. The table has only hashes, so these records are fetched again.
  * Also returns the oldest timestamp among the examples that are in flight, which means that they may still reach the second topic.
  */
-async function readExampleRecords(examples: ComparisonTally['listed'], topics: ResolvedTopics) {
+async function readExampleRecords(examples: ComparisonTally['examples'], topics: ResolvedTopics) {
   const records: ComparedRecord[] = []
   let oldestInFlightMs = Infinity
   for (const example of examples.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {

@@ -3,7 +3,7 @@
 // changed or removed between the two.
 // The table gives each key of a partition a numeric id, and has one array per property: `table.offsets[id]` is the key's newest offset.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { isDamaged, type FetchedOrDamagedBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
 import { batchIsControl, batchIsLogAppendTime } from '../../../broker-core/kafka/records/batch-header.ts'
@@ -186,7 +186,7 @@ function createRecordHandler(batch: FetchedBatch, cursor: RecordCursor, chunk: F
 }
 
 /** Counts the part of a batch that cannot be read. `recordsOfBatch` returns that part as a record with the field `damage`. */
-function noteDamage(batch: AnswerBatch, { partition, from }: FetchedChunk, { options, counts }: KeyScan): void {
+function noteDamage(batch: FetchedOrDamagedBatch, { partition, from }: FetchedChunk, { options, counts }: KeyScan): void {
   for (const records of recordsOfBatch(batch, { compression: options.client.env.compression, from }))
     for (const record of records) if (record.damage !== undefined) counts.damaged.add(partition, record)
 }

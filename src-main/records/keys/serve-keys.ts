@@ -5,7 +5,7 @@
 import { noExplanation } from '../../shared/query/explanation.ts'
 import { randomUUID } from 'node:crypto'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { emitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, newest } from '../../base/calls/emitted.ts'
 import { notFound } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyPage, KeysProgress } from '../../contract/views/keys.ts'
@@ -82,9 +82,9 @@ export function createKeyTables({ nowMs, busy: announceBlockingStep }: KeyTables
     }
   }
   return {
-    // `emitted` turns the callback into a stream. With `newest`, a slow consumer receives only the latest progress.
+    // `streamEmitted` turns the callback into a stream. With `newest`, a slow consumer receives only the latest progress.
     read: tableRequest =>
-      emitted(tableRequest.signal, (emit, signal) => scanIntoTable({ ...tableRequest, signal }, emit), newest),
+      streamEmitted(tableRequest.signal, (emit, signal) => scanIntoTable({ ...tableRequest, signal }, emit), newest),
     async page(request) {
       const servePage = pageServers.get(request.table)
       if (servePage === undefined) throw notFound('this table has expired: refresh the keys')

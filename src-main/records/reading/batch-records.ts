@@ -1,10 +1,6 @@
 // Turns a fetched record batch into `LogRecord` objects. Records that cannot be read are not an error: a placeholder record stands for
 // them, so that the caller can report them and continue.
-import {
-  type AnswerBatch as FetchedOrDamagedBatch,
-  type FetchedBatch,
-  isDamaged,
-} from '../../../broker-core/client/reading/fetched-batch.ts'
+import { type FetchedOrDamagedBatch, type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { DamagedBatch } from '../../../broker-core/client/reading/damaged-batch.ts'
 import { CompressionError, type Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchCompression, batchIsControl, batchIsLogAppendTime } from '../../../broker-core/kafka/records/batch-header.ts'

@@ -6,7 +6,7 @@
 import { orCancelled } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { type AnswerBatch, type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { type FetchedOrDamagedBatch, type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk, RangeReading, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import { batchLastOffset, readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
@@ -196,7 +196,7 @@ function toChunk(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedCh
 }
 
 /** Whether a batch is intact, and not part of a transaction whose outcome is still open or unknown. */
-const isFinal = (batch: AnswerBatch): batch is FetchedBatch =>
+const isFinal = (batch: FetchedOrDamagedBatch): batch is FetchedBatch =>
   !isDamaged(batch) && batch.outcome !== 'open' && batch.outcome !== 'unknown'
 
 /** Returns the chunk's batches up to the first one that is not final, since that one may look different when it is fetched again. */

@@ -1,7 +1,7 @@
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { fetchTogether } from '../../../broker-core/client/reading/fetch-together.ts'
-import type { AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import type { FetchedOrDamagedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { readPartition, type KnownTopic } from '../../../broker-core/client/reading/read-partition.ts'
 import { notFound } from '../../base/failures.ts'
 import { recordsAtOnceMax, recordsOfBatch, type BatchReadOptions } from './batch-records.ts'
@@ -67,7 +67,7 @@ interface DecodedRecords {
 
 /** Decodes batches until it has `atOnce` records or `uncompressedBytesMax` bytes. The limits are checked after each chunk of records. */
 function decodeBatches(
-  batches: readonly AnswerBatch[],
+  batches: readonly FetchedOrDamagedBatch[],
   readOptions: BatchReadOptions & { readonly atOnce: number },
   uncompressedBytesMax: number,
 ): DecodedRecords {

@@ -1,4 +1,4 @@
-import { type AnswerBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchCompression, batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 
@@ -10,7 +10,7 @@ const batchBytesMin = 8_192
 
 /** Decompresses the next batches of a fetch response on the thread pool, while the current one is being searched. */
 export class DecompressAhead {
-  readonly #batches: readonly AnswerBatch[]
+  readonly #batches: readonly FetchedOrDamagedBatch[]
   readonly #compression: Compression
   /** The batches that are being decompressed in the background, by index. A result of undefined means that it did not work. */
   readonly #resultsByIndex = new Map<number, Promise<Uint8Array | undefined>>()
@@ -18,7 +18,7 @@ export class DecompressAhead {
   /** The first batch is never decompressed in the background, because it is needed at once. */
   #nextIndexToStart = 1
 
-  constructor(batches: readonly AnswerBatch[], compression: Compression) {
+  constructor(batches: readonly FetchedOrDamagedBatch[], compression: Compression) {
     this.#batches = batches
     this.#compression = compression
   }
@@ -42,14 +42,14 @@ export class DecompressAhead {
 
   #startUpTo(lastIndex: number): void {
     while (this.#nextIndexToStart <= lastIndex && this.#nextIndexToStart < this.#batches.length) {
-      const pendingResult = this.#tryInBackground(this.#batches[this.#nextIndexToStart] as AnswerBatch)
+      const pendingResult = this.#tryInBackground(this.#batches[this.#nextIndexToStart] as FetchedOrDamagedBatch)
       if (pendingResult !== undefined) this.#resultsByIndex.set(this.#nextIndexToStart, pendingResult)
       this.#nextIndexToStart += 1
     }
   }
 
   /** Starts to decompress a batch. Returns undefined if it is damaged, small or uncompressed, or its codec cannot run in the background. */
-  #tryInBackground(batch: AnswerBatch): Promise<Uint8Array | undefined> | undefined {
+  #tryInBackground(batch: FetchedOrDamagedBatch): Promise<Uint8Array | undefined> | undefined {
     if (isDamaged(batch) || batch.bytes.length < batchBytesMin) return undefined
     const codec = batchCompression(batch.bytes, 0)
     return codec && this.#compression.tryInBackground?.(codec, batch.bytes.subarray(batchHeaderBytes), decompressedBytesMax)

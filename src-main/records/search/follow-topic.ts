@@ -3,7 +3,7 @@
 import { setMaxListeners } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { replacementOf } from '../../../broker-core/client/connections/cluster-guard.ts'
+import { findClusterReplacedError } from '../../../broker-core/client/connections/cluster-guard.ts'
 import type { TailBatches } from '../../../broker-core/client/reading/topic-tail.ts'
 import { endOf, type LogRecord } from '../../formats/log-record.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
@@ -64,7 +64,7 @@ export async function followTopic(context: FollowContext): Promise<void> {
       )
     } catch (error) {
       if (signal.aborted) return
-      const isClusterReplaced = replacementOf(error) !== undefined
+      const isClusterReplaced = findClusterReplacedError(error) !== undefined
       if (isClusterReplaced) throw error
       state.failed(error)
       if (error instanceof KafkaClientError && topicDeletedErrors.has(error.code)) {

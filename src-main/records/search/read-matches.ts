@@ -1,6 +1,6 @@
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { RecordSearch } from './record-search.ts'
-import { countOffsets, rangeGroups, readRange, type ResolvedSelection } from './record-selection.ts'
+import { countOffsets, groupRangesForFetch, toReadRange, type ResolvedSelection } from './record-selection.ts'
 
 interface MatchListener {
   /** The record is valid only during the call. */
@@ -18,8 +18,8 @@ export async function readMatches(
   const offsetsTotal = countOffsets(source.ranges)
   let offsetsDone = 0
   // The ranges in a group are fetched together, because no two of them are in the same partition.
-  for (const group of rangeGroups(source.ranges)) {
-    const ranges = group.map(readRange)
+  for (const group of groupRangesForFetch(source.ranges)) {
+    const ranges = group.map(toReadRange)
     const reportProgress = () => {
       // `source.read` advances each range's `done`, the offset up to which the range has been processed.
       const offsetsDoneInGroup = ranges.reduce((sum, { from, done }) => sum + done - from, 0)

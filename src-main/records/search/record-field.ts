@@ -57,8 +57,8 @@ export function createFieldReader(text: string, fields: RecordFields): FieldRead
     const values = read(partition, record)
     if (isNotJson(values)) throw new DecodeError(`the ${field.root} is not JSON`)
     if (values.length === 0) return noValues
-    if (values.length > 1) return values.map(fromJson)
-    singleValue[0] = fromJson(values[0] as JsonToken)
+    if (values.length > 1) return values.map(toCanonicalValue)
+    singleValue[0] = toCanonicalValue(values[0] as JsonToken)
     return singleValue
   }
 }
@@ -172,7 +172,7 @@ const toCanonicalString = (text: string): string => JSON.stringify(shorten(text)
 const isCanonicalString = (token: string): boolean => token.length <= charsMax && !token.includes('\\')
 
 /** Converts a token to its canonical value. */
-export function fromJson(token: JsonToken): CanonicalValue {
+export function toCanonicalValue(token: JsonToken): CanonicalValue {
   if (typeof token === 'number') return token
   switch (getValueType(token)) {
     case 'string':

@@ -23,7 +23,14 @@ import { FieldWatch } from './field-watch.ts'
 import { compileExpression } from './javascript-filter.ts'
 import { compileKeyMatcher } from './key-matcher.ts'
 import { poisonFilter } from './poison-filter.ts'
-import { createConditionReader, createJsonReader, fromFieldValue, fromJson, isNotJson, listFieldParts } from './record-field.ts'
+import {
+  createConditionReader,
+  createJsonReader,
+  fromFieldValue,
+  toCanonicalValue,
+  isNotJson,
+  listFieldParts,
+} from './record-field.ts'
 import { RecordFields } from './record-fields.ts'
 import { headerFilter, listWordFilters, regexFilter, textScreen } from './text-filter.ts'
 
@@ -99,7 +106,7 @@ function checkTimeZone(filter: Filter): void {
 function fieldEqualsFilter({ field, equals }: Extract<Filter, { kind: 'field' }>, fields: RecordFields): RecordFilter {
   if (equals === null) return strictFieldFilter(parseField(field), fields, values => values.length === 0)
   const wantedValue = fromFieldValue(equals)
-  return strictFieldFilter(parseField(field), fields, values => values.some(value => fromJson(value) === wantedValue))
+  return strictFieldFilter(parseField(field), fields, values => values.some(value => toCanonicalValue(value) === wantedValue))
 }
 
 /**

@@ -5,7 +5,7 @@
 // Some records are materialized although they cannot match, because the filter needs samples for its hints to the user:
 // - Its `fieldWatch` learns from the first records which formats and fields the topic has, for example to point out a misspelt field.
 // - Its `queryWatch` also needs some ruled-out records, to estimate how often each term of the query matches.
-import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { isDamaged, type FetchedOrDamagedBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
@@ -129,7 +129,7 @@ export class RecordSearch {
   }
 
   /** Whether a consumer would skip the batch: a transaction marker, or aborted records under read_committed. */
-  #isHidden(batch: AnswerBatch): boolean {
+  #isHidden(batch: FetchedOrDamagedBatch): boolean {
     if (isDamaged(batch)) return false
     return batchIsControl(batch.bytes, 0) || (this.#options.range.isolation === 'read-committed' && batch.outcome === 'aborted')
   }

@@ -17,13 +17,7 @@ import { recordRow } from '../messages/record-row.ts'
 import { rowColumns, type RowColumns } from '../messages/row-columns.ts'
 import type { RecordSearch } from './record-search.ts'
 import { SearchRounds, type SearchPosition } from './search-rounds.ts'
-import {
-  countOffsets,
-  createSearch,
-  rangeGroups as splitIntoGroups,
-  type ResolvedSelection,
-  resolveSelection,
-} from './record-selection.ts'
+import { countOffsets, createSearch, groupRangesForFetch, type ResolvedSelection, resolveSelection } from './record-selection.ts'
 
 const progressIntervalMs = 200
 const rowsPerItemMax = 500
@@ -94,7 +88,7 @@ export async function scan(context: ScanContext): Promise<void> {
     state.coverage = coverage
     // `SearchRounds` accepts only one range per partition, but a resumed scan can have several. So the ranges are split into groups
     // that contain no partition twice, and the groups are searched one after the other.
-    const rangeGroups = splitIntoGroups(selectedRanges)
+    const rangeGroups = groupRangesForFetch(selectedRanges)
     state.allRanges = rangeGroups.flat()
     state.offsetsTotal = countOffsets(state.allRanges)
     state.laterRanges = state.allRanges

@@ -5,7 +5,7 @@ import { everyMember } from '../../shared/fields/field-path.ts'
 import { parseField, type RecordField } from '../../shared/fields/record-field.ts'
 import { buildPathTree, findExactValues } from '../../formats/json/json-path.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { type CanonicalValue, createFieldReader, createJsonReader, fromJson } from '../search/record-field.ts'
+import { type CanonicalValue, createFieldReader, createJsonReader, toCanonicalValue } from '../search/record-field.ts'
 import type { RecordFields } from '../search/record-fields.ts'
 
 type Values = readonly CanonicalValue[]
@@ -47,7 +47,7 @@ export function createGroupReader(fieldText: string, byText: string, fields: Rec
     for (const element of elements) {
       // Looks up both remaining paths within the element: that of the field, and that of the groups.
       const [values = [], groups = []] = findExactValues(String(element), tree, 2)
-      visit(groups.map(fromJson), values.map(fromJson))
+      visit(groups.map(toCanonicalValue), values.map(toCanonicalValue))
     }
   }
 }

@@ -1,7 +1,7 @@
 // Counts the partitions, leaders and replicas in a cluster's metadata, in total and for each broker.
 import {
   type ClusterMetadata,
-  isElsewhere,
+  isStoredOnOtherBroker,
   type PartitionMetadata,
   type TopicMetadata,
 } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -45,7 +45,7 @@ export const countReplicas = oncePer((topics: ClusterMetadata['topics']): Replic
       addToBrokers(brokers, partition)
       // The app can serve one broker's log directory as if it were a cluster. The partitions that are stored on other brokers are
       // "elsewhere", and are not counted as offline.
-      if (isElsewhere(partition)) continue
+      if (isStoredOnOtherBroker(partition)) continue
       const { leaderId, replicas, isr } = partition
       if (isr.length < replicas.length) {
         counts.underReplicated += 1

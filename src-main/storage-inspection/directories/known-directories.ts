@@ -12,7 +12,7 @@ import { metadataLogName, newestLogOf, newestMetadataLogIn } from '../../log-fil
  * Returns a function that finds the directory of a connection's KRaft metadata log. If several brokers have a copy, it takes the
  * newest one.
  */
-export function metadataDirectory(
+export function createMetadataLogFinder(
   cluster: ClusterHost | undefined,
   open: OpenTarget | undefined,
 ): (connection: string) => string | undefined {

@@ -15,7 +15,7 @@ import type { Segment } from '../../../broker-core/broker/storage/segments/segme
 import { hexOf } from '../../base/hex.ts'
 import type { CompactionForecast, GroupLoss, RemovedRecord, RemovedRecords } from '../../contract/views/forecast.ts'
 import type { EstimatedPass } from './compaction-estimate.ts'
-import { groupLosses } from './deletion.ts'
+import { sumLossesByGroup } from './deletion.ts'
 import type { ForecastGroupOffset } from './stored-replica.ts'
 
 const examplesMax = 100
@@ -172,7 +172,7 @@ function createUnreadCounter(committedOffsets: readonly ForecastGroupOffset[]) {
         unreadRecords += recordCounts[groupsByOffset.length - index] ?? 0
         return { group, unreadRecords }
       })
-      return groupLosses(losses)
+      return sumLossesByGroup(losses)
     },
   }
 }

@@ -88,12 +88,12 @@ export const countGroupLosses = (
   currentLogStart: number,
   groupOffsets: readonly ForecastGroupOffset[],
 ): GroupLoss[] =>
-  groupLosses(
+  sumLossesByGroup(
     groupOffsets.map(({ group, offset }) => ({ group, unreadRecords: newLogStart - Math.max(offset, currentLogStart) })),
   )
 
 /** Adds up the losses of each group, highest first. */
-export function groupLosses(losses: readonly GroupLoss[]): GroupLoss[] {
+export function sumLossesByGroup(losses: readonly GroupLoss[]): GroupLoss[] {
   const byGroup = new Map<string, number>()
   for (const { group, unreadRecords } of losses)
     if (unreadRecords > 0) byGroup.set(group, (byGroup.get(group) ?? 0) + unreadRecords)

@@ -24,9 +24,9 @@ import {
   type ReplicaLog,
   dueAfter,
   type ReplicaSegment,
-  readTimes,
+  preloadTimestamps,
   type SegmentTimes,
-  storedReplica,
+  toReplicaLog,
 } from './stored-replica.ts'
 import { toLogConfig, shownSettings, applyProposedChange, type TopicSettings } from './topic-settings.ts'
 import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
@@ -60,7 +60,7 @@ export async function forecastStorage(request: ParsedOf<'storage.forecast'>, sou
     hasBroker ? groupOffsetsByPartition(sources, topic) : noGroupOffsets,
     fetchCleanerSettings(client, brokerId, signal),
   ])
-  const log = storedReplica(segments, {
+  const log = toReplicaLog(segments, {
     times: segmentCache,
     live: liveOffsets,
     checkpoints: readPartitionCheckpoints(directory, topic, partition),
@@ -95,7 +95,7 @@ async function forecastUnder(settings: TopicSettings, log: ReplicaLog, state: Fo
   // A segment's newest and first timestamps must be read from disk, so each of them is loaded only if the config needs it.
   const needsNewest = (config.delete && config.retentionMs >= 0) || (config.compact && config.minCompactionLagMs > 0)
   const needsFirst = config.compact && isLimited(config.maxCompactionLagMs)
-  await readTimes(log, { needsNewest, needsFirst }, state.signal)
+  await preloadTimestamps(log, { needsNewest, needsFirst }, state.signal)
   return { settings: shownSettings(settings), ...forecastReplica(log, { config, ...state }) }
 }
 

@@ -160,7 +160,7 @@ interface StoredState {
 }
 
 /** Describes a log from its files. Reads no records, and loads segment details lazily. */
-export function storedReplica(segments: readonly StoredSegment[], { times, checkpoints, live }: StoredState): ReplicaLog {
+export function toReplicaLog(segments: readonly StoredSegment[], { times, checkpoints, live }: StoredState): ReplicaLog {
   const lazySegments = segments.map(segment => times.segment(segment))
   const logEndOffset = lazySegments.at(-1)?.endOffset ?? 0
   const highWatermark = Math.min(live?.highWatermark ?? logEndOffset, logEndOffset)
@@ -186,7 +186,7 @@ function once<T>(read: () => T): () => T {
 }
 
 /** Preloads the timestamps of all segments, yielding in between so that a log with thousands of them does not block the event loop. */
-export async function readTimes(
+export async function preloadTimestamps(
   { segments }: ReplicaLog,
   { needsNewest, needsFirst }: { readonly needsNewest: boolean; readonly needsFirst: boolean },
   signal: AbortSignal,

@@ -6,9 +6,9 @@ import type { PartitionView } from '../../contract/views/topics.ts'
 import { readPartitionCheckpoints } from '../segments/partition-storage.ts'
 import { listStoredFiles } from '../segments/stored-segments.ts'
 import { fetchTopicDetail } from '../../admin/topics/topic-detail.ts'
-import { forecastDeletion, groupLosses, countGroupLosses } from './deletion.ts'
+import { forecastDeletion, sumLossesByGroup, countGroupLosses } from './deletion.ts'
 import { groupOffsetsByPartition, loadTopicSettings, type ForecastSources } from './forecast-sources.ts'
-import { type ForecastGroupOffset, type ReplicaLog, storedReplica } from './stored-replica.ts'
+import { type ForecastGroupOffset, type ReplicaLog, toReplicaLog } from './stored-replica.ts'
 import { toLogConfig, applyProposedChange } from './topic-settings.ts'
 
 /** `groups` are the groups that lose unconsumed records. `laterRecords` have expired too, but share a segment with newer records. */
@@ -61,7 +61,7 @@ function sumDeletions(partitions: readonly PartitionDeletion[]): TopicDeletion {
     bytes: total('bytes'),
     records: total('records'),
     laterRecords: total('laterRecords'),
-    groups: groupLosses(partitions.flatMap(({ groups }) => groups)),
+    groups: sumLossesByGroup(partitions.flatMap(({ groups }) => groups)),
   }
 }
 
@@ -81,7 +81,7 @@ async function loadStoredLogs(
       ? { logStart: startOffset, highWatermark: endOffset, lastStable: lastStableOffset ?? endOffset }
       : undefined
     const checkpoints = readPartitionCheckpoints(directory, name, partition)
-    logs.push(storedReplica((await listStoredFiles(directory)).segments, { times, checkpoints, live }))
+    logs.push(toReplicaLog((await listStoredFiles(directory)).segments, { times, checkpoints, live }))
   }
   return logs
 }

@@ -2,7 +2,7 @@
 // A span is one part of a segment file: a batch, messages in a format from before Kafka 0.11 (`old`), or damaged bytes.
 import { createYielder } from '../../base/scheduling/async.ts'
 import type { SeekExplanation, SeekTarget, StoredRecord } from '../../contract/views/storage.ts'
-import { type BatchSpan, type SegmentFile, newestMsOf } from '../../log-files/batch-spans.ts'
+import { type BatchSpan, type SegmentFile, getMaxTimestamp } from '../../log-files/batch-spans.ts'
 import { offsetEntries, searchEntries, timeEntries, isValidTimeEntry, findLastValidEntry } from '../../log-files/index-files.ts'
 import { batchView, scanSpans } from './batch-window.ts'
 import { newestTimeMs } from './stored-segments.ts'
@@ -119,7 +119,7 @@ const describeBatch = (segment: SegmentFile, span: BatchSpan) =>
   span.old === undefined ? batchView(span) : oldBatchView(segment, span)
 
 const mayContainTarget = (span: BatchSpan, to: SeekTarget): boolean =>
-  'offset' in to ? span.lastOffset >= to.offset : newestMsOf(span) >= to.timestampMs
+  'offset' in to ? span.lastOffset >= to.offset : getMaxTimestamp(span) >= to.timestampMs
 
 /** Returns the span's first record at or after the target. `problem` says why its records could not be read. */
 function findFirstRecord(

@@ -2,7 +2,7 @@
 // sealed (rolled, and none of the others).
 import { countToDelete, type SegmentSummary } from '../../../broker-core/broker/storage/retention.ts'
 import type { PartitionCheckpoints, SegmentState } from '../../contract/views/storage.ts'
-import { batchSpans, newestMsOf } from '../../log-files/batch-spans.ts'
+import { batchSpans, getMaxTimestamp } from '../../log-files/batch-spans.ts'
 import { offsetEntries } from '../../log-files/index-files.ts'
 import { newestTimeMs, type StoredSegment } from './stored-segments.ts'
 
@@ -118,7 +118,7 @@ function readNewest(segment: StoredSegment): Newest {
     for (const batch of batchSpans(segment, lastIndexedPosition)) {
       // Damaged bytes have neither a batch header nor messages in an old format.
       if (batch.header === undefined && batch.old === undefined) continue
-      timestampMs = Math.max(timestampMs, newestMsOf(batch))
+      timestampMs = Math.max(timestampMs, getMaxTimestamp(batch))
       endOffset = Math.max(endOffset, batch.lastOffset + 1)
     }
   }

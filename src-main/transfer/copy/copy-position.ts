@@ -9,14 +9,14 @@ import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import { refused } from '../../base/failures.ts'
 import type { CopyPosition } from '../../contract/views/copy.ts'
-import { readRange } from '../../records/search/record-selection.ts'
+import { toReadRange } from '../../records/search/record-selection.ts'
 import { countWrittenRecords } from '../arrived-records.ts'
 import type { Round } from './copy-source.ts'
 import type { CopyContext } from './copy-context.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 /** Moves records from `sending` to `arrived`, given the total number of copied records that each target partition contains. */
-export function withCounts(position: CopyPosition, counts: ReadonlyMap<number, number>): CopyPosition {
+export function withArrivedRecords(position: CopyPosition, counts: ReadonlyMap<number, number>): CopyPosition {
   const { partitions } = position.written
   const newRecordsByTarget = new Map(
     partitions.map(({ partition, records }) => [partition, (counts.get(partition) ?? records) - records]),
@@ -48,7 +48,7 @@ export async function resolveInFlight(context: CopyContext, position: CopyPositi
     unknownOutcome,
     lastInLog: partition => findLastSequenceInLog(context, position, partition),
   })
-  const { written, ...settled } = withCounts(position, counts)
+  const { written, ...settled } = withArrivedRecords(position, counts)
   // All counts are exact now, so `unsureAfter` is cleared. Records that are still in `sending` were never written, and will be reread.
   return {
     ...settled,
@@ -80,7 +80,7 @@ async function findLastSequenceInLog(
     const shouldContinue = true
     return shouldContinue
   }
-  const ranges = [readRange({ partition, fromOffset, toOffset: bounds.endOffset })]
+  const ranges = [toReadRange({ partition, fromOffset, toOffset: bounds.endOffset })]
   await new TopicReader(client, { topic, isolation: 'read-uncommitted' }).readRanges({ ranges, signal, onChunk })
   return lastSequence
 }

@@ -17,14 +17,14 @@ import type { ImportedRecord } from '../imported-record.ts'
 import { newPartitioner, type PartitionerRules, rulesOfTopic } from '../partitioner.ts'
 import { openWriter, type RecordWriter } from '../record-writer.ts'
 import { assertSameCluster } from '../arrived-records.ts'
-import { advancePosition, resolveInFlight, withCounts, withLastRead } from './copy-position.ts'
+import { advancePosition, resolveInFlight, withArrivedRecords, withLastRead } from './copy-position.ts'
 import { readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { type CopyCheck, checkCopy } from './check-copy.ts'
 import { checkCopiedRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
-import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
+import { assertNotRolledBack, listWrittenMarks } from '../log-marks.ts'
 import { fullCoverage, toCoverage } from '../../contract/coverage.ts'
 
 const progressIntervalMs = 250
@@ -267,7 +267,7 @@ function countScannedOffsets(position: CopyPosition | undefined, round: RoundCou
 function withAcknowledgedRecords(position: CopyPosition, { writer, targetEnds }: WriteState): CopyPosition {
   const written = writer.position()
   const countsByPartition = new Map(written.partitions.map(it => [it.partition, it.records]))
-  return { ...withCounts(position, countsByPartition), written, targetEnds: [...targetEnds] }
+  return { ...withArrivedRecords(position, countsByPartition), written, targetEnds: [...targetEnds] }
 }
 
 const createInitialPosition = ({ sourceId, ranges }: CopyRanges) => ({
@@ -337,7 +337,7 @@ async function assertSameClusters({ source, target, signal }: CopyContext, posit
 
 /** Rejects resuming if the target or the source has lost records that the earlier run had written or read. */
 async function assertSameLogs({ source, target, request, signal }: CopyContext, position: CopyPosition): Promise<void> {
-  const lastWritten = marksOfWritten(position.written)
+  const lastWritten = listWrittenMarks(position.written)
   await assertNotRolledBack({ client: target.client, topic: request.to.topic, role: 'target', signal }, lastWritten)
   await assertNotRolledBack({ client: source.client, topic: request.topic, role: 'source', signal }, position.lastRead ?? [])
 }

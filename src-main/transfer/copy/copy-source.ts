@@ -14,8 +14,8 @@ import { endOf, sizeOf } from '../../formats/log-record.ts'
 import type { RecordSearch } from '../../records/search/record-search.ts'
 import {
   createSearch,
-  rangeGroups,
-  readRange,
+  groupRangesForFetch,
+  toReadRange,
   type RecordSelection,
   resolveSelection,
 } from '../../records/search/record-selection.ts'
@@ -88,7 +88,7 @@ export async function readRounds(
 ): Promise<ReadOutcome> {
   const reader = new RoundReader(context, from, onRound)
   // A fetch can read each partition at only one offset, so several ranges of one partition are read in separate groups.
-  for (const group of rangeGroups(from.ranges)) await reader.read(group)
+  for (const group of groupRangesForFetch(from.ranges)) await reader.read(group)
   return await reader.end()
 }
 
@@ -123,7 +123,7 @@ class RoundReader {
     let lastChunkRead = Promise.resolve(true)
     try {
       await this.#reader.readRanges({
-        ranges: rangeGroup.map(readRange),
+        ranges: rangeGroup.map(toReadRange),
         signal: this.#context.signal,
         onChunk: chunk => {
           lastChunkRead = lastChunkRead.then(() => this.#readChunk(ranges.get(chunk.partition) as OffsetRange, chunk))

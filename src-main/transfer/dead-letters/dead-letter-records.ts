@@ -5,7 +5,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
-import type { AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import type { FetchedOrDamagedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { comparePartitionOffsets, type PartitionOffset, TopicReader } from '../../records/reading/topic-reader.ts'
 import { isDataRecord, recordsOfBatch } from '../../records/reading/batch-records.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
@@ -21,7 +21,11 @@ const recordsAtOnce = 1_000
 const fetchBytesMax = 262_144
 
 /** Yields the batches' records from the offset `from` on, up to `recordsAtOnce` at a time. Skips control records and aborted ones. */
-export function* readDataRecords({ env }: KafkaClient, batches: readonly AnswerBatch[], from: number): Generator<LogRecord[]> {
+export function* readDataRecords(
+  { env }: KafkaClient,
+  batches: readonly FetchedOrDamagedBatch[],
+  from: number,
+): Generator<LogRecord[]> {
   for (const batch of batches)
     for (const records of recordsOfBatch(batch, { compression: env.compression, from, atOnce: recordsAtOnce }))
       yield records.filter(({ control, transaction }) => control === null && transaction !== 'aborted')

@@ -4,7 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
-import { readRange } from '../../records/search/record-selection.ts'
+import { toReadRange } from '../../records/search/record-selection.ts'
 import { createChunkHandler, type DeadLetterReader, type DeadLetterRecord, selectCommitted } from './dead-letter-records.ts'
 import { describeCause } from './describe-cause.ts'
 import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
@@ -73,7 +73,7 @@ async function searchTopic(source: DeadLetterReader, origin: Origin, collector: 
       collector.add({ topic, partition, offset: record.offset, consumer: deadLetter.reader, exception })
     }
   })
-  await selection.read(selection.ranges.map(readRange), onChunk)
+  await selection.read(selection.ranges.map(toReadRange), onChunk)
   const { unreadable: unreadablePartitions } = selection
   return { isComplete: unreadablePartitions === null }
 }

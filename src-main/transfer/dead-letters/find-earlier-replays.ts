@@ -2,7 +2,7 @@
 // header that identifies their dead-letter record. Unlike this app's own list of replays, this also finds those of other users.
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { reasonOf } from '../../base/failures.ts'
-import { readRange } from '../../records/search/record-selection.ts'
+import { toReadRange } from '../../records/search/record-selection.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import { createChunkHandler, type DeadLetterReader, selectCommitted } from './dead-letter-records.ts'
 import { parseReplayHeader } from './error-headers.ts'
@@ -36,7 +36,7 @@ export async function findEarlierReplays(
         if (replayHeader?.topic === deadLetterTopic) replayTimesById.set(replayHeader.id, timestampMs)
       }
     })
-    await read(ranges.map(readRange), onChunk)
+    await read(ranges.map(toReadRange), onChunk)
     const reason =
       offsetCountBeyondLimit > 0 ? `was only searched in its newest ${formatCount(searchedRecordsMax)} records` : unreadableReason
     return { replayTimesById, incompleteReason: reason === null ? undefined : `${target.topic} ${reason}` }

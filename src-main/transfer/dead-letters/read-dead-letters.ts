@@ -28,7 +28,7 @@ import {
   type DeadLetterReader,
   readDataRecords,
 } from './dead-letter-records.ts'
-import { countOffsets, readRange } from '../../records/search/record-selection.ts'
+import { countOffsets, toReadRange } from '../../records/search/record-selection.ts'
 import { describeCause, findRootFailure } from './describe-cause.ts'
 import {
   toleratedClockSkewMs,
@@ -96,7 +96,7 @@ export async function readDeadLetters(source: ListOptions): Promise<void> {
   // `unreadable` says what cannot be read, or is null. `olderOffsets` counts the offsets that the limit has cut off.
   const { unreadable, olderOffsets } = selection
   // `selection.read` advances the `done` offset of each range, from which the progress is computed.
-  const ranges = selection.ranges.map(readRange)
+  const ranges = selection.ranges.map(toReadRange)
   const collector = new DeadLetterCollector(source)
   const damageCount = createDamageCount()
   const progress = () => ({

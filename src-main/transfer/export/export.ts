@@ -12,8 +12,8 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import type { RecordSearch } from '../../records/search/record-search.ts'
 import {
   createSearch,
-  rangeGroups,
-  readRange as toReadRange,
+  groupRangesForFetch,
+  toReadRange,
   type ResolvedSelection,
   resolveSelection,
 } from '../../records/search/record-selection.ts'
@@ -80,7 +80,7 @@ export async function exportRecords(context: ExportContext): Promise<void> {
     await file.write(Buffer.from(lineFormat.header))
     const writer = createChunkWriter(context, search, { file, lines: lineFormat, sorter }, counts, reporter.reportProgress)
     // A fetch can read each partition at only one offset, so several ranges of one partition are read in separate groups.
-    for (const group of rangeGroups(selection.ranges)) await selection.read(group.map(toReadRange), writer.write)
+    for (const group of groupRangesForFetch(selection.ranges)) await selection.read(group.map(toReadRange), writer.write)
     const filterError = search.failure()
     if (filterError !== null) throw badInput(filterError)
     await writer.finish()
@@ -259,7 +259,7 @@ function findConflictingPath(path: string): string | undefined {
  * Wraps an export that runs in a worker. A worker that is killed cannot clean up, so this removes its partial file. It also rejects a
  * second export to the same path.
  */
-export async function* withUnfinishedFile<Progress>(
+export async function* withPartialFileCleanup<Progress>(
   path: string,
   run: () => AsyncIterable<Progress>,
 ): AsyncGenerator<Progress, void> {

@@ -8,7 +8,7 @@ import { refused } from '../../base/failures.ts'
 import type { ImportPosition } from '../../contract/views/transfer.ts'
 import { assertSameCluster, countWrittenRecords } from '../arrived-records.ts'
 import type { ImportedRecord } from '../imported-record.ts'
-import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
+import { assertNotRolledBack, listWrittenMarks } from '../log-marks.ts'
 import { recordSum } from '../written-records.ts'
 
 /** Counts the records of the failed import that have arrived in the topic. Throws REFUSED if that cannot be determined. */
@@ -20,7 +20,7 @@ export async function findEarlierRecords(
 ): Promise<EarlierRecords> {
   await assertSameCluster(client, { role: 'target', clusterId: continueFrom.clusterId }, signal)
   // Checks that each partition still has its last acknowledged record, which a restore or an unclean leader election could have removed.
-  await assertNotRolledBack({ client, topic, role: 'target', signal }, marksOfWritten(continueFrom))
+  await assertNotRolledBack({ client, topic, role: 'target', signal }, listWrittenMarks(continueFrom))
   const arrivedCounts = await countWrittenRecords({
     client,
     topic,

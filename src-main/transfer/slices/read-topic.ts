@@ -2,11 +2,7 @@
 // A range may end in the middle of a transaction. If the source committed that transaction later, a commit marker is appended to the
 // slice, because its records would otherwise count as aborted.
 import { setImmediate } from 'node:timers/promises'
-import {
-  type AnswerBatch as BatchOrDamage,
-  isDamaged,
-  type FetchedBatch,
-} from '../../../broker-core/client/reading/fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { isOtherTopic, topicRecreated } from '../../../broker-core/client/reading/read-partition.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import {
@@ -119,7 +115,7 @@ export async function readChunks(
 /** Returns the parts of a chunk that belong to the slice, and advances `state.next` past the chunk. */
 async function selectBatches(chunk: FetchedChunk, topic: string, state: PartitionState, search: RecordSearch | undefined) {
   const { partition, batches, bytes, to } = chunk
-  const matches = new Map<BatchOrDamage, Set<number>>()
+  const matches = new Map<FetchedOrDamagedBatch, Set<number>>()
   let batchMatches = new Set<number>()
   let batchLastOffset = -1
   // The search calls `passed` at the start of each batch, and then `found` for each of its records that matches the filter.
@@ -223,7 +219,7 @@ class PartitionSlice {
   }
 
   /** Returns the part of a batch that belongs to the slice, if any. With a filter, `matches` has the offsets that passed it. */
-  take(batch: BatchOrDamage, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
+  take(batch: FetchedOrDamagedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
     const { from, to } = this.#range
     const firstOffset = isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset
     const offsetsInRange = Math.min(batch.lastOffset + 1, to) - Math.max(firstOffset, from)

@@ -25,5 +25,5 @@ export const applicationRoute = (connection: string, { isGroup, name, clients }:
 const dayMs = 86_400_000
 
 /** Formats when observation began, without seconds: for example `14:32`, with the date if that was a day ago or more. */
-export const watchedSince = (sinceMs: number, nowMs: number, timeZone: string): string =>
+export const formatWatchedSince = (sinceMs: number, nowMs: number, timeZone: string): string =>
   nowMs - sinceMs < dayMs ? formatTime(sinceMs, timeZone, 'minute') : formatTime(sinceMs, timeZone).replace(/:[\d.]+$/, '')

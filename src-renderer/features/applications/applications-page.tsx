@@ -9,7 +9,7 @@ import {
   applicationName,
   type NamedUse,
   namedUses,
-  watchedSince,
+  formatWatchedSince,
   applicationRoute,
 } from '../../common/monitoring/applications.ts'
 import { useMayBeLimited } from '../../common/cluster/connections.ts'
@@ -195,7 +195,7 @@ function listNotes(map: ApplicationMap, timeZone: string, mayLackPermissions: bo
   if (omittedUses > 0) notes.push(texts.omitted(map.uses.length, omittedUses))
   if (watchedSinceMs === null) notes.push(texts.producersUnknown)
   else {
-    notes.push(texts.since(watchedSince(watchedSinceMs, map.asOfMs, timeZone)))
+    notes.push(texts.since(formatWatchedSince(watchedSinceMs, map.asOfMs, timeZone)))
     if (usedTopicCount === 0) notes.push(texts.noneDetail)
   }
   // A topic that looks unused may belong to a group that has not been polled yet.

@@ -43,7 +43,7 @@ export function HexSelection({ selection, totalBytes, at: readByte, link }: HexS
       <Button tone="quiet" isPressed={isLittleEndian} onClick={() => setLittleEndian(!isLittleEndian)}>
         {texts.bytes.littleEndian}
       </Button>
-      {selectionValues(bytes, textByteCount, isLittleEndian).map(({ name, value }) => (
+      {interpretBytes(bytes, textByteCount, isLittleEndian).map(({ name, value }) => (
         <span key={name} className={styles.value}>
           <span className="muted">{name}</span> <span className="mono">{value}</span>
         </span>
@@ -84,7 +84,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const textCharsMax = 120
 
 /** Interprets the leading bytes as every numeric type, and the first `textByteCount` of them as text. */
-export function selectionValues(bytes: Uint8Array, textByteCount: number, isLittleEndian: boolean): SelectionValue[] {
+export function interpretBytes(bytes: Uint8Array, textByteCount: number, isLittleEndian: boolean): SelectionValue[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const values: SelectionValue[] = []
   for (const { name, sizeBytes, read } of numberTypes)

@@ -20,7 +20,7 @@ import { StatsPanel } from './stats/stats-panel.tsx'
 import { texts as statsTexts } from './stats/texts.ts'
 import { useStats } from './stats/use-stats.ts'
 import { PositionMenu } from './toolbar/position-menu.tsx'
-import { chosenSpan } from './toolbar/start-choice.ts'
+import { findChosenTimeRange } from './toolbar/start-choice.ts'
 import { type ColumnsInView, ViewMenu } from './toolbar/view-menu.tsx'
 import { useMessages, type Messages, type MessagesViewProps } from './use-messages.ts'
 import { OpenViewScope } from './views/open-view.tsx'
@@ -69,7 +69,7 @@ function OpenedMessages({ initialState, ...props }: MessagesViewProps & { readon
     grid?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowDown', bubbles: true }))
   }
   // The histogram highlights this range. It is null unless the user has chosen to read a time range.
-  const chosenTimeRange = chosenSpan(reading.choice, readContext)
+  const chosenTimeRange = findChosenTimeRange(reading.choice, readContext)
   const readTimeRange = (fromMs: number, untilMs: number) =>
     reading.choose({ ...reading.choice, kind: 'between', timestampMs: fromMs, untilMs })
   const list = (

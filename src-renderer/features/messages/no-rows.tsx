@@ -4,7 +4,7 @@ import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { EmptyState, FailureState, Skeleton } from '../../widgets/display/states.tsx'
-import { zonedNote } from './grid/zoned-note.ts'
+import { formatNoteInZone } from './grid/zoned-note.ts'
 import { rangeText } from './scan/scan-range.ts'
 import { computeProgress, totals } from './scan/scan-state.ts'
 import { noSearch } from './scan/search.ts'
@@ -70,7 +70,7 @@ function NoRecords({ pager, context, startAt }: Messages) {
   if (hasUnreadablePartitions) return <EmptyState title={words.unread}>{words.unreadHint}</EmptyState>
   // The main process may explain why there are no records, for example because none is as recent as the requested time.
   const note = pager.session?.note ?? null
-  if (note !== null) return <EmptyState title={zonedNote(note, zone)} actions={showNewestButton} />
+  if (note !== null) return <EmptyState title={formatNoteInZone(note, zone)} actions={showNewestButton} />
   // If the offset range is not empty although there are no rows, the isolation level hides its records, or compaction has removed them.
   const hasOnlyHiddenRecords = (pager.session?.recordsAtMost ?? 0) > 0
   if (hasOnlyHiddenRecords)

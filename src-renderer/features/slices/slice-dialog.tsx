@@ -26,7 +26,7 @@ import {
   spanFields,
   parseSpan,
 } from './slice-form.ts'
-import { startSlice, useBusyReason, targetSide as describeTarget, useLocalConnection } from './slice-run.ts'
+import { startSlice, useBusyReason, describeTarget, useLocalConnection } from './slice-run.ts'
 import { texts } from './texts.ts'
 import { QueryBox } from '../../common/query-box/query-box.tsx'
 

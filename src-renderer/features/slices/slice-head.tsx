@@ -9,7 +9,14 @@ import { Contents } from './slice-contents.tsx'
 import { RecordCards } from './record-cards.tsx'
 import { selectFields, compareWithCopy } from './preview-fields.ts'
 import type { SliceForm } from './slice-form.ts'
-import { closeSliceRun, estimateRemainingMs, summarizeRun, type SliceRun, targetSide, useLocalConnection } from './slice-run.ts'
+import {
+  closeSliceRun,
+  estimateRemainingMs,
+  summarizeRun,
+  type SliceRun,
+  describeTarget,
+  useLocalConnection,
+} from './slice-run.ts'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 
@@ -58,7 +65,7 @@ export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly 
 function SliceProgressView({ run }: { readonly run: SliceRun }) {
   const { progress, form } = run
   const recentRecord = progress?.recent ?? null
-  const target = targetSide(run, useLocalConnection(), recentRecord?.topic ?? '')
+  const target = describeTarget(run, useLocalConnection(), recentRecord?.topic ?? '')
   const remainingMs = estimateRemainingMs(run)
   const stepText = [words.phases[progress?.phase ?? 'planning'], remainingMs === null ? '' : words.left(remainingMs)]
     .filter(Boolean)

@@ -162,7 +162,7 @@ export const useLocalConnection = (): ConnectionView | undefined =>
   useConnections(state => state.connections.find(it => it.kind === 'local'))
 
 /** Describes the target of a topic's records: a bundle file or a local topic. */
-export function targetSide(
+export function describeTarget(
   { bundlePath, localNames }: Pick<SliceDescription, 'bundlePath' | 'localNames'>,
   local: ConnectionView | undefined,
   topic: string,

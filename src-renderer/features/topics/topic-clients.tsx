@@ -9,7 +9,7 @@ import {
   applicationRoute,
   type NamedUse,
   namedUses,
-  watchedSince,
+  formatWatchedSince,
 } from '../../common/monitoring/applications.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -55,7 +55,7 @@ export function useObservedClients(connection: string, everyMs: number): Observe
       byTopic.set(use.topic, [...(byTopic.get(use.topic) ?? []), use])
     }
     return {
-      since: watchedSince(applicationMap.watchedSinceMs, applicationMap.asOfMs, timeZone),
+      since: formatWatchedSince(applicationMap.watchedSinceMs, applicationMap.asOfMs, timeZone),
       producers,
       consumersWithoutGroup,
     }
@@ -136,7 +136,7 @@ export function TopicClients({ connection, topic }: { readonly connection: strin
   // `whole` is only present if the response was cut off at `topicUsesMax`.
   const omittedConsumerCount = applicationMap.whole?.omittedUses ?? 0
   // Null for a remote cluster, whose brokers don't report producers.
-  const observedSince = watchedSinceMs === null ? null : watchedSince(watchedSinceMs, asOfMs, timeZone)
+  const observedSince = watchedSinceMs === null ? null : formatWatchedSince(watchedSinceMs, asOfMs, timeZone)
   const noProducersText = observedSince === null ? words.unknownProducers : words.noProducersSince(observedSince)
   const renderSentence = (label: string, clients: readonly NamedUse[], omittedCount = 0) => (
     <>

@@ -1,5 +1,5 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { emitted } from '../../../src-main/base/calls/emitted.ts'
+import { streamEmitted } from '../../../src-main/base/calls/emitted.ts'
 import { searchCalls } from '../../../src-main/contract/calls/search.ts'
 import type { Finding, PartitionPosition } from '../../../src-main/contract/views/findings.ts'
 import type { RecordHistory } from '../../../src-main/contract/views/record-history.ts'
@@ -51,7 +51,7 @@ async function readHistory({ topic, partition, offset }: PartitionPosition, app:
     sampler,
     nowMs,
     traffic: { source: 'requests', history: (...query) => host.traffic.history(...query) },
-    scan: (request, stop) => emitted(stop, (emit, signal) => scan({ client, decoding, request, signal, emit })),
+    scan: (request, stop) => streamEmitted(stop, (emit, signal) => scan({ client, decoding, request, signal, emit })),
     diagnose: group => findings.ofGroup(group),
     listFindings: async () => (await findings.now()).findings,
     findDeadLetters: async (origin, signal) => findDeadLetters(client, await fetchAllTopics(client, { signal }), origin, signal),

@@ -1,7 +1,7 @@
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { mergeActivity } from '../../../broker-core/traffic/client-activity.ts'
 import { runTrafficQuery, type TrafficQuery } from '../../../broker-core/traffic/traffic.ts'
-import { emitted } from '../../../src-main/base/calls/emitted.ts'
+import { streamEmitted } from '../../../src-main/base/calls/emitted.ts'
 import { searchCalls } from '../../../src-main/contract/calls/search.ts'
 import type { RecordHistory } from '../../../src-main/contract/views/record-history.ts'
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
@@ -87,7 +87,8 @@ export function startWorkbench(apps: Applications, cluster: SimCluster, traffic:
       sampler,
       nowMs,
       traffic: seesRequests ? { source: 'requests', history: (...query) => traffic.history(...query) } : undefined,
-      scan: (request, stop) => emitted(stop, (emit, runSignal) => scan({ client, decoding, request, signal: runSignal, emit })),
+      scan: (request, stop) =>
+        streamEmitted(stop, (emit, runSignal) => scan({ client, decoding, request, signal: runSignal, emit })),
       diagnose: group => findings.of(group, () => Promise.resolve()),
     })
     return buildRecordHistory(evidence)

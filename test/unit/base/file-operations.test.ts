@@ -14,7 +14,7 @@ import { findCaseConflict } from '../../../src-main/base/files/letter-case.ts'
 import { openAuditLog } from '../../../src-main/connections/audit-log.ts'
 import { auditMax } from '../../../src-main/contract/limits.ts'
 import { openSettings } from '../../../src-main/settings/settings.ts'
-import { withUnfinishedFile } from '../../../src-main/transfer/export/export.ts'
+import { withPartialFileCleanup } from '../../../src-main/transfer/export/export.ts'
 import { openBundle } from '../../../src-main/transfer/slices/bundle/open-bundle.ts'
 import { openUiFiles } from '../../../src-main/transfer/ui-files.ts'
 import { reallyIgnoresCase, RuledFolder, ruleSets } from '../../helpers/file-rules.ts'
@@ -86,7 +86,7 @@ describe('names that differ only in case', () => {
 
   it('are not exported to at the same time', async () => {
     const { path } = folderWith('file', '', new RuledFolder(ruleSets.macOS)).folder
-    const exportTo = (name: string) => withUnfinishedFile(join(path, name), () => Readable.from([1]))
+    const exportTo = (name: string) => withPartialFileCleanup(join(path, name), () => Readable.from([1]))
     const first = exportTo('orders.csv')
     await first.next()
     await expect(exportTo('Orders.csv').next()).rejects.toThrow(`another export is writing to ${join(path, 'orders.csv')}`)

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { ClusterGuard, replacementOf } from '../../../broker-core/client/connections/cluster-guard.ts'
+import { ClusterGuard, findClusterReplacedError } from '../../../broker-core/client/connections/cluster-guard.ts'
 import { clusterIdOf } from '../../../broker-core/client/connections/cluster-id.ts'
 import { errorCode } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api } from '../../../broker-core/kafka/protocol/api.ts'
@@ -38,7 +38,7 @@ function createGuard(clusterIds: Record<string, string>, pin: ClusterPin = memor
 }
 
 function classify(error: unknown): string {
-  if (replacementOf(error) !== undefined) return 'replaced'
+  if (findClusterReplacedError(error) !== undefined) return 'replaced'
   return error instanceof KafkaClientError ? 'other cluster' : (error as Error).message
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { hangingAmong, type OpenTransaction } from '../../../broker-core/client/admin/hanging-transactions.ts'
+import { filterHanging, type OpenTransaction } from '../../../broker-core/client/admin/hanging-transactions.ts'
 
 const open = (producerId: number, partition: number): OpenTransaction => ({
   topic: 'orders',
@@ -24,6 +24,6 @@ describe('which open transactions hang', () => {
     ['its coordinator has another partition only', [open(1, 0), open(1, 1)], [coordinated(1, 1)], [open(1, 0)]],
     ['another producer has the partition', [open(1, 0), open(2, 0)], [coordinated(2, 0)], [open(1, 0)]],
   ])('KIP-664: %s', (_, transactions, known, hanging) => {
-    expect(hangingAmong(transactions, known)).toEqual(hanging)
+    expect(filterHanging(transactions, known)).toEqual(hanging)
   })
 })

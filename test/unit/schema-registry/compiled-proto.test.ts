@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { registryInMemory } from './registry-in-memory.ts'
 import { compileProto } from '../../../src-main/formats/compatibility/protobuf/compiled-proto.ts'
 import { decompileProto } from '../../../src-main/formats/decoders/protobuf/proto-descriptor.ts'
-import { readProtobuf, registeredMessages } from '../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'
+import { readProtobuf, parseRegisteredMessages } from '../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'
 
 /** Written by Google's Python library. Its compiler makes the same descriptor from the text below. */
 const compiled = [
@@ -55,7 +55,7 @@ it('writes a compiled file as its source, with everything that code generators n
 })
 
 it('reads values with groups by their compiled schema', () => {
-  const messages = registeredMessages(decompileProto(compiled), [])
+  const messages = parseRegisteredMessages(decompileProto(compiled), [])
   expect(messages.findByIndexes([0, 0]).fullName).toBe('shop.Order.Result')
   const value = Buffer.from('12016e 2b08012c 2b08002c'.replaceAll(' ', ''), 'hex')
   expect(JSON.parse(readProtobuf(messages.findByIndexes([0]), value))).toEqual({

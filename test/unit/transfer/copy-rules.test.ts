@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { CopyPosition } from '../../../src-main/contract/views/copy.ts'
-import { advancePosition, withCounts } from '../../../src-main/transfer/copy/copy-position.ts'
+import { advancePosition, withArrivedRecords } from '../../../src-main/transfer/copy/copy-position.ts'
 import { targetSubject } from '../../../src-main/transfer/copy/copied-schemas.ts'
 
 describe('the subject of a copied schema', () => {
@@ -32,7 +32,7 @@ describe('the position of a copy', () => {
   }
 
   it('counts the first in-flight records of each target partition as written', () => {
-    const { arrived, sending } = withCounts(position, new Map([11, 2].entries()))
+    const { arrived, sending } = withArrivedRecords(position, new Map([11, 2].entries()))
     expect(arrived.map(([, offset]) => offset)).toEqual([5, 6, 7])
     expect(sending).toEqual([[3, 8, 0]])
     const round = { records: [], ranges: [{ partition: 3, fromOffset: 7, toOffset: 9 }], expired: 2 }
@@ -40,6 +40,6 @@ describe('the position of a copy', () => {
   })
 
   it('is rejected if the target has more records than were in flight', () => {
-    expect(() => withCounts(position, new Map([[0, 13]]))).toThrow('the copy continued past this position')
+    expect(() => withArrivedRecords(position, new Map([[0, 13]]))).toThrow('the copy continued past this position')
   })
 })

@@ -27,7 +27,7 @@ type State = Pick<ControllerState, 'image' | 'defaults'>
 
 /** REPL-20: removes the broker from every ISR and leadership. */
 export function fenceRecords(state: State, broker: BrokerRegistration): MetadataRecord[] {
-  return [registrationChange(broker, { fenced: 1 }), ...withoutBroker(state, broker.brokerId)]
+  return [registrationChange(broker, { fenced: 1 }), ...brokerRemovalRecords(state, broker.brokerId)]
 }
 
 /** Unfences the broker, and tries to elect a leader for each leaderless partition of which it has a replica. */
@@ -47,7 +47,7 @@ export function controlledShutdownRecords(state: State, broker: BrokerRegistrati
   const registrationRecords: MetadataRecord[] = broker.inControlledShutdown
     ? []
     : [registrationChange(broker, { inControlledShutdown: 1 })]
-  return [...registrationRecords, ...withoutBroker(state, broker.brokerId)]
+  return [...registrationRecords, ...brokerRemovalRecords(state, broker.brokerId)]
 }
 
 /** LEAD-06: removes the broker from every ISR and ELR (eligible leader replicas), because it may have lost unflushed records. */
@@ -67,7 +67,7 @@ export function uncleanShutdownRecords(state: State, brokerId: number): Metadata
 }
 
 /** Partition changes that remove `brokerId` from ISRs and leaderships. */
-export function withoutBroker(state: State, brokerId: number): MetadataRecord[] {
+export function brokerRemovalRecords(state: State, brokerId: number): MetadataRecord[] {
   const records: MetadataRecord[] = []
   const affected = partitionsWhere(state.image, partition => partition.isr.includes(brokerId) || partition.leader === brokerId)
   appendPartitionChanges(

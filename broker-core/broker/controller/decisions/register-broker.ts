@@ -13,7 +13,7 @@ import type { BrokerRegistration } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { supportsLevel } from './features.ts'
 import { replyOnly } from './decision.ts'
-import { offlineDirectoryRecords, uncleanShutdownRecords, withoutBroker } from './broker-changes.ts'
+import { offlineDirectoryRecords, uncleanShutdownRecords, brokerRemovalRecords } from './broker-changes.ts'
 
 type Request = RequestOf<typeof brokerRegistration>
 type Response = ResponseOf<typeof brokerRegistration>
@@ -86,7 +86,7 @@ function cleanRestartRecords(state: ControllerState, registered: BrokerRegistrat
   // The removal must start from the ISRs and leaders that `offlineRecords` leave, so those records are applied to a temporary image.
   const logPosition = { offset: state.image.offset, epoch: state.image.epoch }
   const image = offlineRecords.length === 0 ? state.image : evolveImage(state.image, offlineRecords, logPosition)
-  const removalRecords = withoutBroker({ ...state, image }, registered.brokerId)
+  const removalRecords = brokerRemovalRecords({ ...state, image }, registered.brokerId)
   return [...offlineRecords, ...removalRecords]
 }
 

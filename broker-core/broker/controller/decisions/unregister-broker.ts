@@ -1,7 +1,7 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { unregisterBroker } from '../../../kafka/protocol/messages/64-unregister-broker.ts'
 import type { ControllerState, ControllerDecision } from '../controller.ts'
-import { withoutBroker } from './broker-changes.ts'
+import { brokerRemovalRecords } from './broker-changes.ts'
 import { replyOnly, refusal, refusalFields } from './decision.ts'
 
 /**
@@ -21,7 +21,7 @@ export function decideUnregisterBroker(
   }
   const { brokerId, brokerEpoch } = broker
   return {
-    records: [...withoutBroker(state, brokerId), { type: 'UnregisterBrokerRecord', brokerId, brokerEpoch }],
+    records: [...brokerRemovalRecords(state, brokerId), { type: 'UnregisterBrokerRecord', brokerId, brokerEpoch }],
     reply: { throttleTimeMs: 0, errorCode: 0, errorMessage: null },
   }
 }

@@ -4,7 +4,7 @@ import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import { type FetchEntry, type FetchTarget, SessionPartitions, unsentEntry } from './session-partitions.ts'
 
 /** The parts of a Fetch request that concern its session. */
-export interface FetchAsk {
+export interface FetchSessionRequest {
   readonly sessionId: number
   /** 0 requests a new session, -1 requests a fetch without a session, and a positive epoch continues the session. */
   readonly sessionEpoch: number
@@ -78,7 +78,7 @@ export class FetchSessions {
     return this.#sessions.size
   }
 
-  turn(request: FetchAsk): FetchTurn | KafkaErrorName {
+  turn(request: FetchSessionRequest): FetchTurn | KafkaErrorName {
     if (request.sessionEpoch <= 0) {
       if (request.sessionId !== 0) this.#close(request.sessionId)
       return request.sessionEpoch === 0 ? this.#open(request) : createSessionlessTurn(request)
@@ -96,7 +96,7 @@ export class FetchSessions {
     return 0
   }
 
-  #open(request: FetchAsk): FetchTurn {
+  #open(request: FetchSessionRequest): FetchTurn {
     if (request.targets.length === 0 || !this.#makeRoomFor(request)) return createSessionlessTurn(request)
     const nowMs = this.#options.nowMs()
     const session: Session = {
@@ -114,7 +114,7 @@ export class FetchSessions {
     return createSessionTurn(session, true)
   }
 
-  #continue(request: FetchAsk): FetchTurn | KafkaErrorName {
+  #continue(request: FetchSessionRequest): FetchTurn | KafkaErrorName {
     const session = this.#sessions.get(request.sessionId)
     if (session === undefined) return 'FETCH_SESSION_ID_NOT_FOUND'
     if (session.epoch !== request.sessionEpoch) return 'INVALID_FETCH_SESSION_EPOCH'
@@ -143,7 +143,7 @@ export class FetchSessions {
   }
 
   /** FS-06: evicts a session if the cache is full. Returns false if none can be evicted. */
-  #makeRoomFor(request: FetchAsk): boolean {
+  #makeRoomFor(request: FetchSessionRequest): boolean {
     if (this.#sessions.size < this.#options.slots) return true
     const nowMs = this.#options.nowMs()
     let victim: Session | undefined
@@ -164,7 +164,7 @@ export class FetchSessions {
 
 const isIdle = (session: Session, nowMs: number): boolean => nowMs - session.lastUsedMs > evictableAfterMs
 
-function isEvictable(session: Session, newcomer: FetchAsk, nowMs: number): boolean {
+function isEvictable(session: Session, newcomer: FetchSessionRequest, nowMs: number): boolean {
   if (isIdle(session, nowMs)) return true
   if (newcomer.isFollower !== session.isFollower) return newcomer.isFollower
   return nowMs - session.createdMs > evictableAfterMs && session.partitions.size < newcomer.targets.length
@@ -177,7 +177,7 @@ function isLessUseful(session: Session, other: Session, nowMs: number): boolean 
   return session.partitions.size < other.partitions.size
 }
 
-function createSessionlessTurn(request: FetchAsk): FetchTurn {
+function createSessionlessTurn(request: FetchSessionRequest): FetchTurn {
   const entries = request.targets.map(target => unsentEntry(target))
   return { sessionId: 0, partitions: undefined, entries: () => entries, entryCount: entries.length, isIncremental: false }
 }

@@ -13,7 +13,7 @@ import { waitForPartitions } from '../../replication/delayed/wait-for.ts'
 import type { WatchList } from '../../replication/delayed/watch-list.ts'
 import type { Partition } from '../../replication/partition.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
-import type { FetchAsk, FetchSessions, FetchTurn } from '../fetch/fetch-session.ts'
+import type { FetchSessionRequest, FetchSessions, FetchTurn } from '../fetch/fetch-session.ts'
 import {
   isThrottled,
   hasNothingNew,
@@ -106,7 +106,7 @@ function createReader(deps: FetchDeps, request: Request, context: RequestContext
   }
 }
 
-function toSessionRequest(request: Request, reader: FetchReader): FetchAsk {
+function toSessionRequest(request: Request, reader: FetchReader): FetchSessionRequest {
   const targets: FetchTarget[] = []
   for (const { topic, topicId, partitions } of request.topics) {
     for (const requested of partitions) {
@@ -123,7 +123,7 @@ function toSessionRequest(request: Request, reader: FetchReader): FetchAsk {
       })
     }
   }
-  const forgotten: FetchAsk['forgotten'][number][] = []
+  const forgotten: FetchSessionRequest['forgotten'][number][] = []
   for (const { topic, topicId, partitions } of request.forgottenTopicsData) {
     for (const partition of partitions) forgotten.push({ topic, topicId, partition })
   }

@@ -5,7 +5,7 @@
 
 import { uuidFromRandom, zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { type Disk, DiskError, type DiskLock, type ReadableDisk } from '../../../kafka/env/disk.ts'
-import { readSettled } from '../../../kafka/env/postponed/settled-view.ts'
+import { readSettledView } from '../../../kafka/env/postponed/settled-view.ts'
 import { readWhole } from '../../../kafka/env/whole-file.ts'
 import {
   baseOffsetsIn,
@@ -40,9 +40,9 @@ const noDelayMs = 0
  */
 export function claimDirectory(path: string, disk: Disk): void {
   disk.makeDirectory(path, { isPrivate: true })
-  // If another program had a file open, the broker may have postponed renaming or removing it. `readSettled` returns a view of the disk in
+  // If another program had a file open, the broker may have postponed renaming or removing it. `readSettledView` returns a view of the disk in
   // which those changes have already happened.
-  if (isFormatted(path, readSettled(path, disk))) return
+  if (isFormatted(path, readSettledView(path, disk))) return
   const reservedEntry = disk.list(path).find(name => isReservedEntry(path, name, disk))
   if (reservedEntry !== undefined)
     throw new LogDirectoryRefused(

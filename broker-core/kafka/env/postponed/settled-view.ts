@@ -6,7 +6,7 @@ import { isJournalName, readJournal } from './change-journal.ts'
 import { type Change, ChangeQueue } from './change-queue.ts'
 
 /** Builds the view from the journal. Use it for a log directory that no broker has open, or whose broker is blocked. */
-export function readSettled(root: string, disk: Disk): SettledView {
+export function readSettledView(root: string, disk: Disk): SettledView {
   const { pending } = readJournal(root, disk)
   const queue = new ChangeQueue(pending, pending.length > 0 && ignoresCase(root, disk))
   for (const change of findUnnotedChanges(queue, disk)) queue.delete(change)

@@ -4,7 +4,7 @@
 // with the JSON value {"id": 42} has the fields `key` and `value.id`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { type TopicLog, type LocatedRecord, listLoggedRecords } from '../verdicts/run-evidence.ts'
-import { addPart as addTextAndJsonFields, type ScenarioFields } from '../record-fields.ts'
+import { addTextAndJsonFields, type ScenarioFields } from '../record-fields.ts'
 
 /** A record of an output topic, or a line of the result command. */
 export interface ResultEntry {

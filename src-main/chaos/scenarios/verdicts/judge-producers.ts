@@ -19,7 +19,7 @@ import {
   hasSucceeded,
 } from './run-evidence.ts'
 import {
-  checkGaps as inconclusiveIfRecordsDeleted,
+  inconclusiveIfRecordsDeleted,
   describePosition,
   type Evidence,
   failed,

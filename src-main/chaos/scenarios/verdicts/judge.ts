@@ -10,8 +10,15 @@ import { judgeFlow } from './judge-flow.ts'
 import { judgeDropped, judgeDuplicated, judgeLost } from './judge-producers.ts'
 import { judgeGroupRecovery, judgeWritable } from './judge-recovery.ts'
 import { linkRecords } from './link-records.ts'
-import { checkGaps, type Evidence, inconclusive, limitToTopics, type ScenarioVerdict, waiting } from './verdict.ts'
-import { requireWork } from './work.ts'
+import {
+  inconclusiveIfRecordsDeleted,
+  type Evidence,
+  inconclusive,
+  limitToTopics,
+  type ScenarioVerdict,
+  waiting,
+} from './verdict.ts'
+import { inconclusiveIfIdle } from './work.ts'
 
 /**
  * What is needed to match the application's output records to its input records. `link` says which field of an output record identifies
@@ -27,7 +34,7 @@ export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
 export function judge(expectation: Expectation, evidence: Evidence, inputs: Inputs): ScenarioVerdict {
   const verdict = findVerdict(expectation, evidence, inputs)
   // An idle application would pass every check. So a pass becomes inconclusive unless it processed records before and after each fault.
-  return requireWork(verdict, expectation, evidence)
+  return inconclusiveIfIdle(verdict, expectation, evidence)
 }
 
 /** The timeout restarts whenever a missing record arrives. The total wait is limited to this many timeouts. */
@@ -74,7 +81,7 @@ function linkAndJudgeFlow(
 ): ScenarioVerdict {
   const { from, to, mayDropInputs } = expectation
   // If retention or compaction has removed records from either topic, the verdict is inconclusive.
-  const gapVerdict = checkGaps(logs, from) ?? checkGaps(evidence.logs, to)
+  const gapVerdict = inconclusiveIfRecordsDeleted(logs, from) ?? inconclusiveIfRecordsDeleted(evidence.logs, to)
   if (gapVerdict !== undefined) return gapVerdict
   const isPoison = ({ log, record }: LocatedRecord) =>
     poison.get(partitionName(log.topic, log.partition))?.includes(record.offset) === true

@@ -102,7 +102,7 @@ export const describePosition = ({ topic, partition }: TopicLog, offset: number)
 export const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are')
 
 /** Returns an inconclusive verdict if retention or compaction has removed records, in one topic or in any. */
-export function checkGaps(logs: readonly TopicLog[], topic?: string): ScenarioVerdict | undefined {
+export function inconclusiveIfRecordsDeleted(logs: readonly TopicLog[], topic?: string): ScenarioVerdict | undefined {
   // A log was read from the offset `from` up to `end`. Without gaps, it has a record for each of those offsets.
   const hasGaps = ({ records, from, end }: TopicLog) => records.filter(({ offset }) => offset < end).length < end - from
   const log = logs.find(it => (topic === undefined || it.topic === topic) && hasGaps(it))

@@ -66,7 +66,7 @@ const isApplicationOutput = (event: ClientEvent): boolean =>
  * Adds the counts of work to a verdict. A pass (`met`) becomes inconclusive if any count is zero, or if a fault missed the application.
  * `pendingCount` marks a verdict that may still change, because more work may follow.
  */
-export function requireWork(verdict: ScenarioVerdict, expectation: Expectation, evidence: Evidence): ScenarioVerdict {
+export function inconclusiveIfIdle(verdict: ScenarioVerdict, expectation: Expectation, evidence: Evidence): ScenarioVerdict {
   const { history, disruptions } = evidence
   const requiredWork = findWork(expectation, history)
   // A fault lasts from `fromMs` to `untilMs`. The undisturbed period before it began at `sinceMs`.

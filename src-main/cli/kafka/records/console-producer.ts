@@ -1,7 +1,7 @@
 // The equivalent of Kafka's `kafka-console-producer.sh`. Each line is a value, optionally preceded by headers and a key.
 // Lines are Latin-1 strings with one character per input byte, so that bytes that are not UTF-8 are produced unchanged. `lineOfText`
 // converts ordinary text to that form, `textOfLine` converts it back, and `bytesOfLine` returns the original bytes.
-import { replacementOf } from '../../../../broker-core/client/connections/cluster-guard.ts'
+import { findClusterReplacedError } from '../../../../broker-core/client/connections/cluster-guard.ts'
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { producerProperties } from '../../connection/client-properties.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
@@ -158,7 +158,7 @@ async function run(context: Context): Promise<void> {
   const onDelivery = (error: Error | undefined): void => {
     if (error !== undefined) failureCountByMessage.set(error.message, (failureCountByMessage.get(error.message) ?? 0) + 1)
     // Failures are reported at the end of the input, which may never come. So stop reading if the address now leads to another cluster.
-    if (replacementOf(error) !== undefined) clusterReplaced.abort()
+    if (findClusterReplacedError(error) !== undefined) clusterReplaced.abort()
   }
   let lineNumber = 0
   const prompt = async () => (io.isInteractive ? io.write('>') : undefined)

@@ -6,7 +6,7 @@ import type { FetchedChunk, ReadRange } from '../../../../broker-core/client/rea
 import type { LogRecord } from '../../../formats/log-record.ts'
 import {
   countOffsets,
-  readRange,
+  toReadRange,
   type ResolvedSelection,
   createSearch,
   type RecordSelection,
@@ -135,7 +135,7 @@ interface TopicScan extends Pick<ResolvedSelection, 'ranges' | 'read'> {
 /** Delivers the matches as they are found. */
 async function scanForward(scan: TopicScan): Promise<{ readonly isInterrupted: boolean }> {
   try {
-    await readAndWaitForChunks(scan.read, scan.ranges.map(readRange), chunk => deliverMatches(scan, chunk))
+    await readAndWaitForChunks(scan.read, scan.ranges.map(toReadRange), chunk => deliverMatches(scan, chunk))
     return { isInterrupted: false }
   } catch (error) {
     if (!isInterruption(error, scan.signal)) throw error

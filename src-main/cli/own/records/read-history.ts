@@ -1,7 +1,7 @@
 // Gets the data for the `explain` command: the history of one record, and its way through downstream topics. The *source* is either the
 // running app, or a Kafka client in this process.
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { emitted } from '../../../base/calls/emitted.ts'
+import { streamEmitted } from '../../../base/calls/emitted.ts'
 import { parseInput } from '../../../base/calls/parse-input.ts'
 import { searchCalls } from '../../../contract/calls/search.ts'
 import type { InputOf } from '../../../contract/contract.ts'
@@ -54,13 +54,13 @@ export async function readHistory(request: HistoryRequest, source: HistorySource
   const input = { connection: 'local', topic: request.topic, record: request.record }
   const parsedInput = parseInput(searchCalls['records.explain'].input, input)
   // The evidence is all that the cluster can tell about the record. To collect it, the topic may have to be scanned, and all topics
-  // (`refresh(null)`) are considered in the search for its dead-letter records. `emitted` turns a callback into an async iterable.
+  // (`refresh(null)`) are considered in the search for its dead-letter records. `streamEmitted` turns a callback into an async iterable.
   const evidence = await collectEvidence(parsedInput, {
     client,
     signal,
     nowMs: Date.now,
     scan: (scanRequest, callSignal) =>
-      emitted(callSignal, (emit, runSignal) => scan({ ...source, request: scanRequest, signal: runSignal, emit })),
+      streamEmitted(callSignal, (emit, runSignal) => scan({ ...source, request: scanRequest, signal: runSignal, emit })),
     findDeadLetters: async (record, callSignal) =>
       findDeadLetters(client, await client.refresh(null, { signal: callSignal }), record, callSignal),
   })

@@ -12,7 +12,7 @@ const scaleMax = 1_000
 const smallIntegerBytesMax = 6
 
 /** Whether a scale is small enough to format. A scale from a record is untrusted, and a scale of a billion means a billion digits. */
-export const isShownScale = (scale: number): boolean => Number.isInteger(scale) && Math.abs(scale) <= scaleMax
+export const isScaleWithinLimit = (scale: number): boolean => Number.isInteger(scale) && Math.abs(scale) <= scaleMax
 
 /** A negative `scale` appends zeros. Undefined for empty or overlong bytes, and for a number with more digits than `precision`. */
 export function formatAvroDecimal(bytes: Buffer, scale: number, precision: number): string | undefined {

@@ -3,7 +3,7 @@
 import { dashedUuid } from '../../../base/hex.ts'
 import { DecodeError } from '../decoder.ts'
 import { AvroCursor } from './avro-cursor.ts'
-import { rescale, encodeDecimal, parseDecimalDigits, formatAvroDecimal, isShownScale } from './avro-decimal.ts'
+import { rescale, encodeDecimal, parseDecimalDigits, formatAvroDecimal, isScaleWithinLimit } from './avro-decimal.ts'
 import { AvroOutput } from './avro-output.ts'
 import type { ExactJson } from '../../json/exact-json.ts'
 import * as times from './avro-times.ts'
@@ -131,7 +131,7 @@ const bigDecimal: BytesLogical = {
       const unscaled = bytes.subarray(unscaledStart, unscaledStart + unscaledLength)
       const scale = Number(cursor.long())
       const hasTrailingBytes = cursor.at < bytes.length
-      if (hasTrailingBytes || !isShownScale(scale)) return undefined
+      if (hasTrailingBytes || !isScaleWithinLimit(scale)) return undefined
       const anyPrecision = Number.POSITIVE_INFINITY
       const text = formatAvroDecimal(unscaled, Math.max(0, scale), anyPrecision)
       // A negative scale is shown as an exponent: 12 at scale -2 is `12E+2`. Plain `1200` would be encoded back as different bytes.

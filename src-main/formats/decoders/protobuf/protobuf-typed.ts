@@ -47,7 +47,7 @@ export interface RegisteredMessages {
 }
 
 /** Parses a registered schema and its references. Message indexes count only the messages of `source`. Throws DecodeError. */
-export function registeredMessages(
+export function parseRegisteredMessages(
   source: string,
   references: readonly ReferencedSchema[],
   findExternalMessage?: FindMessage,

@@ -7,7 +7,7 @@ import { minifyJson } from '../../../shared/json/json-scanner.ts'
 import { AvroCursor } from '../avro/avro-cursor.ts'
 import { writeAvro } from '../avro/avro-write.ts'
 import { SchemaMismatch } from '../decoder.ts'
-import { registeredMessages, type RegisteredMessages } from '../protobuf/protobuf-typed.ts'
+import { parseRegisteredMessages, type RegisteredMessages } from '../protobuf/protobuf-typed.ts'
 import { writeProtobuf } from '../protobuf/protobuf-write.ts'
 import { listGlueMessages } from './glue-messages.ts'
 import { createJsonCheck } from './json-validator.ts'
@@ -118,6 +118,6 @@ export function registeredMessage(
   { schema, references }: RegisteredSchema,
   chosenMessage?: ProtobufMessage,
 ): ReturnType<RegisteredMessages['findByName']> {
-  const messages = registeredMessages(schema, references)
+  const messages = parseRegisteredMessages(schema, references)
   return chosenMessage === undefined ? { type: messages.findByIndexes([0]), path: [0] } : messages.findByName(chosenMessage)
 }

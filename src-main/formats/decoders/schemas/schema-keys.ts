@@ -11,7 +11,7 @@
 export type SchemaKey = string
 
 /** Returns the path to request, which is the key without its fragment. */
-export const pathIn = (key: SchemaKey): string => key.replace(/#.*/, '')
+export const toRequestPath = (key: SchemaKey): string => key.replace(/#.*/, '')
 
 const idStart = '/schemas/ids/'
 
@@ -66,7 +66,7 @@ export function subjectIn(key: SchemaKey): string {
 }
 
 /** Whether the request sends a subject, so that `keyInContext` can repeat it in other contexts. */
-export const hasContexts = (key: SchemaKey): boolean => key.includes('?subject=')
+export const canRetryInContexts = (key: SchemaKey): boolean => key.includes('?subject=')
 
 /** Replaces the key's subject with a context, as in `?subject=:.staging:`. This finds ids whose subject is not named after the topic. */
 export const keyInContext = (key: SchemaKey, context: string): SchemaKey =>

@@ -20,7 +20,7 @@ import { json } from '../json.ts'
 import { createJsonCheck } from './json-validator.ts'
 import { resolveJsonSchema, type ResolvedJsonSchema } from './resolve-json-schema.ts'
 import { findWireTypeMismatch } from '../protobuf/field-checks.ts'
-import { readProtobuf, registeredMessages, type FindMessage } from '../protobuf/protobuf-typed.ts'
+import { readProtobuf, parseRegisteredMessages, type FindMessage } from '../protobuf/protobuf-typed.ts'
 import type { ReferencedSchema } from './schema-references.ts'
 import { leaf, shiftSpans, type SpanTree } from '../spans/span-tree.ts'
 import { locateProtobufFields } from '../spans/protobuf-spans.ts'
@@ -301,7 +301,7 @@ export function parseRegisteredAvro({ schema, references }: RegisteredSchema): A
  * and the indexes (`path`) if there are any. Indexes are *ambiguous* if they can mean more than one type.
  */
 function createProtobufReader(registered: RegisteredSchema, framing: Framing, findExternalMessage?: FindMessage): FramedReader {
-  const messages = registeredMessages(registered.schema, registered.references, findExternalMessage)
+  const messages = parseRegisteredMessages(registered.schema, registered.references, findExternalMessage)
   const identify = (bytes: Uint8Array) => identifyMessage(messages, framing, bytes.subarray(framing.start))
   const describeGuess = (bytes: Uint8Array) => {
     const { path: indexes, messageBytes } = identify(bytes)

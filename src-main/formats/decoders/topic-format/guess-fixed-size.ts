@@ -23,7 +23,7 @@ import {
 } from './guess.ts'
 import { guessEncoding } from './guess-encoding.ts'
 import { guessNumber, integerDecoders } from './guess-number.ts'
-import { applyHexToSize, applyToSize } from './size-decoder.ts'
+import { applyHexToSize, restrictDecoderToSize } from './size-decoder.ts'
 
 /** The sizes of what Kafka's serializers write for numbers, and of a UUID. */
 export const fixedSizes = [2, 4, 8, 16] as const
@@ -150,6 +150,7 @@ function looksLikeWord({ bytes, format }: SampledValue): boolean {
 function guessUuid(values: readonly Buffer[]): Guess {
   const isUuid = (bytes: Uint8Array) => recogniseWhole(uuidDecoder, bytes) !== undefined
   return {
-    decoder: measureFraction(values, isUuid) > 0.5 ? applyToSize(uuidDecoder, 16, { isTypical: isUuid }) : applyHexToSize(16),
+    decoder:
+      measureFraction(values, isUuid) > 0.5 ? restrictDecoderToSize(uuidDecoder, 16, { isTypical: isUuid }) : applyHexToSize(16),
   }
 }

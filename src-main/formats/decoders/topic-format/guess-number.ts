@@ -16,7 +16,7 @@ import {
 } from './float-likelihood.ts'
 import { type Guess, measureShare, nearlyAll, recogniseWhole, type SampledValue } from './guess.ts'
 import { type Alternative, findLittleEndian, findProtobuf, findSchemaId, findUtf16 } from './number-alternatives.ts'
-import { applyToSize } from './size-decoder.ts'
+import { restrictDecoderToSize } from './size-decoder.ts'
 
 export type NumberSize = 2 | 4 | 8
 type Part = 'key' | 'value'
@@ -56,10 +56,10 @@ const selectFloatDecoder = (size: NumberSize): Decoder => (size === 4 ? float32 
 const toGuess = (decoder: Decoder, alternative: Alternative | undefined): Guess =>
   alternative === undefined ? { decoder } : { decoder, ambiguity: { current: decoder.name, ...alternative } }
 
-/** `applyToSize` limits a decoder to values of one size. It also skips those that are not typical and fit another format. */
+/** `restrictDecoderToSize` limits a decoder to values of one size. It also skips those that are not typical and fit another format. */
 function createFloatDecoder(size: NumberSize): Decoder {
   const isTypical = (bytes: Uint8Array) => hasEverydayMagnitude(readFloat(bytes)) || isScientificDouble(bytes)
-  return applyToSize(selectFloatDecoder(size), size, { isTypical, fitsOtherFormat: isIntegerOnItsOwn })
+  return restrictDecoderToSize(selectFloatDecoder(size), size, { isTypical, fitsOtherFormat: isIntegerOnItsOwn })
 }
 
 function createIntegerDecoder(size: NumberSize, values: readonly Buffer[], part: Part): Decoder {
@@ -69,7 +69,7 @@ function createIntegerDecoder(size: NumberSize, values: readonly Buffer[], part:
   // in another format. This does not apply to 2 bytes, where every integer counts as typical.
   const areOnlySmallOnesTypical = size !== 2 && measureShare(integers, isSmallInteger) >= nearlyAll
   const isTypical = (bytes: Uint8Array) => (areOnlySmallOnesTypical ? isSmallInteger(bytes) : true)
-  return applyToSize(integerDecoders[size], size, { isTypical, fitsOtherFormat: isFloat })
+  return restrictDecoderToSize(integerDecoders[size], size, { isTypical, fitsOtherFormat: isFloat })
 }
 
 /**

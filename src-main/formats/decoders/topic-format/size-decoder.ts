@@ -14,7 +14,7 @@ interface ValueTests {
 }
 
 /** Returns a copy of the decoder that claims the values of one size. Its `recognise` returns the reason for that, or undefined. */
-export function applyToSize(decoder: Decoder, size: number, { isTypical, fitsOtherFormat }: ValueTests): Decoder {
+export function restrictDecoderToSize(decoder: Decoder, size: number, { isTypical, fitsOtherFormat }: ValueTests): Decoder {
   const reason = `${size} bytes, like other records of this topic`
   const isStray = (bytes: Uint8Array): boolean => {
     if (isTypical(bytes)) {
@@ -30,7 +30,7 @@ export function applyToSize(decoder: Decoder, size: number, { isTypical, fitsOth
 }
 
 /** Shows the values of one size in hex, except those that have a format of their own. No value counts as typical. */
-export const applyHexToSize = (size: number): Decoder => applyToSize(hex, size, { isTypical: () => false })
+export const applyHexToSize = (size: number): Decoder => restrictDecoderToSize(hex, size, { isTypical: () => false })
 
 const uuidBytes = 16
 

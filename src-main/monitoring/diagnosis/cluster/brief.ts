@@ -49,7 +49,7 @@ interface ListedCluster {
 }
 
 /** The status for the list of all clusters. */
-export function listedBrief({ diagnosis, figures, local }: ListedCluster): ClusterBrief {
+export function buildListBrief({ diagnosis, figures, local }: ListedCluster): ClusterBrief {
   const brief = diagnosis?.brief ?? summarizeHealth({ ...figures, reachable: true }, local)
   if (brief.tone !== 'good') return brief
   // The brokers and replicas are healthy, but the diagnosis may have found another problem, for example in a consumer group.

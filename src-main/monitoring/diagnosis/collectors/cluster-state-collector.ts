@@ -5,7 +5,7 @@
 import { listReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
 import {
   type ClusterMetadata,
-  isElsewhere,
+  isStoredOnOtherBroker,
   type TopicMetadata,
 } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
@@ -227,7 +227,7 @@ export class ClusterStateCollector {
   ): TopicState {
     const minInSync = this.#sources.monitor.topicDetails.config(name, 'min.insync.replicas') ?? null
     // An opened log directory has only the partitions of its own broker.
-    const presentPartitions = partitions.filter(it => !isElsewhere(it))
+    const presentPartitions = partitions.filter(it => !isStoredOnOtherBroker(it))
     // A replica that is being added is not expected to be in sync yet.
     const withoutAddingReplicas = (state: (typeof presentPartitions)[number]) => {
       const addingIds = addingByPartition?.get(toPartitionKey(name, state.partition))

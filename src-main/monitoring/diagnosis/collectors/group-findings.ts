@@ -32,7 +32,7 @@ import { buildSampledDetail } from './sampled-detail.ts'
 import { isTroubled } from './share-group-collector.ts'
 import {
   findGroupsWithMemberIssues,
-  hasLostPosition,
+  hasOffsetOutOfRange,
   isIncomplete as hasUnreadOffsets,
   mayHaveFindings,
 } from './suspect-groups.ts'
@@ -259,7 +259,7 @@ export class GroupFindings {
     const lastResult = this.#lastResults.get(group)
     if (lastResult !== undefined) return urgency.examinedInRound(lastResult.roundNumber)
     const lagSample = this.#findLagSample(group)
-    const isProminent = lagSample === undefined || sampler.onScreen.groups.has(group) || hasLostPosition(lagSample)
+    const isProminent = lagSample === undefined || sampler.onScreen.groups.has(group) || hasOffsetOutOfRange(lagSample)
     return isProminent ? urgency.newAndProminent : urgency.newWithLag(knownRecords(lagSample.lag) ?? 0)
   }
 
@@ -305,7 +305,7 @@ export class GroupFindings {
     // `stepMs` is the time since the previous sample.
     const hasPreviousSample = Number.isFinite(lagSample.stepMs)
     if (hasPreviousSample) return false
-    const isUrgent = hasLostPosition(lagSample) || this.#sources.sampler.onScreen.groups.isOpen(group)
+    const isUrgent = hasOffsetOutOfRange(lagSample) || this.#sources.sampler.onScreen.groups.isOpen(group)
     return !isUrgent
   }
 

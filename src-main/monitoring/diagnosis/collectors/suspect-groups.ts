@@ -27,7 +27,10 @@ export function mayHaveFindings(sampler: Sampler, { group, state }: SampledGroup
   if (isLargeCluster(sampler) && isIncomplete(sample)) return true
   const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
   return (
-    isLate(sampler, group, sample) || hasLostPosition(sample) || isWaitingForAssignment || hasRebalanced(sampler, group, sample)
+    isLate(sampler, group, sample) ||
+    hasOffsetOutOfRange(sample) ||
+    isWaitingForAssignment ||
+    hasRebalanced(sampler, group, sample)
   )
 }
 
@@ -53,7 +56,8 @@ function hasRebalanced(sampler: Sampler, group: string, { asOfMs: sampledAtMs }:
 export const isIncomplete = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
 
 /** Whether a committed offset is outside its log: the records were deleted, or the offset is past the end. */
-export const hasLostPosition = ({ removed: deletedRecords, pastEnd }: GroupLag): boolean => deletedRecords > 0 || pastEnd !== null
+export const hasOffsetOutOfRange = ({ removed: deletedRecords, pastEnd }: GroupLag): boolean =>
+  deletedRecords > 0 || pastEnd !== null
 
 /** The groups that may have findings without any known lag: a member is quiet, has never committed, or members come and go. */
 export function findGroupsWithMemberIssues(activity: ClientActivity | undefined): Set<string> {

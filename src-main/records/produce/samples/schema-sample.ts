@@ -1,7 +1,7 @@
 // Creates sample JSON values for an Avro, Protobuf or JSON schema from the registry, so that the user need not type a valid record.
 import { badInput } from '../../../base/failures.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
-import { latestSchema } from '../../../connections/registry/registry-schemas.ts'
+import { fetchSubjectSchema } from '../../../connections/registry/registry-schemas.ts'
 import type { ParsedOf } from '../../../contract/contract.ts'
 import { writeAvro } from '../../../formats/decoders/avro/avro-write.ts'
 import { readAvro } from '../../../formats/decoders/avro/avro.ts'
@@ -73,7 +73,7 @@ export async function createSubjectSample(
   nowMs: number,
 ): Promise<string> {
   try {
-    return createSchemaSample(await latestSchema(registry, subject, version), nowMs, message)
+    return createSchemaSample(await fetchSubjectSchema(registry, subject, version), nowMs, message)
   } catch (error) {
     throw badInput(`there is no sample for subject ${JSON.stringify(subject)}: ${(error as Error).message}`)
   }

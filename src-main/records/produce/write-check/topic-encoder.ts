@@ -82,7 +82,7 @@ export class TopicEncoder {
       const encode = await this.#getExportedEncoding(envelopeJson)
       return await encode(Buffer.from(bytes).toString())
     }
-    const text = readEncodable(bytes)
+    const text = decodeIfText(bytes)
     if (text === undefined) return undefined
     const hasEncoding = (await this.findDefault()) !== undefined
     if (!hasEncoding) return undefined
@@ -220,5 +220,5 @@ function parseEnvelope(json: string, part: 'key' | 'value'): Envelope {
 }
 
 /** Undefined for anything but text. */
-export const readEncodable = (bytes: Uint8Array | null): string | undefined =>
+export const decodeIfText = (bytes: Uint8Array | null): string | undefined =>
   bytes === null || bytes.length === 0 || !isUtf8(bytes) || hasControlBytes(bytes) ? undefined : Buffer.from(bytes).toString()

@@ -5,7 +5,7 @@
 //   "offer" to encode it in the topic's format.
 // A "framing" is how a part names its schema, such as Confluent's magic byte and schema id. An "envelope" is a framing with its schema.
 // A record's "origin" is the topic and registry that its schema ids refer to. It differs from the target only for copied records.
-import { namesApicurioApi } from '../../../connections/registry/client.ts'
+import { isApicurioApiUrl } from '../../../connections/registry/client.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { WriteWarning } from '../../../contract/views/records.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
@@ -16,7 +16,7 @@ import type { EncodedRecord, PartEncoders } from '../encode-record.ts'
 import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
 import { findTopicMismatch, type MismatchContext } from './find-mismatch.ts'
 import type { WrittenBytes } from './part-format.ts'
-import { readEncodable, type TextRecord, TopicEncoder } from './topic-encoder.ts'
+import { decodeIfText, type TextRecord, TopicEncoder } from './topic-encoder.ts'
 import { type PartRules, readRules } from './topic-rules.ts'
 import { findUsedFraming, type RecordOrigin, TopicUsage, type WriteTarget } from './topic-usage.ts'
 
@@ -76,7 +76,7 @@ export class WriteCheck {
       if (!needsTopicFraming) continue
       // If no sampled record shows a format, the encoder uses Confluent's framing. That guess deserves a warning in two cases: the
       // topic may have records that could not be read, or the registry is Apicurio, which has framings of its own.
-      const isGuessRisky = this.#topicUsage.hasSamplingFailed || (registry !== null && namesApicurioApi(registry))
+      const isGuessRisky = this.#topicUsage.hasSamplingFailed || (registry !== null && isApicurioApiUrl(registry))
       if (!isGuessRisky) continue
       const { mostFrequent: sampledFormat } = await this.#topicUsage.describe(part)
       if (sampledFormat === undefined) this.#partsWithAssumedFraming.add(part)
@@ -183,7 +183,7 @@ export class WriteCheck {
   /** Offers the encoding that works for this text, or else the topic's default one. Binary data gets no offer. */
   async #offerEncoding(part: Part, bytes: Uint8Array | null): Promise<Pick<WriteWarning, 'offer'>> {
     const encoder = this.#encoders[part]
-    const text = readEncodable(bytes)
+    const text = decodeIfText(bytes)
     if (text === undefined) return {}
     const defaultEncoding = await encoder.findDefault()
     if (defaultEncoding === undefined) return {}
@@ -240,7 +240,7 @@ function assertRulesAreApplied({ subjectSchema, recentSchema }: PartRules, ownSc
 }
 
 const isPlainText = (part: Part, record: EncodedRecord): boolean =>
-  readEncodable(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
+  decodeIfText(record[part]) !== undefined && !hasEnvelopeHeader(part, toBytes(record).headers)
 
 /** Returns the schema that the record's key or value names, if it can be loaded. */
 async function findSchema(origin: RecordOrigin, part: Part, record: WrittenBytes): Promise<RegisteredSchema | undefined> {

@@ -140,7 +140,7 @@ const epochMillisDigits = 13
 const unitsByDigits: Partial<Record<number, TimeUnit>> = { 13: 'millis', 16: 'micros', 19: 'nanos' }
 
 /** Returns the unit in which a number is within 30 days of a record's timestamp. */
-export function findUnitNear(text: string, timestampMs: number): TimeUnit | undefined {
+export function findUnitNearTimestamp(text: string, timestampMs: number): TimeUnit | undefined {
   const unit = unitsByDigits[text.length]
   if (unit === undefined || !/^\d+$/.test(text)) return undefined
   const timeMs = Number(text.slice(0, epochMillisDigits))

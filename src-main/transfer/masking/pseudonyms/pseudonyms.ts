@@ -6,7 +6,7 @@
 // A value's `LeafType` is `text`, `number`, `hex` (bytes), or the unit of a time, such as `days` or `millis`.
 import { createPseudonym } from './create-pseudonym.ts'
 import { isDateNear, mayBeTime } from './date-text.ts'
-import { deriveShiftDays, findUnitNear } from './dates.ts'
+import { deriveShiftDays, findUnitNearTimestamp } from './dates.ts'
 import {
   anyPartition,
   findValueDomain,
@@ -59,7 +59,7 @@ export class Pseudonyms {
     const dependsOnTimestamp = fieldDomain.eventTimes === 'by value' && declaredType !== 'hex' && mayBeTime(text, declaredType)
     if (!dependsOnTimestamp) return this.#getCached('caches', text, declaredType, fieldDomain)
     // A number near the timestamp is treated as if a schema had declared it to be a time.
-    const type = findUnitNear(text, timestampMs) ?? declaredType
+    const type = findUnitNearTimestamp(text, timestampMs) ?? declaredType
     const isRecentDate = isDateNear(text, declaredType, timestampMs)
     // A recent date is not cached, because the same text gets another pseudonym in a record of another month.
     return isRecentDate

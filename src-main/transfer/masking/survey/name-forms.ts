@@ -135,7 +135,7 @@ const discriminatorField = endingIn(
  * Whether it is harmless to keep a property name that equals a masked value in the same record. `maskedPath` is the field of that value.
  * Usually it is not harmless: in `{"user": "ada", "visits": {"ada": 3}}`, the name `ada` would reveal the masked value of `value.user`.
  */
-export function mayRepeatValue(name: string, maskedPath: string): boolean {
+export function isHarmlessAsName(name: string, maskedPath: string): boolean {
   const isSingleWord = findLastWord(name) === name.toLowerCase()
   const isCommonWord = isSingleWord && isCommonName(name)
   // For example, `{"guest": "guest"}`. The path of an array's items ends in `[]`.

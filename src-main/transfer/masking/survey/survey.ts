@@ -21,7 +21,7 @@ import { EnumColumns } from './enum-columns.ts'
 import { FieldTree, type AsciiType, type Constraint, type FieldNode, type FieldVisitor } from './field-node.ts'
 import type { FieldRule } from './field-rules.ts'
 import { decideNames } from './json-names.ts'
-import { mayRepeatValue } from './name-forms.ts'
+import { isHarmlessAsName } from './name-forms.ts'
 import { mayHoldPrivate } from './private-values.ts'
 import { SafeFields } from './safe-fields.ts'
 
@@ -301,7 +301,7 @@ export class TopicSurvey implements FieldVisitor {
  * Whether a name that equals a masked value of this field gives the value away. It does not if it is so short that it may be equal by
  * chance, or if the repetition is harmless, as with a common word or the field's own name.
  */
-const revealsValue = (name: string, field: FieldNode): boolean => isSearchable(name) && !mayRepeatValue(name, field.path)
+const revealsValue = (name: string, field: FieldNode): boolean => isSearchable(name) && !isHarmlessAsName(name, field.path)
 
 /**
  * Whether a field is masked, or may turn out to be because it has values that look private. Only such a field needs the

@@ -1,6 +1,6 @@
 import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import { type FirstField, firstFields, reviseField, widthFor } from './first-fields.ts'
+import { type FirstField, chooseFirstFields, reviseField, computeColumnWidth } from './first-fields.ts'
 
 /**
  * Summarizes all rows that a view has loaded so far, to decide on its columns. Once a column has had useful content, it counts as
@@ -22,8 +22,8 @@ export const emptyProfile: ColumnProfile = {
   rows: [],
   hasKeys: false,
   hasHeaders: false,
-  keyPx: widthFor(0),
-  offsetPx: widthFor(0),
+  keyPx: computeColumnWidth(0),
+  offsetPx: computeColumnWidth(0),
   fields: [],
 }
 
@@ -48,9 +48,9 @@ export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]
     rows,
     hasKeys: profile.hasKeys || addedRows.some(hasApplicationKey),
     hasHeaders: profile.hasHeaders || addedRows.some(row => row.headerCount > 0),
-    keyPx: Math.max(profile.keyPx, widthFor(keyChars, isWindowed ? windowedKeyMaxPx : undefined)),
-    offsetPx: Math.max(profile.offsetPx, widthFor(offsetChars)),
+    keyPx: Math.max(profile.keyPx, computeColumnWidth(keyChars, isWindowed ? windowedKeyMaxPx : undefined)),
+    offsetPx: Math.max(profile.offsetPx, computeColumnWidth(offsetChars)),
     // Picks the first fields that most rows have, and keeps those that were picked before.
-    fields: firstFields(rows, revisedFields),
+    fields: chooseFirstFields(rows, revisedFields),
   }
 }

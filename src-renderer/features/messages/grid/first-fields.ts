@@ -34,7 +34,7 @@ const minWidthPx = 64
 export const maxWidthPx = 220
 
 /** Picks the first fields that most rows have. Fields that were picked before stay as long as any row has them. */
-export function firstFields(rows: readonly RecordRow[], previousFields: readonly FirstField[] = []): FirstField[] {
+export function chooseFirstFields(rows: readonly RecordRow[], previousFields: readonly FirstField[] = []): FirstField[] {
   const sample = rows.slice(-sampleRows).flatMap(row => readTopLevelFields(row) ?? [])
   const isInAnyRow = (name: string) => rows.findLast(row => readScalar(row, name) !== undefined) !== undefined
   const isInMostRows = (name: string) => sample.filter(({ scalars }) => scalars.has(name)).length > sample.length / 2
@@ -45,7 +45,7 @@ export function firstFields(rows: readonly RecordRow[], previousFields: readonly
     if (!isInMostRows(name) || pickedFields.some(field => field.name === name)) continue
     const redundancy = findRedundancy(name, rows, pickedFields)
     // The width and `isNumeric` are starting values, which `fitToValues` corrects below.
-    pickedFields.push({ name, widthPx: widthFor(name.length), isNumeric: true, redundancy })
+    pickedFields.push({ name, widthPx: computeColumnWidth(name.length), isNumeric: true, redundancy })
   }
   return pickedFields.map(field => fitToValues(field, sample))
 }
@@ -59,7 +59,7 @@ const hasEnoughFields = (fields: readonly FirstField[]): boolean =>
 /** Widens a field's column to fit the sampled values, and notes whether they are all numbers. */
 function fitToValues(field: FirstField, sample: readonly TopLevelFields[]): FirstField {
   const values = sample.flatMap(({ scalars }) => scalars.get(field.name) ?? [])
-  const widthPx = Math.max(field.widthPx, ...values.map(value => widthFor(value.text.length)))
+  const widthPx = Math.max(field.widthPx, ...values.map(value => computeColumnWidth(value.text.length)))
   return { ...field, widthPx, isNumeric: field.isNumeric && values.every(value => value.isNumber) }
 }
 
@@ -102,11 +102,11 @@ function isRedundantIn(row: RecordRow, name: string, redundancy: Redundancy): bo
 }
 
 /** The width of a column whose longest text has this many characters. */
-export const widthFor = (characters: number, maxPx = maxWidthPx): number =>
+export const computeColumnWidth = (characters: number, maxPx = maxWidthPx): number =>
   Math.round(Math.min(maxPx, Math.max(minWidthPx, characters * characterPx + paddingPx)))
 
 /** Returns as many of the fields, from the first one on, as fit into the available width. */
-export function fittingFields(fields: readonly FirstField[], availablePx: number): readonly FirstField[] {
+export function takeFittingFields(fields: readonly FirstField[], availablePx: number): readonly FirstField[] {
   const fitting: FirstField[] = []
   let remainingPx = availablePx
   for (const field of fields) {

@@ -6,7 +6,7 @@ import type { ColumnLayout } from '../../../widgets/table/column.ts'
 import { texts } from '../texts.ts'
 import type { ColumnProfile } from './column-profile.ts'
 import { type ColumnWidths, defaultWidths, shortTimePx } from './columns.tsx'
-import { type FirstField, fittingFields, type Redundancy, widthFor } from './first-fields.ts'
+import { type FirstField, takeFittingFields, type Redundancy, computeColumnWidth } from './first-fields.ts'
 import type { RowFormats } from './row-formats.ts'
 import { isNumericField } from './shown-rows.ts'
 
@@ -144,7 +144,7 @@ function distributeWidth(
 function measureBuiltInColumns({ profile, formats }: TableContent): ColumnWidths {
   // The key column must be wide enough for its title, which is followed by the name of the keys' format.
   const keyTitleLength = texts.grid.key.length + (formats.key?.title ?? '').length
-  const keyPx = Math.max(profile.keyPx, widthFor(keyTitleLength))
+  const keyPx = Math.max(profile.keyPx, computeColumnWidth(keyTitleLength))
   return { ...defaultWidths, offset: profile.offsetPx, key: keyPx }
 }
 
@@ -185,7 +185,7 @@ function measureField(rows: readonly RecordRow[], { title, index, isFromQuery }:
   const containsTerm = ({ key, value, headers }: RecordRow) =>
     [key, value, ...headers.map(header => header.value)].some(part => part?.text.toLowerCase().includes(term) === true)
   const isPlainText = isFromQuery && longestTextLength === 0 && rows.some(containsTerm)
-  return isPlainText ? noColumnPx : widthFor(Math.max(title.length, longestTextLength))
+  return isPlainText ? noColumnPx : computeColumnWidth(Math.max(title.length, longestTextLength))
 }
 
 interface FieldSpace {
@@ -224,9 +224,9 @@ function countFittingFields(
   fields: readonly FirstField[],
   { availablePx, reclaimableHeadersPx, tablePx }: Readonly<Record<'availablePx' | 'reclaimableHeadersPx' | 'tablePx', number>>,
 ): number {
-  const countWithPriority = Math.min(priorityFieldsMax, fittingFields(fields, availablePx + reclaimableHeadersPx).length)
+  const countWithPriority = Math.min(priorityFieldsMax, takeFittingFields(fields, availablePx + reclaimableHeadersPx).length)
   // `availablePx` already allows for the value's minimum width, so only the rest of its share is subtracted.
   const valueReservePx = Math.max(0, tablePx * valueShare - defaultWidths.value)
-  const countWithoutPriority = fittingFields(fields, availablePx - valueReservePx).length
+  const countWithoutPriority = takeFittingFields(fields, availablePx - valueReservePx).length
   return Math.max(countWithPriority, countWithoutPriority)
 }

@@ -1,7 +1,7 @@
 import { QueryHints } from '../../../common/query-box/query-hints.tsx'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Banner, StaleBanner } from '../../../widgets/display/states.tsx'
-import { zonedNote } from './zoned-note.ts'
+import { formatNoteInZone } from './zoned-note.ts'
 import { startScan } from '../scan/scan-runs.ts'
 import { toScanCoverage, describeScanFailure } from '../scan/scan-state.ts'
 import type { ScanResult } from '../scan/use-search.ts'
@@ -52,7 +52,7 @@ export function NoteLine({ messages }: { readonly messages: Messages }) {
 function findSessionNote({ session, coverage }: Pager, zone: string): string | null {
   const note = session?.note ?? null
   const repeatsCoverageNotice = coverage.gaps.some(({ reason }) => reason === 'unreachable' || reason === 'limit')
-  return note === null || repeatsCoverageNotice ? null : zonedNote(note, zone)
+  return note === null || repeatsCoverageNotice ? null : formatNoteInZone(note, zone)
 }
 
 /** Shows the session's note. If the user asked to start at an offset that has no record, a button opens the history of that offset. */

@@ -34,7 +34,7 @@ const scrollbarPx = 12
 const dateCheckIntervalMs = 60_000
 
 /** Whether a visible column needs batch metadata. */
-export function useBatchFacts(topic: string): boolean {
+export function useNeedsBatchMetadata(topic: string): boolean {
   const layout = useSavedLayout(topic)
   return batchColumns.some(id => !layout.hidden.includes(id))
 }

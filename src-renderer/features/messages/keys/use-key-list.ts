@@ -126,7 +126,7 @@ const fieldsMax = 8
  * Returns the top-level fields of the rows' JSON values. The result is empty if they cannot replace the value column: if a value is not
  * an object, if a field's name is not an identifier, or if there are too many fields.
  */
-export function valueFields(rows: readonly RecordRow[]): readonly string[] {
+export function detectValueFields(rows: readonly RecordRow[]): readonly string[] {
   const values = rows.filter(({ value }) => value !== null).slice(0, sampleRows)
   const names = new Set<string>()
   for (const text of values.map(({ value }) => value?.text ?? '')) {
@@ -144,7 +144,7 @@ function useDetectedFields(list: KeyList | null): readonly string[] {
   const [detectedFields, setDetectedFields] = useState<readonly string[]>(noFields)
   const fields = useMemo(() => {
     const rows = [...(list?.rows.values() ?? [])]
-    return detectedFields.length > 0 ? detectedFields : valueFields(rows.map(({ record }) => record))
+    return detectedFields.length > 0 ? detectedFields : detectValueFields(rows.map(({ record }) => record))
   }, [list, detectedFields])
   if (detectedFields.length === 0 && fields.length > 0) setDetectedFields(fields)
   return fields

@@ -2,12 +2,12 @@ import { useMemo } from 'react'
 import { appendColumnPaths } from '../../../../src-main/shared/fields/column-path.ts'
 import { isStringList, useRemembered } from '../../../preferences/use-remembered.ts'
 import { fieldsKey } from '../grid/column-keys.ts'
-import { useBatchFacts } from '../grid/use-message-columns.ts'
+import { useNeedsBatchMetadata } from '../grid/use-message-columns.ts'
 import { useLive } from '../live/use-live.ts'
 import type { TabState, TopicTab } from './tab-state.ts'
 import { useSession } from './use-session.ts'
 import { useReading } from './use-reading.ts'
-import { narrowingText } from '../scan/search.ts'
+import { findTypedFilterText } from '../scan/search.ts'
 import { useSearch } from '../scan/use-search.ts'
 import type { StartKind } from '../toolbar/start-choice.ts'
 
@@ -31,7 +31,7 @@ export function useRowSource({ connection, topic }: TopicTab, initialState: TabS
   // `search` is the state of the search field. `scan` is null until a search is running.
   const searching = useSearch({ opening: initialState, context, fields, isLive, onLeaveLive: () => startAt('newest') })
   const { scan, search } = searching
-  const needsBatchMetadata = useBatchFacts(topic)
+  const needsBatchMetadata = useNeedsBatchMetadata(topic)
 
   // Hooks cannot be called conditionally, so the sources that are not in use get null as their context, and stay idle.
   const liveView = useLive(isLive ? context : null, {
@@ -46,7 +46,7 @@ export function useRowSource({ connection, topic }: TopicTab, initialState: TabS
 
   const loadedRows = scan?.rows ?? (isLive ? liveView.shown.rows : pager.window.rows)
   // What the user has typed but not submitted yet. The table already uses it to filter the loaded rows.
-  const unsubmittedText = useMemo(() => narrowingText(search), [search])
+  const unsubmittedText = useMemo(() => findTypedFilterText(search), [search])
   const live = isLive ? liveView : null
   return { fields, setFields, reading, context, startAt, searching, scan, live, isPaging, pager, loadedRows, unsubmittedText }
 }

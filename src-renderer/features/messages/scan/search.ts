@@ -93,7 +93,7 @@ export function activeSearch({ draft, submitted }: Search): Search['submitted'] 
 }
 
 /** Returns the query that filters the table's rows, whether they are search hits or ordinary messages. */
-export function narrowingText(search: Search): string {
+export function findTypedFilterText(search: Search): string {
   const active = activeSearch(search)
   if (active !== null && isSameDraft(search.draft, active)) return ''
   const typed = findFinishedPart(search.draft.text)

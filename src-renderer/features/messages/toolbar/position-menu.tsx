@@ -11,7 +11,7 @@ import { TimeZoneSelect } from '../../../widgets/controls/time-zone-select.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
 import { OffsetField } from './offset-field.tsx'
 import { findRelativeTimes } from './relative-times.ts'
-import { choiceOfTimes, positionText, type StartChoice } from './start-choice.ts'
+import { parseTimeRange, positionText, type StartChoice } from './start-choice.ts'
 import { TimeInput } from './time-field.tsx'
 import { texts } from '../texts.ts'
 import styles from './toolbar.module.css'
@@ -102,7 +102,7 @@ function TimeRangeFields({ choice, onChoose }: PositionProps) {
   const [problem, setProblem] = useState<string | null>(null)
   const times = { ...formatChosenTimes(choice, zone), ...editedTexts }
   const apply = (nextTimes: typeof times): void => {
-    const result = choiceOfTimes(nextTimes, zone, Date.now())
+    const result = parseTimeRange(nextTimes, zone, Date.now())
     setEditedTexts(nextTimes)
     if ('problem' in result) return setProblem(result.problem)
     // Relative times such as `-6h` are also kept as they were typed, so that a saved view can store them that way.

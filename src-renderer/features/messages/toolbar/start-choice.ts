@@ -49,7 +49,7 @@ interface TypedTimes {
 }
 
 /** Parses a typed start and end into a choice. Either may be empty. */
-export function choiceOfTimes(typed: TypedTimes, timeZone: string, nowMs: number): Times | { readonly problem: string } {
+export function parseTimeRange(typed: TypedTimes, timeZone: string, nowMs: number): Times | { readonly problem: string } {
   const from = typed.from.trim() === '' ? undefined : parseTime(typed.from, { timeZone, nowMs })
   const until = typed.until.trim() === '' ? undefined : parseEndTime(typed.until, { timeZone, nowMs }, typed.from)
   if (from === undefined && until === undefined) return { problem: words.noTime }
@@ -99,7 +99,7 @@ export function formatRange(fromMs: number, untilMs: number, zone: string, nowMs
 }
 
 /** The time range to highlight in the histogram: that of `between` or of a preset such as `last-1h`. Null for the other choices. */
-export function chosenSpan(
+export function findChosenTimeRange(
   choice: StartChoice,
   range: { readonly start?: RecordStart; readonly untilMs?: number | null },
 ): { readonly fromMs: number; readonly untilMs: number } | null {

@@ -4,13 +4,13 @@ import { contract } from '../../../../src-main/contract/contract.ts'
 import type { ToWindow } from '../../../../src-main/contract/messages.ts'
 import { createCrashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
 import { limitsFor, createDedicatedWorkers } from '../../../../src-main/api/workers/dedicated-worker.ts'
-import { workerStore } from '../../../../src-main/api/workers/worker-process.ts'
+import { createWorkerStore } from '../../../../src-main/api/workers/worker-process.ts'
 import { nodeTimers } from '../../../../broker-core/kafka/env/node/timers.ts'
 import { type FakeWorker, fakeWorkers, source } from './fake-worker.ts'
 
 function newStore() {
   const { started, start } = fakeWorkers()
-  const store = workerStore('entry.js', start, nodeTimers)
+  const store = createWorkerStore('entry.js', start, nodeTimers)
   return {
     store,
     started,

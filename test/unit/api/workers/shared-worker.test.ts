@@ -7,7 +7,7 @@ import { notFound } from '../../../../src-main/base/failures.ts'
 import { valueOf } from '../../../../src-main/contract/encoded-json.ts'
 import { createCrashingValues } from '../../../../src-main/api/workers/decode-guard.ts'
 import { createSharedWorker } from '../../../../src-main/api/workers/shared-worker.ts'
-import { workerIdleMs, workerStore } from '../../../../src-main/api/workers/worker-process.ts'
+import { workerIdleMs, createWorkerStore } from '../../../../src-main/api/workers/worker-process.ts'
 import { ManualTime } from '../../../helpers/manual-time.ts'
 import { type FakeWorker, fakeWorkers, source } from './fake-worker.ts'
 
@@ -25,7 +25,7 @@ function newShared() {
   }
   const time = new ManualTime()
   const worker = createSharedWorker({
-    workers: workerStore('entry.js', start, time),
+    workers: createWorkerStore('entry.js', start, time),
     crashingValues: createCrashingValues(folder),
     sourceOf,
   })

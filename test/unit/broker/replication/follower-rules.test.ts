@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { afterError, afterOutOfRange, truncationPoint } from '../../../../broker-core/broker/replication/follower-rules.ts'
+import {
+  chooseErrorAction,
+  chooseOutOfRangeAction,
+  truncationPoint,
+} from '../../../../broker-core/broker/replication/follower-rules.ts'
 
 describe('where a follower truncates', () => {
   it("REPL-13: to the leader's end of an epoch that both know", () => {
@@ -19,18 +23,18 @@ describe('where a follower truncates', () => {
 
 describe('a follower outside of the range of its leader', () => {
   it('REPL-14: truncates when the leader ends below it', () => {
-    expect(afterOutOfRange({ logStartOffset: 0, logEndOffset: 5 }, 9)).toEqual({ kind: 'truncate', to: 5 })
+    expect(chooseOutOfRangeAction({ logStartOffset: 0, logEndOffset: 5 }, 9)).toEqual({ kind: 'truncate', to: 5 })
   })
   it('REPL-14: starts again when the leader begins above it', () => {
-    expect(afterOutOfRange({ logStartOffset: 12, logEndOffset: 15 }, 9)).toEqual({ kind: 'restart', at: 12 })
+    expect(chooseOutOfRangeAction({ logStartOffset: 12, logEndOffset: 15 }, 9)).toEqual({ kind: 'restart', at: 12 })
   })
   it('REPL-14: continues otherwise', () => {
-    expect(afterOutOfRange({ logStartOffset: 9, logEndOffset: 9 }, 9)).toEqual({ kind: 'continue' })
+    expect(chooseOutOfRangeAction({ logStartOffset: 9, logEndOffset: 9 }, 9)).toEqual({ kind: 'continue' })
   })
 })
 
 it('REPL-16: a fenced follower waits for metadata, others retry', () => {
-  expect(afterError('FENCED_LEADER_EPOCH')).toBe('wait')
-  expect(afterError('UNKNOWN_LEADER_EPOCH')).toBe('back-off')
-  expect(afterError('OFFSET_OUT_OF_RANGE')).toBe('out-of-range')
+  expect(chooseErrorAction('FENCED_LEADER_EPOCH')).toBe('wait')
+  expect(chooseErrorAction('UNKNOWN_LEADER_EPOCH')).toBe('back-off')
+  expect(chooseErrorAction('OFFSET_OUT_OF_RANGE')).toBe('out-of-range')
 })

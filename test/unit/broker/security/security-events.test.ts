@@ -3,7 +3,7 @@ import { securityLog } from '../../../../broker-core/broker/security/security-ev
 import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
 import { closedDuringHandshake } from '../../../../broker-core/kafka/env/network.ts'
 import { Traffic } from '../../../../broker-core/traffic/traffic.ts'
-import { handshakeRefusals } from '../../../../src-main/local-cluster/security/merge-reports.ts'
+import { findCertificateRejections } from '../../../../src-main/local-cluster/security/merge-reports.ts'
 import { isExpectedRejection, toBrokerNotice } from '../../../../src-main/local-cluster/brokers/broker-notice.ts'
 
 function log() {
@@ -94,7 +94,7 @@ it.each([
   events.signInRefused({ ...refused, clientId: '', user: '', reason: closedDuringHandshake })
   time.ms = signIn?.atMs ?? 0
   if (signIn !== null) events.signedIn(peer(1, signIn.address), 'shop')
-  expect(handshakeRefusals(events.clients.activity(), nowMs)).toHaveLength(refusals)
+  expect(findCertificateRejections(events.clients.activity(), nowMs)).toHaveLength(refusals)
   expect(notices).toEqual([])
 })
 
@@ -107,7 +107,7 @@ it.each([
     events.signInRefused({ ...refused, clientId: '', user: '', reason: closedDuringHandshake })
   time.ms = 60_000
   events.signedIn(peer(1), 'shop')
-  expect(handshakeRefusals(events.clients.activity(), 70_000)).toHaveLength(refusals)
+  expect(findCertificateRejections(events.clients.activity(), 70_000)).toHaveLength(refusals)
 })
 
 it('spare connections stay excused after any number of later authentications', () => {
@@ -116,5 +116,5 @@ it('spare connections stay excused after any number of later authentications', (
     events.signedIn(peer(time.ms), 'shop')
     if (time.ms < 12_000) events.signInRefused({ ...refused, clientId: '', user: '', reason: closedDuringHandshake })
   }
-  expect(handshakeRefusals(events.clients.activity(), time.ms)).toEqual([])
+  expect(findCertificateRejections(events.clients.activity(), time.ms)).toEqual([])
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import {
   FetchSessions,
   sessionEpochAfter,
-  type FetchAsk,
+  type FetchSessionRequest,
   type FetchTurn,
 } from '../../../../broker-core/broker/server/fetch/fetch-session.ts'
 
@@ -17,7 +17,7 @@ const target = (topicId: string, partition = 0, fetchOffset = 0) => ({
   logStartOffset: 0,
   maxBytes: 1000,
 })
-const ask = (more: Partial<FetchAsk>): FetchAsk => ({
+const ask = (more: Partial<FetchSessionRequest>): FetchSessionRequest => ({
   sessionId: 0,
   sessionEpoch: 0,
   byId: true,
@@ -37,7 +37,7 @@ function sessionsOf(slots = 10) {
     nowMs: () => time.nowMs,
     fraction: () => (next += 1) / 1000,
   })
-  const open = (more: Partial<FetchAsk> = {}) => sessions.turn(ask({ targets: [target('a')], ...more })) as FetchTurn
+  const open = (more: Partial<FetchSessionRequest> = {}) => sessions.turn(ask({ targets: [target('a')], ...more })) as FetchTurn
   return { sessions, time, open }
 }
 const entryOf = (turn: FetchTurn, topicId: string) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { junitOf } from '../../../../src-main/chaos/scenarios/junit.ts'
+import { formatJunitReport } from '../../../../src-main/chaos/scenarios/junit.ts'
 import { markdownOf, markdownOfSuite, type Report, summarizeSuite } from '../../../../src-main/chaos/scenarios/report.ts'
 
 const report = (outcome: Report['outcome'], text = 'Text'): Report => ({
@@ -57,7 +57,7 @@ it.each([
 it('a suite ends with one table, and nothing but a pass is green in JUnit XML', () => {
   const suite = summarizeSuite([report('met'), report('missed', '"]]><&\u0001'), report('unknown')], ['other'])
   expect(markdownOfSuite(suite)).toMatch(/1 passed, 1 failed, 1 inconclusive, 1 not run\.\*\*\n\n(\|.*\n){6}$/)
-  const xml = junitOf(suite)
+  const xml = formatJunitReport(suite)
   expect(xml).toContain('tests="4" failures="1" errors="2"')
   expect(xml).toContain('name="&#34;]]&#62;&#60;&#38; "')
 })

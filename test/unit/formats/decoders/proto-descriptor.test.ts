@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { decompileProto } from '../../../../src-main/formats/decoders/protobuf/proto-descriptor.ts'
-import { readProtobuf, registeredMessages } from '../../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'
+import { readProtobuf, parseRegisteredMessages } from '../../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'
 
 /**
  * Written by protoc 7.37 for a package `shop`: an enum, maps before and in a nested message, a oneof, an optional double and a
@@ -17,7 +17,7 @@ const descriptor = [
 const order = '0a03412d3112100a014b120202031a07080712030a01781a02081220012a060a024b42100532047669736141000000000000f83f'
 
 describe('a compiled Protobuf schema', () => {
-  const messages = registeredMessages(decompileProto(descriptor), [])
+  const messages = parseRegisteredMessages(decompileProto(descriptor), [])
 
   it('reads values like the .proto file from which it was compiled', () => {
     expect(JSON.parse(readProtobuf(messages.findByIndexes([0]), Buffer.from(order, 'hex')))).toMatchObject({

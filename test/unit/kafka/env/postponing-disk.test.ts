@@ -3,7 +3,7 @@ import { decodeEpochs } from '../../../../broker-core/broker/storage/directory/c
 import { type Disk, DiskError, type DiskFile, type ReadableDisk } from '../../../../broker-core/kafka/env/disk.ts'
 import { journalHeader } from '../../../../broker-core/kafka/env/postponed/change-journal.ts'
 import { lastingRefusalMs, PostponingDisk } from '../../../../broker-core/kafka/env/postponed/postponing-disk.ts'
-import { readSettled } from '../../../../broker-core/kafka/env/postponed/settled-view.ts'
+import { readSettledView } from '../../../../broker-core/kafka/env/postponed/settled-view.ts'
 import { readWhole, replaceWhole } from '../../../../broker-core/kafka/env/whole-file.ts'
 import { type FileRules, fileRules } from '../../../simulation/file-rules.ts'
 import { SimulatedCrash, SimulatedDisk } from '../../../simulation/sim-disk.ts'
@@ -101,7 +101,7 @@ function compareWithModel(seed: number): { busyCount: number; crashCount: number
       crashCount += failures.splice(0).length
       if (program.disk instanceof PostponingDisk) program.disk.close()
       env.disk.restart('everything')
-      expect(readTree(readSettled(root, env.disk)), `seed ${seed}, step ${number}, before the restart`).toEqual(expected)
+      expect(readTree(readSettledView(root, env.disk)), `seed ${seed}, step ${number}, before the restart`).toEqual(expected)
       program = new Program(open())
     }
     expect(readTree(program.disk), `seed ${seed}, step ${number}`).toEqual(expected)

@@ -9,7 +9,7 @@ import { buildPathTree, findExactValues } from '../../../../src-main/formats/jso
 import { needleSearch } from '../../../../src-main/records/search/needle-search.ts'
 import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
 import type { Filter } from '../../../../src-main/records/search/record-filter.ts'
-import { rangeGroups } from '../../../../src-main/records/search/record-selection.ts'
+import { groupRangesForFetch } from '../../../../src-main/records/search/record-selection.ts'
 
 const utf8 = (text: string) => new TextEncoder().encode(text)
 const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
@@ -274,7 +274,7 @@ describe('ranges', () => {
       { partition: 0, fromOffset: 0, toOffset: 50 },
       { partition: 1, fromOffset: 0, toOffset: 5 },
     ]
-    expect(rangeGroups(ranges)).toEqual([[ranges[0], ranges[3]], [ranges[2]]])
+    expect(groupRangesForFetch(ranges)).toEqual([[ranges[0], ranges[3]], [ranges[2]]])
   })
 
   it('count no offset twice in a histogram, even if timestamps decrease', () => {

@@ -9,7 +9,12 @@ import { contract, type InputOf } from '../../../../src-main/contract/contract.t
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { parseField } from '../../../../src-main/shared/fields/record-field.ts'
-import { createFieldReader, createJsonReader, fromJson, notJson } from '../../../../src-main/records/search/record-field.ts'
+import {
+  createFieldReader,
+  createJsonReader,
+  toCanonicalValue,
+  notJson,
+} from '../../../../src-main/records/search/record-field.ts'
 import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
 import { computeStats } from '../../../../src-main/records/stats/compute-stats.ts'
 import { FieldSummary } from '../../../../src-main/records/stats/field-summary.ts'
@@ -165,7 +170,7 @@ describe('the statistics of a field', () => {
       const expected = createJsonReader(parseField(field), new RecordFields(decoding))(0, recordOf(` ${text}`))
       const read = () => createFieldReader(field, new RecordFields(decoding))(0, recordOf(text))
       if (expected === notJson) expect(read).toThrow('not JSON')
-      else expect(read()).toEqual(expected.map(fromJson))
+      else expect(read()).toEqual(expected.map(toCanonicalValue))
     })
     fc.assert(property, { numRuns: 2_000 })
   })

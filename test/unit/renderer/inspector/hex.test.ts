@@ -7,7 +7,7 @@ import {
   rowPx,
   scrollTopFor,
 } from '../../../../src-renderer/features/inspector/hex-layout.ts'
-import { selectionValues, decodeZigzag } from '../../../../src-renderer/features/inspector/hex-selection.tsx'
+import { interpretBytes, decodeZigzag } from '../../../../src-renderer/features/inspector/hex-selection.tsx'
 
 const viewport = 200
 const rowLength = fc.constantFrom(384, 800).map(bytesPerRowIn)
@@ -66,7 +66,7 @@ describe('the rows of a hex view', () => {
 
 describe('selected bytes', () => {
   const values = (bytes: number[], textBytes: number, isLittleEndian = false) =>
-    Object.fromEntries(selectionValues(Uint8Array.from(bytes), textBytes, isLittleEndian).map(({ name, value }) => [name, value]))
+    Object.fromEntries(interpretBytes(Uint8Array.from(bytes), textBytes, isLittleEndian).map(({ name, value }) => [name, value]))
 
   it('are shown as numbers in both byte orders, with all digits', () => {
     expect(values([0x7f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff], 8)).toMatchObject({

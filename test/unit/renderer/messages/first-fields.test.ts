@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import { firstFields, firstFieldText, fittingFields } from '../../../../src-renderer/features/messages/grid/first-fields.ts'
+import {
+  chooseFirstFields,
+  firstFieldText,
+  takeFittingFields,
+} from '../../../../src-renderer/features/messages/grid/first-fields.ts'
 import { firstVisibleIndex } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
 import { remainingFields } from '../../../../src-renderer/features/messages/grid/remaining-fields.ts'
 
@@ -12,7 +16,7 @@ it('picks the first scalar fields that most rows have, and marks one that repeat
     row('C-2', '{"customer":"C-2","lines":[],"total":7,"city":"Berlin","note":"x"}'),
     row('C-3', '{"customer":"C-3","total":8,"city":"Porto","text":"cut of', true),
   ]
-  expect(firstFields(rows).map(({ name, isNumeric, redundancy }) => [name, isNumeric, redundancy?.kind])).toEqual([
+  expect(chooseFirstFields(rows).map(({ name, isNumeric, redundancy }) => [name, isNumeric, redundancy?.kind])).toEqual([
     ['customer', false, 'key'],
     ['total', true, undefined],
     ['city', false, undefined],
@@ -36,8 +40,8 @@ it.each([
 })
 
 it('has no fields for other payloads', () => {
-  expect(firstFields([row('a', 'plain text'), row('b', '[1,2]'), row('c', '"{}"')])).toEqual([])
-  expect(firstFields([])).toEqual([])
+  expect(chooseFirstFields([row('a', 'plain text'), row('b', '[1,2]'), row('c', '"{}"')])).toEqual([])
+  expect(chooseFirstFields([])).toEqual([])
 })
 
 it('starts a cell shortly before a match that is far into the text', () => {
@@ -50,7 +54,7 @@ it('starts a cell shortly before a match that is far into the text', () => {
 
 it('keeps as many fields as leave room for the value', () => {
   const fields = [80, 200, 64].map(widthPx => ({ name: String(widthPx), widthPx, isNumeric: false, redundancy: null }))
-  expect([20, 150, 520].map(widthPx => fittingFields(fields, widthPx).length)).toEqual([0, 1, 3])
+  expect([20, 150, 520].map(widthPx => takeFittingFields(fields, widthPx).length)).toEqual([0, 1, 3])
 })
 
 const order = row(

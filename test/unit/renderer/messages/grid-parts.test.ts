@@ -4,9 +4,13 @@ import { parseChain } from '../../../../src-renderer/common/decoders/decoder-opt
 import { decoderTitle } from '../../../../src-renderer/common/decoders/decoder-choice.ts'
 import { emptyLive, liveRowsMax, withTailItem } from '../../../../src-renderer/features/messages/live/use-live.ts'
 import { markParts, textPattern } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
-import { zonedNote } from '../../../../src-renderer/features/messages/grid/zoned-note.ts'
+import { formatNoteInZone } from '../../../../src-renderer/features/messages/grid/zoned-note.ts'
 import { offsetText, parseOffset } from '../../../../src-main/shared/text/offset-text.ts'
-import { chosenSpan, initialChoice, resolveRange } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
+import {
+  findChosenTimeRange,
+  initialChoice,
+  resolveRange,
+} from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
 import {
   openingRow,
   expectedTop,
@@ -71,7 +75,7 @@ describe('the choice of a start', () => {
   })
   it('marks a range that moves with the clock in the histogram', () => {
     expect(
-      chosenSpan({ ...initialChoice(undefined), kind: 'last-1h' }, { start: { kind: 'time', timestampMs: 7 } })?.fromMs,
+      findChosenTimeRange({ ...initialChoice(undefined), kind: 'last-1h' }, { start: { kind: 'time', timestampMs: 7 } })?.fromMs,
     ).toBe(7)
   })
   it('accepts one offset for all partitions, or one for each', () => {
@@ -248,7 +252,7 @@ describe('texts', () => {
     expect(detectFormat([row(0, 1, { value: null })], 'value')).toBeNull()
   })
   it('show times of the main process in the chosen zone', () =>
-    expect(zonedNote('no records at or after this time; the last record is from 2026-11-20T13:03:00.012Z', 'Europe/Berlin')).toBe(
-      'No records at or after this time; the last record is from 2026-11-20 14:03:00.012 (Europe/Berlin)',
-    ))
+    expect(
+      formatNoteInZone('no records at or after this time; the last record is from 2026-11-20T13:03:00.012Z', 'Europe/Berlin'),
+    ).toBe('No records at or after this time; the last record is from 2026-11-20 14:03:00.012 (Europe/Berlin)'))
 })

@@ -9,7 +9,7 @@ import {
   startedScan,
 } from '../../../../src-renderer/features/messages/scan/scan-state.ts'
 import {
-  narrowingText,
+  findTypedFilterText,
   noSearch,
   type Search,
   activeSearch,
@@ -20,11 +20,11 @@ import {
   withTyped,
 } from '../../../../src-renderer/features/messages/scan/search.ts'
 import { parsePartitionList, partitionList } from '../../../../src-renderer/features/messages/toolbar/partition-list.ts'
-import { choiceOfTimes, initialChoice, positionText } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
+import { parseTimeRange, initialChoice, positionText } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
 
 const draft = (text: string, caseSensitive = false) => ({ text, caseSensitive })
 const head = searchFor(draft('head'), 0)
-const shown = (search: Search) => [activeSearch(search)?.text, narrowingText(search)]
+const shown = (search: Search) => [activeSearch(search)?.text, findTypedFilterText(search)]
 
 describe('the search field', () => {
   it.each([
@@ -136,7 +136,7 @@ describe('the position', () => {
   const nowMs = Date.UTC(2026, 10, 20, 12)
   it('includes all 25 hours of the day on which daylight saving time ends', () => {
     const range = { timestampMs: Date.UTC(2026, 9, 24, 22), untilMs: Date.UTC(2026, 9, 25, 23) }
-    expect(choiceOfTimes({ from: '2026-10-25', until: '2026-10-25' }, 'Europe/Berlin', nowMs)).toMatchObject(range)
+    expect(parseTimeRange({ from: '2026-10-25', until: '2026-10-25' }, 'Europe/Berlin', nowMs)).toMatchObject(range)
   })
   it.each([
     ['2026-11-20 04:43:20', '', 'From 04:43:20'],
@@ -151,7 +151,7 @@ describe('the position', () => {
     ['-15m', 'soon', 'Correct the time above'],
     [' ', '', 'Enter a start, an end or both'],
   ])('from %j until %j reads %j', (from, until, text) => {
-    const times = choiceOfTimes({ from, until }, 'UTC', nowMs)
+    const times = parseTimeRange({ from, until }, 'UTC', nowMs)
     expect('problem' in times ? times.problem : positionText({ ...initialChoice(undefined), ...times }, 'UTC', nowMs)).toBe(text)
   })
 })

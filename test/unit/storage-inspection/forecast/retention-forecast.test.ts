@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { forecastReplica } from '../../../../src-main/storage-inspection/forecast/storage-forecast.ts'
-import { SegmentTimes, storedReplica } from '../../../../src-main/storage-inspection/forecast/stored-replica.ts'
+import { SegmentTimes, toReplicaLog } from '../../../../src-main/storage-inspection/forecast/stored-replica.ts'
 import { listStoredFiles } from '../../../../src-main/storage-inspection/segments/stored-segments.ts'
 import { copyFiles, randomLog, steps, type RandomLog } from './random-log.ts'
 
@@ -18,7 +18,7 @@ async function forecastOf(one: RandomLog, readers: readonly { group: string; off
   const { segments } = await listStoredFiles(join(folder, 't-0'))
   const checkpoints = { logStart: null, highWatermark: null, recoveryPoint: null, cleaned: log.firstDirtyOffset ?? null }
   const live = { logStart: log.logStartOffset, highWatermark: log.highWatermark, lastStable: log.lastStableOffset }
-  const stored = storedReplica(segments, { times: new SegmentTimes(), checkpoints, live })
+  const stored = toReplicaLog(segments, { times: new SegmentTimes(), checkpoints, live })
   return forecastReplica(stored, { config: log.config, readers, nowMs: env.clock.nowMs() })
 }
 

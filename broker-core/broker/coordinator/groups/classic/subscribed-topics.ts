@@ -4,7 +4,7 @@ import { consumerProtocolSubscription, consumerProtocolType } from '../../../../
 import { type ClassicGroup, metadataFor } from './classic-group.ts'
 
 /** Decodes the subscription that a consumer sends as its metadata in JoinGroup. Returns undefined for any other bytes. */
-export function subscriptionIn(metadata: Uint8Array): MessageOf<typeof consumerProtocolSubscription> | undefined {
+export function decodeClassicSubscription(metadata: Uint8Array): MessageOf<typeof consumerProtocolSubscription> | undefined {
   try {
     return decodeVersioned(consumerProtocolSubscription, metadata)
   } catch (error) {
@@ -22,7 +22,7 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
   if (group.protocolType !== consumerProtocolType || group.protocolName === null) return undefined
   const topics = new Set<string>()
   for (const member of group.members.values()) {
-    const subscription = subscriptionIn(metadataFor(member, group.protocolName))
+    const subscription = decodeClassicSubscription(metadataFor(member, group.protocolName))
     if (subscription === undefined) return undefined
     for (const topic of subscription.topics) topics.add(topic)
   }

@@ -5,7 +5,7 @@ import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consum
 import type { ClassicGroup, ClassicMember } from '../classic/classic-group.ts'
 import { ClassicDraft, joinRefusal, syncRefusal } from '../classic/draft.ts'
 import { decideJoin } from '../classic/join.ts'
-import { subscriptionIn } from '../classic/subscribed-topics.ts'
+import { decodeClassicSubscription } from '../classic/subscribed-topics.ts'
 import type { JoinCommand } from '../commands.ts'
 import type { GroupContext } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
@@ -119,13 +119,13 @@ function upgrade(group: ClassicGroup, nowMs: number, context: GroupContext): Con
 
 interface ConvertedMember {
   readonly member: ClassicMember
-  readonly subscription: NonNullable<ReturnType<typeof subscriptionIn>>
+  readonly subscription: NonNullable<ReturnType<typeof decodeClassicSubscription>>
   readonly partitions: readonly TopicIdPartitions[]
 }
 
 function convertMember(group: ClassicGroup, member: ClassicMember, { metadata }: GroupContext): ConvertedMember | undefined {
   const protocol = member.protocols.find(({ name }) => name === group.protocolName) ?? member.protocols[0]
-  const subscription = protocol && subscriptionIn(protocol.metadata)
+  const subscription = protocol && decodeClassicSubscription(protocol.metadata)
   const partitions = partitionsInAssignment(member.assignment, metadata)
   return subscription === undefined || partitions === undefined ? undefined : { member, subscription, partitions }
 }

@@ -10,7 +10,7 @@ import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { answer as respondOnly } from '../../runtime/machine.ts'
 import { joinRefusal as createJoinResponse, syncRefusal } from '../classic/draft.ts'
-import { subscriptionIn } from '../classic/subscribed-topics.ts'
+import { decodeClassicSubscription } from '../classic/subscribed-topics.ts'
 import type { HeartbeatCommand, JoinCommand, LeaveCommand, LeaveReply, MemberIdentity, SyncCommand } from '../commands.ts'
 import type { GroupContext } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
@@ -36,7 +36,7 @@ const isWaitingForOthersToRevoke = (member: ConsumerMember): boolean => member.s
 export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { caller, groupInstanceId, ticket } = command
   const [preferredProtocol] = command.protocols
-  const subscription = preferredProtocol && subscriptionIn(preferredProtocol.metadata)
+  const subscription = preferredProtocol && decodeClassicSubscription(preferredProtocol.metadata)
   const error = validateJoin(group, command, context)
   if (error !== undefined) return respondOnly(ticket, createJoinResponse(error, command.memberId))
   if (subscription === undefined) return respondOnly(ticket, createJoinResponse('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
@@ -122,7 +122,7 @@ function updateSubscription(
   draft: ConsumerDraft,
   memberId: string,
   command: JoinCommand,
-  subscription: NonNullable<ReturnType<typeof subscriptionIn>>,
+  subscription: NonNullable<ReturnType<typeof decodeClassicSubscription>>,
 ): boolean {
   const previousMember = draft.group.members.get(memberId)
   const nextMetadata: MemberMetadata = {

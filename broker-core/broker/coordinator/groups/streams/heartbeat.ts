@@ -26,14 +26,14 @@ import {
   type TaskOffsets,
 } from './streams-group.ts'
 import { reconcileStreamsMember, refreshStreamsEpoch, updateStreamsTarget } from './target.ts'
-import { keyTasks, type TaskLists } from './tasks.ts'
+import { toKeyedTasks, type TaskLists } from './tasks.ts'
 import { type ResolvedTopology, sortSubtopologies, type Topology } from './topology.ts'
 
 /** An error message quotes at most this many characters of an id that the client has sent. */
 const quotedIdLengthMax = 100
 
 /** The tasks that a member says it owns; null if the heartbeat omits them. */
-type ReportedTasks = ReturnType<typeof keyTasks> | null
+type ReportedTasks = ReturnType<typeof toKeyedTasks> | null
 
 /** Implements STR-01 to STR-09 in docs/rules. A rejection drops the draft, so it changes nothing. */
 export function decideStreamsHeartbeat(
@@ -47,7 +47,7 @@ export function decideStreamsHeartbeat(
   const draft = startDraft(existingGroup, command)
   if (draft === undefined) return reject(describeMissingGroup(groupId, existingGroup))
   // Tasks are converted to the form of a consumer's partitions, so that both types of group can share checks and reconciliation.
-  const reportedTasks = command.activeTasks === null ? null : keyTasks(command as TaskLists)
+  const reportedTasks = command.activeTasks === null ? null : toKeyedTasks(command as TaskLists)
   // The static member that currently has the sender's `group.instance.id`, if any.
   const instanceHolder = findInstance(draft.group, command.instanceId)
   // The size limit only applies to members that are joining.

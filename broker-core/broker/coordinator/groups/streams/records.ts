@@ -1,7 +1,7 @@
 // Converts between the facts of a streams group (KIP-1071) and its records in `__consumer_offsets`. A fact is one change to the group's
 // state. If its value is undefined, the record is a tombstone. A member's progress is its current assignment, with its epoch and state.
 // Streams groups reuse the assignment types of consumer groups, with a task key such as `activeTasks:0` in place of the topic id.
-// `listTasks` converts from that form to Kafka's lists of active, standby and warmup tasks, and `keyTasks` converts back.
+// `listTasks` converts from that form to Kafka's lists of active, standby and warmup tasks, and `toKeyedTasks` converts back.
 import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import type { GroupRecord } from '../../../../kafka/protocol/persisted/group/group-record.ts'
 import {
@@ -18,7 +18,7 @@ import { type MemberProgress, memberStates, type Owned } from '../common/members
 import { decodeOwned } from '../common/stored-assignment.ts'
 import { groupRecord } from '../group-record.ts'
 import type { StreamsFact } from './streams-group.ts'
-import { keyTasks, listTasks, type TaskIds, taskKey } from './tasks.ts'
+import { toKeyedTasks, listTasks, type TaskIds, taskKey } from './tasks.ts'
 
 type StoredProgress = RecordValueOf<typeof streamsGroupCurrentMemberAssignmentRecord>
 
@@ -106,7 +106,7 @@ export function streamsFactOf(record: GroupRecord, timestampMs: number): Streams
     case 'StreamsGroupMemberMetadata':
       return { kind: 'streams-member', ...record.key, member: record.value ?? undefined }
     case 'StreamsGroupTargetAssignmentMember': {
-      const target = record.value && new Map(keyTasks(record.value).map(ids => [ids.topicId, new Set(ids.partitions)]))
+      const target = record.value && new Map(toKeyedTasks(record.value).map(ids => [ids.topicId, new Set(ids.partitions)]))
       return { kind: 'streams-target', ...record.key, target: target ?? undefined }
     }
     case 'StreamsGroupCurrentMemberAssignment':
@@ -117,7 +117,7 @@ export function streamsFactOf(record: GroupRecord, timestampMs: number): Streams
 }
 
 function decodeProgress(value: StoredProgress): MemberProgress {
-  const tasksToRevoke = keyTasks({
+  const tasksToRevoke = toKeyedTasks({
     activeTasks: value.activeTasksPendingRevocation,
     standbyTasks: value.standbyTasksPendingRevocation,
     warmupTasks: value.warmupTasksPendingRevocation,
@@ -127,7 +127,7 @@ function decodeProgress(value: StoredProgress): MemberProgress {
     previousEpoch: value.previousMemberEpoch,
     // A newer coordinator may have stored an unknown state. It counts as `unrevoked`, so the member must report its tasks to continue.
     state: memberStates[value.state - firstStateCode] ?? 'unrevoked',
-    assigned: decodeOwned(keyTasks(value), value.memberEpoch),
+    assigned: decodeOwned(toKeyedTasks(value), value.memberEpoch),
     pendingRevocation: decodeOwned(tasksToRevoke, value.memberEpoch),
   }
 }

@@ -17,10 +17,10 @@ export interface TaskIds {
 export type TaskLists<Ids = TaskIds> = Readonly<Record<TaskRole, readonly Ids[]>>
 
 /** Flattens the lists, and gives each entry its task key as `topicId`. */
-export const keyTasks = <Ids extends TaskIds>(lists: TaskLists<Ids>): (Ids & TopicIdPartitions)[] =>
+export const toKeyedTasks = <Ids extends TaskIds>(lists: TaskLists<Ids>): (Ids & TopicIdPartitions)[] =>
   taskRoles.flatMap(role => lists[role].map(ids => ({ ...ids, topicId: taskKey(role, ids.subtopologyId) })))
 
-/** The reverse of `keyTasks`: converts an assignment, which maps task keys to partitions, to one list for each role. */
+/** The reverse of `toKeyedTasks`: converts an assignment, which maps task keys to partitions, to one list for each role. */
 export function listTasks(tasks: Owned | TargetAssignment): TaskLists {
   const listRole = (role: TaskRole): TaskIds[] =>
     [...tasks]

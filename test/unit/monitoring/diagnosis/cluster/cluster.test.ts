@@ -3,7 +3,7 @@ import { closedDuringHandshake, manySilentConnections } from '../../../../../bro
 import { describeFault } from '../../../../../broker-core/traffic/faults/describe-fault.ts'
 import type { Fault } from '../../../../../broker-core/traffic/faults/fault.ts'
 import type { ClientView, RefusalView } from '../../../../../src-main/contract/views/local-cluster.ts'
-import { listedBrief } from '../../../../../src-main/monitoring/diagnosis/cluster/brief.ts'
+import { buildListBrief } from '../../../../../src-main/monitoring/diagnosis/cluster/brief.ts'
 import type { ClusterState } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
 import { diagnoseCluster, type OtherFindings } from '../../../../../src-main/monitoring/diagnosis/cluster/verdicts.ts'
 import { cluster, found, group, local, nothingElse, nowMs, running, topic, withoutThree } from './situations.ts'
@@ -305,7 +305,7 @@ it.each<[Partial<ClusterState>, string, string]>([
 it('lists a cluster as all good only if its groups are known too', () => {
   const health = { underReplicated: 0, underMinIsr: 0, offline: 0, notPreferred: 0 }
   const listed = (diagnosis: ReturnType<typeof said> | undefined, topicCount = 1) =>
-    listedBrief({ figures: { brokersUp: 3, brokersTotal: 3, health, topicCount }, local: undefined, diagnosis }).text
+    buildListBrief({ figures: { brokersUp: 3, brokersTotal: 3, health, topicCount }, local: undefined, diagnosis }).text
   expect([
     listed(undefined),
     listed(said({})),
