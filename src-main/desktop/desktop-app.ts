@@ -76,7 +76,10 @@ export function startDesktop(mainFolder: string, request: WindowRequest): void {
  * dialog would block. Electron's own error box is unsuitable, because it blocks everything, including signals.
  */
 async function showFailure(detail: string, args: readonly string[]): Promise<void> {
-  const isFromDesktop = isStartedByLink(args) || args.every(argument => /^(kafka|file):/.test(argument))
+  const isFromIcon = args.length === 0
+  // On Linux, the desktop passes links and files as plain URLs.
+  const hasOnlyUrls = args.every(argument => /^(kafka|file):/.test(argument))
+  const isFromDesktop = isFromIcon || isStartedByLink(args) || hasOnlyUrls
   if (!app.isPackaged || process.stderr.isTTY || !isFromDesktop) return
   await app.whenReady()
   await dialog.showMessageBox({ type: 'error', title: 'Brokerbench', message: 'Brokerbench cannot start', detail })
@@ -120,7 +123,7 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
   const stateStore = openDesktopState(join(app.getPath('userData'), 'program.json'), warn)
   const files = { preload: join(mainFolder, '..', 'preload', 'preload.cjs'), icon: existsSync(icon) ? icon : undefined }
   const dataDirectory = dataDirectoryOf(options)
-  const window = mainWindow({ files, stateStore, program: toInstanceName(request, dataDirectory) })
+  const window = mainWindow({ files, stateStore, instanceName: toInstanceName(request, dataDirectory) })
   await showWindowAndWait(window, await findInitialHash(request))
   if (isEnding()) return
   const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])
@@ -131,7 +134,7 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
   runWindow({
     running: opened,
     window,
-    memory: stateStore,
+    stateStore,
     files,
     request,
     packageInfo,
@@ -173,7 +176,10 @@ function logStartup({ version }: PackageInfo, log: AppLog): void {
   })
 }
 
-/** Identifies the instance for its saved window positions. Empty for the default cluster, whose position older releases also use. */
+/**
+ * Several instances of the app can run at once, and each saves its window positions under its own name. The name is empty for the
+ * instance that runs the default cluster. Its main window then keeps the position that older releases have saved.
+ */
 const toInstanceName = ({ open, args }: WindowRequest, dataDirectory: string): string =>
   open === undefined && !args.some(argument => argument.startsWith('--data')) ? '' : `${dataDirectory} ${open ?? ''}`
 

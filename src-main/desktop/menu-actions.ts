@@ -23,7 +23,7 @@ export interface MenuParts {
   readonly window: MainWindow
   readonly connections: KnownConnections
   /** The preferences of the desktop app that are kept between runs, such as the recent connections. */
-  readonly memory: DesktopStateStore
+  readonly stateStore: DesktopStateStore
   /** Only set in release builds. */
   readonly releasePage: string | undefined
   readonly updates: Updates | undefined
@@ -35,7 +35,7 @@ export interface MenuParts {
 
 /** Updates the menus and the recent connections in the dock and the jump list. */
 export function refreshMenus(parts: MenuParts): void {
-  const { memory, releasePage, updates, running } = parts
+  const { stateStore, releasePage, updates, running } = parts
   const actions = menuActions(parts)
   const recent = recentConnections(parts)
   const brokers = running.cluster?.host.view.value.brokers
@@ -43,9 +43,9 @@ export function refreshMenus(parts: MenuParts): void {
     platform: process.platform,
     recent,
     update: updates?.update,
-    onClose: memory.value.onClose,
+    onClose: stateStore.value.onClose,
     cluster: brokers && toClusterMenuState(brokers),
-    checksForUpdates: releasePage === undefined ? undefined : memory.value.looksForVersions,
+    checksForUpdates: releasePage === undefined ? undefined : stateStore.value.looksForVersions,
   }
   Menu.setApplicationMenu(Menu.buildFromTemplate(menuTemplate(state, actions)))
   const items = recent.map(({ id, name }) => ({ label: escapeMenuLabel(name), click: () => actions.showConnection(id) }))
@@ -56,8 +56,10 @@ export function refreshMenus(parts: MenuParts): void {
 type RecentConnection = { readonly id: string; readonly name: string }
 
 /** Lists the saved connections to other clusters than the local one (`foreign`), the most recently shown first. */
-const recentConnections = ({ memory, connections }: MenuParts): RecentConnection[] =>
-  memory.value.recent.flatMap(id => connections.list.filter(connection => connection.id === id && connection.kind === 'foreign'))
+const recentConnections = ({ stateStore, connections }: MenuParts): RecentConnection[] =>
+  stateStore.value.recent.flatMap(id =>
+    connections.list.filter(connection => connection.id === id && connection.kind === 'foreign'),
+  )
 
 /** Windows launches the app again for a jump list item. That instance forwards its request to the running one. */
 function showInJumpList(recent: readonly RecentConnection[]): void {
@@ -74,10 +76,10 @@ function showInJumpList(recent: readonly RecentConnection[]): void {
 }
 
 function menuActions(parts: MenuParts): MenuActions {
-  const { window, memory, running, releasePage, updates } = parts
+  const { window, stateStore, running, releasePage, updates } = parts
   const host = running.cluster?.host
   const changePreferences: DesktopStateStore['change'] = patch => {
-    memory.change(patch)
+    stateStore.change(patch)
     refreshMenus(parts)
   }
   const runOrReport = (errorTitle: string, action: () => Promise<void> | undefined) =>

@@ -47,7 +47,7 @@ export interface WindowParts {
   readonly running: RunningApp
   readonly window: MainWindow
   /** The persisted desktop state, such as the recent connections. */
-  readonly memory: DesktopStateStore
+  readonly stateStore: DesktopStateStore
   readonly files: WindowAssets
   readonly request: WindowRequest
   readonly packageInfo: PackageInfo
@@ -63,7 +63,7 @@ export interface WindowParts {
 
 /** Sets up everything around the window: menus, tray icon, second instances and updates. */
 export function runWindow(parts: WindowParts): void {
-  const { running, window, memory, files, packageInfo, isEnding } = parts
+  const { running, window, stateStore, files, packageInfo, isEnding } = parts
   const releasePage = app.isPackaged ? packageInfo.releasePage : undefined
   let removeTray: (() => void) | undefined
   const appInfo = {
@@ -73,7 +73,7 @@ export function runWindow(parts: WindowParts): void {
     logPath: parts.log.path,
     icon: files.icon,
   }
-  const updateMenus = () => refreshMenus({ ...appInfo, running, window, connections, memory, updates })
+  const updateMenus = () => refreshMenus({ ...appInfo, running, window, connections, stateStore, updates })
   const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => updateMenus())
   // The menu lists the saved connections, which it gets through the same API as the UI, for as long as the app runs.
   const connections = knownConnections(
@@ -82,7 +82,7 @@ export function runWindow(parts: WindowParts): void {
     new AbortController().signal,
   )
   const closeGuard = createCloseGuard({
-    memory,
+    stateStore,
     runningAt: () => findClusterAddress(running),
     isEnding,
     platform: process.platform,
@@ -94,7 +94,7 @@ export function runWindow(parts: WindowParts): void {
   })
   window.onConnection(id => {
     if (id === localConnection) return
-    memory.change({ recent: withRecentConnection(memory.value.recent, id) })
+    stateStore.change({ recent: withRecentConnection(stateStore.value.recent, id) })
     updateMenus()
   })
   updateMenus()
@@ -120,10 +120,10 @@ export function runWindow(parts: WindowParts): void {
 const updateCheckIntervalMs = 3_600_000
 
 function watchReleases(parts: WindowParts, releasePage: string, onChange: () => void): Updates {
-  const { running, memory, packageInfo, log, quit } = parts
+  const { running, stateStore, packageInfo, log, quit } = parts
   const updates = newUpdates({
     version: packageInfo.version,
-    memory,
+    stateStore,
     notices: running.notices,
     nowMs: Date.now,
     quit,
@@ -165,7 +165,7 @@ async function watchBrokerStates({ cluster }: RunningApp, onChange: () => void):
 }
 
 interface ClosingOptions {
-  readonly memory: DesktopStateStore
+  readonly stateStore: DesktopStateStore
   /** The address of the running cluster, which would stop with the app; undefined when none is running. */
   readonly runningAt: () => string | undefined
   readonly isEnding: () => boolean
@@ -180,7 +180,7 @@ interface CloseGuard {
 }
 
 /** Keeps the user from accidentally stopping a cluster that is in use by closing the last window. */
-function createCloseGuard({ memory, runningAt, isEnding, platform }: ClosingOptions): CloseGuard {
+function createCloseGuard({ stateStore, runningAt, isEnding, platform }: ClosingOptions): CloseGuard {
   let decision: 'stop' | 'keep' | undefined
   let isPrompting = false
   const promptAndClose = async (window: BrowserWindow, address: string) => {
@@ -188,7 +188,7 @@ function createCloseGuard({ memory, runningAt, isEnding, platform }: ClosingOpti
     // `response` is the index of the button. The third one cancels.
     const choice = (['stop', 'keep'] as const)[response]
     if (choice === undefined) return
-    if (checkboxChecked) memory.change({ onClose: choice })
+    if (checkboxChecked) stateStore.change({ onClose: choice })
     decision = choice
     window.close()
   }
@@ -200,7 +200,7 @@ function createCloseGuard({ memory, runningAt, isEnding, platform }: ClosingOpti
         // Other windows keep the app running.
         if (countAppWindows() > 1) return
         if (isEnding() || address === undefined) return
-        const isDecided = decision !== undefined || memory.value.onClose !== 'ask'
+        const isDecided = decision !== undefined || stateStore.value.onClose !== 'ask'
         if (isDecided) return
         event.preventDefault()
         if (isPrompting) return
@@ -208,7 +208,7 @@ function createCloseGuard({ memory, runningAt, isEnding, platform }: ClosingOpti
         void promptAndClose(window, address).finally(() => (isPrompting = false))
       })
     },
-    keepsRunning: () => runningAt() !== undefined && (decision ?? memory.value.onClose) === 'keep',
+    keepsRunning: () => runningAt() !== undefined && (decision ?? stateStore.value.onClose) === 'keep',
   }
 }
 

@@ -44,7 +44,7 @@ export interface Installer {
 export interface UpdateParts {
   readonly version: string
   /** Persists whether to check for updates, and when that was last done. */
-  readonly memory: DesktopStateStore
+  readonly stateStore: DesktopStateStore
   readonly notices: Pick<Notices, 'add'>
   readonly nowMs: () => number
   readonly newestVersion: () => Promise<string>
@@ -67,7 +67,7 @@ export interface Updates {
 
 /** Nothing is downloaded or installed until the user asks for it. */
 export function newUpdates(parts: UpdateParts): Updates {
-  const { memory, notices, nowMs, installer } = parts
+  const { stateStore, notices, nowMs, installer } = parts
   let update: Update | undefined
   const setUpdate = (version: string, step: Update['step']) => {
     update = { version, step }
@@ -75,7 +75,7 @@ export function newUpdates(parts: UpdateParts): Updates {
   }
   const checkNow = async () => {
     const newest = await parts.newestVersion()
-    memory.change({ lookedForVersionAtMs: nowMs() })
+    stateStore.change({ lookedForVersionAtMs: nowMs() })
     if (update !== undefined || !isNewer(newest, parts.version)) return
     setUpdate(newest, installer === undefined ? 'manual' : 'available')
     notices.add('info', `Brokerbench ${newest} is available`, 'Get it from the Help menu.')
@@ -94,7 +94,7 @@ export function newUpdates(parts: UpdateParts): Updates {
       return update
     },
     async checkIfDue() {
-      const { looksForVersions: checksForUpdates, lookedForVersionAtMs } = memory.value
+      const { looksForVersions: checksForUpdates, lookedForVersionAtMs } = stateStore.value
       if (checksForUpdates && isCheckDue(lookedForVersionAtMs, nowMs())) await checkNow().catch(() => undefined)
     },
     check: () =>

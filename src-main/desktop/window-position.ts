@@ -48,7 +48,7 @@ export interface PositionStore {
 
 export interface WindowName {
   /** Identifies the app instance by what it has opened. Empty for the default instance, which runs the cluster in the default directory. */
-  readonly program: string
+  readonly instanceName: string
   /** The first window is 1. */
   readonly number: number
   /** The bounds of the most recently used window, if there is one. */
@@ -66,11 +66,11 @@ const recentPositionsMax = 8
  */
 export function openPositionStore(
   stateStore: DesktopStateStore,
-  { program, number, open: lastUsedBounds }: WindowName,
+  { instanceName, number, open: lastUsedBounds }: WindowName,
 ): PositionStore {
   stateStore.refresh?.()
   const { window: mainPosition, places: positionsByKey } = stateStore.value
-  const isMainWindow = program === '' && number === 1
+  const isMainWindow = instanceName === '' && number === 1
   if (isMainWindow)
     return {
       before: mainPosition,
@@ -78,7 +78,7 @@ export function openPositionStore(
         if (!isSamePosition(position, stateStore.value.window)) stateStore.change({ window: position })
       },
     }
-  const key = `${createHash('sha256').update(program).digest('hex').slice(0, 16)}-${number}`
+  const key = `${createHash('sha256').update(instanceName).digest('hex').slice(0, 16)}-${number}`
   const origin = lastUsedBounds ?? mainPosition
   const cascadedPosition = origin && {
     ...findFreeCorner(origin, [mainPosition, ...Object.values(positionsByKey).slice(-recentPositionsMax)]),

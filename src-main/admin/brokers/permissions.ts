@@ -3,8 +3,20 @@
 import { aclOperation, aclResource, implies, operationName, resourceTypeName } from '../../../broker-core/kafka/model/acls.ts'
 import { deniedPermission, type Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { ClientAccess } from '../../../broker-core/traffic/authentications.ts'
-import type { ConnectedClient, PermissionReport, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
-import type { ClientView, LocalPermissions, SecurityFaultView, PermissionView } from '../../contract/views/local-cluster.ts'
+import type {
+  ConnectedClient,
+  PermissionReport,
+  RefusedPermission,
+  UsedPermission,
+} from '../../../broker-core/broker/security/usage.ts'
+import type {
+  ClientView,
+  InjectedFaultView,
+  LocalPermissions,
+  PermissionView,
+  RefusalView,
+  SecurityFaultView,
+} from '../../contract/views/local-cluster.ts'
 import type { ClusterSecurity } from '../../local-cluster/security/cluster-security.ts'
 import type { InjectedFault } from '../../local-cluster/security/host-security.ts'
 import { refusalReason } from '../../local-cluster/security/secured-properties.ts'
@@ -18,32 +30,39 @@ interface PermissionContext {
   readonly isOwnClientId: (clientId: string) => boolean
 }
 
-export const toLocalPermissions = (
-  { clients, connected = [], isComplete, learning, refused, used }: PermissionReport,
-  { injected, isOwnClientId, security }: PermissionContext,
-): LocalPermissions => ({
-  learning,
-  isComplete,
-  used: used.map(toPermissionView),
-  smallest: dropImpliedPermissions(used).map(toPermissionView),
-  refused: dropImpliedPermissions(refused)
-    .toSorted((a, b) => b.lastMs - a.lastMs)
-    .map(({ clientId, count, firstMs, host, isDenied, lastMs, ...permission }) => ({
-      ...toPermissionView(permission),
-      clientId,
-      count,
-      firstMs,
-      host,
-      isDenied,
-      lastMs,
-    })),
-  // Both lists have only the user's applications. `plainClients` are those on the plaintext listener.
-  clients: clients.filter(it => it.user !== security?.own.name && it.clientId !== administratorClientId).map(toClientView),
-  plainClients: countConnections(
-    connected.filter(({ clientId }) => !isOwnClientId(clientId) && !internalClientIds.test(clientId)),
-  ),
-  rehearsal:
-    injected === undefined ? null : { mishap: toFaultView(injected.fault), sinceMs: injected.sinceMs, untilMs: injected.untilMs },
+export function toLocalPermissions(report: PermissionReport, context: PermissionContext): LocalPermissions {
+  const { injected, isOwnClientId, security } = context
+  const minimalPermissions = dropImpliedPermissions(report.used)
+  const denials = dropImpliedPermissions(report.refused).toSorted((a, b) => b.lastMs - a.lastMs)
+  // Brokerbench's own clients are left out, so that only the user's applications are listed.
+  const securedClients = report.clients.filter(it => it.user !== security?.own.name && it.clientId !== administratorClientId)
+  const plaintextConnections = (report.connected ?? []).filter(
+    ({ clientId }) => !isOwnClientId(clientId) && !internalClientIds.test(clientId),
+  )
+  return {
+    // The users who are allowed everything for now, so that the permissions that they need can be recorded.
+    learning: report.learning,
+    // False if the brokers have reached their limit of recorded permissions.
+    isComplete: report.isComplete,
+    used: report.used.map(toPermissionView),
+    smallest: minimalPermissions.map(toPermissionView),
+    refused: denials.map(toRefusalView),
+    clients: securedClients.map(toClientView),
+    plainClients: countConnections(plaintextConnections),
+    rehearsal: injected === undefined ? null : toInjectedFaultView(injected),
+  }
+}
+
+function toRefusalView(denial: RefusedPermission): RefusalView {
+  // `isDenied` means that a DENY rule applies. Otherwise the request failed only because no rule allows it.
+  const { clientId, count, firstMs, host, isDenied, lastMs } = denial
+  return { ...toPermissionView(denial), clientId, count, firstMs, host, isDenied, lastMs }
+}
+
+const toInjectedFaultView = ({ fault, sinceMs, untilMs }: InjectedFault): InjectedFaultView => ({
+  mishap: toFaultView(fault),
+  sinceMs,
+  untilMs,
 })
 
 /** The client ids of brokers and of the schema registry. */
@@ -102,6 +121,6 @@ export function toSecurityFault(view: SecurityFaultView): Fault {
   if (view.kind === 'changed-password') return { password: 'changed', user: view.user }
   if (view.kind !== 'removed-permission') return { certificate: view.kind === 'expired-certificate' ? 'expired' : 'wrong-host' }
   const { operation, principal, resource, resourceType } = view.permission
-  // `User:alice` becomes `alice`. Any other principal, and one whose name contains a colon, is kept whole.
+  // `User:alice` becomes `alice`. The brokers take a name with a colon for a full principal, so `User:a:b` must keep its prefix.
   return { deny: operation, user: principal.replace(/^User:(?=[^:]*$)/, ''), resource: `${resourceType}:${resource}` }
 }

@@ -75,7 +75,10 @@ function mergeNullable<T>(one: T | null, other: T | null, merge: (one: T, other:
   return other === null ? one : merge(one, other)
 }
 
-/** A healthy client that drops its spare connections authenticates on the remaining one within this time. */
+/**
+ * A healthy client may connect to several bootstrap servers at once, keep the first that responds, and drop the spare connections during
+ * their handshakes. It authenticates on the remaining connection within this time.
+ */
 const authenticatesWithinMs = 2_000
 /** A client that keeps failing makes this many attempts within `attemptsWithinMs`. */
 const attemptsMin = 3
@@ -87,13 +90,10 @@ const attemptsWithinMs = 10_000
  */
 export function findCertificateRejections(activity: AccessActivity, nowMs: number): ClientAccess[] {
   const suspects = activity.abandoned.filter(it => !mayBeSpareConnection(it, activity, nowMs))
-  const rejections = suspects.filter(suspect => {
-    const hasPassedTlsSince = hasPassedTls(activity, suspect.host, suspect.firstMs, nowMs)
-    if (!hasPassedTlsSince) return true
-    // The later success may have been another application on the same machine, so a series of failed attempts still counts.
-    return countNearbyAttempts(suspect, suspects) >= attemptsMin
-  })
-  return rejections.map(toRejectedClient)
+  const seemsFixedSince = ({ host, firstMs }: AbandonedHandshakes) => hasPassedTls(activity, host, firstMs, nowMs)
+  // The success may belong to another application on the same machine, so a series of failed attempts is reported anyway.
+  const keepsFailing = (suspect: AbandonedHandshakes) => countNearbyAttempts(suspect, suspects) >= attemptsMin
+  return suspects.filter(suspect => !seemsFixedSince(suspect) || keepsFailing(suspect)).map(toRejectedClient)
 }
 
 /** True if the same address got past TLS on any broker at about the same time, or if it is too early to tell. */

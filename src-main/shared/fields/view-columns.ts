@@ -65,32 +65,35 @@ export type ColumnSource = { readonly builtIn: BuiltInName } | { readonly path: 
 
 /** Resolves the name of a column in a saved view. Returns undefined if no column can have that name. */
 export function findColumnSource(column: string): ColumnSource | undefined {
-  // Other names are resolved as in a query. The query language lacks this one, and would take it for `value.producerSequence`.
-  if (column === 'producerSequence') return { builtIn: column }
+  // `producerSequence` is not part of the query language, which would read it as `value.producerSequence`.
+  return column === 'producerSequence' ? { builtIn: column } : resolveAsInQuery(column)
+}
+
+function resolveAsInQuery(column: string): ColumnSource | undefined {
   const stepsOrErrorPosition = tryParsePath(column)
   const isInvalidPath = typeof stepsOrErrorPosition === 'number'
   if (isInvalidPath || stepsOrErrorPosition.length === 0) return undefined
   const field = resolveField(stepsOrErrorPosition)
-  // A field such as `customer.city` has a path. Metadata such as `offset` and the whole key or value have none, but a built-in column.
   const path = toColumnPath(field)
   if (path !== undefined) return { path }
+  // The field has no path, so it is metadata such as `offset`, or the whole key or value.
   const builtIn = builtInColumnNames.find(name => name === formatField(field))
   return builtIn === undefined ? undefined : { builtIn }
 }
 
 /**
- * Converts the id of a table column to its name in a saved view. A built-in id such as `time` becomes `timestamp`. The other ids are:
- * - `field PATH` for a column that the user has added,
- * - `query PATH` for a field that the query mentions,
- * - `first NAME` for one of the first top-level fields of the value.
+ * Converts the id of a column in the UI's table to its name in a saved view:
+ * - `time` → `timestamp`: a built-in column.
+ * - `field customer.city` → `customer.city`: a column that the user has added.
+ * - `query customer.city` → `customer.city`: a column that the table shows because the query mentions the field.
+ * - `first total` → `total`: one of the value's first few fields, which the table shows by default.
  */
 export function toViewColumn(id: string): string {
   const match = /^(?<kind>first|field|query) (?<name>.*)$/s.exec(id)
   if (match === null) return builtInColumnNames.find(builtIn => builtInColumns[builtIn].id === id) ?? id
   const { kind, name } = match.groups as Record<'kind' | 'name', string>
   const path = kind === 'first' ? formatPath([name]) : name
-  // A saved view names a field's column by its title.
-  const title = formatColumnTitle(path)
+  const savedName = formatColumnTitle(path)
   // A field of the value that is called `producerSequence` needs the prefix, or it would be taken for the built-in column.
-  return title === 'producerSequence' ? `value.${title}` : title
+  return savedName === 'producerSequence' ? `value.${savedName}` : savedName
 }

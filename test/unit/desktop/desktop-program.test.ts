@@ -285,14 +285,19 @@ it('each window has its own position, and a new one does not cover the first', (
     },
     change: (patch: Partial<DesktopState>) => void (value = { ...value, ...patch }),
   }
-  expect(openPositionStore(memory, { program: '', number: 1 }).before).toEqual(place)
-  expect(openPositionStore(memory, { program: '', number: 2 }).before).toEqual({ ...place, x: 42, y: 52, isMaximized: false })
-  openPositionStore(memory, { program: '', number: 2 }).remember({ ...place, x: 42, y: 52 })
-  expect(openPositionStore(memory, { program: '/other', number: 1 }).before).toMatchObject({ x: 74, y: 84 })
-  openPositionStore(memory, { program: '/other', number: 1 }).remember({ ...place, x: 500 })
+  expect(openPositionStore(memory, { instanceName: '', number: 1 }).before).toEqual(place)
+  expect(openPositionStore(memory, { instanceName: '', number: 2 }).before).toEqual({
+    ...place,
+    x: 42,
+    y: 52,
+    isMaximized: false,
+  })
+  openPositionStore(memory, { instanceName: '', number: 2 }).remember({ ...place, x: 42, y: 52 })
+  expect(openPositionStore(memory, { instanceName: '/other', number: 1 }).before).toMatchObject({ x: 74, y: 84 })
+  openPositionStore(memory, { instanceName: '/other', number: 1 }).remember({ ...place, x: 500 })
   expect([
-    openPositionStore(memory, { program: '/other', number: 1 }).before?.x,
-    openPositionStore(memory, { program: '', number: 1 }).before?.x,
+    openPositionStore(memory, { instanceName: '/other', number: 1 }).before?.x,
+    openPositionStore(memory, { instanceName: '', number: 1 }).before?.x,
   ]).toEqual([500, 10])
 })
 

@@ -13,7 +13,7 @@ function program(changes: Partial<UpdateParts> = {}, faults: Partial<Installer> 
   const remembered = { looksForVersions: true, lookedForVersionAtMs: 0 } as DesktopState
   const updates = newUpdates({
     version: '1.0.0',
-    memory: { value: remembered, change: patch => void Object.assign(remembered, patch) },
+    stateStore: { value: remembered, change: patch => void Object.assign(remembered, patch) },
     notices: { add: (level, title, detail) => void done.push(level === 'error' ? `${title}: ${detail}` : title) },
     nowMs: () => clock.nowMs,
     newestVersion: () => step('ask', '2.0.0'),

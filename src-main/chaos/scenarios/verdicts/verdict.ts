@@ -1,5 +1,5 @@
-// A chaos scenario injects faults while an application is running, and then checks expectations such as "no record is lost". The judge of
-// an expectation reads the `Evidence` of the run, and returns a verdict: a state, and a supporting sentence in its field `evidence`.
+// A chaos scenario first plays its timeline: it produces input for an application, and injects faults. Then it checks expectations such
+// as "no record is lost". The judge of an expectation reads the `Evidence` of the run, and returns a verdict with a supporting sentence.
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ExpectationView } from '../../../contract/views/scenarios.ts'
@@ -31,7 +31,7 @@ export interface Disruption {
   activeMs?: number
   /** Infinite while it lasts. */
   untilMs: number
-  /** Why it did not hit the application. Undefined unless that is already known. */
+  /** Set if the timeline has seen that it did not hit the application, and says why. Otherwise the judges find out whether it did. */
   miss: string | undefined
 }
 
@@ -41,10 +41,10 @@ export interface Evidence {
   readonly history: RequestHistory
   /** The logs are read after the history, so they contain every record that the history shows as acknowledged and that was not lost. */
   readonly logs: readonly TopicLog[]
-  /** The end offsets when the timeline ended. Applications may keep producing, and later records need not have arrived anywhere. */
+  /** The end offsets when the timeline ended. Later input is not judged, because the application may not have processed it yet. */
   readonly endOffsets: Offsets
   readonly disruptions: readonly Disruption[]
-  /** When the timeline began and ended. The timeline is the phase of a run that produces the input and injects the faults. */
+  /** When the timeline began and ended. */
   readonly startMs: number
   readonly endMs: number
   readonly nowMs: number
