@@ -1,7 +1,7 @@
 // The table of all CLI commands: Kafka's tools, Brokerbench's own commands, and placeholders for the Kafka tools that are not supported.
-import { ownCommands } from '../setup/flags.mjs'
+import { ownCommands as separatePrograms } from '../setup/flags.mjs'
 import { dataOption } from './connection/default-cluster.ts'
-import { command, type Command, sharedOptions } from './shell/command.ts'
+import { command as defineCommand, type Command, sharedOptions } from './shell/command.ts'
 import { CommandFailure } from './shell/failure.ts'
 import type { Options } from './shell/options.ts'
 
@@ -50,21 +50,21 @@ interface CommandEntry {
   readonly usage: string
   /** One line for the overview. */
   readonly summary: string
-  /** Missing for the rows from `ownCommands`, such as `serve`. Those run as separate programs, and are only listed here for the help. */
+  /** Missing for `separatePrograms`, such as `serve`. The CLI does not load them, and lists them here only for the help. */
   readonly load?: () => Promise<Command>
 }
 
 /** Our own commands, grouped by task. The help, the completions and the reference are generated from this table. */
 export const commandsByTask: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Run a cluster': {
-    serve: ownCommands.serve,
-    open: ownCommands.open,
+    serve: separatePrograms.serve,
+    open: separatePrograms.open,
     snapshots: {
       usage: 'snapshots ACTION',
       summary: 'save and restore the state of the local cluster',
       load: async () => (await import('./own/snapshots.ts')).snapshots,
     },
-    export: ownCommands.export,
+    export: separatePrograms.export,
   },
   'Read records': {
     browse: {
@@ -99,7 +99,7 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Com
       summary: 'show what happened to one record',
       load: async () => (await import('./own/records/explain.ts')).explain,
     },
-    proxy: ownCommands.proxy,
+    proxy: separatePrograms.proxy,
   },
   'Move data': {
     copy: {
@@ -119,7 +119,7 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Com
     },
   },
   'Test an application': {
-    scenario: ownCommands.scenario,
+    scenario: separatePrograms.scenario,
     faults: {
       usage: 'faults ACTION',
       summary: 'inject errors, delays and broker failures',
@@ -127,8 +127,8 @@ export const commandsByTask: Readonly<Record<string, Readonly<Record<string, Com
     },
   },
   'Run single brokers': {
-    format: ownCommands.format,
-    broker: ownCommands.broker,
+    format: separatePrograms.format,
+    broker: separatePrograms.broker,
   },
   'Set up your tools': {
     mcp: {
@@ -154,11 +154,12 @@ const ownCommandLoaders = Object.fromEntries(
   ownCommandEntries.flatMap(([name, { load }]) => (load === undefined ? [] : [[name, load] as const])),
 )
 
+/** Undefined for Kafka's commands. */
 export const findUsage = (name: string): string | undefined => new Map(ownCommandEntries).get(name)?.usage
 
 /** A placeholder for an unsupported Kafka tool. Scripts that call it get an explanation instead of "command not found". */
 const createUnsupportedCommand = (name: string, reason: string) =>
-  command({
+  defineCommand({
     summary: `Not available here: ${reason}.`,
     options: {},
     isLocal: true,
@@ -187,6 +188,7 @@ const unsupportedCommands = Object.fromEntries(
   Object.entries(unsupportedReasons).map(([name, reason]) => [name, async () => createUnsupportedCommand(name, reason)]),
 )
 
+/** `absent` are the Kafka tools that are not supported. */
 export const commandNames: Readonly<Record<'kafka' | 'ours' | 'absent', readonly string[]>> = {
   kafka: Object.keys(kafkaCommands),
   ours: ownCommandEntries.map(([name]) => name),
@@ -207,6 +209,7 @@ export const listOptions = (name: string, command: Command): typeof sharedOption
   ...command.options,
 })
 
+/** Loads a command by its name. */
 export const commands: Readonly<Record<string, () => Promise<Command>>> = {
   ...kafkaCommands,
   ...ownCommandLoaders,

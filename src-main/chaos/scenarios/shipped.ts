@@ -1,7 +1,13 @@
 // The built-in chaos scenarios, as YAML (see docs/reference/scenarios.md). Each one produces input (`feed`), injects `faults` while the
 // user's application is running, and checks the result (`expect`). `patience` is the timeout for missing records. `catches` lists the
 // bugs that a scenario finds, and `correct` describes an application that passes.
-/** Brokers that notice failures sooner than Kafka's defaults, which keeps each scenario short. */
+// A fault with `when` waits for the application's next request of that kind. A feed with `backlog` slows down while the application is
+// that many records behind. `{ keys: orders, reach: payments }` expects an output in payments for every record of orders.
+
+/**
+ * Brokers that notice failures sooner than with Kafka's defaults, which keeps each scenario short. A scenario can add more `properties` on
+ * indented lines after this text.
+ */
 const quickBrokers = `brokers: 3
 properties:
   broker.heartbeat.interval.ms: 500

@@ -5,17 +5,11 @@
 // Each of the `likelyBugs` is an explanation with a fix. `diagnoseStall` explains why an application has stopped making progress.
 import { unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { ApplicationFault } from '../scenario.ts'
-import { diagnoseStall, tracePoison } from './diagnose-stall.ts'
+import { diagnoseStall } from './diagnose-stall.ts'
+import { diagnoseUnsentOutput } from './diagnose-unsent.ts'
 import { type LikelyBug, likelyBugs, listCandidates } from './likely-bugs.ts'
 import type { LinkedInput } from './link-records.ts'
-import {
-  type ClientEvent,
-  findAssignment,
-  findStoredRecord,
-  hasSucceeded,
-  isFromApplication,
-  isTransactional,
-} from './run-evidence.ts'
+import { type ClientEvent, findStoredRecord, hasSucceeded, isTransactional } from './run-evidence.ts'
 import type { Disruption, Evidence } from './verdict.ts'
 
 /**
@@ -107,10 +101,11 @@ function diagnoseLateOutput({ attempts, commit }: Trace): LikelyBug {
 }
 
 function diagnoseMissing(trace: Trace, missingInputs: readonly LinkedInput[], evidence: Evidence): LikelyBug {
-  const { commit, attempts } = trace
+  const { input, deliveries, commit, attempts } = trace
+  // An input that was never committed is not lost. The application has only stopped before finishing it.
   if (commit === undefined) return diagnoseStall(evidence)
   const lastAttempt = attempts.at(-1)
-  if (lastAttempt === undefined) return diagnoseUnsentOutput(trace, commit, missingInputs, evidence)
+  if (lastAttempt === undefined) return diagnoseUnsentOutput({ input, deliveries, commit, missingInputs }, evidence)
   return diagnoseSentOutput(lastAttempt, commit, evidence)
 }
 
@@ -140,69 +135,4 @@ function diagnoseLostPlainOutput(attempt: ClientEvent, commit: ClientEvent): Lik
   // The attempt has failed. The application either did not wait for its response, or saw the error and committed anyway.
   const wasCommittedWithoutResponse = commit.order < attempt.order || attempt.code === unanswered
   return wasCommittedWithoutResponse ? likelyBugs.noFlush : likelyBugs.ignoredError
-}
-
-/** The input was committed, although no output for it ever reached a broker. */
-function diagnoseUnsentOutput(
-  trace: Trace,
-  commit: ClientEvent,
-  missingInputs: readonly LinkedInput[],
-  evidence: Evidence,
-): LikelyBug {
-  const partitionCommits = evidence.history.commits.filter(it => it.topic === commit.topic && it.partition === commit.partition)
-  const delivery = findDeliveryToCommitter(trace, commit, evidence)
-  if (delivery === undefined) {
-    // The consumer has committed past a record that it never fetched.
-    const isFirstCommit = commit === partitionCommits[0]
-    return isFirstCommit ? likelyBugs.startsAtLatest : likelyBugs.seeksPast
-  }
-  if (wasInProgressWithPoison(delivery, commit, evidence)) return likelyBugs.poisonDropsBatch
-
-  const nextFault = evidence.disruptions.find(it => isApplicationFault(it) && it.untilMs >= commit.atMs)
-  if (nextFault === undefined) return listCandidates(likelyBugs.skipped, likelyBugs.ignoredError)
-  // An application that commits before it processes loses all of its unfinished records when a fault interrupts it. So this must be
-  // its last commit before the fault, and every input up to it must be missing. Otherwise it may just as well have skipped the record.
-  const hasCommittedAgainBeforeFault = partitionCommits.some(it => it.order > commit.order && it.atMs < nextFault.fromMs)
-  const looksInterrupted = !hasCommittedAgainBeforeFault && isAllMissingUpToCommit(trace.input, commit, missingInputs)
-  if (looksInterrupted) return diagnoseInterruptedWork(commit, nextFault, evidence)
-  return listCandidates(likelyBugs.skipped, likelyBugs.earlyCommit)
-}
-
-/** Finds the fetch that gave the record to the member which then committed it. */
-function findDeliveryToCommitter({ deliveries }: Trace, commit: ClientEvent, { history }: Evidence): ClientEvent | undefined {
-  const committer = findAssignment(commit, history)?.member
-  // A fetch does not name its member, so any fetch between the committer's first assignment and its commit counts.
-  const firstAssignmentOrder = history.assignments.find(it => it.member === committer)?.order ?? 0
-  return deliveries.find(it => it.order > firstAssignmentOrder && it.order < commit.order)
-}
-
-/** Whether a record and the poison record were both delivered but not yet committed at some moment. */
-function wasInProgressWithPoison(delivery: ClientEvent, commit: ClientEvent, evidence: Evidence): boolean {
-  const poison = tracePoison(evidence)
-  if (poison.delivery === undefined || poison.commit === undefined) return false
-  return delivery.order < poison.commit.order && commit.order > poison.delivery.order
-}
-
-/** Whether every input from this one up to the committed offset is missing. It compares only the counts. */
-function isAllMissingUpToCommit(
-  { log, record }: LinkedInput,
-  commit: ClientEvent,
-  missingInputs: readonly LinkedInput[],
-): boolean {
-  const missingBelowCommit = missingInputs.filter(it => it.log === log && it.record.offset < commit.offset)
-  return missingBelowCommit.length >= commit.offset - record.offset
-}
-
-/** The application committed records that it had not finished, and a fault then kept it from finishing them. */
-function diagnoseInterruptedWork(commit: ClientEvent, fault: Disruption, { history }: Evidence): LikelyBug {
-  const hasCommittedDuringFault = commit.atMs >= fault.fromMs
-  if (hasCommittedDuringFault) {
-    const faultKind = fault.planned?.application
-    if (faultKind === 'stop') return likelyBugs.commitOnShutdown
-    // These two add an instance, which causes a rebalance.
-    if (faultKind === 'replace' || faultKind === 'start') return likelyBugs.commitOnRevoke
-  }
-  // An application that produces to Kafka may also have had the output in its producer's buffer.
-  const hasProducer = history.produced.some(isFromApplication)
-  return hasProducer ? listCandidates(likelyBugs.earlyCommit, likelyBugs.noFlush) : likelyBugs.earlyCommit
 }

@@ -91,7 +91,7 @@ async function keepOpenLongerThan(
   const startTimes = await Promise.all(
     listed.map(async transaction => {
       const id = transaction.transactionalId
-      // A transaction that the batched request has not described is requested on its own.
+      // A transaction that is missing from the batched response is described with a request of its own.
       const { startTimestampMs } = descriptionsById.get(id) ?? (await describeTransaction(client, id))
       return { transaction, startTimestampMs }
     }),
@@ -161,6 +161,7 @@ async function printProducers(context: Context): Promise<void> {
   await printTable(context, columnNames, rows)
 }
 
+/** A transaction hangs if it is still open in a partition, although its coordinator will never end it (KIP-664). */
 async function findHanging(context: Context): Promise<void> {
   const { topic, partition, 'broker-id': brokerId, 'max-transaction-timeout': quietMinutes = 15 } = context.given
   if (partition !== undefined && topic === undefined) throw new UsageFailure('The --partition argument requires --topic')
@@ -198,31 +199,40 @@ async function findHanging(context: Context): Promise<void> {
 }
 
 async function abort(context: Context): Promise<void> {
-  const { given } = context
-  const partition = requirePartition(given)
-  const {
-    'start-offset': startOffset,
-    'producer-id': producerId,
-    'producer-epoch': producerEpoch,
-    'coordinator-epoch': coordinatorEpoch,
-  } = given
-  if (startOffset === undefined && producerId === undefined)
-    throw new UsageFailure(
-      'The transaction to abort must be identified either with --start-offset or with --producer-id, --producer-epoch, and --coordinator-epoch',
-    )
+  const partition = requirePartition(context.given)
+  const target = requireAbortTarget(context.given)
   const client = await context.connect({ topics: [partition.topic] })
-  if (startOffset === undefined) {
-    // Brokers before Kafka 3.0 cannot describe producers, so the user names the producer. The check above ensures that the id is set,
-    // and its fallback only satisfies the compiler. The two epochs are optional.
-    const producer = { producerId: producerId ?? -1, producerEpoch: producerEpoch ?? -1, coordinatorEpoch: coordinatorEpoch ?? 0 }
-    return abortHangingTransaction(client, partition, producer)
-  }
-  const producer = (await describeProducers(client, partition)).find(it => it.transactionStartOffset === startOffset)
-  if (producer === undefined)
-    throw new CommandFailure(
-      `Could not find any open transactions starting at offset ${startOffset} on partition ${partition.topic}-${partition.partition}`,
-    )
+  const producer = 'startOffset' in target ? await findProducerByStartOffset(client, partition, target.startOffset) : target
   await abortHangingTransaction(client, partition, producer)
+}
+
+interface ProducerIdentity {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly coordinatorEpoch: number
+}
+
+/** A transaction is identified by its start offset. Brokers before Kafka 3.0 cannot look that up, so the user can name the producer. */
+function requireAbortTarget(given: Context['given']): { readonly startOffset: number } | ProducerIdentity {
+  const { 'start-offset': startOffset, 'producer-id': producerId } = given
+  if (startOffset !== undefined) return { startOffset }
+  if (producerId !== undefined)
+    return { producerId, producerEpoch: given['producer-epoch'] ?? -1, coordinatorEpoch: given['coordinator-epoch'] ?? 0 }
+  throw new UsageFailure(
+    'The transaction to abort must be identified either with --start-offset or with --producer-id, --producer-epoch, and --coordinator-epoch',
+  )
+}
+
+async function findProducerByStartOffset(
+  client: KafkaClient,
+  partition: TopicPartition,
+  startOffset: number,
+): Promise<ProducerIdentity> {
+  const producer = (await describeProducers(client, partition)).find(it => it.transactionStartOffset === startOffset)
+  if (producer !== undefined) return producer
+  throw new CommandFailure(
+    `Could not find any open transactions starting at offset ${startOffset} on partition ${partition.topic}-${partition.partition}`,
+  )
 }
 
 /** `abortTransaction` starts a producer with the same id, which fences the old one. The coordinator then aborts the open transaction. */

@@ -21,41 +21,6 @@ import type { groupOptions } from './group-tables.ts'
 const partitionColumnWidth = 10
 const statusColumnWidth = 15
 
-/** `consumer-groups --delete-offsets`. */
-export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
-  const { given } = context
-  if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
-  const client = await context.connect(withAllTopics)
-  const partitionsOf = () => Promise.resolve(parsePartitions(client, given.topic))
-  await deleteOffsetsAndPrint(client, { groups: await selectGroups(client, context), partitionsOf }, context)
-}
-
-/** Prints the result for each partition. */
-export async function deleteOffsetsAndPrint(
-  client: KafkaClient,
-  scope: GroupScope,
-  { given, io }: CommandContext<typeof groupOptions>,
-): Promise<void> {
-  for (const group of scope.groups) {
-    const outcomes = await deleteGroupOffsets(client, group, await scope.partitionsOf(group))
-    const failedOutcomes = outcomes.filter(it => it.error !== 'NONE')
-    if (given.json) {
-      await io.write(`${JSON.stringify(outcomes, null, 2)}\n`)
-      continue
-    }
-    if (failedOutcomes.length === 0) await io.write(`Request succeeded for deleting offsets from group ${group}.\n`)
-    else io.printError('Error: Encountered some partition-level error, see the follow-up details.')
-    const missingPermissions = failedOutcomes.flatMap(({ error, topic }) =>
-      permissionNotes(error, { api: 'OffsetDelete', group, topic }),
-    )
-    for (const note of new Set(missingPermissions)) io.printError(note)
-    const widths = [widthOf(outcomes.map(it => it.topic)), partitionColumnWidth, statusColumnWidth]
-    const head = ['TOPIC', 'PARTITION', 'STATUS']
-    const rows = outcomes.map(it => [it.topic, it.partition, it.error === 'NONE' ? 'Successful' : `Error: ${it.message}`])
-    await io.write(`\n${[head, ...rows].map(cells => formatRow(cells, widths)).join('')}`)
-  }
-}
-
 interface NewOffset extends TopicPartition {
   readonly group: string
   readonly offset: number
@@ -68,6 +33,7 @@ export interface GroupScope {
   readonly groups: readonly string[]
   /** The width of the group and topic columns. By default they fit their content. */
   readonly namesWidth?: number
+  /** Returns the partitions that the user has selected in this group. */
   partitionsOf(group: string): Promise<readonly TopicPartition[]>
 }
 
@@ -77,6 +43,7 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   if (given.execute && given['dry-run']) throw new UsageFailure('Option [reset-offsets] only accepts one of [dry-run], [execute]')
   const target = resetTarget(given, Date.now())
   const hasScope = given.topic.length > 0 || given['all-topics']
+  // `--from-file` needs no scope, because the file lists the partitions.
   if (target.kind !== 'file' && !hasScope)
     throw new UsageFailure('One of the reset scopes should be defined: --all-topics, --topic.')
   const client = await context.connect(withAllTopics)
@@ -85,9 +52,24 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   await resetGroups(client, { groups: await selectGroups(client, context), partitionsOf }, target, context)
 }
 
-/** The broker reports -1 for a partition without a committed offset. */
+/** Returns the partitions in which the group has a committed offset. For any other partition, the broker reports -1. */
 export const partitionsWithOffsets = async (client: KafkaClient, group: string): Promise<readonly TopicPartition[]> =>
   (await committedOffsets(client, group)).filter(it => it.offset >= 0)
+
+/** Parses `orders` or `orders:0,1`. */
+export function parsePartitions(client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] {
+  return topics.flatMap(input => {
+    const { topic = '', partitionList } = /^(?<topic>[^:]*)(?::(?<partitionList>[\d,]+))?$/.exec(input)?.groups ?? {}
+    if (topic === '') throw new UsageFailure(`--topic ${input}: expected a value like orders or orders:0,1`)
+    const topicMetadata = client.cluster().topics.get(topic)
+    // Throws if the user is not authorized to see the topic.
+    expectVisible(topic, topicMetadata)
+    if (topicMetadata === undefined || topicMetadata.error !== 'NONE') throw new CommandFailure(`topic ${topic} does not exist`)
+    const partitions =
+      partitionList === undefined ? topicMetadata.partitions.map(it => it.partition) : partitionList.split(',').map(Number)
+    return partitions.map(partition => ({ topic, partition }))
+  })
+}
 
 /** Prints the new offsets, and commits them with `--execute`. Returns the groups that have new offsets. */
 export async function resetGroups(
@@ -99,13 +81,8 @@ export async function resetGroups(
   const offsetsByGroup = new Map<string, readonly NewOffset[]>()
   for (const group of scope.groups) {
     const state = await fetchGroupState(client, group)
-    // Active members would overwrite the new offsets with their own commits.
-    const isInactive = state === 'Empty' || state === 'Dead'
-    if (isInactive) offsetsByGroup.set(group, await planGroupReset(client, group, scope, target, io))
-    else
-      io.printError(
-        `Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`,
-      )
+    if (isInactive(state)) offsetsByGroup.set(group, await planGroupReset(client, group, scope, target, io))
+    else io.printError(explainActiveGroup(group, state))
   }
   const newOffsets = [...offsetsByGroup.values()].flat()
   if (given.execute) {
@@ -116,6 +93,12 @@ export async function resetGroups(
   await io.write(formatNewOffsets(newOffsets, scope, given))
   return [...new Set(newOffsets.map(it => it.group))]
 }
+
+/** Only an inactive group is reset, because active members would overwrite the new offsets with their own commits. */
+const isInactive = (state: string): boolean => state === 'Empty' || state === 'Dead'
+
+const explainActiveGroup = (group: string, state: string): string =>
+  `Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`
 
 /** A group that does not exist counts as `Dead`. */
 export async function fetchGroupState(client: KafkaClient, group: string): Promise<string> {
@@ -139,7 +122,7 @@ async function planGroupReset(
   return await planOffsets(client, { group, topicPartitions: sortPartitions(topicPartitions), target, committed })
 }
 
-/** Returns the new offsets that a reset file specifies for one group. */
+/** Returns the new offsets that a reset file specifies for `group`. `groups` are all groups of the command, which parsing depends on. */
 export function readOffsetsFromFile(
   client: KafkaClient,
   { group, groups, path }: { readonly group: string; readonly groups: readonly string[]; readonly path: string },
@@ -176,31 +159,16 @@ export async function clampOffsets(client: KafkaClient, rows: readonly NewOffset
   }))
 }
 
-/** Computes the offset in the same way as the UI, apart from two special cases of Kafka's tools: `--shift-by` and `--to-current`. */
+/** `planResetRow` computes the offset, as it does for the UI. Only `--shift-by` and `--to-current` have their own rules here. */
 export function computeNewOffset(target: ComputedTarget, partitionState: ResetPartition): number {
   const { topic, partition, committed, endOffset } = partitionState
   if (target.kind === 'shift' && committed === null)
     throw new CommandFailure(`Cannot shift offset for partition ${topic}-${partition} since there is no current committed offset`)
   // `--to-current` keeps the committed offset, or uses the end of the log if there is none.
   const resolvedTarget = target.kind === 'current' ? ({ kind: 'offset', offset: committed ?? endOffset } as const) : target
-  // These targets apply to every partition, so there is always a result.
+  // `planResetRow` has no result for a partition that its target leaves out. The CLI's targets never leave one out.
   const { to: newOffset } = planResetRow(partitionState, resolvedTarget) as ResetRow
   return newOffset
-}
-
-/** Parses `orders` or `orders:0,1`. */
-export function parsePartitions(client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] {
-  return topics.flatMap(input => {
-    const { topic = '', partitionList } = /^(?<topic>[^:]*)(?::(?<partitionList>[\d,]+))?$/.exec(input)?.groups ?? {}
-    if (topic === '') throw new UsageFailure(`--topic ${input}: expected a value like orders or orders:0,1`)
-    const topicMetadata = client.cluster().topics.get(topic)
-    // Throws if the user is not authorized to see the topic.
-    expectVisible(topic, topicMetadata)
-    if (topicMetadata === undefined || topicMetadata.error !== 'NONE') throw new CommandFailure(`topic ${topic} does not exist`)
-    const partitions =
-      partitionList === undefined ? topicMetadata.partitions.map(it => it.partition) : partitionList.split(',').map(Number)
-    return partitions.map(partition => ({ topic, partition }))
-  })
 }
 
 async function commitOffsets(client: KafkaClient, group: string, offsets: readonly NewOffset[]): Promise<void> {
@@ -231,4 +199,42 @@ function formatOffsetsTable(newOffsets: readonly NewOffset[], namesWidth?: numbe
   ]
   const head = formatRow(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
   return `\n${head}${newOffsets.map(it => formatRow([it.group, it.topic, it.partition, it.offset], widths)).join('')}`
+}
+
+/** `consumer-groups --delete-offsets`. */
+export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
+  const { given } = context
+  if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
+  const client = await context.connect(withAllTopics)
+  const partitionsOf = () => Promise.resolve(parsePartitions(client, given.topic))
+  await deleteOffsetsAndPrint(client, { groups: await selectGroups(client, context), partitionsOf }, context)
+}
+
+/** Prints the result for each partition. */
+export async function deleteOffsetsAndPrint(
+  client: KafkaClient,
+  scope: GroupScope,
+  { given, io }: CommandContext<typeof groupOptions>,
+): Promise<void> {
+  for (const group of scope.groups) {
+    const outcomes = await deleteGroupOffsets(client, group, await scope.partitionsOf(group))
+    if (given.json) await io.write(`${JSON.stringify(outcomes, null, 2)}\n`)
+    else await printDeletionTable(group, outcomes, io)
+  }
+}
+
+type DeletionOutcomes = Awaited<ReturnType<typeof deleteGroupOffsets>>
+
+async function printDeletionTable(group: string, outcomes: DeletionOutcomes, io: CommandIo): Promise<void> {
+  const failedOutcomes = outcomes.filter(it => it.error !== 'NONE')
+  if (failedOutcomes.length === 0) await io.write(`Request succeeded for deleting offsets from group ${group}.\n`)
+  else io.printError('Error: Encountered some partition-level error, see the follow-up details.')
+  const missingPermissions = failedOutcomes.flatMap(({ error, topic }) =>
+    permissionNotes(error, { api: 'OffsetDelete', group, topic }),
+  )
+  for (const note of new Set(missingPermissions)) io.printError(note)
+  const widths = [widthOf(outcomes.map(it => it.topic)), partitionColumnWidth, statusColumnWidth]
+  const head = ['TOPIC', 'PARTITION', 'STATUS']
+  const rows = outcomes.map(it => [it.topic, it.partition, it.error === 'NONE' ? 'Successful' : `Error: ${it.message}`])
+  await io.write(`\n${[head, ...rows].map(cells => formatRow(cells, widths)).join('')}`)
 }

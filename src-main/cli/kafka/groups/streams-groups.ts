@@ -1,21 +1,12 @@
-// `kafka-streams-groups.sh`, for Kafka Streams applications on the streams protocol (KIP-1071). Its messages and column widths are those of
-// Kafka's tool. `given` has the values of the options.
-import { committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
-import { offsetRanges } from '../../../../broker-core/client/admin/offsets.ts'
-import {
-  partitionsOfTasks,
-  type StreamsGroup,
-  streamsGroupOf,
-  type StreamsTasks,
-} from '../../../../broker-core/client/admin/streams-group.ts'
-import { deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
+// `kafka-streams-groups.sh`, for Kafka Streams applications on the streams protocol (KIP-1071). Its messages are those of Kafka's tool.
+// `given` has the values of the options. *Internal topics* are the repartition and changelog topics that Kafka Streams creates.
+import { type StreamsGroup, streamsGroupOf } from '../../../../broker-core/client/admin/streams-group.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { descriptionStatus } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
-import { missing, widthOf } from '../../shell/columns.ts'
 import { command, type CommandContext, chosenAction, withAllTopics } from '../../shell/command.ts'
-import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
+import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import {
   deleteGroupsOfType,
   selectView,
@@ -24,16 +15,14 @@ import {
   selectGroupsOfType,
   printGroups,
   quoted,
-  table,
-  type TextColumn,
 } from './group-tables.ts'
 import { deleteOffsetsAndPrint, partitionsWithOffsets, parsePartitions, resetGroups } from './groups-reset.ts'
 import { flag, texts } from '../../shell/options.ts'
 import { resetOptions, resetTarget } from './reset-target.ts'
-import { isTopicOfApplication } from './streams-application-reset.ts'
+import { formatStreamsTable } from './streams-tables.ts'
+import { deleteStreamsInternalTopics, fetchCommittedInputPartitions, listStreamsInternalTopics } from './streams-topics.ts'
 import { fetchInferredTopology } from '../../../admin/groups/topology/fetch-topology.ts'
 import { formatInferredTopology, formatTopology } from './topology-text.ts'
-import { sortPartitions } from '../../shell/topic-pattern.ts'
 
 const options = {
   ...groupOptions,
@@ -84,34 +73,6 @@ const describeStreamsGroup = (
       )
     })
 
-const listInputTopics = ({ topology }: StreamsGroup): readonly string[] =>
-  topology?.subtopologies?.flatMap(it => it.sourceTopics) ?? []
-
-/**
- * Returns the repartition and changelog topics that belong to the application, and may be deleted with it. Kafka Streams can reuse an input
- * topic as the changelog of a table, so input topics are left out.
- */
-function listInternalTopics(group: StreamsGroup): readonly string[] {
-  const inputTopics = listInputTopics(group)
-  const createdTopics =
-    group.topology?.subtopologies?.flatMap(it => [...it.repartitionSourceTopics, ...it.stateChangelogTopics]) ?? []
-  return [...new Set(createdTopics.map(it => it.name))].filter(
-    name => !inputTopics.includes(name) && isTopicOfApplication(name, group.groupId),
-  )
-}
-
-/** Ignores topics that are already deleted, so that the command can be repeated. */
-async function deleteInternalTopics(client: KafkaClient, topics: readonly string[]): Promise<void> {
-  if (topics.length === 0) return
-  for (const outcome of await deleteTopics(client, topics))
-    if (outcome.error !== 'UNKNOWN_TOPIC_OR_PARTITION') expectDone(outcome)
-}
-
-async function fetchCommittedInputPartitions(client: KafkaClient, group: StreamsGroup): Promise<readonly TopicPartition[]> {
-  const inputTopics = listInputTopics(group)
-  return sortPartitions((await partitionsWithOffsets(client, group.groupId)).filter(it => inputTopics.includes(it.topic)))
-}
-
 function requireGroups({ given }: StreamsContext, action: string): void {
   if (given.group.length === 0 && !given['all-groups'])
     throw new UsageFailure(`Option [${action}] takes one of these options: [all-groups], [group]`)
@@ -123,7 +84,7 @@ async function resetStreamsOffsets(context: StreamsContext): Promise<void> {
   const target = resetTarget(given, Date.now())
   const client = await context.connect(withAllTopics)
   const groups = await selectGroupsOfType(client, 'streams', given)
-  // Everything is checked before the first change.
+  // The topics to delete are selected first, so that a wrong topic name fails the command before any offset has changed.
   const topicsToDeleteByGroup = new Map<string, readonly string[]>()
   for (const groupId of groups) {
     const group = await describeStreamsGroup(client, groupId)
@@ -131,7 +92,7 @@ async function resetStreamsOffsets(context: StreamsContext): Promise<void> {
   }
   const partitionsOf = (groupId: string) => selectPartitionsToReset(client, groupId, context)
   const groupsWithNewOffsets = await resetGroups(client, { groups, partitionsOf, namesWidth: 30 }, target, context)
-  for (const groupId of groupsWithNewOffsets) await deleteInternalTopics(client, topicsToDeleteByGroup.get(groupId) ?? [])
+  for (const groupId of groupsWithNewOffsets) await deleteStreamsInternalTopics(client, topicsToDeleteByGroup.get(groupId) ?? [])
 }
 
 function validateResetOptions(context: StreamsContext): void {
@@ -148,7 +109,7 @@ function validateResetOptions(context: StreamsContext): void {
 }
 
 function selectTopicsToDelete(group: StreamsGroup, { given }: StreamsContext): readonly string[] {
-  const internalTopics = listInternalTopics(group)
+  const internalTopics = listStreamsInternalTopics(group)
   if (given['delete-all-internal-topics']) return internalTopics
   const unknownTopic = given['delete-internal-topic'].find(name => !internalTopics.includes(name))
   if (unknownTopic === undefined) return given['delete-internal-topic']
@@ -157,6 +118,7 @@ function selectTopicsToDelete(group: StreamsGroup, { given }: StreamsContext): r
   )
 }
 
+/** If the group has no committed offset in one of the requested partitions, this prints an error, and nothing of the group is reset. */
 async function selectPartitionsToReset(
   client: KafkaClient,
   groupId: string,
@@ -178,7 +140,7 @@ async function deleteStreamsOffsets(context: StreamsContext): Promise<void> {
     throw new UsageFailure('Option [delete-offsets] takes one [group], and [input-topic] or [all-input-topics]')
   const client = await context.connect(withAllTopics)
   const partitionsOf = async (groupId: string) => {
-    // This also rejects a group of another type.
+    // The group is described even with `--input-topic`, because that rejects a group of another type.
     const group = await describeStreamsGroup(client, groupId)
     return given['all-input-topics']
       ? fetchCommittedInputPartitions(client, group)
@@ -198,9 +160,9 @@ async function deleteStreamsGroups(context: StreamsContext): Promise<void> {
   const descriptions = given['delete-all-internal-topics'] ? await describeExistingGroups(client, requestedGroups) : []
   const deletedGroupIds = await deleteGroupsOfType(client, 'streams', requestedGroups, io)
   const groupsWithTopicsToDelete = descriptions.filter(
-    it => deletedGroupIds.includes(it.groupId) && listInternalTopics(it).length > 0,
+    it => deletedGroupIds.includes(it.groupId) && listStreamsInternalTopics(it).length > 0,
   )
-  await deleteInternalTopics(client, groupsWithTopicsToDelete.flatMap(listInternalTopics))
+  await deleteStreamsInternalTopics(client, groupsWithTopicsToDelete.flatMap(listStreamsInternalTopics))
   if (groupsWithTopicsToDelete.length > 0)
     await io.write(
       `Deletion of associated internal topics of the streams groups (${quoted(groupsWithTopicsToDelete.map(it => it.groupId))}) was successful.\n`,
@@ -223,119 +185,55 @@ async function describe(context: StreamsContext): Promise<void> {
     // Without members, the tables of members and offsets would be empty.
     const hasTable = view === 'state' || group.members.length > 0
     if (given.json) await io.write(`${JSON.stringify(group, null, 2)}\n`)
-    else if (hasTable) await io.write(await tablesByView[view](client, group, given.verbose))
+    else if (hasTable) await io.write(await formatStreamsTable(client, group, view, given.verbose))
   }
-}
-
-const explainMissingTopology = ({ groupId, topologyDescriptionStatus }: StreamsGroup): string =>
-  topologyDescriptionStatus === descriptionStatus.error
-    ? `The broker could not read the topology description of streams group '${groupId}'.`
-    : `Streams group '${groupId}' has no topology description. That needs Kafka Streams 4.4 or later, and a plug-in on the brokers of Apache Kafka.`
-
-/** Returns false if the group is not a running application on the classic protocol. */
-async function printClassicTopology(client: KafkaClient, groupId: string, io: StreamsContext['io']): Promise<boolean> {
-  const topology = await fetchInferredTopology(client, groupId, io.signal).catch(() => undefined)
-  if (topology === undefined) return false
-  io.printError(
-    `Group '${groupId}' uses the classic protocol, so its topology is inferred. The Topology tab can also show its outputs.`,
-  )
-  await io.write(formatInferredTopology(topology))
-  return true
 }
 
 /** `--describe --topology`. Groups without a topology description are reported at the end, so that the others are still printed. */
 async function describeTopologies(context: StreamsContext): Promise<void> {
   const { given, io } = context
-  // `offsets` is also the view if no option selects one.
+  // `selectView` also returns `offsets` if no option selects a view.
   const hasViewOption = selectView(given) !== 'offsets' || given.offsets
   if (hasViewOption)
     throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state], [topology]')
   const client = await context.connect()
   const failures: string[] = []
   for (const groupId of await selectGroupsOfType(client, 'streams', given)) {
-    let group: StreamsGroup
-    try {
-      group = await describeStreamsGroup(client, groupId, { includeTopologyDescription: true })
-    } catch (error) {
-      // An application on the classic protocol is not a streams group, but its topology can be inferred.
-      const hasPrintedTopology = !given.json && (await printClassicTopology(client, groupId, io))
-      if (hasPrintedTopology) continue
-      throw error
-    }
-    if (group.topologyDescription === null) failures.push(explainMissingTopology(group))
-    else await io.write(given.json ? `${JSON.stringify(group, null, 2)}\n` : formatTopology(group.topologyDescription))
+    const source = await fetchTopologySource(client, groupId, context)
+    if (source.protocol === 'classic') await printClassicTopology(groupId, source.topology, io)
+    else if (source.group.topologyDescription === null) failures.push(explainMissingTopology(source.group))
+    else
+      await io.write(given.json ? `${JSON.stringify(source.group, null, 2)}\n` : formatTopology(source.group.topologyDescription))
   }
   if (failures.length > 0) throw new CommandFailure(failures.join('\n'))
 }
 
-const tablesByView = { offsets: offsetsTable, members: membersTable, state: stateTable }
+type ClassicTopology = Parameters<typeof formatInferredTopology>[0]
 
-async function offsetsTable(client: KafkaClient, group: StreamsGroup, isVerbose: boolean): Promise<string> {
-  const ranges = await offsetRanges(client, sortPartitions(group.members.flatMap(it => partitionsOfTasks(group, it.assignment))))
-  const committed = (await committedOffsets(client, group.groupId)).filter(it => it.offset >= 0)
-  const columns: readonly TextColumn[] = [
-    { title: 'GROUP', width: widthOf([group.groupId]) },
-    { title: 'TOPIC', width: widthOf(ranges.map(it => it.topic)) },
-    { title: 'PARTITION', width: 10 },
-    { title: 'CURRENT-OFFSET', width: 15, isVerboseOnly: true },
-    { title: 'LEADER-EPOCH', width: 15, isVerboseOnly: true },
-    { title: 'LOG-END-OFFSET', width: 15, isVerboseOnly: true },
-    { title: 'OFFSET-LAG' },
-  ]
-  const rows = ranges.map(({ topic, partition, startOffset, endOffset }) => {
-    const { offset, leaderEpoch = -1 } = committed.find(it => it.topic === topic && it.partition === partition) ?? {}
-    const lag = endOffset - (offset ?? startOffset)
-    return [group.groupId, topic, partition, offset ?? missing, leaderEpoch < 0 ? missing : leaderEpoch, endOffset, lag]
-  })
-  return table(columns, rows, isVerbose)
+type TopologySource =
+  | { readonly protocol: 'streams'; readonly group: StreamsGroup }
+  | { readonly protocol: 'classic'; readonly topology: ClassicTopology }
+
+async function fetchTopologySource(client: KafkaClient, groupId: string, { given, io }: StreamsContext): Promise<TopologySource> {
+  try {
+    return { protocol: 'streams', group: await describeStreamsGroup(client, groupId, { includeTopologyDescription: true }) }
+  } catch (error) {
+    // An application on the classic protocol is not a streams group, but its topology can be inferred. That has no JSON format.
+    if (given.json) throw error
+    const topology = await fetchInferredTopology(client, groupId, io.signal).catch(() => undefined)
+    if (topology === undefined) throw error
+    return { protocol: 'classic', topology }
+  }
 }
 
-function membersTable(_: KafkaClient, group: StreamsGroup, isVerbose: boolean): string {
-  const { groupId, members, assignmentEpoch, topology } = group
-  const columns: readonly TextColumn[] = [
-    { title: 'GROUP', width: widthOf([groupId]) },
-    { title: 'TARGET-ASSIGNMENT-EPOCH', width: 25, isVerboseOnly: true },
-    // Kafka's tool prints no space after this column.
-    { title: 'TOPOLOGY-EPOCH', width: 14, isVerboseOnly: true },
-    { title: 'MEMBER', width: widthOf(members.map(it => it.memberId)) },
-    { title: 'MEMBER-PROTOCOL', width: 15, isVerboseOnly: true },
-    { title: 'MEMBER-EPOCH', width: 15, isVerboseOnly: true },
-    { title: 'PROCESS', width: widthOf(members.map(it => it.processId)) },
-    { title: 'CLIENT-ID', width: widthOf(members.map(it => it.clientId)) },
-    { title: 'ASSIGNMENTS' },
-  ]
-  const rows = members.map(it => [
-    groupId,
-    assignmentEpoch,
-    topology?.epoch ?? missing,
-    it.memberId,
-    it.isClassic ? 'classic' : 'streams',
-    it.memberEpoch,
-    it.processId,
-    it.clientId,
-    formatTasks('', it.assignment) + (isVerbose ? formatTasks('TARGET-', it.targetAssignment) : ''),
-  ])
-  return table(columns, rows, isVerbose)
+async function printClassicTopology(groupId: string, topology: ClassicTopology, io: StreamsContext['io']): Promise<void> {
+  io.printError(
+    `Group '${groupId}' uses the classic protocol, so its topology is inferred. The Topology tab can also show its outputs.`,
+  )
+  await io.write(formatInferredTopology(topology))
 }
 
-/** Returns, for example, `ACTIVE: 0:[0,1]; STANDBY: 0:[2]; `. */
-const formatTasks = (prefix: string, { activeTasks, standbyTasks, warmupTasks }: StreamsTasks): string =>
-  Object.entries({ ACTIVE: activeTasks, STANDBY: standbyTasks, WARMUP: warmupTasks })
-    .filter(([, tasks]) => tasks.length > 0)
-    .map(([kind, tasks]) => `${prefix}${kind}: ${tasks.map(it => `${it.subtopologyId}:[${it.partitions.join()}]; `).join('')}`)
-    .join('')
-
-async function stateTable(client: KafkaClient, group: StreamsGroup, isVerbose: boolean): Promise<string> {
-  const { groupId, groupState, groupEpoch, assignmentEpoch, members } = group
-  const node = client.cluster().brokers.get(await client.coordinator('group', groupId))
-  const coordinator = `${node?.host}:${node?.port} (${node?.nodeId})`
-  const columns: readonly TextColumn[] = [
-    { title: 'GROUP', width: widthOf([groupId]) },
-    { title: 'COORDINATOR (ID)', width: widthOf([coordinator], 25) },
-    { title: 'STATE', width: 25 },
-    { title: 'GROUP-EPOCH', width: 15, isVerboseOnly: true },
-    { title: 'TARGET-ASSIGNMENT-EPOCH', width: 25, isVerboseOnly: true },
-    { title: '#MEMBERS' },
-  ]
-  return table(columns, [[groupId, coordinator, groupState, groupEpoch, assignmentEpoch, members.length]], isVerbose)
-}
+const explainMissingTopology = ({ groupId, topologyDescriptionStatus }: StreamsGroup): string =>
+  topologyDescriptionStatus === descriptionStatus.error
+    ? `The broker could not read the topology description of streams group '${groupId}'.`
+    : `Streams group '${groupId}' has no topology description. That needs Kafka Streams 4.4 or later, and a plug-in on the brokers of Apache Kafka.`

@@ -51,30 +51,38 @@ async function run(context: Context): Promise<void> {
   const idleTimer = startIdleTimer(given['timeout-ms'], () => stopper.abort())
   const printBatches: TakeRecords = async batches => {
     idleTimer.restart()
-    const progress = await printer.take(batches)
+    const progress = await printer.printBatches(batches)
+    // Printing may have been slow, and that time does not count as idle.
     idleTimer.restart()
     return progress
   }
   try {
     if (given['max-messages'] === 0) return await consumer.close()
+    // This also closes the consumer.
     await pollUntilDone(consumer, stopper.signal, printBatches)
   } finally {
     idleTimer.stop()
   }
-  io.printError(`Processed a total of ${printer.printed()} messages`)
+  io.printError(`Processed a total of ${printer.countProcessed()} messages`)
 }
 
-/** Creates a printer whose `take` prints the records of one poll, and returns how far it got and whether more records are needed. */
-function createPrinter({ given, io }: Context, client: KafkaClient, isolation: IsolationLevel) {
+interface Printer {
+  /** Prints the records of one poll. Returns how far it got, and whether more records are needed. */
+  readonly printBatches: TakeRecords
+  /** Includes the records that were skipped because of an error. */
+  countProcessed(): number
+}
+
+function createPrinter({ given, io }: Context, client: KafkaClient, isolation: IsolationLevel): Printer {
   const print = selectFormat(given, io)
   const output = new OutputBuffer(io)
   const recordsMax = given['max-messages'] ?? Number.POSITIVE_INFINITY
   const skipsErrors = given['skip-message-on-error']
-  let printedCount = 0
+  let processedCount = 0
   const readOptions = { compression: client.env.compression, isolation }
   return {
-    printed: () => printedCount,
-    async take(batches: Parameters<typeof walkRecords>[0]) {
+    countProcessed: () => processedCount,
+    async printBatches(batches) {
       const progress = walkRecords(batches, readOptions, record => {
         try {
           // `addWhole` discards the partial output of a record that cannot be printed.
@@ -85,7 +93,7 @@ function createPrinter({ given, io }: Context, client: KafkaClient, isolation: I
           io.printError(`${record.topic}-${record.partition} at offset ${record.offset}: ${(error as Error).message}`)
         }
         // Continue until --max-messages is reached.
-        return ++printedCount < recordsMax
+        return ++processedCount < recordsMax
       })
       await output.flush()
       return progress
@@ -93,39 +101,42 @@ function createPrinter({ given, io }: Context, client: KafkaClient, isolation: I
   }
 }
 
-/** Checks the options, connects, and returns a consumer that has its topics or partitions. */
-async function prepareConsumer(context: Context) {
+interface PreparedConsumer {
+  readonly client: KafkaClient
+  readonly consumer: KafkaConsumer
+  readonly isolation: IsolationLevel
+}
+
+/** Checks the options, connects, and returns a consumer that has subscribed to its topics or has been assigned its partitions. */
+async function prepareConsumer(context: Context): Promise<PreparedConsumer> {
   const { given, io } = context
-  const pattern = given.include ?? given.whitelist
-  checkOptions(given, pattern)
-  const file = given['command-config'] ?? given['consumer.config']
-  const properties = new Map(commandProperties(io, file, [...given['consumer-property'], ...given['command-property']]))
-  const isolation = parseIsolationLevel(given['isolation-level'] ?? properties.get('isolation.level') ?? 'read_uncommitted')
-  const offsetReset = chooseOffsetReset(properties.get('auto.offset.reset'), given['from-beginning'])
-  const groupId = resolveGroupId(given.group, properties.get('group.id'), '--consumer.config')
-  const usesGroup = groupId !== undefined && given.partition === undefined
-  properties.delete('group.id')
-  if (usesGroup) properties.set('group.id', groupId)
-  properties.set('auto.offset.reset', offsetReset)
-  properties.set('isolation.level', isolation)
+  const selection = requireTopicSelection(given)
+  checkOffsetOption(given)
+  const { properties, isolation, usesGroup } = collectConsumerSettings(context)
   const consumerConfig = consumerProperties(properties, io)
   const client = await context.connect({
     // A pattern needs the metadata of all topics (null).
-    topics: pattern === undefined ? [given.topic ?? ''] : null,
+    topics: 'topic' in selection ? [selection.topic] : null,
     properties: connectionProperties(properties),
     options: consumerConfig.options,
   })
-  const topics = pattern === undefined ? [given.topic ?? ''] : findMatchingTopics(client, pattern)
-  if (pattern === undefined) await waitForTopic(client, topics[0] ?? '', context)
+  if ('topic' in selection) await waitForTopic(client, selection.topic, context)
+  const topics = 'topic' in selection ? [selection.topic] : findMatchingTopics(client, selection.pattern)
   if (usesGroup) return { client, isolation, consumer: subscribeConsumer(client, consumerConfig.properties, topics, io) }
   const consumer = new KafkaConsumer(consumerConfig.properties, client)
   await assignPartitions(consumer, selectPartitions(client, topics, given.partition), given.offset)
   return { client, isolation, consumer }
 }
 
-function checkOptions(given: Context['given'], pattern: string | undefined): void {
-  const hasBothOrNeither = (given.topic === undefined) === (pattern === undefined)
-  if (hasBothOrNeither) throw new UsageFailure('Exactly one of the following arguments is required: [topic], [include]')
+function requireTopicSelection(given: Context['given']): { readonly topic: string } | { readonly pattern: string } {
+  const { topic } = given
+  const pattern = given.include ?? given.whitelist
+  if (topic !== undefined && pattern === undefined) return { topic }
+  if (pattern !== undefined && topic === undefined) return { pattern }
+  throw new UsageFailure('Exactly one of the following arguments is required: [topic], [include]')
+}
+
+function checkOffsetOption(given: Context['given']): void {
   if (given.offset === undefined) return
   if (given.partition === undefined) throw new UsageFailure('The partition is required when offset is specified.')
   if (given['from-beginning']) throw new UsageFailure('Options from-beginning and offset cannot be specified together.')
@@ -133,6 +144,28 @@ function checkOptions(given: Context['given'], pattern: string | undefined): voi
     throw new UsageFailure(
       `The provided offset value '${given.offset}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`,
     )
+}
+
+interface ConsumerSettings {
+  readonly properties: ReadonlyMap<string, string>
+  readonly isolation: IsolationLevel
+  readonly usesGroup: boolean
+}
+
+/** Merges the properties file, the single properties, and the options that stand for a property, such as `--group`. */
+function collectConsumerSettings({ given, io }: Context): ConsumerSettings {
+  const file = given['command-config'] ?? given['consumer.config']
+  const properties = new Map(commandProperties(io, file, [...given['consumer-property'], ...given['command-property']]))
+  const isolation = parseIsolationLevel(given['isolation-level'] ?? properties.get('isolation.level') ?? 'read_uncommitted')
+  const offsetReset = chooseOffsetReset(properties.get('auto.offset.reset'), given['from-beginning'])
+  const groupId = resolveGroupId(given.group, properties.get('group.id'), '--consumer.config')
+  // `--partition` consumes without a group, even if one is named.
+  const usesGroup = groupId !== undefined && given.partition === undefined
+  properties.delete('group.id')
+  if (usesGroup) properties.set('group.id', groupId)
+  properties.set('auto.offset.reset', offsetReset)
+  properties.set('isolation.level', isolation)
+  return { properties, isolation, usesGroup }
 }
 
 function parseIsolationLevel(input: string): IsolationLevel {
@@ -186,6 +219,7 @@ const retryAfterMs = 500
 async function waitForTopic(client: KafkaClient, topic: string, { given, io }: Context): Promise<void> {
   const exists = () => client.cluster().topics.get(topic)?.error === 'NONE'
   if (exists()) return
+  // With a timeout, the user expects the command to end, so it does not wait.
   if (given['timeout-ms'] !== undefined) throw new CommandFailure(`topic ${topic} does not exist`)
   io.printError(`topic ${topic} does not exist: waiting for it`)
   while (!exists() && !io.signal.aborted) {

@@ -1,101 +1,15 @@
 // The equivalent of Kafka's `kafka-console-producer.sh`. Each line is a value, optionally preceded by headers and a key.
-// Lines are Latin-1 strings with one character per input byte, so that bytes that are not UTF-8 are produced unchanged. `lineOfText`
-// converts ordinary text to that form, `textOfLine` converts it back, and `bytesOfLine` returns the original bytes.
+// `given` has the values of the options.
 import { findClusterReplacedError } from '../../../../broker-core/client/connections/cluster-guard.ts'
 import { KafkaProducer } from '../../../../broker-core/client/producer/producer.ts'
 import { producerProperties } from '../../connection/client-properties.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { inputLines, bytesOfLine, lineOfText, textOfLine } from '../../shell/input-lines.ts'
+import { inputLines } from '../../shell/input-lines.ts'
 import { flag, optionalText, text, texts, integer } from '../../shell/options.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
+import { type LineRecord, parseRecordLine, readLineFormat } from './line-format.ts'
 import { boundedSend, ensureTopic } from './sender.ts'
-
-interface LineRecord {
-  readonly key: Uint8Array | null
-  readonly value: Uint8Array | null
-  readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
-}
-
-interface LineFormat {
-  readonly hasKey: boolean
-  readonly hasHeaders: boolean
-  readonly ignoresErrors: boolean
-  readonly keySeparator: string
-  readonly headersDelimiter: string
-  readonly headersSeparator: string
-  readonly headerKeySeparator: string
-  readonly nullMarker: string | undefined
-}
-
-/**
- * Returns a function that converts a line into a record for `console-producer`. The properties are those of Kafka's
- * LineMessageReader.
- */
-export function lineRecords(properties: ReadonlyMap<string, string>): (line: string, lineNumber: number) => LineRecord {
-  const format = readLineFormat(properties)
-  return (line, lineNumber) => parseLine(line, lineNumber, format)
-}
-
-function readLineFormat(properties: ReadonlyMap<string, string>): LineFormat {
-  const isTrue = (name: string) => properties.get(name)?.trim().toLowerCase() === 'true'
-  const readText = (name: string, fallback: string) => lineOfText(properties.get(name) ?? fallback)
-  const format = {
-    hasKey: isTrue('parse.key'),
-    hasHeaders: isTrue('parse.headers'),
-    ignoresErrors: isTrue('ignore.error'),
-    keySeparator: readText('key.separator', '\t'),
-    headersDelimiter: readText('headers.delimiter', '\t'),
-    headersSeparator: readText('headers.separator', ','),
-    headerKeySeparator: readText('headers.key.separator', ':'),
-    nullMarker: properties.has('null.marker') ? readText('null.marker', '') : undefined,
-  }
-  if (format.headersDelimiter === format.headersSeparator)
-    throw new CommandFailure('headers.delimiter and headers.separator may not be equal')
-  if (format.headersSeparator === format.headerKeySeparator)
-    throw new CommandFailure('headers.separator and headers.key.separator may not be equal')
-  return format
-}
-
-function parseLine(line: string, lineNumber: number, format: LineFormat): LineRecord {
-  const { hasKey, hasHeaders, headersDelimiter, keySeparator, nullMarker } = format
-  // Returns the text up to the separator. Returns undefined if the part is not enabled, or if it is missing and errors are ignored.
-  const readPart = (isEnabled: boolean, from: number, separator: string, name: string): string | undefined => {
-    if (!isEnabled) return undefined
-    const end = line.indexOf(separator, from)
-    if (end >= 0) return line.slice(from, end)
-    if (format.ignoresErrors) return undefined
-    throw new CommandFailure(`No ${name} found on line number ${lineNumber}: '${textOfLine(line)}'`)
-  }
-  const headers = readPart(hasHeaders, 0, headersDelimiter, 'headers delimiter')
-  const keyStart = headers === undefined ? 0 : headers.length + headersDelimiter.length
-  const key = readPart(hasKey, keyStart, keySeparator, 'key separator')
-  const value = line.slice(key === undefined ? keyStart : keyStart + key.length + keySeparator.length)
-  return {
-    key: key === undefined || key === nullMarker ? null : bytesOfLine(key),
-    value: value === nullMarker ? null : bytesOfLine(value),
-    headers: headers === undefined || headers === nullMarker ? [] : parseHeaders(headers, lineNumber, format),
-  }
-}
-
-function parseHeaders(text: string, lineNumber: number, format: LineFormat): LineRecord['headers'] {
-  const { headersSeparator, headerKeySeparator, nullMarker, ignoresErrors } = format
-  // As with Java's `split`, trailing empty strings are dropped.
-  const pairs = text.split(headersSeparator)
-  while (pairs.length > 1 && pairs.at(-1) === '') pairs.pop()
-  return pairs.map(pair => {
-    const end = pair.indexOf(headerKeySeparator)
-    if (end < 0) {
-      if (ignoresErrors) return { key: textOfLine(pair), value: null }
-      throw new CommandFailure(`No header key separator found in pair '${textOfLine(pair)}' on line number ${lineNumber}`)
-    }
-    const key = textOfLine(pair.slice(0, end))
-    if (pair.slice(0, end) === nullMarker)
-      throw new CommandFailure(`Header keys should not be equal to the null marker '${key}' as they can't be null`)
-    const value = pair.slice(end + headerKeySeparator.length)
-    return { key, value: value === nullMarker ? null : bytesOfLine(value) }
-  })
-}
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const lineReaderClass = /(^|\.)LineMessageReader$/
@@ -151,12 +65,25 @@ async function run(context: Context): Promise<void> {
     options: connectOptions,
   })
   await ensureTopic(client, topic)
-  const failureCountByMessage = new Map<string, number>()
-  const producer = new KafkaProducer(properties, client)
+  await produceLines(new KafkaProducer(properties, client), topic, toRecord, context)
+}
+
+/** Sends a record for each line of the input, and then closes the producer. Throws if a record was not acknowledged. */
+async function produceLines(
+  producer: KafkaProducer,
+  topic: string,
+  toRecord: (line: string, lineNumber: number) => LineRecord,
+  { given, io }: Context,
+): Promise<void> {
+  let failedCount = 0
+  let firstFailureMessage: string | undefined
   const send = boundedSend(producer)
   const clusterReplaced = new AbortController()
   const onDelivery = (error: Error | undefined): void => {
-    if (error !== undefined) failureCountByMessage.set(error.message, (failureCountByMessage.get(error.message) ?? 0) + 1)
+    if (error !== undefined) {
+      failedCount++
+      firstFailureMessage ??= error.message
+    }
     // Failures are reported at the end of the input, which may never come. So stop reading if the address now leads to another cluster.
     if (findClusterReplacedError(error) !== undefined) clusterReplaced.abort()
   }
@@ -172,16 +99,24 @@ async function run(context: Context): Promise<void> {
   } finally {
     await producer.close()
   }
-  const [firstFailure] = failureCountByMessage
-  const failedCount = [...failureCountByMessage.values()].reduce((sum, failureCount) => sum + failureCount, 0)
-  if (firstFailure !== undefined)
-    throw new CommandFailure(`${failedCount} of ${lineNumber} records were not acknowledged: ${firstFailure[0]}`)
+  if (failedCount > 0)
+    throw new CommandFailure(`${failedCount} of ${lineNumber} records were not acknowledged: ${firstFailureMessage}`)
+}
+
+/**
+ * Returns a function that converts a line into a record for `console-producer`. The properties are those of Kafka's
+ * LineMessageReader.
+ */
+export function lineRecords(properties: ReadonlyMap<string, string>): (line: string, lineNumber: number) => LineRecord {
+  const format = readLineFormat(properties)
+  return (line, lineNumber) => parseRecordLine(line, lineNumber, format)
 }
 
 /** A dedicated option, such as `--batch-size`, takes precedence over the same setting given as a property. */
 function collectProducerProperties({ given, io }: Context): ReadonlyMap<string, string> {
   const file = given['command-config'] ?? given['producer.config']
   const properties = new Map(commandProperties(io, file, [...given['producer-property'], ...given['command-property']]))
+  // `--compression-codec` without a value is an empty string.
   const codec = given['compression-codec'] === '' ? 'gzip' : given['compression-codec']
   if (codec !== undefined) properties.set('compression.type', codec)
   if (given['request-required-acks'] !== undefined) properties.set('acks', given['request-required-acks'])

@@ -1,41 +1,26 @@
 // The equivalent of Kafka's `kafka-dump-log.sh`. `given` holds the values of the options.
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { basename } from 'node:path'
 import { crc32c } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { nodeCompression } from '../../../../broker-core/kafka/env/node/codecs/compression.ts'
-import { decodeGroupRecord } from '../../../../broker-core/kafka/protocol/persisted/group/group-record.ts'
-import { decodeVersionedRecord } from '../../../../broker-core/kafka/protocol/persisted/metadata/metadata-record.ts'
-import { decodeControlValue } from '../../../../broker-core/kafka/protocol/persisted/raft/control-values.ts'
-import { leaderChange } from '../../../../broker-core/kafka/protocol/persisted/raft/leader-change.ts'
-import {
-  snapshotFooterRecord,
-  snapshotHeaderRecord,
-} from '../../../../broker-core/kafka/protocol/persisted/raft/snapshot-ends.ts'
-import { kraftVersionRecord, votersRecord } from '../../../../broker-core/kafka/protocol/persisted/raft/voters.ts'
-import { decodeShareRecord } from '../../../../broker-core/kafka/protocol/persisted/share/share-record.ts'
-import { decodeTransactionRecord } from '../../../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import {
   batchCompression,
   batchCrcIsValid,
   batchHasDeleteHorizon,
-  batchHeaderBytes,
   batchIsControl,
   batchIsLogAppendTime,
   batchIsTransactional,
   batchLastOffset,
   batchLastSequence,
-  batchSizeBytes,
   readBatchHeader,
 } from '../../../../broker-core/kafka/records/batch-header.ts'
-import { controlTypeOf, controlTypes, coordinatorEpochOf } from '../../../../broker-core/kafka/records/control-records.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
+import { chooseDumpDecoder, type DumpDecoder, formatDumpedControlRecord } from './dump-decoders.ts'
 import { dumpIndex, isIndex } from './dump-indexes.ts'
-import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
+import { readSegmentBatches } from './segment-batches.ts'
+import { UsageFailure } from '../../shell/failure.ts'
 import { flag, optionalText, text, integer } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
-import { recordJson } from '../records/record-json.ts'
-import { remoteLogMetadataText } from './remote-log-metadata.ts'
 
 const options = {
   files: text('FILE,…', 'segments (.log), indexes (.index, .timeindex, .txnindex) and snapshots of a broker'),
@@ -81,21 +66,18 @@ export const dumpLog = command({
   },
 })
 
-/** Prints a `.log` file batch by batch, so that its size does not matter. */
+/** Prints a segment (`.log`) or a metadata snapshot (`.checkpoint`), which has the same format, batch by batch. */
 async function dumpSegment(path: string, context: DumpContext, output: OutputBuffer): Promise<void> {
   const { given, io } = context
-  const decode = chooseDecoder(given)
+  const decode = chooseDumpDecoder(given)
   const showsEachRecord = given['print-data-log'] || given['deep-iteration'] || decode !== undefined
   const printRecords = createRecordPrinter(context, decode)
-  const bytesMax = given['max-bytes'] ?? Number.POSITIVE_INFINITY
+  const reportInvalidEnd = (byteCount: number) =>
+    io.printError(`Found ${byteCount} invalid bytes at the end of ${basename(path)}`)
+  // The name of a segment begins with its base offset.
   output.addText(`Log starting offset: ${Number(/^\d+/.exec(basename(path))?.[0] ?? 0)}\n`)
   let position = 0
-  for (const batch of readBatches(path, bytesMax)) {
-    if (typeof batch === 'number') {
-      const invalidBytes = batch
-      if (invalidBytes > 0) io.printError(`Found ${invalidBytes} invalid bytes at the end of ${basename(path)}`)
-      break
-    }
+  for (const batch of readSegmentBatches(path, given['max-bytes'], reportInvalidEnd)) {
     output.addText(formatBatchLine(batch, position))
     position += batch.length
     if (showsEachRecord) printRecords(batch, output)
@@ -103,50 +85,7 @@ async function dumpSegment(path: string, context: DumpContext, output: OutputBuf
   }
 }
 
-const chunkBytes = 8 * 1024 * 1024
-/** A batch starts with its base offset and its length, which are enough to know its size. */
-const prefixBytes = 12
-
-/** Yields the complete batches in order. The last item is a number: the count of invalid bytes after them. */
-function* readBatches(path: string, bytesMax: number): Generator<Uint8Array | number> {
-  const file = openFile(path)
-  try {
-    const end = Math.min(fstatSync(file).size, bytesMax)
-    let chunk = Buffer.alloc(0)
-    let chunkPosition = 0
-    // Returns bytes from the current chunk, after reading a new chunk if they are not all in it.
-    const readRange = (from: number, length: number): Uint8Array => {
-      if (from < chunkPosition || from + length > chunkPosition + chunk.length) {
-        chunk = Buffer.allocUnsafe(Math.min(Math.max(length, chunkBytes), end - from))
-        chunkPosition = from
-        chunk = chunk.subarray(0, readSync(file, chunk, 0, chunk.length, from))
-      }
-      return chunk.subarray(from - chunkPosition, from - chunkPosition + length)
-    }
-    let position = 0
-    while (position + batchHeaderBytes <= end) {
-      const size = batchSizeBytes(readRange(position, prefixBytes), 0)
-      if (size < batchHeaderBytes || position + size > end) break
-      yield readRange(position, size)
-      position += size
-    }
-    // `--max-bytes` may end in the middle of a valid batch, so the remainder does not count as invalid then.
-    yield bytesMax === Number.POSITIVE_INFINITY ? end - position : 0
-  } finally {
-    closeSync(file)
-  }
-}
-
-function openFile(path: string): number {
-  try {
-    return openSync(path, 'r')
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
-    throw new CommandFailure(`cannot read ${path}: ${code === 'ENOENT' ? 'there is no such file' : message}`)
-  }
-}
-
-/** The functions that read a header field take the position of the batch in its buffer, which is always 0 in this file. */
+/** `position` is the batch's position in its file. The 0 in calls such as `batchLastOffset(batch, 0)` is its position in the buffer. */
 function formatBatchLine(batch: Uint8Array, position: number): string {
   const header = readBatchHeader(batch)
   const deleteHorizon = batchHasDeleteHorizon(batch, 0) ? `OptionalLong[${header.baseTimestampMs}]` : 'OptionalLong.empty'
@@ -177,9 +116,14 @@ const nameTimestampType = (batch: Uint8Array): string => (batchIsLogAppendTime(b
 
 const decodeUtf8 = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8')
 
-function createRecordPrinter({ given, io }: DumpContext, decode: ReturnType<typeof chooseDecoder>) {
+/** Without a decoder, keys and values are printed as text. */
+const decodeAsText: DumpDecoder = (key, value) => ({ key: key && decodeUtf8(key), value: value && decodeUtf8(value) })
+
+/** Returns a function that prints a line for each record of a batch. */
+function createRecordPrinter({ given, io }: DumpContext, chosenDecoder: DumpDecoder | undefined) {
   const hidesMetadata = given['skip-record-metadata']
-  const printsData = given['print-data-log'] || decode !== undefined
+  const printsData = given['print-data-log'] || chosenDecoder !== undefined
+  const decode = chosenDecoder ?? decodeAsText
   return (batch: Uint8Array, output: OutputBuffer): void => {
     const isControl = batchIsControl(batch, 0)
     if (isControl && hidesMetadata) return
@@ -191,10 +135,9 @@ function createRecordPrinter({ given, io }: DumpContext, decode: ReturnType<type
       const parts = hidesMetadata
         ? ['|']
         : [`| offset: ${offset} ${timestampType}: ${timestampMs} ${sizes} headerKeys: [${headerKeys}]`]
-      if (isControl) parts.push(formatControlRecord(key, value))
+      if (isControl) parts.push(formatDumpedControlRecord(key, value))
       else if (printsData) {
-        const decoded =
-          decode === undefined ? { key: key && decodeUtf8(key), value: value && decodeUtf8(value) } : decode(key, value, offset)
+        const decoded = decode(key, value, offset)
         if (decoded === undefined) io.printError(`the record at offset ${offset} is of a type that is not supported`)
         if (typeof decoded?.key === 'string') parts.push(`key: ${decoded.key}`)
         if (typeof decoded?.value === 'string') parts.push(`payload: ${decoded.value}`)
@@ -202,78 +145,4 @@ function createRecordPrinter({ given, io }: DumpContext, decode: ReturnType<type
       output.addText(`${parts.join(' ')}\n`)
     }
   }
-}
-
-interface DecodedTexts {
-  readonly key: string | null
-  readonly value: string | null
-}
-/** Returns undefined for a record of an unknown type. */
-type DecodeRecord = (key: Uint8Array | null, value: Uint8Array | null, offset: number) => DecodedTexts | undefined
-
-type ReadRecord = (key: Uint8Array, value: Uint8Array | null) => { readonly key: unknown; readonly value: unknown } | undefined
-
-const readLeadingInt16 = (bytes: Uint8Array): number => Buffer.from(bytes).readInt16BE(0)
-
-/** In the records of coordinators, a key starts with its type, and a value with its version. */
-const createCoordinatorDecoder =
-  (read: ReadRecord): DecodeRecord =>
-  (key, value) => {
-    const record = key === null || key.length < 2 ? undefined : read(key, value)
-    if (record === undefined || key === null) return undefined
-    return {
-      key: `{"type":"${readLeadingInt16(key)}","data":${recordJson(record.key)}}`,
-      value: value === null ? '<DELETE>' : `{"version":"${readLeadingInt16(value)}","data":${recordJson(record.value)}}`,
-    }
-  }
-
-/** Kafka prints `PartitionChangeRecord` as PARTITION_CHANGE_RECORD. */
-const metadataDecoder: DecodeRecord = (_, value) => {
-  if (value === null) return undefined
-  const { type, version, data } = decodeVersionedRecord(value)
-  const name = type.replace(/(?<!^)([A-Z])/g, '_$1').toUpperCase()
-  return { key: null, value: `{"type":"${name}","version":${version},"data":${recordJson(data)}}` }
-}
-
-const remoteLogDecoder: DecodeRecord = (_, value, offset) => {
-  try {
-    return { key: null, value: remoteLogMetadataText(value ?? new Uint8Array(0)) }
-  } catch (error) {
-    return { key: null, value: `Error at offset ${offset}, skipping. ${(error as Error).message}` }
-  }
-}
-
-const decoders = {
-  'remote-log-metadata-decoder': remoteLogDecoder,
-  'offsets-decoder': createCoordinatorDecoder(decodeGroupRecord),
-  'transaction-log-decoder': createCoordinatorDecoder(decodeTransactionRecord),
-  'share-group-state-decoder': createCoordinatorDecoder(decodeShareRecord),
-  'cluster-metadata-decoder': metadataDecoder,
-}
-
-function chooseDecoder(given: Readonly<Record<keyof typeof decoders, boolean>>): DecodeRecord | undefined {
-  const names = (Object.keys(decoders) as (keyof typeof decoders)[]).filter(name => given[name])
-  if (names.length > 1) throw new UsageFailure(`Only one of these may be used: ${names.map(name => `--${name}`).join(', ')}`)
-  return names[0] === undefined ? undefined : decoders[names[0]]
-}
-
-/** Control records of the metadata quorum, by type. */
-const quorumRecordFormatters = {
-  2: (value: Uint8Array) => `LeaderChange: ${recordJson(decodeControlValue(leaderChange, value))}`,
-  3: (value: Uint8Array) => `SnapshotHeader ${recordJson(decodeControlValue(snapshotHeaderRecord, value))}`,
-  4: (value: Uint8Array) => `SnapshotFooter ${recordJson(decodeControlValue(snapshotFooterRecord, value))}`,
-  5: (value: Uint8Array) => `KRaftVersion ${recordJson(decodeControlValue(kraftVersionRecord, value))}`,
-  6: (value: Uint8Array) => `KRaftVoters ${recordJson(decodeControlValue(votersRecord, value))}`,
-} as const
-
-/** Formats a transaction marker, or a control record of the metadata quorum. */
-function formatControlRecord(key: Uint8Array | null, value: Uint8Array | null): string {
-  const type = controlTypeOf(key)
-  if (type === controlTypes.abort || type === controlTypes.commit)
-    return `endTxnMarker: ${type === controlTypes.commit ? 'COMMIT' : 'ABORT'} coordinatorEpoch: ${coordinatorEpochOf(value)}`
-  const format =
-    type !== undefined && type in quorumRecordFormatters
-      ? quorumRecordFormatters[type as keyof typeof quorumRecordFormatters]
-      : undefined
-  return format === undefined || value === null ? `controlType: UNKNOWN(${type})` : format(value)
 }

@@ -1,0 +1,119 @@
+// The client of the *control socket*, through which a CLI command calls the app or `brokerbench serve` in another process.
+// That server writes `running.json` into its data directory, with the socket's port, a `token` that authenticates requests, and a `proof`
+// that authenticates responses. A request is one line of JSON. The server sends a line for each item of a stream, and one with the result.
+import { readFileSync } from 'node:fs'
+import { connect, type Socket } from 'node:net'
+import { join } from 'node:path'
+import { lockFile } from '../../../broker-core/kafka/env/node/disk/disk-lock.ts'
+import { readDirectoryIdentity } from '../../api/control/directory-identity.ts'
+import { loopback } from '../../base/process/listen-on-loopback.ts'
+import { type RunningFile, runningFile, runningFileOf } from '../../settings/running-file.ts'
+import { CommandFailure } from '../shell/failure.ts'
+import { FailureError } from '../../contract/failure.ts'
+import { type ControlResponse, directoryCheckVersion } from '../../api/control/control-protocol.ts'
+
+export interface ControlCallOptions<Item = never> {
+  /** Cancels the operation. With a signal, there is no timeout. */
+  readonly signal?: AbortSignal
+  readonly timeoutMs?: number
+  readonly onItem?: (item: Item) => void
+}
+
+/** What to do if no cluster is running, unless the caller has more specific advice. */
+export const startClusterAdvice = 'start it, or name another one with --bootstrap-server or --data'
+
+export const notRunningFailure = (folder: string, advice = startClusterAdvice): CommandFailure =>
+  new CommandFailure(`no cluster is running in ${folder}: ${advice}`)
+
+export function readRunningFile(folder: string, advice?: string): RunningFile {
+  try {
+    return runningFile.parse(JSON.parse(readFileSync(runningFileOf(folder), 'utf8')))
+  } catch (error) {
+    const isDenied = ['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')
+    if (!isDenied) throw notRunningFailure(folder, advice)
+    throw new CommandFailure(`the cluster in ${folder} belongs to another user, and only its owner may use it without an address`)
+  }
+}
+
+interface Endpoint {
+  /** The server's data directory. */
+  readonly folder: string
+  readonly file: RunningFile
+  /** Added to the error if no cluster is running there. */
+  readonly advice: string
+}
+
+/** Resolves with true if the server responds. The message has the format of protocol version 1, which every server understands. */
+export const pingControlSocket = (folder: string, file: RunningFile): Promise<unknown> =>
+  sendControlMessage({ folder, file, advice: startClusterAdvice }, { question: { name: 'ping' } })
+
+/** Sends one message, passes the items of a stream to `onItem`, and returns the final result. */
+export async function sendControlMessage(
+  endpoint: Endpoint,
+  message: object,
+  options: ControlCallOptions = {},
+): Promise<unknown> {
+  const { folder, file, advice } = endpoint
+  const { timeoutMs = 30_000, signal = AbortSignal.timeout(timeoutMs), onItem } = options
+  // The server compares this with its own data directory, and rejects requests that come from a copy of that directory.
+  const directoryIdentity = readDirectoryIdentity(folder)
+  if (directoryIdentity === undefined || isCopiedDirectory(folder, file)) throw notRunningFailure(folder, advice)
+  const socket = connect({ host: loopback, port: file.port, signal })
+  socket.write(`${JSON.stringify({ token: file.token, directory: directoryIdentity, ...message })}\n`)
+  for await (const line of readLines(socket)) {
+    const response = undefinedOnError(() => JSON.parse(line) as ControlResponse | null)
+    // Without the proof, some other program is listening on this port.
+    if (response?.proof !== file.proof) break
+    throwIfRejected(response, endpoint)
+    if (!('item' in response)) return response.answer
+    onItem?.(response.item as never)
+  }
+  // No result has arrived.
+  const wasCancelled = options.signal?.aborted === true
+  if (wasCancelled) throw new CommandFailure('stopped: the cluster is undoing the unfinished work')
+  const hasTimedOut = signal.aborted
+  if (hasTimedOut) throw new CommandFailure(`the cluster in ${folder} did not respond within ${timeoutMs / 1_000} s`)
+  throw notRunningFailure(folder, advice)
+}
+
+function throwIfRejected(response: ControlResponse, { folder, advice }: Endpoint): void {
+  // A server names its own directory only if the request came from another one, to which its `running.json` was copied.
+  if (response.servedDirectory !== undefined)
+    throw notRunningFailure(`${folder} (its running.json is from the one in ${response.servedDirectory})`, advice)
+  if (response.error !== undefined) throw new FailureError(response.failure ?? { code: 'REFUSED', message: response.error })
+}
+
+/**
+ * A copy of a data directory has the `running.json` of the original, so its commands would reach the original's server. Newer servers
+ * detect that themselves, so this returns false for them. With an older server, it tries to lock the directory. A running server holds the
+ * lock of its own directory, so if locking succeeds, this must be a copy.
+ */
+function isCopiedDirectory(folder: string, { protocolVersion = 1 }: RunningFile): boolean {
+  if (protocolVersion >= directoryCheckVersion) return false
+  const lock = undefinedOnError(() => lockFile(join(folder, '.lock')))
+  lock?.release()
+  return lock !== undefined
+}
+
+/** Ends without an error if the connection fails. */
+async function* readLines(socket: Socket): AsyncGenerator<string, void> {
+  let partialLine = ''
+  try {
+    for await (const chunk of socket.setEncoding('utf8')) {
+      const lines = `${partialLine}${chunk as string}`.split('\n')
+      partialLine = lines.pop() ?? ''
+      yield* lines
+    }
+    yield partialLine
+  } catch {
+    // The caller reports that no response has arrived.
+  }
+}
+
+export function undefinedOnError<T>(action: () => T): T | undefined {
+  try {
+    return action()
+  } catch {
+    return undefined
+  }
+}
