@@ -4,7 +4,6 @@
 import type { ContinuedOffset } from '../replication/continued-offsets.ts'
 import type { ClusterSettings, SettingsResult } from '../controller/decisions/cluster-settings.ts'
 import { emptyImage, type MetadataView } from '../controller/image.ts'
-import { type CoordinatorSettings, coordinatorTopics } from '../coordinator/coordinators.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { cordonedAmong, cordonedDirectoriesProperty } from '../../kafka/model/cordoned-directories.ts'
 import type { InFlightQuestion, PartitionInFlight } from '../../kafka/model/records-in-flight.ts'
@@ -14,15 +13,12 @@ import { BrokerLoggers } from '../server/broker-loggers.ts'
 import { type BrokerLayers, brokerValue, effectiveTopicConfig } from '../server/config-layers.ts'
 import type { RecoveryProgress, StopFiles, MaintenanceResult, MaintenanceTask } from '../storage/directory/log-directory-port.ts'
 import type { StorageFailure } from '../storage/partition-log.ts'
-import { configNumber, type BrokerConfig } from '../config/broker-config.ts'
+import type { BrokerConfig } from '../config/broker-config.ts'
 import { brokerFailure } from './broker-failure.ts'
 import { nodeClientId } from './client-hold.ts'
 import { runBroker } from './start-and-stop.ts'
 import { startControllerOnly } from './controller-only.ts'
-import { coordination } from './coordination.ts'
 import { coordinatorSettings } from './coordinator-settings.ts'
-import { type DataPlane, dataPlane } from './data-plane.ts'
-import { listenerDispatches } from './listener-dispatch.ts'
 import type { PermissionReport } from '../security/usage.ts'
 import { brokerSecurity, type BrokerSecurity } from '../security/broker-security.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
@@ -32,12 +28,9 @@ import { type MetadataNode, metadataNode } from './metadata-node.ts'
 import type { SecurityChange } from './security-change.ts'
 import { openStorage, type OpenStorage, runWhenFilesUnlocked } from './open-storage.ts'
 import { readStoredConfigs } from '../metadata-log/stored-configs.ts'
-import type { ConnectToPeer } from '../peers/peer-connector.ts'
 import { brokerConnector } from './peer-wiring.ts'
-import { shareWiring } from './share-wiring.ts'
-import { topicDefaults } from './static-defaults.ts'
-import { topicCreation } from './topic-creation.ts'
 import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
+import { createRequestHandling } from './request-handling.ts'
 
 export type { RecoveryProgress, StopFiles } from '../storage/directory/log-directory-port.ts'
 
@@ -119,12 +112,13 @@ interface BrokerObserver {
 type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver, faults?: RequestFaults) => Promise<RunningBroker>
 
 /**
- * Opens directories and ports, joins the quorum and registers. Rejects with one clear error (LogDirectoryRefused, StorageFailure,
- * NewerLevelError, ConfigError, NetworkError for a port) and leaves nothing behind. Later events are reported by `ready` and `failed`.
+ * Resolves once the log directories and ports are open. The broker then joins the quorum and registers in the background, and reports
+ * the outcome through `ready` and `failed`. If opening fails, this rejects with LogDirectoryRefused, StorageFailure, NewerLevelError,
+ * ConfigError or NetworkError, and leaves nothing open.
  */
 export const startBroker: StartBroker = async (initialConfig, hostEnv, observer = {}, faults) => {
   if (!initialConfig.isBroker) return startControllerOnly(initialConfig, hostEnv)
-  // The configured broker properties, `given`, are copied, because `changeSecurity` changes them at run time.
+  // `given` holds the broker properties as configured. They are copied, because `changeSecurity` changes them at run time.
   const properties = new Map(initialConfig.given)
   const config = { ...initialConfig, given: properties }
   const env = { ...hostEnv, logger: new BrokerLoggers(hostEnv.logger) }
@@ -135,44 +129,32 @@ export const startBroker: StartBroker = async (initialConfig, hostEnv, observer 
   const lateBound: { metadata?: MetadataView } = {}
   const layers = createConfigLayers(config, () => lateBound.metadata)
   const traffic = createTrafficMonitor(env, layers)
-  // `runWhenFilesUnlocked` runs a step of the startup, and waits while another program has locked one of its files.
+  // Security needs dynamic configs before the metadata is loaded, so it reads them from disk. Each step of the startup that reads files
+  // waits while another program has locked one of them.
   const readConfigs = () => runWhenFilesUnlocked(env, () => readStoredConfigs(config, env))
   const security = await brokerSecurity({ config, env, layers, traffic, readStoredConfigs: readConfigs })
   const shared = { config, given: properties, env, layers, security, traffic, faults }
   const settings = coordinatorSettings(config, layers)
 
-  // A disk failure is fatal during the start. Once the broker is running, the handler is replaced by one that takes only the
-  // failed directory offline.
-  const diskFailureHandler: { report(failure: StorageFailure): void } = { report: stopWithError }
-  const storage = runWhenFilesUnlocked(env, () =>
-    openStorage(config, env, {
-      configOf: topic => effectiveTopicConfig(layers, topic),
-      // A cordoned log directory gets no new replicas.
-      cordoned: paths => cordonedAmong(brokerValue(layers, cordonedDirectoriesProperty) ?? '', paths),
-      // The expiration time can be changed dynamically, so no producer may expire until the metadata is available.
-      producerIdExpirationMs: () =>
-        lateBound.metadata === undefined ? Number.POSITIVE_INFINITY : Number(brokerValue(layers, 'producer.id.expiration.ms')),
-      onFailure: error => diskFailureHandler.report(error),
-      onRecoveryProgress: progress => observer.onRecovery?.(progress),
-    }),
-  )
+  // A disk failure is fatal during the start. Once the broker is running, only the failed directory is taken offline.
+  let handleDiskFailure: (error: StorageFailure) => void = stopWithError
+  const storageFailed = (error: StorageFailure): void => handleDiskFailure(error)
+  const storage = openLogDirectories(config, env, {
+    layers,
+    hasMetadata: () => lateBound.metadata !== undefined,
+    onFailure: storageFailed,
+    observer,
+  })
   const { listeners, node } = await openNode(config, security, env, storage, stopWithError)
   lateBound.metadata = node.metadata
 
   const connectToBroker = brokerConnector(shared, node.metadata)
   const requestHandling = createRequestHandling(
     { ...shared, connectToBroker },
-    {
-      node,
-      storage,
-      settings,
-      beforeLevels: observer.beforeLevels,
-      bug: stopWithError,
-      storageFailed: error => diskFailureHandler.report(error),
-    },
+    { node, storage, settings, beforeLevels: observer.beforeLevels, bug: stopWithError, storageFailed },
   )
   const running = runBroker({ ...shared, ...requestHandling, failure, storage, listeners, node }, observer.clusterReady)
-  diskFailureHandler.report = running.diskFailed
+  handleDiskFailure = running.diskFailed
   return running.broker
 }
 
@@ -187,81 +169,6 @@ function createConfigLayers({ nodeId, given }: BrokerConfig, getMetadata: () => 
   return { nodeId, given, image: () => getMetadata()?.image() ?? imageBeforeStart }
 }
 
-/** The dependencies that nearly all components of a broker have. */
-interface SharedParts {
-  readonly config: BrokerConfig
-  readonly env: Env & { readonly logger: BrokerLoggers }
-  readonly layers: BrokerLayers
-  readonly security: BrokerSecurity
-  readonly traffic: Traffic
-  /** The errors and delays that the user has injected into requests. */
-  readonly faults: RequestFaults | undefined
-  readonly connectToBroker: ConnectToPeer
-}
-
-/** What is available once the log directories and the metadata log are open. */
-interface OpenedParts {
-  /** This node's part in the metadata quorum, with its view of the metadata and its channel to the controller. */
-  readonly node: MetadataNode
-  readonly storage: OpenStorage
-  readonly settings: CoordinatorSettings
-  readonly beforeLevels: BeforeLevels | undefined
-  /** Reports an unexpected error, which stops the broker. */
-  bug(error: unknown): void
-  storageFailed(error: StorageFailure): void
-}
-
-/** Creates the components that handle requests: replicas, coordinators and dispatchers. */
-function createRequestHandling(shared: SharedParts, { beforeLevels, bug, node, settings, storage, storageFailed }: OpenedParts) {
-  const { config, env } = shared
-  const topics = topicCreation({
-    controller: node.channel,
-    metadata: node.metadata,
-    logger: env.logger,
-    timeoutMs: configNumber(config, 'request.timeout.ms'),
-    internalTopics: Object.values(coordinatorTopics(settings)),
-    defaults: topicDefaults(config),
-  })
-  const coordinators = coordination({
-    ...shared,
-    settings,
-    metadata: node.metadata,
-    channel: node.channel,
-    internalTopics: topics.internalTopics,
-    brokerEpoch: node.brokerEpoch,
-  })
-  // `shares` serves share groups, and `data` manages this broker's replicas. Each needs the other, so the replicas are looked up lazily.
-  const replicas = () => data.replicas
-  const shares = shareWiring({ ...shared, metadata: node.metadata, store: coordinators.shareStore, topics, replicas, bug })
-  const data: DataPlane = dataPlane({
-    ...shared,
-    directories: storage.directories,
-    metadata: node.metadata,
-    controller: node.channel,
-    brokerEpoch: node.brokerEpoch,
-    reportLogEnds: node.reportLogEnds,
-    storageFailed,
-    leadershipChanged(change) {
-      coordinators.leadershipChanged(change)
-      shares.partitions.leadershipChanged(change.replica, change.isLeader)
-    },
-    bug,
-  })
-  const dispatches = listenerDispatches({
-    ...shared,
-    loggers: env.logger,
-    beforeLevels,
-    node,
-    data,
-    directories: storage.directories,
-    topics,
-    coordination: coordinators,
-    shares,
-    bug,
-  })
-  return { ...dispatches, data, coordination: coordinators, shares }
-}
-
 const createTrafficMonitor = ({ clock, compression }: Env, layers: BrokerLayers): Traffic =>
   new Traffic({
     clock,
@@ -271,6 +178,32 @@ const createTrafficMonitor = ({ clock, compression }: Env, layers: BrokerLayers)
     isNode: clientId => nodeClientId.test(clientId),
   })
 
+interface StorageHooks {
+  readonly layers: BrokerLayers
+  readonly observer: BrokerObserver
+  hasMetadata(): boolean
+  onFailure(error: StorageFailure): void
+}
+
+function openLogDirectories(
+  config: BrokerConfig,
+  env: Env,
+  { layers, observer, hasMetadata, onFailure }: StorageHooks,
+): OpenStorage {
+  return runWhenFilesUnlocked(env, () =>
+    openStorage(config, env, {
+      configOf: topic => effectiveTopicConfig(layers, topic),
+      // A cordoned log directory gets no new replicas.
+      cordoned: paths => cordonedAmong(brokerValue(layers, cordonedDirectoriesProperty) ?? '', paths),
+      // The expiration time can be changed dynamically, so no producer may expire until the metadata is available.
+      producerIdExpirationMs: () =>
+        hasMetadata() ? Number(brokerValue(layers, 'producer.id.expiration.ms')) : Number.POSITIVE_INFINITY,
+      onFailure,
+      onRecoveryProgress: progress => observer.onRecovery?.(progress),
+    }),
+  )
+}
+
 /** Opens the listeners and the metadata log. If a port is taken or the log is damaged, releases the log directories and throws. */
 async function openNode(
   config: BrokerConfig,
@@ -278,7 +211,7 @@ async function openNode(
   env: Env,
   storage: OpenStorage,
   reportBug: (error: unknown) => void,
-) {
+): Promise<{ listeners: ListenerPair; node: MetadataNode }> {
   let listeners: ListenerPair | undefined
   try {
     listeners = await openListeners(config, security, env)

@@ -4,14 +4,7 @@ import type { GroupCoordinator } from '../coordinator/groups/group-coordinator.t
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { MetadataView } from '../controller/image.ts'
 import { type Coordinators, type CoordinatorSettings, startCoordinators } from '../coordinator/coordinators.ts'
-import type {
-  CoordinatorMetadata,
-  InternalTopics,
-  ProducerIdBlocks,
-  FactLog,
-  FactLogAppend,
-  CoordinatorPorts,
-} from '../coordinator/ports.ts'
+import type { CoordinatorMetadata, InternalTopics, ProducerIdBlocks } from '../coordinator/ports.ts'
 import { remoteStore } from '../coordinator/share-state/remote-store.ts'
 import { routedStore } from '../coordinator/share-state/routed-store.ts'
 import type { ShareStateStore } from '../coordinator/share-state/store.ts'
@@ -32,39 +25,8 @@ import { peerLanes } from '../peers/peer-lanes.ts'
 import type { ConnectToPeer } from '../peers/peer-connector.ts'
 import { coordinatorMetadata } from './coordinator-metadata.ts'
 import type { LeadershipChange } from '../replicas/replica-assignment.ts'
-import type { Partition } from '../replication/partition.ts'
-import { listOffsets } from '../../kafka/protocol/messages/02-list-offsets.ts'
-
-const latestTimestamp = -1
-
-/**
- * Returns a function that finds the high watermarks of a topic's partitions, with one ListOffsets request per leader, as a consumer would.
- * Partitions whose request fails are left out.
- */
-function createEndOffsetLookup(
-  metadata: Pick<CoordinatorMetadata, 'partitionLeader'>,
-  peers: Pick<ReturnType<typeof brokerPeers>, 'ask'>,
-): CoordinatorPorts['partitionEnds'] {
-  async function listEndOffsets(leaderId: number, name: string, indexes: readonly number[]) {
-    const partitions = indexes.map(partitionIndex => ({ partitionIndex, currentLeaderEpoch: -1, timestamp: latestTimestamp }))
-    const request = { replicaId: -1, isolationLevel: 0, topics: [{ name, partitions }], timeoutMs: 0 }
-    const response = await peers.ask(leaderId, listOffsets, request).catch(() => undefined)
-    const successfulPartitions =
-      response?.topics.flatMap(topic => topic.partitions).filter(({ errorCode }) => errorCode === 0) ?? []
-    return successfulPartitions.map(({ partitionIndex, offset }) => [partitionIndex, offset] as const)
-  }
-  return async (topic, partitions) => {
-    const findLeader = (partition: number) => metadata.partitionLeader(topic, partition) ?? -1
-    const pendingLookups = [...new Set(partitions.map(findLeader))].map(leaderId =>
-      listEndOffsets(
-        leaderId,
-        topic,
-        partitions.filter(partition => findLeader(partition) === leaderId),
-      ),
-    )
-    return new Map((await Promise.all(pendingLookups)).flat())
-  }
-}
+import { createCoordinatorLog } from './coordinator-log.ts'
+import { createEndOffsetLookup } from './end-offset-lookup.ts'
 
 interface CoordinationOptions {
   readonly config: BrokerConfig
@@ -97,12 +59,12 @@ export interface Coordination extends Coordinators {
 }
 
 const peerTimeoutMs = 30_000
-/** A share coordinator responds within its write timeout. A request to it times out this much later. */
+/** A request to a share coordinator times out after the write timeout of that coordinator plus this margin. */
 const shareStateMarginMs = 2_000
-/** A write waits for replication, and would hold up the requests behind it on a single connection. */
+/** A write of share state waits for replication, and would hold up the requests behind it on a single connection. */
 const shareStateConnectionsPerBroker = 8
-/** After this time the lag of a share group is reported as unknown. */
-const partitionEndsTimeoutMs = 3_000
+/** The lag of a share group is computed from end offsets. If they take longer than this, the lag is reported as unknown. */
+const endOffsetsTimeoutMs = 3_000
 const producerIdsTimeoutMs = 10_000
 
 export function coordination(options: CoordinationOptions): Coordination {
@@ -110,8 +72,8 @@ export function coordination(options: CoordinationOptions): Coordination {
   const metadata = coordinatorMetadata(options.metadata)
   const peers = brokerPeers(createPeerOptions(options, metadata, peerTimeoutMs))
   // End offsets are requested over separate connections, with a shorter timeout.
-  const endOffsetPeers = brokerPeers(createPeerOptions(options, metadata, partitionEndsTimeoutMs))
-  // The store and the coordinators need each other, so the store gets them through a function.
+  const endOffsetPeers = brokerPeers(createPeerOptions(options, metadata, endOffsetsTimeoutMs))
+  // The share store and the coordinators need each other, so the store looks up the coordinators lazily.
   const shareStore = createShareStore(options, metadata, () => coordinators)
   const coordinators: Coordinators = startCoordinators(
     {
@@ -131,6 +93,7 @@ export function coordination(options: CoordinationOptions): Coordination {
     },
     options.settings,
   )
+  // Each coordinator must be told which partitions of its internal topic this broker leads.
   const leadershipByTopic = new Map([
     ['__consumer_offsets', coordinators.groups.leadership],
     ['__transaction_state', coordinators.transactions.leadership],
@@ -143,8 +106,7 @@ export function coordination(options: CoordinationOptions): Coordination {
       partitionLeader: (topic, partition) => metadata.partitionLeader(topic, partition),
       ask: (nodeId, request) => peers.ask(nodeId, addPartitionsToTxn, request),
     }),
-    // Whether verification is enabled. The config is dynamic, so it is read each time, and a change also affects open transactions.
-    () => brokerValue(layers, 'transaction.partition.verification.enable')?.trim().toLowerCase() !== 'false',
+    () => isPartitionVerificationEnabled(layers),
   )
   return {
     ...coordinators,
@@ -170,6 +132,12 @@ export function coordination(options: CoordinationOptions): Coordination {
   }
 }
 
+/** The config is dynamic, so it is read each time, and a change also affects open transactions. */
+function isPartitionVerificationEnabled(layers: BrokerLayers): boolean {
+  const value = brokerValue(layers, 'transaction.partition.verification.enable') ?? 'true'
+  return value.trim().toLowerCase() !== 'false'
+}
+
 const createPeerOptions = (
   { config, connectToBroker }: CoordinationOptions,
   metadata: CoordinatorMetadata,
@@ -181,7 +149,12 @@ const createPeerOptions = (
   endpointOf: (nodeId: number) => metadata.endpoint(nodeId, config.listener.name),
 })
 
-function createShareStore(options: CoordinationOptions, metadata: CoordinatorMetadata, getLocalCoordinators: () => Coordinators) {
+/** The store routes each call to the responsible share coordinator: directly on this broker, or as a request to another one. */
+function createShareStore(
+  options: CoordinationOptions,
+  metadata: CoordinatorMetadata,
+  getLocalCoordinators: () => Coordinators,
+): ShareStateStore & { close(): void } {
   const { config, env, settings } = options
   const peers = peerLanes(
     createPeerOptions(options, metadata, settings.shareState.writeTimeoutMs + shareStateMarginMs),
@@ -219,7 +192,7 @@ const leaveHeartbeatFields = {
   ownedPartitions: null,
 }
 
-/** Makes a member leave its group when it can no longer do so itself. */
+/** Makes a member whose connection has closed leave its group, with the request that its group protocol uses for that. */
 async function leaveOnBehalfOf({ groupId, memberId, protocol }: LostMember, groups: GroupCoordinator): Promise<void> {
   if (protocol === 'classic') await groups.leaveGroup({ groupId, members: [{ memberId, groupInstanceId: null }] })
   else if (protocol === 'share') await groups.shareHeartbeat({ ...leaveHeartbeatFields, groupId, memberId })
@@ -242,67 +215,4 @@ function createProducerIdAllocator({ brokerEpoch, channel, config, env }: Coordi
       throw new Error(`the controller assigned no producer ids: ${error}`)
     },
   }
-}
-
-const readBytesMax = 1024 * 1024
-
-/** A partition of an internal topic as its coordinator sees it, during one leader epoch. */
-function createCoordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: number): FactLog {
-  const isStillLeader = () => replica.isLeader && replica.leaderEpoch === leaderEpoch
-  return {
-    partition: replica.partition,
-    leaderEpoch,
-    batchBytesMax,
-    // True if nothing has been appended since the local cluster was restored from a snapshot.
-    isJustRestored: replica.log.isRestored(replica.log.logEndOffset - 1),
-    get logStartOffset() {
-      return replica.log.logStartOffset
-    },
-    get logEndOffset() {
-      return replica.log.logEndOffset
-    },
-    get highWatermark() {
-      return replica.log.highWatermark
-    },
-    /** Returns the error that an append would get now, or undefined if it would be accepted. */
-    refusal() {
-      if (replica.isOffline) return 'KAFKA_STORAGE_ERROR'
-      if (!isStillLeader()) return 'NOT_LEADER_OR_FOLLOWER'
-      return replica.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS' : undefined
-    },
-    /** Returns the error that a transaction marker would get because the partition knows a newer epoch. */
-    markerRefusal({ coordinatorEpoch, producerEpoch, producerId }) {
-      const producerState = replica.log.producers().find(producer => producer.producerId === producerId)
-      if (producerState === undefined) return undefined
-      if (producerEpoch < producerState.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
-      return coordinatorEpoch < producerState.coordinatorEpoch ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
-    },
-    isZombie: ({ producerEpoch, producerId }) => producerEpoch < (replica.log.producerEpoch(producerId) ?? -1),
-    append: batch => appendBatch(replica, batch, leaderEpoch),
-    read(fromOffset, maxBytes) {
-      const logEndOffset = replica.log.logEndOffset
-      if (fromOffset >= logEndOffset) return { chunks: [], nextOffset: fromOffset }
-      return replica.read({
-        fromOffset,
-        belowOffset: logEndOffset,
-        maxBytes: Math.min(maxBytes, readBytesMax),
-        atLeastOneBatch: true,
-      })
-    },
-    deleteBefore(offset) {
-      if (isStillLeader()) replica.deleteRecordsBefore(offset)
-    },
-    watchHighWatermark(listener) {
-      const onWatermarkMoved = (): void => {
-        if (isStillLeader()) listener(replica.log.highWatermark)
-      }
-      replica.watermarkMoved.join(onWatermarkMoved)
-      return () => replica.watermarkMoved.leave(onWatermarkMoved)
-    },
-  }
-}
-
-function appendBatch(replica: Partition, batch: Uint8Array, leaderEpoch: number): FactLogAppend {
-  const outcome = replica.append(batch, { origin: 'coordinator', requiresIsr: true, expectedLeaderEpoch: leaderEpoch })
-  return outcome.ok ? { ok: true, lastOffset: outcome.lastOffset } : { ok: false, error: outcome.error }
 }

@@ -8,9 +8,6 @@ import type { Env } from '../../kafka/env/env.ts'
 import type { Api } from '../../kafka/protocol/api.ts'
 import { createAcls } from '../../kafka/protocol/messages/30-create-acls.ts'
 import { deleteAcls } from '../../kafka/protocol/messages/31-delete-acls.ts'
-import { createDelegationToken } from '../../kafka/protocol/messages/38-create-delegation-token.ts'
-import { renewDelegationToken } from '../../kafka/protocol/messages/39-renew-delegation-token.ts'
-import { expireDelegationToken } from '../../kafka/protocol/messages/40-expire-delegation-token.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 import { checkedHandlers } from '../security/permission-checks/checked-handlers.ts'
 import { alterConfigs } from '../../kafka/protocol/messages/33-alter-configs.ts'
@@ -31,26 +28,13 @@ import { fetchHandler } from '../server/handlers/01-fetch.ts'
 import { listOffsetsHandler } from '../server/handlers/02-list-offsets.ts'
 import { metadataHandler } from '../server/handlers/03-metadata.ts'
 import { topicConfigList } from '../../kafka/model/topic-configs.ts'
-import { saslHandshakeHandler } from '../server/handlers/17-sasl-handshake.ts'
 import { apiVersionsHandler, type ServedApi, type SupportedFeature } from '../server/handlers/18-api-versions.ts'
 import { deleteRecordsHandler } from '../server/handlers/21-delete-records.ts'
 import { offsetForLeaderEpochHandler } from '../server/handlers/23-offset-for-leader-epoch.ts'
-import { describeAclsHandler } from '../server/handlers/29-describe-acls.ts'
-import { createAclsHandler, createNoAclsHandler } from '../server/handlers/30-create-acls.ts'
-import { deleteAclsHandler, deleteNoAclsHandler } from '../server/handlers/31-delete-acls.ts'
 import { describeConfigsHandler } from '../server/handlers/32-describe-configs.ts'
 import { alterReplicaLogDirsHandler } from '../server/handlers/34-alter-replica-log-dirs.ts'
 import { describeLogDirsHandler } from '../server/handlers/35-describe-log-dirs.ts'
-import { saslAuthenticateHandler } from '../server/handlers/36-sasl-authenticate.ts'
-import { checkedCreateTokenHandler, createDelegationTokenHandler } from '../server/handlers/38-create-delegation-token.ts'
-import {
-  checkedChangeTokenHandler,
-  expireDelegationTokenHandler,
-  renewDelegationTokenHandler,
-} from '../server/handlers/39-renew-delegation-token.ts'
-import { describeDelegationTokenHandler } from '../server/handlers/41-describe-delegation-token.ts'
 import { describeClientQuotasHandler } from '../server/handlers/48-describe-client-quotas.ts'
-import { describeUserScramCredentialsHandler } from '../server/handlers/50-describe-user-scram-credentials.ts'
 import { describeClusterHandler } from '../server/handlers/60-describe-cluster.ts'
 import { describeProducersHandler } from '../server/handlers/61-describe-producers.ts'
 import { listConfigResourcesHandler } from '../server/handlers/74-list-config-resources.ts'
@@ -68,6 +52,7 @@ import type { MetadataNode } from './metadata-node.ts'
 import { ownConfigChecks } from './own-config-checks.ts'
 import type { TopicCreators } from './topic-creation.ts'
 import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
+import { controllerSecurityHandlers, forwardingSecurityHandlers, localSecurityHandlers } from './security-handlers.ts'
 
 interface HandlerParts {
   readonly config: BrokerConfig
@@ -92,7 +77,10 @@ interface HandlerParts {
 /** A broker validates config changes before it forwards them, so these APIs have handlers of their own. */
 const validatedApis: readonly Api[] = [alterConfigs, incrementalAlterConfigs]
 
-/** The APIs that a broker forwards as they are (META-02). `decisions` lists APIs whose whole response comes from the active controller. */
+/**
+ * The APIs that a broker forwards unchanged (META-02). Most come from `decisions`, the table of the APIs whose whole response is computed
+ * by the active controller.
+ */
 const forwardedApis: readonly Api[] = [
   ...decisions.map(({ api }) => api).filter(api => api.listeners.includes('broker') && !validatedApis.includes(api)),
   alterUserScramCredentials,
@@ -109,26 +97,11 @@ export function clientHandlers(parts: HandlerParts): Handler[] {
   const { config, directories, env, layers, node, replicas } = parts
   const image = () => node.metadata.image()
   const partitionLookup = { replicas, image }
-  // A random number from 0 to 1.
+  // Returns a random number from 0 to 1.
   const fraction = () => env.random.fraction()
-  const sessions = new FetchSessions({
-    slots: configNumber(config, 'max.incremental.fetch.session.cache.slots'),
-    // A session checks all of its partitions at least this often. That must be well within the time after which a follower lags.
-    checkAllWithinMs: configNumber(config, 'replica.lag.time.max.ms') / 6,
-    nowMs: () => env.clock.monotonicMs(),
-    fraction,
-  })
   return [
     produceHandler({ ...partitionLookup, timers: env.timers, gate: parts.gate }),
-    fetchHandler({
-      ...partitionLookup,
-      clock: env.clock,
-      timers: env.timers,
-      sessions,
-      maxBytes: configNumber(config, 'fetch.max.bytes'),
-      selectsByRack: configValue(config, 'replica.selector.class').endsWith('RackAwareReplicaSelector'),
-      catchUpLimit: new ReplicationThrottle('leader', layers, () => env.clock.monotonicMs()),
-    }),
+    createFetchHandler(parts),
     listOffsetsHandler(partitionLookup),
     metadataHandler({
       image,
@@ -139,7 +112,7 @@ export function clientHandlers(parts: HandlerParts): Handler[] {
     versionsHandler(parts),
     deleteRecordsHandler({ ...partitionLookup, timers: env.timers, cleanupPolicy: topic => readCleanupPolicy(layers, topic) }),
     offsetForLeaderEpochHandler(partitionLookup),
-    ...securityHandlers(parts),
+    ...localSecurityHandlers(parts),
     ...forwardingSecurityHandlers(parts),
     // `describingLoggers` handles the resources that are broker loggers, and passes the others on.
     describingLoggers(describeConfigsHandler(layers), { nodeId: config.nodeId, loggers: parts.loggers }),
@@ -157,62 +130,35 @@ export function clientHandlers(parts: HandlerParts): Handler[] {
   ]
 }
 
-/**
- * Each handler wraps the next: `alteringLoggers` applies changes of log levels, `ownConfigsHandler` validates what only this broker can
- * check, such as key store paths, and `forwardedHandler` sends the rest to the controller.
- */
+function createFetchHandler({ config, env, layers, node, replicas }: HandlerParts): Handler {
+  const nowMs = (): number => env.clock.monotonicMs()
+  const sessions = new FetchSessions({
+    slots: configNumber(config, 'max.incremental.fetch.session.cache.slots'),
+    // An incremental fetch session checks all of its partitions at least this often, so that an idle follower stays in the ISR.
+    checkAllWithinMs: configNumber(config, 'replica.lag.time.max.ms') / 6,
+    nowMs,
+    fraction: () => env.random.fraction(),
+  })
+  return fetchHandler({
+    replicas,
+    image: () => node.metadata.image(),
+    clock: env.clock,
+    timers: env.timers,
+    sessions,
+    maxBytes: configNumber(config, 'fetch.max.bytes'),
+    selectsByRack: configValue(config, 'replica.selector.class').endsWith('RackAwareReplicaSelector'),
+    catchUpLimit: new ReplicationThrottle('leader', layers, nowMs),
+  })
+}
+
+/** Before it forwards a config change, a broker validates what only it can check, such as the paths of its key stores. */
 function alterConfigsHandlers(parts: HandlerParts): Handler[] {
   const { config, loggers, node } = parts
   const brokerChecks = ownConfigChecks(parts)
-  return [
-    ownConfigsHandler(forwardedHandler(alterConfigs, node.channel), brokerChecks),
-    alteringLoggers(ownConfigsHandler(forwardedHandler(incrementalAlterConfigs, node.channel), brokerChecks), {
-      nodeId: config.nodeId,
-      loggers,
-    }),
-  ]
-}
-
-type SecurityParts = Pick<HandlerParts, 'node' | 'security'>
-
-/** The security APIs that both kinds of listener handle locally. */
-function securityHandlers({ node, security }: SecurityParts): Handler[] {
-  const image = () => node.metadata.image()
-  return [
-    saslHandshakeHandler(),
-    saslAuthenticateHandler(),
-    describeAclsHandler({ hasAuthorizer: () => security.authorizer !== undefined, image }),
-    describeDelegationTokenHandler({ ...security.tokens, image }),
-    describeUserScramCredentialsHandler({ image }),
-  ]
-}
-
-/** Uses `secured` while there is an authorizer, and `open` otherwise. It checks on each request, since a running broker can get one. */
-const chooseByAuthorizer = (secured: Handler, open: Handler): Handler => ({
-  ...secured,
-  handle: (request, context) => (context.access === undefined ? open : secured).handle(request, context),
-})
-
-/** The client listeners forward changes of ACLs and delegation tokens. The `checked…` wrappers reject invalid token requests first. */
-function forwardingSecurityHandlers({ node: { channel }, security: { tokens } }: SecurityParts): Handler[] {
-  return [
-    chooseByAuthorizer(forwardedHandler(createAcls, channel), createNoAclsHandler()),
-    chooseByAuthorizer(forwardedHandler(deleteAcls, channel), deleteNoAclsHandler()),
-    checkedCreateTokenHandler(tokens, forwardedHandler(createDelegationToken, channel)),
-    checkedChangeTokenHandler(renewDelegationToken, tokens, forwardedHandler(renewDelegationToken, channel)),
-    checkedChangeTokenHandler(expireDelegationToken, tokens, forwardedHandler(expireDelegationToken, channel)),
-  ]
-}
-
-/** The controller listener applies those changes of ACLs and delegation tokens. */
-function controllerSecurityHandlers({ node: { controller }, security: { tokens } }: SecurityParts): Handler[] {
-  return [
-    chooseByAuthorizer(createAclsHandler(controller), createNoAclsHandler()),
-    chooseByAuthorizer(deleteAclsHandler(controller), deleteNoAclsHandler()),
-    checkedCreateTokenHandler(tokens, createDelegationTokenHandler(controller, tokens)),
-    checkedChangeTokenHandler(renewDelegationToken, tokens, renewDelegationTokenHandler(controller, tokens)),
-    checkedChangeTokenHandler(expireDelegationToken, tokens, expireDelegationTokenHandler(controller, tokens)),
-  ]
+  const alterHandler = ownConfigsHandler(forwardedHandler(alterConfigs, node.channel), brokerChecks)
+  const incrementalHandler = ownConfigsHandler(forwardedHandler(incrementalAlterConfigs, node.channel), brokerChecks)
+  // `alteringLoggers` applies changes of log levels locally, and passes the other resources on.
+  return [alterHandler, alteringLoggers(incrementalHandler, { nodeId: config.nodeId, loggers })]
 }
 
 interface ControllerHandlerParts extends Pick<HandlerParts, 'config' | 'env' | 'node' | 'security' | 'served'> {
@@ -226,6 +172,7 @@ interface ControllerHandlerParts extends Pick<HandlerParts, 'config' | 'env' | '
 export function controllerListenerHandlers(parts: ControllerHandlerParts): Handler[] {
   const { config, env, node } = parts
   const { controller, raft } = node
+  const image = () => node.metadata.image()
   const handlers = [
     ...controllerHandlers({
       controller,
@@ -233,18 +180,18 @@ export function controllerListenerHandlers(parts: ControllerHandlerParts): Handl
       beforeLevels: parts.beforeLevels,
       dispatch: () => parts.dispatch(),
     }),
-    describeConfigsHandler({ nodeId: config.nodeId, given: config.given, image: () => node.metadata.image() }),
-    ...securityHandlers(parts),
+    describeConfigsHandler({ nodeId: config.nodeId, given: config.given, image }),
+    ...localSecurityHandlers(parts),
     ...controllerSecurityHandlers(parts),
     versionsHandler(parts),
     describeClusterHandler({
-      image: () => node.metadata.image(),
+      image,
       fraction: () => env.random.fraction(),
       controllers: { leaderId: () => raft.leaderAndEpoch().leaderId ?? -1, nodes: () => listVoterEndpoints(raft) },
     }),
   ]
-  // Puts the authorization check of its API in front of each handler.
-  return checkedHandlers(handlers, 'controller', { image: () => node.metadata.image(), createsTopics: false })
+  // `checkedHandlers` wraps each handler in the authorization check for its API.
+  return checkedHandlers(handlers, 'controller', { image, createsTopics: false })
 }
 
 const listVoterEndpoints = (raft: RaftNode) =>

@@ -25,8 +25,6 @@ import type { LogDirectories } from '../replicas/log-directories.ts'
 import type { MetadataNode } from './metadata-node.ts'
 import type { Shares } from './share-wiring.ts'
 import type { TopicCreators } from './topic-creation.ts'
-import type { MetadataView } from '../controller/image.ts'
-import type { Replicas } from '../replication/replicas.ts'
 import { offsetCommitHandler } from '../server/handlers/08-offset-commit.ts'
 import { offsetFetchHandler } from '../server/handlers/09-offset-fetch.ts'
 import { findCoordinatorHandler } from '../server/handlers/10-find-coordinator.ts'
@@ -83,12 +81,13 @@ interface DispatchParts {
   readonly shares: Shares
   /** Tracks the activity of clients. */
   readonly traffic: Traffic
+  /** The errors and delays that the user has injected into requests. */
   readonly faults: RequestFaults | undefined
   /** Reports an internal error. */
   bug(error: unknown): void
 }
 
-interface ListenerDispatches {
+export interface ListenerDispatches {
   /** Returns the dispatch of a client listener, with the authentication that its current settings require. */
   readonly clientDispatch: (listener: string) => Dispatch
   readonly controllerDispatch: Dispatch
@@ -97,98 +96,104 @@ interface ListenerDispatches {
   readonly controllerLimits: ConnectionLimits
 }
 
-/** Connects requests to their handlers, for the client listeners and for the controller listener. */
+type AccessLookup = ReturnType<typeof accessChecks>
+
+/** The prefixes of the configs that define a quota's window: `quota.window.num` and `controller.quota.window.num`, for example. */
+const clientQuotaPrefix = ''
+const controllerQuotaPrefix = 'controller.'
+
 export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
-  const { bug, config, data, env, node, security } = parts
-  const { coordination, directories, layers, topics } = parts
-  const handlerDeps = {
-    config,
-    security,
-    env,
-    loggers: parts.loggers,
-    node,
-    replicas: data.replicas,
-    moves: data.moves,
-    directories,
-    layers,
-    topics,
-    gate: coordination.gate,
+  const { config, env, layers, node, security, traffic } = parts
+  const throttling = createThrottling(parts)
+  // Looks up the permissions of a connection.
+  const access = accessChecks(security)
+  const throttledDispatch = throttling.dispatch(createBrokerDispatch(parts, throttling, access))
+  const dispatchWithFaults = injectFaults(parts, throttledDispatch)
+  const controllerDispatch = createControllerDispatch(parts, access)
+
+  const nowMs = (): number => env.clock.monotonicMs()
+  const brokerWideLimits = {
+    connections: new ConnectionCounts(),
+    quotas: new ConnectionQuotas(() => node.metadata.image(), nowMs, rateWindow(layers, clientQuotaPrefix)),
   }
+  return {
+    clientDispatch: listener => recordedDispatch(security.dispatch(listener, dispatchWithFaults), traffic.recording),
+    controllerDispatch,
+    clientLimits: listener => new ConnectionLimits({ layers, nowMs, listener, ...brokerWideLimits }),
+    // As in Kafka, the controller counts its connections separately, and connection quotas per IP address don't apply to it.
+    controllerLimits: new ConnectionLimits({ layers, nowMs, listener: config.controllerListener?.name ?? '' }),
+  }
+}
+
+/** Enforces the client quotas, and the quota on creating and deleting partitions (KIP-599). */
+function createThrottling({ config, env, layers, node }: DispatchParts): Throttling {
   const image = () => node.metadata.image()
-  const nowMs = () => env.clock.monotonicMs()
-  // The second argument of `rateWindow` is the prefix of the settings, as in `controller.quota.window.num`.
-  const quotas = new ClientQuotas(image, rateWindow(layers, ''))
+  const quotas = new ClientQuotas(image, rateWindow(layers, clientQuotaPrefix))
   const mutations = new ControllerMutations({
     quotas,
     image,
     partitionsDefault: configNumber(config, 'num.partitions'),
-    window: rateWindow(layers, 'controller.'),
-    nowMs,
+    window: rateWindow(layers, controllerQuotaPrefix),
+    nowMs: () => env.clock.monotonicMs(),
   })
-  const throttling = new Throttling({ quotas, mutations, clock: env.clock, timers: env.timers })
-  // `served` lists the APIs of the dispatch, which does not exist yet, so it is read lazily.
-  const listClientHandlers = (): Handler[] => [
-    ...clientHandlers({ ...handlerDeps, served: () => baseDispatch.served }),
-    ...coordinatorHandlers({ ...parts, metadata: node.metadata, replicas: data.replicas, creators: topics }),
-    ...parts.shares.handlers(data.replicas),
-  ]
-  const permissionContext = { image, createsTopics: configBoolean(config, 'auto.create.topics.enable') }
-  const checks = accessChecks(security)
-  const baseDispatch: Dispatch = createDispatch({
-    // Each handler gets a permission check, except for the APIs that are forwarded to the controller and checked there.
-    handlers: throttling.handlers(checkedHandlers(listClientHandlers(), 'broker', permissionContext, decidedByController)),
-    ...checks,
-    listenerKind: 'broker',
-    traffic: parts.traffic,
-    logger: env.logger,
-    bug,
-  })
-  const topicNames = (id: string) => image().topicsById.get(id)?.name
-  const faultContext = { brokerId: config.nodeId, topicNames, topologies: parts.traffic.topologies, traffic: parts.traffic }
-  const throttledDispatch = faultyDispatch(throttling.dispatch(baseDispatch), parts.faults, faultContext)
-  const clientDispatch = (listener: string) =>
-    recordedDispatch(security.dispatch(listener, throttledDispatch), parts.traffic.recording)
-  const controllerDispatch: Dispatch = createDispatch({
-    handlers: controllerListenerHandlers({
-      ...handlerDeps,
-      beforeLevels: parts.beforeLevels,
-      served: () => controllerDispatch.served,
-      dispatch: () => controllerDispatch,
-    }),
-    ...checks,
-    listenerKind: 'controller',
-    traffic: parts.traffic.ofController,
-    logger: env.logger,
-    bug,
-  })
-  const brokerWideLimits = {
-    connections: new ConnectionCounts(),
-    quotas: new ConnectionQuotas(image, nowMs, rateWindow(layers, '')),
-  }
-  const clientLimits = (listener: string) => new ConnectionLimits({ layers, nowMs, listener, ...brokerWideLimits })
-  // As in Kafka, the controller counts its connections separately, and connection quotas per IP address don't apply to it.
-  const controllerLimits = new ConnectionLimits({ layers, nowMs, listener: config.controllerListener?.name ?? '' })
-  return { clientDispatch, controllerDispatch, clientLimits, controllerLimits }
+  return new Throttling({ quotas, mutations, clock: env.clock, timers: env.timers })
 }
 
-interface CoordinatorHandlerParts {
-  readonly coordination: Coordination
-  readonly env: Env
-  readonly metadata: MetadataView
-  readonly replicas: Replicas
-  readonly creators: TopicCreators
-  readonly traffic: Traffic
+/** Creates the innermost dispatch, which all client listeners share. */
+function createBrokerDispatch(parts: DispatchParts, throttling: Throttling, access: AccessLookup): Dispatch {
+  const { bug, config, coordination, data, env, node, shares, traffic } = parts
+  const { moves, replicas } = data
+  const handlers = [
+    // `served` lists the APIs of the dispatch that is created below, so it is read lazily.
+    ...clientHandlers({ ...parts, replicas, moves, gate: coordination.gate, served: () => dispatch.served }),
+    ...coordinatorHandlers(parts),
+    ...shares.handlers(replicas),
+  ]
+  const permissionContext = {
+    image: () => node.metadata.image(),
+    createsTopics: configBoolean(config, 'auto.create.topics.enable'),
+  }
+  // Each handler gets a permission check, except for the APIs that are forwarded to the controller and checked there.
+  const authorizingHandlers = checkedHandlers(handlers, 'broker', permissionContext, decidedByController)
+  const dispatch: Dispatch = createDispatch({
+    handlers: throttling.handlers(authorizingHandlers),
+    ...access,
+    listenerKind: 'broker',
+    traffic,
+    logger: env.logger,
+    bug,
+  })
+  return dispatch
+}
+
+function injectFaults({ config, faults, node, traffic }: DispatchParts, dispatch: Dispatch): Dispatch {
+  const topicNames = (id: string): string | undefined => node.metadata.image().topicsById.get(id)?.name
+  return faultyDispatch(dispatch, faults, { brokerId: config.nodeId, topicNames, topologies: traffic.topologies, traffic })
+}
+
+function createControllerDispatch(parts: DispatchParts, access: AccessLookup): Dispatch {
+  const dispatch: Dispatch = createDispatch({
+    // The handlers call the dispatch to run the requests that brokers have forwarded.
+    handlers: controllerListenerHandlers({ ...parts, served: () => dispatch.served, dispatch: () => dispatch }),
+    ...access,
+    listenerKind: 'controller',
+    traffic: parts.traffic.ofController,
+    logger: parts.env.logger,
+    bug: parts.bug,
+  })
+  return dispatch
 }
 
 /** How long the leader of a partition waits for the replication of a transaction marker. */
 const markerTimeoutMs = 5_000
 
 /** The handlers of the client listener that need coordinators. */
-function coordinatorHandlers({ coordination, creators, env, metadata, replicas, traffic }: CoordinatorHandlerParts): Handler[] {
+function coordinatorHandlers({ coordination, data, env, node, topics: topicCreators, traffic }: DispatchParts): Handler[] {
+  const { metadata } = node
   const { finder, gate, groups, transactions } = coordination
   const topics = coordinatorMetadata(metadata)
   const writeMarker = markerWriter({
-    replicas,
+    replicas: data.replicas,
     image: () => metadata.image(),
     clock: env.clock,
     timers: env.timers,
@@ -222,7 +227,7 @@ function coordinatorHandlers({ coordination, creators, env, metadata, replicas, 
     shareGroupDescribeHandler({ groups, topics }),
     streamsGroupHeartbeatHandler({
       groups,
-      createTopics: streamsTopicCreation(creators, env.clock),
+      createTopics: streamsTopicCreation(topicCreators, env.clock),
       topologies: traffic.topologies,
     }),
     streamsGroupDescribeHandler({ groups }),

@@ -4,26 +4,24 @@
 
 import type { Dispatch } from '../server/dispatch.ts'
 import type { ConnectionLimits } from '../server/quotas/connection-limits.ts'
-import { isBusy } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
-import type { LogDirectory, StopFiles } from '../storage/directory/log-directory-port.ts'
-import { StorageFailure } from '../storage/partition-log.ts'
+import type { LogDirectory } from '../storage/directory/log-directory-port.ts'
+import type { StorageFailure } from '../storage/partition-log.ts'
 import { configBoolean, type BrokerConfig } from '../config/broker-config.ts'
 import { type BrokerFailure, failureText } from './broker-failure.ts'
 import type { RunningRegistration } from '../registration/broker-registration.ts'
-import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
-import type { ContinuedOffset, PlacedBatches, RunningBroker } from './broker.ts'
+import type { RunningBroker } from './broker.ts'
 import { ClientHold, waitForCluster } from './client-hold.ts'
 import type { Coordination } from './coordination.ts'
 import type { DataPlane } from './data-plane.ts'
 import { watchKeyStoreConfigs, onOwnConfigChange } from './follow-stores.ts'
-import { decideSettings } from '../controller/decisions/cluster-settings.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 import { closeListeners, type ListenerPair } from './listener-pair.ts'
 import { changeSecurity } from './security-change.ts'
 import type { Shares } from './share-wiring.ts'
 import type { MetadataNode } from './metadata-node.ts'
 import { maintenanceIntervals, type OpenStorage } from './open-storage.ts'
+import { createBrokerOperations } from './broker-operations.ts'
 
 /** The parts of one broker. */
 interface BrokerParts {
@@ -63,10 +61,11 @@ interface BrokerRun {
 }
 
 /**
- * The timeout of a controlled shutdown. Stopping all brokers must take less than 5 s, and the last ones to stop get no response,
- * because the quorum is gone.
+ * The timeout of a controlled shutdown. It is short because a whole cluster must stop within 5 s, and the last brokers to stop run into
+ * this timeout: the quorum is gone by then, so they get no response.
  */
 const controlledShutdownMs = 1_500
+/** How often to log progress while the logs are being closed. */
 const progressEveryMs = 500
 
 /**
@@ -74,42 +73,32 @@ const progressEveryMs = 500
  * together. Once all of them are ready, it resolves to a metadata offset. Clients must wait until this broker has applied that offset.
  */
 export function runBroker(createdParts: BrokerParts, clusterReady: Promise<number> | undefined): BrokerRun {
-  // Requests from clients are delayed until `admitClients`. Other brokers are served earlier.
+  // Other brokers share the client listeners. They are served at once, while `clientHold` delays clients until the broker is ready.
   const clientHold = new ClientHold()
   const parts: BrokerParts = {
     ...createdParts,
     clientDispatch: listener => clientHold.wrap(createdParts.clientDispatch(listener)),
   }
-  const { config, data, env, failure, listeners, node, security, storage } = parts
+  const { config, env, failure, listeners, node, security, storage } = parts
   /** Set by the first stop, kill or failure. Later calls return the same promise. */
   let termination: Promise<void> | undefined
+  const isStopping = (): boolean => termination !== undefined
+
   const { controller } = listeners
   controller?.serve(security.dispatch(controller.name, parts.controllerDispatch), parts.controllerLimits)
   const registration = node.start()
-  const serving = whenRegistered(node, config.nodeId, registration).then(() => startServing())
+  const serving = whenRegistered(node, config.nodeId, registration).then(() => startServing(parts, isStopping))
   const ready = Promise.all([serving, registration.ready]).then(() => {})
   ready.then(admitClients, (error: unknown) => {
     // An error during the start, such as a rejected registration, kills the broker. It is ignored if the broker is already stopping.
-    if (termination === undefined) failure.fail(error)
+    if (!isStopping()) failure.fail(error)
   })
 
   async function admitClients(): Promise<void> {
     if (clusterReady !== undefined) await waitForCluster(clusterReady, node.metadata, env.timers)
     clientHold.release()
   }
-  /** The broker can be stopped during each `await`, and must then start nothing more. */
-  async function startServing(): Promise<void> {
-    if (termination !== undefined) return
-    await watchKeyStoreConfigs(security, node.metadata, config.nodeId)
-    if (termination !== undefined) return
-    await data.start()
-    if (termination !== undefined) return
-    for (const directory of storage.directories.online) directory.startMaintenance(maintenanceIntervals(config))
-    for (const listener of [listeners.client, ...listeners.others])
-      listener.serve(parts.clientDispatch(listener.name), parts.clientLimits(listener.name))
-    security.configWarnings.report()
-    onOwnConfigChange(node.metadata, config.nodeId, () => security.configWarnings.report())
-  }
+
   failure.onFail(error => {
     env.logger.write('error', 'broker.failed', { broker: config.nodeId, kind: error.name, error: failureText(error) })
     termination ??= killAndLogErrors(parts)
@@ -125,37 +114,57 @@ export function runBroker(createdParts: BrokerParts, clusterReady: Promise<numbe
       metadataOffset: () => node.metadata.image().offset,
       failed: failure.failed,
       traffic: parts.traffic,
-      permissions: unrestrictedUsers => buildPermissionReport(parts, unrestrictedUsers),
+      ...createBrokerOperations(parts),
       changeSecurity: change => changeSecurity(parts, change, ready),
-      maintainNow: (...request) => storage.directories.maintainNow(...request),
-      readyForCopy: () => prepareForSnapshot(parts),
-      recordsInFlight: query => parts.shares.partitions.inFlight(query),
-      place: batches => importBatches(parts, batches),
-      continueOffsets: offsets => continueOffsetsAfterReset(parts, offsets),
-      settings: replacement => node.controller.perform(state => decideSettings(state, replacement)),
-      releaseLostClients: () => parts.coordination.releaseLostClients(),
-      stop: ({ handsOver } = { handsOver: true }) => (termination ??= stop(parts, registration, { movesLeadership: handsOver })),
+      stop: ({ handsOver: movesLeadership } = { handsOver: true }) =>
+        (termination ??= stop(parts, registration, { movesLeadership })),
       kill: () => (termination ??= kill(parts)),
     },
-    diskFailed(error) {
-      if (hasLostEssentialStorage(storage)) return failure.fail(error)
-      for (const directory of storage.directories.all) {
-        if (directory.failure !== undefined) data.assignment.directoryFailed(directory.path)
-      }
-    },
+    diskFailed: error => handleDiskFailure(parts, error),
   }
 }
 
-/** Appends batches from another cluster with their original offsets. */
-function importBatches({ data }: BrokerParts, batches: PlacedBatches): KafkaErrorName {
-  const replica = data.replicas.getById(batches.topicId, batches.partition)
-  return replica === undefined ? 'NOT_LEADER_OR_FOLLOWER' : replica.place(batches)
+/**
+ * Resolves when this node's metadata contains its current registration. All earlier records have been applied by then, so the
+ * broker cannot become leader or follower because of a record from before its restart.
+ */
+function whenRegistered(node: MetadataNode, nodeId: number, registration: RunningRegistration): Promise<void> {
+  const isRegistered = () => {
+    const epoch = registration.brokerEpoch()
+    return epoch >= 0 && node.metadata.image().brokers.get(nodeId)?.brokerEpoch === epoch
+  }
+  return new Promise((resolve, reject) => {
+    const unsubscribe = node.metadata.subscribe(() => check())
+    const check = () => {
+      if (!isRegistered()) return
+      unsubscribe()
+      resolve()
+    }
+    registration.ready.then(check, reject)
+    check()
+  })
 }
 
-/** After a test cluster was reset, tells the replicas and share partitions at which offset each partition continues. */
-function continueOffsetsAfterReset({ data, shares }: BrokerParts, offsets: readonly ContinuedOffset[]): void {
-  data.replicas.continued.replace(offsets)
-  shares.partitions.continueAt(offsets)
+/** Opens the replicas, and then serves the client listeners. If the broker is stopped during an `await`, nothing more is started. */
+async function startServing(parts: BrokerParts, isStopping: () => boolean): Promise<void> {
+  const { config, data, listeners, node, security, storage } = parts
+  if (isStopping()) return
+  await watchKeyStoreConfigs(security, node.metadata, config.nodeId)
+  if (isStopping()) return
+  await data.start()
+  if (isStopping()) return
+  for (const directory of storage.directories.online) directory.startMaintenance(maintenanceIntervals(config))
+  for (const listener of [listeners.client, ...listeners.others])
+    listener.serve(parts.clientDispatch(listener.name), parts.clientLimits(listener.name))
+  security.configWarnings.report()
+  onOwnConfigChange(node.metadata, config.nodeId, () => security.configWarnings.report())
+}
+
+function handleDiskFailure({ data, failure, storage }: BrokerParts, error: StorageFailure): void {
+  if (hasLostEssentialStorage(storage)) return failure.fail(error)
+  for (const directory of storage.directories.all) {
+    if (directory.failure !== undefined) data.assignment.directoryFailed(directory.path)
+  }
 }
 
 function hasLostEssentialStorage({ directories }: OpenStorage): boolean {
@@ -205,19 +214,6 @@ async function closeDirectory({ config, env, node }: BrokerParts, directory: Log
   }
 }
 
-/**
- * Returns the files that a clean shutdown would add to the first log directory, so that a copy of the running broker's directory can
- * include them. Returns none if the directory has failed or a file is locked.
- */
-function prepareForSnapshot({ node, storage }: BrokerParts): StopFiles {
-  try {
-    return storage.directories.all[0]?.readyForCopy(node.brokerEpoch()) ?? new Map()
-  } catch (error) {
-    if (error instanceof StorageFailure || isBusy(error)) return new Map()
-    throw error
-  }
-}
-
 async function kill({ coordination, data, listeners, node, shares, storage }: BrokerParts): Promise<void> {
   shares.close()
   coordination.close()
@@ -251,30 +247,4 @@ function whenNoOtherBrokerIsActive(node: MetadataNode, nodeId: number): Promise<
     }
     check()
   })
-}
-
-/**
- * Resolves when this node's metadata contains its current registration. All earlier records have been applied by then, so the
- * broker cannot become leader or follower because of a record from before its restart.
- */
-function whenRegistered(node: MetadataNode, nodeId: number, registration: RunningRegistration): Promise<void> {
-  const isRegistered = () => {
-    const epoch = registration.brokerEpoch()
-    return epoch >= 0 && node.metadata.image().brokers.get(nodeId)?.brokerEpoch === epoch
-  }
-  return new Promise((resolve, reject) => {
-    const unsubscribe = node.metadata.subscribe(() => check())
-    const check = () => {
-      if (!isRegistered()) return
-      unsubscribe()
-      resolve()
-    }
-    registration.ready.then(check, reject)
-    check()
-  })
-}
-
-function buildPermissionReport({ listeners, security }: BrokerParts, unrestrictedUsers: readonly string[] | undefined) {
-  const report = security.permissions(unrestrictedUsers)
-  return report && { ...report, connected: listeners.client.clients() }
 }

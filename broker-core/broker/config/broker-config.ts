@@ -1,7 +1,9 @@
+// Turns the contents of `server.properties` into a `BrokerConfig`: the node's id, roles, listeners, quorum and log directories. Any other
+// static property is read when it is needed, with `configValue`, `configNumber` or `configBoolean`.
 import { listItemsOf } from '../../kafka/model/config-value.ts'
 import { cordonedDirectoriesProperty, cordonProblem } from '../../kafka/model/cordoned-directories.ts'
-import { brokerConfigEntry, type BrokerConfigEntry } from '../../kafka/model/broker-config-table.ts'
-import { type ConfigNotices, type ConfigProblem, wrongValue, ConfigError } from './config-error.ts'
+import { brokerConfigEntry } from '../../kafka/model/broker-config-table.ts'
+import { type ConfigNotices, type ConfigProblem, wrongValue } from './config-error.ts'
 import {
   checkListeners,
   clientListeners,
@@ -13,12 +15,8 @@ import {
   type NodeRoles,
 } from './listener-config.ts'
 import { checkSecurity } from './security-checks.ts'
-import {
-  brokerValueProblem,
-  isDefaultValue,
-  findCombinationProblems,
-  unsupportedProblem,
-} from '../../kafka/model/broker-config-rules.ts'
+import { validateBrokerProperties } from './property-validation.ts'
+import { parseQuorumConfig, type VoterConfig } from './quorum-config.ts'
 
 export { ConfigError, type ConfigProblem } from './config-error.ts'
 
@@ -45,14 +43,8 @@ export interface BrokerConfig {
   readonly rack: string | null
   /** If undefined, the id is taken from `meta.properties`, or derived from the voters when the directory is new. */
   readonly clusterId: string | undefined
-  /** The values as given, by Kafka's names, including unknown properties. */
+  /** The properties that were configured, including unknown ones. Defaults are not included. */
   readonly given: ReadonlyMap<string, string>
-}
-
-interface VoterConfig {
-  readonly nodeId: number
-  readonly host: string
-  readonly port: number
 }
 
 /**
@@ -67,55 +59,20 @@ export function brokerConfig(
   containerName?: string,
 ): BrokerConfig {
   const notices: ConfigNotices = { warn, kafkaRefuses }
-  const given = validateProperties(properties, notices)
+  const given = validateBrokerProperties(properties, notices)
   const nodeId = parseNumber(given, 'node.id', given.get('node.id'))
-  const readText = (name: string, defaultValue = '') => readEffectiveText(given, name) ?? defaultValue
-  const bootstrapServers = parseEndpoints('controller.quorum.bootstrap.servers', given)
-  const staticVoters = parseVoters(readText('controller.quorum.voters'))
-  const roles = parseRoles(readText('process.roles', 'broker,controller'), nodeId, staticVoters)
-  const isStandalone = staticVoters.length === 0 && bootstrapServers.length === 0
-  if (isStandalone && !roles.isController)
-    throw wrongValue(
-      'process.roles',
-      'a node with process.roles=broker needs controller.quorum.bootstrap.servers or controller.quorum.voters',
-    )
-  if (!roles.isController && readText('controller.quorum.auto.join.enable') === 'true')
-    throw wrongValue(
-      'controller.quorum.auto.join.enable',
-      'controller.quorum.auto.join.enable needs a controller among process.roles',
-    )
-  const listenerProperties: ListenerProperties = {
-    listeners: readText('listeners'),
-    advertised: given.get('advertised.listeners'),
-    controllerNames: readText('controller.listener.names', 'CONTROLLER'),
-    securityMap: given.get('listener.security.protocol.map'),
-    betweenBrokers: given.get('inter.broker.listener.name'),
-    protocolBetweenBrokers: given.get('security.inter.broker.protocol'),
-    containerName,
-  }
-  checkListeners(listenerProperties, roles, notices)
-  const [mainListener, ...otherListeners] = roles.isBroker ? clientListeners(listenerProperties, notices) : []
+  const readText = (name: string): string | null => readEffectiveText(given, name)
+  const { roles, staticVoters, bootstrapServers, isStandalone } = parseQuorumConfig(nodeId, readText)
   const ownVoter = staticVoters.find(voter => voter.nodeId === nodeId)
-  const controllerEndpoint = roles.isController
-    ? controllerListener(listenerProperties, ownVoter, mainListener?.advertised?.host)
-    : undefined
-  const listener = mainListener?.listener ?? (roles.isBroker ? undefined : controllerEndpoint)
-  if (listener === undefined) throw wrongValue('listeners', 'listeners names no listener for clients')
-  const allListeners = [mainListener?.listener, ...otherListeners.map(other => other.listener), controllerEndpoint]
-  const listenerNames = allListeners.flatMap(it => it?.name ?? [])
-  checkSecurity(given, listenerNames, notices)
+  const listeners = resolveListeners(readListenerProperties(given, containerName), roles, ownVoter, notices)
+  checkSecurity(given, listListenerNames(listeners, roles), notices)
+  const controller = listeners.controllerListener
   return {
     nodeId,
     isBroker: roles.isBroker,
-    listener,
-    advertised: mainListener?.advertised ?? listener,
-    otherListeners,
-    controllerListener: controllerEndpoint,
-    // A node without any quorum settings is the only voter.
-    voters:
-      isStandalone && controllerEndpoint !== undefined
-        ? [{ nodeId, host: controllerEndpoint.host, port: controllerEndpoint.port }]
-        : staticVoters,
+    ...listeners,
+    // A standalone node, which has no quorum settings, is the only voter.
+    voters: isStandalone && controller !== undefined ? [{ nodeId, host: controller.host, port: controller.port }] : staticVoters,
     bootstrapServers,
     logDirectories: readCheckedDirectories(given),
     rack: given.get('broker.rack') ?? null,
@@ -124,12 +81,12 @@ export function brokerConfig(
   }
 }
 
-/** Returns the given value, or else the default. Returns an empty string if Kafka's default is null. */
+/** Returns the configured value, or else Kafka's default. Returns an empty string if Kafka's default is null. */
 export function configValue(config: BrokerConfig, name: string): string {
   return readEffectiveText(config.given, name) ?? ''
 }
 
-/** The effective number. Throws ConfigError when the text is not a number. */
+/** Returns the configured number, or else Kafka's default. Throws ConfigError if the value is missing or not a number. */
 export function configNumber(config: BrokerConfig, name: string): number {
   return parseNumber(config.given, name, readEffectiveText(config.given, name) ?? undefined)
 }
@@ -150,47 +107,45 @@ function parseNumber(given: ReadonlyMap<string, string>, name: string, text: str
   return value
 }
 
-function parseVoters(text: string): VoterConfig[] {
-  return text
-    .split(',')
-    .filter(part => part.trim() !== '')
-    .map(part => {
-      const match = /^\s*(\d+)@(.*):(\d+)\s*$/.exec(part)
-      if (match === null)
-        throw wrongValue('controller.quorum.voters', `controller.quorum.voters must be a list of ID@HOST:PORT: ${part.trim()}`)
-      return { nodeId: Number(match[1]), host: (match[2] ?? '').replace(/^\[|\]$/g, ''), port: Number(match[3]) }
-    })
+function readListenerProperties(given: ReadonlyMap<string, string>, containerName: string | undefined): ListenerProperties {
+  return {
+    listeners: readEffectiveText(given, 'listeners') ?? '',
+    advertised: given.get('advertised.listeners'),
+    controllerNames: readEffectiveText(given, 'controller.listener.names') ?? 'CONTROLLER',
+    securityMap: given.get('listener.security.protocol.map'),
+    betweenBrokers: given.get('inter.broker.listener.name'),
+    protocolBetweenBrokers: given.get('security.inter.broker.protocol'),
+    containerName,
+  }
 }
 
-function parseEndpoints(name: string, given: ReadonlyMap<string, string>): { host: string; port: number }[] {
-  return (readEffectiveText(given, name) ?? '')
-    .split(',')
-    .filter(part => part.trim() !== '')
-    .map(part => {
-      const match = /^\s*(.+):(\d+)\s*$/.exec(part)
-      if (match === null) throw wrongValue(name, `${name} must be a list of HOST:PORT: ${part.trim()}`)
-      return { host: (match[1] ?? '').replace(/^\[|\]$/g, ''), port: Number(match[2]) }
-    })
+type NodeListeners = Pick<BrokerConfig, 'listener' | 'advertised' | 'otherListeners' | 'controllerListener'>
+
+/** Returns the listeners that the node's roles need. `ownVoter` is its entry in `controller.quorum.voters`, if it has one. */
+function resolveListeners(
+  properties: ListenerProperties,
+  roles: NodeRoles,
+  ownVoter: VoterConfig | undefined,
+  notices: ConfigNotices,
+): NodeListeners {
+  checkListeners(properties, roles, notices)
+  const [interBroker, ...otherListeners] = roles.isBroker ? clientListeners(properties, notices) : []
+  const controller = roles.isController ? controllerListener(properties, ownVoter, interBroker?.advertised?.host) : undefined
+  const listener = roles.isBroker ? interBroker?.listener : controller
+  if (listener === undefined) throw wrongValue('listeners', 'listeners names no listener for clients')
+  return { listener, advertised: interBroker?.advertised ?? listener, otherListeners, controllerListener: controller }
 }
 
-/** Both the roles and the voters say what a node is, and they must agree. */
-function parseRoles(text: string, nodeId: number, voters: readonly VoterConfig[]): NodeRoles {
-  const roleNames = text.split(',').map(role => role.trim())
-  const unknown = roleNames.find(role => role !== 'broker' && role !== 'controller')
-  if (unknown !== undefined) throw wrongValue('process.roles', `process.roles must be broker, controller, or both: ${unknown}`)
-  const roles = { isBroker: roleNames.includes('broker'), isController: roleNames.includes('controller') }
-  if (voters.length === 0 || roles.isController === voters.some(voter => voter.nodeId === nodeId)) return roles
-  throw wrongValue(
-    'controller.quorum.voters',
-    roles.isController
-      ? `node ${nodeId} is not among controller.quorum.voters: use process.roles=broker to join as a broker, or controller.quorum.bootstrap.servers instead to become a voter later`
-      : `node ${nodeId} is among controller.quorum.voters, but process.roles=broker`,
-  )
+function listListenerNames(listeners: NodeListeners, roles: NodeRoles): string[] {
+  const names = roles.isBroker ? [listeners.listener.name, ...listeners.otherListeners.map(other => other.listener.name)] : []
+  if (listeners.controllerListener !== undefined) names.push(listeners.controllerListener.name)
+  return names
 }
 
-/** Throws ConfigError when other properties name directories that are not in `log.dirs`. */
+/** Returns the log directories. Throws ConfigError when other properties name directories that are not in `log.dirs`. */
 function readCheckedDirectories(given: ReadonlyMap<string, string>): string[] {
   const directories = readLogDirectories(given)
+  // A cordoned directory gets no new replicas (KIP-1066).
   const cordonMessage = cordonProblem(given.get(cordonedDirectoriesProperty) ?? '', directories)
   if (cordonMessage !== undefined) throw wrongValue(cordonedDirectoriesProperty, cordonMessage)
   const metadataDirectory = given.get('metadata.log.dir')
@@ -204,72 +159,10 @@ function readCheckedDirectories(given: ReadonlyMap<string, string>): string[] {
 
 function readLogDirectories(given: ReadonlyMap<string, string>): string[] {
   const text = given.get('log.dirs') ?? readEffectiveText(given, 'log.dir') ?? ''
-  // Kafka's lists cannot escape a comma in a path. `metadata.log.dir` is always a single path, so a text that equals it is not split.
+  // A list cannot escape a comma in a path. But `metadata.log.dir` is always a single path, so if it has the same text, the commas in
+  // that text are part of the path.
   if (text !== '' && text === given.get('metadata.log.dir')) return [text]
   const directories = listItemsOf(text)
   if (directories.length === 0) throw wrongValue('log.dirs', 'log.dirs is empty')
   return directories
-}
-
-/**
- * Returns the properties with validated and normalized values. Throws one ConfigError for all invalid values and
- * missing features. Unknown names are kept, because they may belong to a plug-in.
- */
-function validateProperties(properties: ReadonlyMap<string, string>, notices: ConfigNotices): Map<string, string> {
-  const validated = new Map<string, string>()
-  const problems: ConfigProblem[] = []
-  for (const [name, value] of dropObsoleteProperties(properties, notices)) {
-    const entry = brokerConfigEntry(name)
-    if (entry === undefined) notices.warn(`${name} is unknown and ignored`)
-    const message = findValueProblem(name, value)
-    if (message !== undefined && isTolerated(name, value)) notices.kafkaRefuses({ name, message })
-    else if (message !== undefined) problems.push({ name, message })
-    validated.set(name, entry === undefined ? value : normalizeValue(name, value.trim(), entry))
-  }
-  if (problems.length > 0) throw new ConfigError(problems.map(({ message }) => message).join('; '), problems)
-  const id = validated.get('node.id') ?? validated.get('broker.id')
-  if (id !== undefined) for (const name of ['node.id', 'broker.id']) validated.set(name, id)
-  reportIgnored(validated, notices)
-  for (const problem of findCombinationProblems(validated)) notices.kafkaRefuses(problem)
-  return validated
-}
-
-function normalizeValue(name: string, value: string, { type }: BrokerConfigEntry): string {
-  if (type === 'boolean') return value.toLowerCase()
-  return isUnlimited(name, value) ? '-1' : value
-}
-
-/** Broker properties accept any negative time as "unlimited", topics only -1. */
-const isUnlimited = (name: string, value: string): boolean => name === 'log.retention.ms' && Number(value) < 0
-
-/** Drops `zookeeper.connect`. Also drops `broker.id`, the older name of `node.id`, if both are given. */
-function dropObsoleteProperties(properties: ReadonlyMap<string, string>, notices: ConfigNotices): Map<string, string> {
-  const result = new Map(properties)
-  const brokerId = properties.get('broker.id')
-  const nodeId = properties.get('node.id')
-  if (result.delete('zookeeper.connect'))
-    notices.warn('zookeeper.connect is ignored: the brokers keep their metadata themselves (KRaft)')
-  if (brokerId !== undefined && nodeId !== undefined && brokerId.trim() !== nodeId.trim())
-    notices.kafkaRefuses({ name: 'broker.id', message: `broker.id must be the same as node.id, ${nodeId}: ${brokerId}` })
-  if (nodeId !== undefined) result.delete('broker.id')
-  return result
-}
-
-const findValueProblem = (name: string, value: string): string | undefined =>
-  isUnlimited(name, value) ? undefined : (brokerValueProblem(name, value) ?? unsupportedProblem(name, value))
-
-/** Segments below Kafka's current minimum are tolerated, because they are useful in tests. Before 4.1, this was Kafka's minimum too. */
-const segmentBytesMin = 14
-const isTolerated = (name: string, value: string): boolean => name === 'log.segment.bytes' && Number(value) >= segmentBytesMin
-
-/** Warns about the properties that are set but have no effect in this broker. Those with the same reason share one warning. */
-function reportIgnored(validated: ReadonlyMap<string, string>, notices: ConfigNotices): void {
-  const namesByReason = new Map<string, string[]>()
-  for (const [name, value] of validated) {
-    const entry = brokerConfigEntry(name)
-    if (entry?.withoutEffect === undefined || isDefaultValue(entry, value)) continue
-    namesByReason.set(entry.withoutEffect, [...(namesByReason.get(entry.withoutEffect) ?? []), name])
-  }
-  for (const [why, ignored] of namesByReason)
-    notices.warn(`${ignored.join(', ')} ${ignored.length === 1 ? 'has' : 'have'} no effect here: ${why}`)
 }

@@ -39,6 +39,7 @@ export interface RaftOptions {
   /** The node has lost its log, and with it what it had acknowledged. It takes no part in elections until it has caught up. */
   readonly hasLostLog?: boolean
   readonly log: RaftLog
+  /** Persists the epoch, the leader and this node's vote. */
   readonly state: QuorumStateStore
   readonly peers: RaftPeers
   readonly clock: Clock
@@ -85,55 +86,71 @@ export interface Core {
   readonly options: RaftOptions
   readonly timeouts: RaftTimeouts
   readonly nodeId: number
+  /** The node id together with the directory id. */
   readonly self: ReplicaKey
+
+  // Membership of the quorum
+
   /** The voter sets in the log, and the addresses of the other nodes. */
   readonly members: Members
   /** Whether this node is in the latest voter set of the log, committed or not. */
   readonly isVoter: boolean
-  /** Whether this node stands for election: it is a voter, or its removal may not be committed yet. */
+  /** Whether this node may stand for election: it is a voter, or its removal from the voters may not be committed yet. */
   readonly canBeCandidate: boolean
   readonly otherVoters: readonly Voter[]
+  /** True while a node that has lost its log is catching up. It neither votes nor stands for election meanwhile. */
+  isRestoringLog: boolean
+
+  // The current role
+
   role: Role
   /** Counts role changes. Code that continues after an `await` compares it, to find out whether its role has ended meanwhile. */
   roleVersion: number
-  /** True once this follower has fetched from the leader of its epoch. It then rejects pre-votes, since that leader is alive. */
-  hasFetched: boolean
-  /** True while a node that has lost its log is catching up. It neither votes nor stands for election meanwhile. */
-  isRestoringLog: boolean
-  /** The number of elections since a leader was last known. The backoff between elections grows with it. */
-  electionAttempts: number
-  readonly highWatermark: number
-  stopped: boolean
   /** The leader's state. Undefined in every other role. */
   leading: Leading | undefined
   /** The follower's state. Undefined in every other role. */
   following: Following | undefined
-  logEnd(): OffsetAndEpoch
+  /** True once this follower has fetched from the leader of its epoch. It then rejects pre-votes, since that leader is alive. */
+  hasFetched: boolean
+  /** The number of elections since a leader was last known. The backoff between elections grows with it. */
+  electionAttempts: number
   leaderId(): number | undefined
   /** Changes the role, persists it, and starts its work. */
   become(role: Role): void
   /** Call this with the epoch and the leader id from another node's message. Returns true if they changed this node's role. */
   observeEpoch(epoch: number, leaderId: number | undefined): boolean
+
+  // Timers and background work
+
   /** Sets the role's only timer, replacing any previous one. A role change cancels it. `lateMs` says how late it fired. */
   armRoleTimer(delayMs: number, callback: (lateMs: number) => void): void
   /** Watches background work, and passes its failure to `options.bug`. */
   spawn(work: Promise<void>): void
   /** Resolves after `delayMs`, also when the role has changed meanwhile. */
   pause(delayMs: number): Promise<void>
-  /** Call it after records were appended. Returns true if they change the voters or kraft.version. */
+
+  // The log and its subscribers
+
+  readonly highWatermark: number
+  logEnd(): OffsetAndEpoch
+  /** A subscriber, such as the metadata loader, receives the committed batches, and is told who the leader is. */
+  subscribe(subscriber: RaftListener): void
+  /** Applies changes of the voters or of kraft.version in records that were just appended. Returns true if there were any. */
   onAppend(): boolean
-  /** Delivers newly committed batches to the listeners. The high watermark never decreases. */
+  /** Delivers newly committed batches to the subscribers. The high watermark never decreases. */
   advanceHighWatermark(to: number): void
   /** Call it after a snapshot from the leader has replaced the log. */
   snapshotLoaded(id: OffsetAndEpoch): void
   /** Resolves to true when the record at `offset` is committed, or to false if this node stops leading `epoch` first. */
   whenCommitted(offset: number, epoch: number): Promise<boolean>
-  /** A listener receives the committed batches, and is told who the leader is. */
-  subscribe(listener: RaftListener): void
-  /** Loads the latest snapshot into the listeners and restores the persisted role. */
+
+  // Start and stop
+
+  /** Delivers the latest snapshot to the subscribers, and starts the work of the persisted role. */
   open(): void
-  /** Ends the current role and its timer for good. */
+  /** Ends the current role and its timer for good, and sets `stopped`. */
   close(): void
+  stopped: boolean
 }
 
 /** `enter` starts the work of a new role; `leave` ends the work of the previous one. */
@@ -157,7 +174,7 @@ class Node implements Core {
   following: Following | undefined
   readonly #enterRole: (core: Core) => void
   readonly #leaveRole: (core: Core) => void
-  /** Passes committed batches to the listeners, and announces the current leader to them. */
+  /** Passes committed batches to the subscribers, and announces the current leader to them. */
   readonly #delivery: RaftDelivery
   #cancelRoleTimer: CancelTimer = () => {}
 
@@ -189,11 +206,12 @@ class Node implements Core {
   }
 
   /**
-   * Returns the offset of the first record of this leader's epoch, or undefined if this node is not the leader. The listeners are told
-   * that this node leads only once that record is committed. Before the record has been written, the result is Infinity, so they wait.
+   * The subscribers learn that this node is the leader only once the first record of its epoch is committed. Returns the offset of
+   * that record, or undefined if this node is not the leader.
    */
   #getOwnEpochStartOffset(): number | undefined {
     if (this.role.kind !== 'leader') return undefined
+    // A new leader has not written the record yet. No high watermark reaches Infinity, so the subscribers keep waiting.
     return this.leading?.epochStartOffset ?? Number.POSITIVE_INFINITY
   }
 
@@ -223,6 +241,7 @@ class Node implements Core {
   }
 
   become(next: Role): void {
+    // The election state is the part of a role that must survive a restart: the epoch, the leader and this node's vote.
     const before = electionStateOf(this.role, this.self)
     const role = checkTransition(this.role, next, this.self)
     const after = electionStateOf(role, this.self)
@@ -270,7 +289,8 @@ class Node implements Core {
 
   onAppend(): boolean {
     const before = this.members.latest
-    if (!this.members.onAppend()) return false
+    const hasMembershipChanged = this.members.onAppend()
+    if (!hasMembershipChanged) return false
     const { kraftVersion, voters, votersOffset } = this.members.latest
     const voterNames = [...voters.values()].map(keyText).join(', ')
     this.options.logger.write('info', 'raft.voters', {
@@ -303,13 +323,13 @@ class Node implements Core {
     return this.#delivery.whenDelivered(offset, epoch)
   }
 
-  subscribe(listener: RaftListener): void {
-    this.#delivery.subscribe(listener)
+  subscribe(subscriber: RaftListener): void {
+    this.#delivery.subscribe(subscriber)
   }
 
   open(): void {
     const snapshot = this.options.log.latestSnapshot()
-    // The snapshot at offset 0, from formatting, names the voters but contains nothing that was ever committed.
+    // Formatting a directory writes a snapshot at offset 0. It only names the voters, so it has nothing to deliver.
     if (snapshot !== undefined && snapshot.endOffset > 0) this.#delivery.snapshotLoaded(snapshot)
     this.#delivery.announce()
     this.#enterRole(this)

@@ -23,15 +23,8 @@ import { updateOwnVoter, ownVoter } from './voter-update.ts'
 import { addRaftVoter } from '../../kafka/protocol/messages/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../kafka/protocol/messages/81-remove-raft-voter.ts'
 import { nextJoinStep } from './auto-join.ts'
-
-/** The backoff after a failed fetch starts here, and doubles with each further failure. */
-const initialBackoffMs = 20
-const backoffMaxMs = 500
-const backoffDoublingsMax = 8
-/** An observer that cannot connect to its leader retries sooner, because a new leader is about to be elected. */
-const backoffWithoutLeaderMaxMs = 100
-/** After this many refused or broken connections in a row, a follower takes the leader for dead, and stands for election at once. */
-const disconnectsMax = 2
+import { FetchRetries } from './fetch-retries.ts'
+import type { ReplicaKey, Voter } from './voter-set.ts'
 
 /** After 'progress', the next fetch follows at once. After 'again-later', it follows after a backoff. */
 type FetchOutcome = 'progress' | 'again-later'
@@ -72,52 +65,34 @@ function createRoundRobin(core: Core, exceptId?: number): () => number | undefin
 async function fetchLoop(core: Core, chooseNode: ChooseNode): Promise<void> {
   const { roleVersion } = core
   const hasRoleEnded = () => core.roleVersion !== roleVersion || core.stopped
-  // Failed elections count as failures, so that the backoff starts higher after them. Otherwise, a node would retry too often if the
-  // voters keep referring it to a leader that rejects its fetches.
-  let failures = core.electionAttempts
-  let disconnectsInARow = 0
-  // Set by a refused or broken connection. It stays set until a fetch to the leader itself ends in any other way.
-  let isLeaderUnreachable = false
+  const retries = new FetchRetries(core)
   while (!hasRoleEnded()) {
-    const nodeId = chooseNode(isLeaderUnreachable)
+    const nodeId = chooseNode(retries.isLeaderUnreachable)
     if (nodeId === undefined) return
     // The result is the response, or else a string that says why there is none, such as 'timeout' or 'disconnected'.
     const result = await core.options.peers.fetch(nodeId, fetchRequest(core)).catch(failureKind)
     if (hasRoleEnded()) return
-
-    disconnectsInARow = result === 'disconnected' ? disconnectsInARow + 1 : 0
-    if (result === 'disconnected') isLeaderUnreachable = true
-    else if (nodeId === core.leaderId()) isLeaderUnreachable = false
+    if (result === 'disconnected') retries.recordDisconnect()
+    else retries.recordNoDisconnect(nodeId)
 
     const outcome = typeof result === 'string' ? 'again-later' : await applyFetch(core, nodeId, result)
     if (hasRoleEnded()) return
     if (outcome === 'progress') {
-      failures = 0
+      retries.resetBackoff()
       continue
     }
-    failures += 1
-    const isLeaderDead = core.role.kind === 'follower' && disconnectsInARow >= disconnectsMax
-    if (isLeaderDead && core.canBeCandidate) return becomeProspective(core)
-    await core.pause(computeBackoffMs(core, failures, isLeaderUnreachable))
+    if (retries.isLeaderPresumedDead && core.canBeCandidate) return becomeProspective(core)
+    await core.pause(retries.nextBackoffMs())
   }
-}
-
-function computeBackoffMs(core: Core, failures: number, isLeaderUnreachable: boolean): number {
-  // Without jitter, all followers of a dead leader would stand for election at the same moment.
-  const jitter = 0.5 + core.options.random.fraction()
-  const isAwaitingElection = isLeaderUnreachable && core.role.kind === 'follower' && !core.canBeCandidate
-  const maxMs = isAwaitingElection ? backoffWithoutLeaderMaxMs : backoffMaxMs
-  const doublings = Math.min(failures - 1, backoffDoublingsMax)
-  return jitter * Math.min(maxMs, initialBackoffMs * 2 ** doublings)
 }
 
 /** Handles the Fetch response of `nodeId`. Any node's response can name a new leader, but only the leader's can change the log. */
 async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeof fetch>): Promise<FetchOutcome> {
   // The response has a single partition, the metadata log.
-  const answer = onlyPartition(response.responses)
+  const partition = onlyPartition(response.responses)
   // Another node or cluster may be listening at this address. `misdirected` makes the next request try a different address.
   if (isWrongRecipientError(response.errorCode)) core.options.peers.misdirected(nodeId)
-  if (response.errorCode !== 0 || answer === undefined) {
+  if (response.errorCode !== 0 || partition === undefined) {
     core.options.logger.write('warn', 'raft.fetch-refused', {
       node: core.nodeId,
       from: nodeId,
@@ -126,16 +101,16 @@ async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeo
     return 'again-later'
   }
 
-  const { leaderId, leaderEpoch } = answer.currentLeader
+  const { leaderId, leaderEpoch } = partition.currentLeader
   rememberLeaderAddress(core, leaderId, response.nodeEndpoints)
   const hasRoleChanged = core.observeEpoch(leaderEpoch, leaderId < 0 ? undefined : leaderId)
   if (hasRoleChanged) return 'progress'
 
   const wasSentToLeader = core.role.kind === 'follower' && core.role.leaderId === nodeId
-  const isSuccessFromLeader = wasSentToLeader && answer.errorCode === 0 && leaderEpoch === core.role.epoch
+  const isSuccessFromLeader = wasSentToLeader && partition.errorCode === 0 && leaderEpoch === core.role.epoch
   if (!isSuccessFromLeader) {
     // If the responder is not the leader after all, another node may be listening at the leader's address.
-    if (wasSentToLeader && deniesBeingLeader(nodeId, answer)) core.options.peers.misdirected(nodeId)
+    if (wasSentToLeader && deniesBeingLeader(nodeId, partition)) core.options.peers.misdirected(nodeId)
     return 'again-later'
   }
 
@@ -144,17 +119,17 @@ async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeo
   core.electionAttempts = 0
   restartFetchTimeout(core)
   // The fields of `snapshotId` and `divergingEpoch` are -1 unless this node must load a snapshot or truncate its log.
-  if (answer.snapshotId.endOffset >= 0) return receiveSnapshot(core, nodeId, answer.snapshotId)
-  if (answer.divergingEpoch.epoch >= 0) {
-    truncate(core, answer.divergingEpoch)
+  if (partition.snapshotId.endOffset >= 0) return receiveSnapshot(core, nodeId, partition.snapshotId)
+  if (partition.divergingEpoch.epoch >= 0) {
+    truncate(core, partition.divergingEpoch)
     return 'progress'
   }
-  return applyRecords(core, nodeId, answer)
+  return applyRecords(core, nodeId, partition)
 }
 
-/** A node that was reached by mistake may still name `nodeId` as the leader. Only its error code then shows that it is another node. */
-const deniesBeingLeader = (nodeId: number, answer: FetchedQuorumPartition): boolean =>
-  answer.currentLeader.leaderId !== nodeId || answer.errorCode === errorCode('NOT_LEADER_OR_FOLLOWER')
+/** True if the response does not name `nodeId` as the leader, or has the error NOT_LEADER_OR_FOLLOWER. */
+const deniesBeingLeader = (nodeId: number, partition: FetchedQuorumPartition): boolean =>
+  partition.currentLeader.leaderId !== nodeId || partition.errorCode === errorCode('NOT_LEADER_OR_FOLLOWER')
 
 /** Appends the leader's records, and adopts its high watermark as far as the local log reaches. */
 function applyRecords(core: Core, leaderId: number, answer: FetchedQuorumPartition): FetchOutcome {
@@ -163,7 +138,7 @@ function applyRecords(core: Core, leaderId: number, answer: FetchedQuorumPartiti
   core.advanceHighWatermark(Math.min(answer.highWatermark, log.endOffset))
   // A node that had lost its log takes part in elections again once it has caught up.
   if (answer.highWatermark > 0 && log.endOffset >= answer.highWatermark) core.isRestoringLog = false
-  // These two tell the leader, if necessary, that this node's address has changed or that it wants to become a voter.
+  // Tells the leader if this node's address has changed.
   updateOwnVoter(core, leaderId)
   joinVoters(core, leaderId)
   return areRecordsValid ? 'progress' : 'again-later'
@@ -187,14 +162,15 @@ function appendFetched(core: Core, records: FetchedQuorumPartition['records']): 
 
 /**
  * Truncates the log to where it diverges from the leader's (REPL-13). Committed records are never truncated. `diverging` is an epoch with
- * its end offset in the leader's log. If the local log has that epoch too, the lower of the two end offsets applies. Otherwise, the log
- * is cut back to the end of its last earlier epoch.
+ * its end offset in the leader's log.
  */
 function truncate(core: Core, diverging: { readonly epoch: number; readonly endOffset: number }): void {
   const { log } = core.options
   // This is the local log's last epoch at or below the given one. If there is none, its end offset is -1.
   const local = log.endOffsetOfEpoch(diverging.epoch)
-  const to = local.epoch === diverging.epoch ? Math.min(local.endOffset, diverging.endOffset) : Math.max(local.endOffset, 0)
+  const hasEpoch = local.epoch === diverging.epoch
+  // If both logs have the epoch, they agree up to its lower end offset. Otherwise, cut back to the end of the earlier local epoch.
+  const to = hasEpoch ? Math.min(local.endOffset, diverging.endOffset) : Math.max(local.endOffset, 0)
   assert(to >= core.highWatermark, `raft: divergence at ${to} below the high watermark ${core.highWatermark}`)
   core.options.logger.write('info', 'raft.log-truncated', { node: core.nodeId, epoch: core.role.epoch, from: log.endOffset, to })
   log.truncateTo(to)
@@ -222,26 +198,8 @@ function joinVoters(core: Core, leaderId: number): void {
   })
   if (step.kind === 'wait' || own === undefined) return
   following.nextJoinMs = nowMs + core.timeouts.fetchTimeoutMs
-  const { clusterId, peers, logger } = core.options
-  logger.write('info', 'raft.joining', { node: core.nodeId, leader: leaderId, step: step.kind })
-  const pendingRequest =
-    step.kind === 'remove'
-      ? peers.removeRaftVoter(leaderId, {
-          ...removeRaftVoter.request.zero,
-          clusterId,
-          voterId: step.voter.id,
-          voterDirectoryId: directoryOnWire(step.voter.directoryId),
-        })
-      : peers.addRaftVoter(leaderId, {
-          ...addRaftVoter.request.zero,
-          clusterId,
-          timeoutMs: core.timeouts.fetchTimeoutMs,
-          voterId: own.id,
-          voterDirectoryId: directoryOnWire(own.directoryId),
-          listeners: own.listeners,
-          // Waiting for the commit would block this node's fetches on the same connection, and the commit may need those.
-          ackWhenCommitted: false,
-        })
+  core.options.logger.write('info', 'raft.joining', { node: core.nodeId, leader: leaderId, step: step.kind })
+  const pendingRequest = step.kind === 'remove' ? sendRemoveVoter(core, leaderId, step.voter) : sendAddVoter(core, leaderId, own)
   // A network failure is ignored too. `failureKind` rethrows any other error.
   core.spawn(
     pendingRequest.then(
@@ -249,4 +207,26 @@ function joinVoters(core: Core, leaderId: number): void {
       (failure: unknown) => void failureKind(failure),
     ),
   )
+}
+
+function sendRemoveVoter(core: Core, leaderId: number, voter: ReplicaKey): Promise<unknown> {
+  return core.options.peers.removeRaftVoter(leaderId, {
+    ...removeRaftVoter.request.zero,
+    clusterId: core.options.clusterId,
+    voterId: voter.id,
+    voterDirectoryId: directoryOnWire(voter.directoryId),
+  })
+}
+
+function sendAddVoter(core: Core, leaderId: number, own: Voter): Promise<unknown> {
+  return core.options.peers.addRaftVoter(leaderId, {
+    ...addRaftVoter.request.zero,
+    clusterId: core.options.clusterId,
+    timeoutMs: core.timeouts.fetchTimeoutMs,
+    voterId: own.id,
+    voterDirectoryId: directoryOnWire(own.directoryId),
+    listeners: own.listeners,
+    // Waiting for the commit would block this node's fetches on the same connection, and the commit may need those fetches.
+    ackWhenCommitted: false,
+  })
 }

@@ -1,9 +1,11 @@
 // What a KRaft node does while it leads the metadata quorum (KIP-595): it appends records, serves the fetches of the other nodes,
 // advances the high watermark, and resigns when it loses its majority. `core` is the node's state, with its log, clock and timers.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
+import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import type { Core } from './core.ts'
+import { DelayedFetches } from './delayed-fetches.ts'
 import { lateTimerShare } from './fetch-timeout.ts'
 import { type LeaderProgress, leaderProgress } from './leader-progress.ts'
 import { resign } from './resignation.ts'
@@ -12,6 +14,7 @@ import type { Leader } from './quorum-state.ts'
 import {
   beginRequest,
   clusterMismatch,
+  type FetchedQuorumPartition,
   fetchFailure,
   fetchResponse,
   isForAnother,
@@ -29,28 +32,20 @@ export interface Leading {
   readonly epochStartOffset: number
   /** Tracks how far each replica has fetched, which determines the committed offset. */
   readonly progress: LeaderProgress
-  /** The fetches that are waiting for new records, by replica. */
-  readonly delayed: Map<string, DelayedFetch>
-  /** With kraft.version 0: what voters reported about themselves in this epoch (UpdateRaftVoter), for an upgrade. */
+  /** The fetches that are waiting for new records or a new high watermark. */
+  readonly delayedFetches: DelayedFetches
+  /** The directory ids and versions that voters have reported with UpdateRaftVoter. An upgrade from kraft.version 0 needs them. */
   readonly reportedVoters: Map<number, Voter>
   /** Whether a change of the voter set is in progress. */
   isChanging: boolean
   /** Set while a flush of the log is scheduled. */
   cancelFlush: CancelTimer | undefined
   /** When this node began to wait for fetches from a majority: at its election, or after it was paused. */
-  sinceMs: number
+  majorityWaitStartMs: number
 }
-
-interface DelayedFetch {
-  /** Ends the wait if there is something new for this fetch, or if this node no longer leads. */
-  complete(): void
-}
-
-/** At most this many fetches wait at the same time. Further ones get an empty response at once. */
-const delayedFetchesMax = 64
 
 export function enterLeader(core: Core, role: Leader): void {
-  const { log, clock } = core.options
+  const { log, clock, timers } = core.options
   const records = createEpochStartRecords(core, role)
   // `appendControl` returns the offset of the last record.
   const epochStartOffset = log.appendControl(records, role.epoch) - (records.length - 1)
@@ -58,13 +53,13 @@ export function enterLeader(core: Core, role: Leader): void {
     epoch: role.epoch,
     epochStartOffset,
     progress: leaderProgress({ self: core.self, voters: () => core.members.voters, epochStartOffset }),
-    delayed: new Map(),
+    delayedFetches: new DelayedFetches(timers),
     reportedVoters: new Map(),
     isChanging: false,
     cancelFlush: undefined,
-    sinceMs: clock.monotonicMs(),
+    majorityWaitStartMs: clock.monotonicMs(),
   }
-  // This applies any change of the voters in those records.
+  // This applies the voter set, if the new records contain one.
   core.onAppend()
   for (const voter of core.otherVoters) announceTo(core, voter)
   watchMajority(core)
@@ -84,14 +79,20 @@ function createEpochStartRecords(core: Core, role: Leader): ControlRecord[] {
     granting: role.granting,
   }
   if (kraftVersion === 0) return [first]
+  // This node's current listeners and versions.
   const ownEntry = ownVoter(core)
   const updatedVoters = (ownEntry && withUpdatedVoter(voters, ownEntry)) ?? voters
-  // A removed voter may lead because its log alone may contain the removal. It does not add itself again.
-  const loggedEntry = ownEntry !== undefined && core.isVoter ? voters.get(ownEntry.id) : undefined
-  const isEntryUpToDate = ownEntry === undefined || loggedEntry === undefined || isSameVoter(loggedEntry, ownEntry)
   // A negative offset means that the voters come from the configuration or from formatting, and not from the log.
   if (votersOffset < 0) return [first, { kind: 'kraft-version', level: kraftVersion }, { kind: 'voters', voters: updatedVoters }]
-  return isEntryUpToDate ? [first] : [first, { kind: 'voters', voters: updatedVoters }]
+  return isOwnEntryOutdated(core, ownEntry) ? [first, { kind: 'voters', voters: updatedVoters }] : [first]
+}
+
+/** Whether the voter set in the log has other listeners or versions for this node than `ownEntry`. */
+function isOwnEntryOutdated(core: Core, ownEntry: Voter | undefined): boolean {
+  // A node can be elected after its removal from the voters, if only its log has the removal. It must not add itself again.
+  if (ownEntry === undefined || !core.isVoter) return false
+  const loggedEntry = core.members.latest.voters.get(ownEntry.id)
+  return loggedEntry !== undefined && !isSameVoter(loggedEntry, ownEntry)
 }
 
 export function leaveLeader(core: Core): void {
@@ -99,7 +100,7 @@ export function leaveLeader(core: Core): void {
   if (leading === undefined) return
   leading.cancelFlush?.()
   core.leading = undefined
-  for (const delayed of [...leading.delayed.values()]) delayed.complete()
+  leading.delayedFetches.completeReady()
 }
 
 /** Appends one atomic batch in `epoch`. Returns undefined when this node does not lead that epoch. */
@@ -110,7 +111,7 @@ export function append(core: Core, values: readonly Uint8Array[], epoch: number)
   return lastOffset
 }
 
-/** Appends records about the quorum itself, which apply at once. Returns the offset of the last one. */
+/** Appends control records, such as a new voter set, which take effect before they are committed. Returns the offset of the last one. */
 export function appendToQuorum(core: Core, leading: Leading, records: readonly ControlRecord[]): number {
   const lastOffset = core.options.log.appendControl(records, leading.epoch)
   core.onAppend()
@@ -126,7 +127,7 @@ export function appendToQuorum(core: Core, leading: Leading, records: readonly C
 function replicateAndFlush(core: Core): void {
   const { leading } = core
   if (leading === undefined) return
-  completeDelayedFetches(leading)
+  leading.delayedFetches.completeReady()
   leading.cancelFlush ??= core.options.timers.soon(() => {
     leading.cancelFlush = undefined
     if (core.leading !== leading) return
@@ -140,17 +141,16 @@ function updateHighWatermark(core: Core, leading: Leading): void {
   const committed = leading.progress.committedOffset()
   if (committed === undefined || committed <= core.highWatermark) return
   core.advanceHighWatermark(committed)
-  completeDelayedFetches(leading)
-  // A removed leader resigns. That is deferred, so that the request that removed it is answered first.
-  if (hasLeft(core)) core.options.timers.soon(() => core.leading === leading && hasLeft(core) && core.spawn(resign(core)))
+  leading.delayedFetches.completeReady()
+  if (!hasLeft(core)) return
+  // A leader that was removed from the voters resigns. That is deferred, so that the RemoveRaftVoter response is sent first.
+  core.options.timers.soon(() => {
+    if (core.leading === leading && hasLeft(core)) core.spawn(resign(core))
+  })
 }
 
 /** This leader is no longer a voter, and its removal is committed. */
 const hasLeft = (core: Core): boolean => !core.isVoter && core.highWatermark > core.members.latest.votersOffset
-
-function completeDelayedFetches(leading: Leading): void {
-  for (const delayed of [...leading.delayed.values()]) delayed.complete()
-}
 
 /** Sends BeginQuorumEpoch to a voter. `watchMajority` repeats it for as long as the voter is not fetching. */
 export const announceTo = (core: Core, voter: Voter): void => core.spawn(announceEpoch(core, voter))
@@ -166,7 +166,7 @@ async function announceEpoch(core: Core, voter: Voter): Promise<void> {
   core.observeEpoch(partitionResponse.leaderEpoch, partitionResponse.leaderId < 0 ? undefined : partitionResponse.leaderId)
 }
 
-/** A leader that a majority has not fetched from for 1.5 fetch timeouts resigns: the others may have elected another (KIP-595). */
+/** Schedules the next check of the voters' fetches, which repeats for as long as this node leads. */
 function watchMajority(core: Core): void {
   if (core.otherVoters.length === 0) return
   const periodMs = core.timeouts.fetchTimeoutMs / 2
@@ -175,60 +175,64 @@ function watchMajority(core: Core): void {
     if (leading === undefined) return
     const nowMs = core.options.clock.monotonicMs()
     // A very late timer means that this node was paused and has not yet read what the others sent, so its wait starts again.
-    if (lateMs > core.timeouts.fetchTimeoutMs * lateTimerShare) leading.sinceMs = nowMs
-    const cutoffMs = nowMs - core.timeouts.fetchTimeoutMs * 1.5
-    if (leading.sinceMs < cutoffMs && !leading.progress.hasMajoritySince(cutoffMs)) {
+    if (lateMs > core.timeouts.fetchTimeoutMs * lateTimerShare) leading.majorityWaitStartMs = nowMs
+    if (hasLostMajority(core, leading, nowMs)) {
       core.options.logger.write('warn', 'raft.majority-lost', { node: core.nodeId, epoch: leading.epoch })
       core.become({ kind: 'resigned', epoch: leading.epoch })
       return
     }
     for (const voter of core.otherVoters) {
-      if ((leading.progress.lastFetchMs(voter) ?? -Infinity) < nowMs - periodMs) announceTo(core, voter)
+      const lastFetchMs = leading.progress.lastFetchMs(voter) ?? -Infinity
+      if (lastFetchMs < nowMs - periodMs) announceTo(core, voter)
     }
     watchMajority(core)
   })
 }
 
-/**
- * Fetch (1) on the metadata partition, from voters and observers. Waits while there are no new records and no new high watermark.
- */
+/** True if no majority has fetched for 1.5 fetch timeouts. The other voters may have elected a new leader by then (KIP-595). */
+function hasLostMajority(core: Core, leading: Leading, nowMs: number): boolean {
+  const cutoffMs = nowMs - core.timeouts.fetchTimeoutMs * 1.5
+  return leading.majorityWaitStartMs < cutoffMs && !leading.progress.hasMajoritySince(cutoffMs)
+}
+
+type RequestedPartition = RequestOf<typeof fetch>['topics'][number]['partitions'][number]
+
+/** Handles Fetch (1) on the metadata partition. Waits while there are no new records and no new high watermark. */
 export async function answerFetch(core: Core, request: RequestOf<typeof fetch>): Promise<ResponseOf<typeof fetch>> {
   if (clusterMismatch(core, request.clusterId)) return fetchFailure('INCONSISTENT_CLUSTER_ID')
   const requested = onlyPartition(request.topics)
   const isMetadata = request.topics[0]?.topicId === metadataTopicId
   if (requested === undefined || requested.partition !== 0 || !isMetadata) return fetchFailure('INVALID_REQUEST')
-  // Without an epoch the leader cannot tell whether the follower's log is a prefix of its own, so the offset must not count.
-  const isValid =
-    request.maxWaitMs >= 0 &&
-    requested.fetchOffset >= 0 &&
-    requested.lastFetchedEpoch >= 0 &&
-    requested.lastFetchedEpoch <= requested.currentLeaderEpoch
-  if (!isValid) return fetchResponse(core, 'INVALID_REQUEST', {})
-  // The replica id is in one of two fields, depending on the version. The other one is -1.
-  const replica = replicaKeyOf(Math.max(request.replicaId, request.replicaState.replicaId), requested.replicaDirectoryId)
-  if (requested.currentLeaderEpoch < core.role.epoch) return fetchResponse(core, 'FENCED_LEADER_EPOCH', {})
-  if (requested.currentLeaderEpoch > core.role.epoch) return fetchResponse(core, 'UNKNOWN_LEADER_EPOCH', {})
+  const error = findFetchError(core, requested, request.maxWaitMs)
+  if (error !== undefined) return fetchResponse(core, error, {})
   const { leading } = core
   if (leading === undefined) return fetchResponse(core, 'NOT_LEADER_OR_FOLLOWER', {})
+  // The replica id is in one of two fields, depending on the version. The other one is -1.
+  const replica = replicaKeyOf(Math.max(request.replicaId, request.replicaState.replicaId), requested.replicaDirectoryId)
   // Another node has the same id, perhaps because a disk was copied. Its position must not count for this node.
   if (replica.id === core.nodeId) return fetchResponse(core, 'UNKNOWN_SERVER_ERROR', {})
-
   const mismatch = findLogMismatch(core, requested.fetchOffset, requested.lastFetchedEpoch)
   if (mismatch !== undefined) return fetchResponse(core, 'NONE', mismatch)
+
   recordReplicaFetch(core, leading, replica, requested.fetchOffset)
-  const hasNews = () =>
-    core.leading !== leading || core.options.log.endOffset > requested.fetchOffset || core.highWatermark > requested.highWatermark
-  if (!hasNews() && request.maxWaitMs > 0 && leading.delayed.size < delayedFetchesMax)
-    await delayFetch(core, leading, keyText(replica), request.maxWaitMs, hasNews)
-  if (core.leading !== leading) return fetchResponse(core, 'NOT_LEADER_OR_FOLLOWER', {})
-  const { log } = core.options
-  const isBeforeLogStart = requested.fetchOffset < log.startOffset
-  if (isBeforeLogStart) return fetchResponse(core, 'NONE', { snapshotId: log.latestSnapshot() ?? { endOffset: 0, epoch: 0 } })
-  const records =
-    requested.fetchOffset < log.endOffset
-      ? log.readRecords(requested.fetchOffset, Math.max(1, requested.partitionMaxBytes))
-      : { chunks: [], sizeBytes: 0 }
-  return fetchResponse(core, 'NONE', { records })
+  const hasLostLeadership = (): boolean => core.leading !== leading
+  const canRespond = (): boolean =>
+    hasLostLeadership() || core.options.log.endOffset > requested.fetchOffset || core.highWatermark > requested.highWatermark
+  if (!canRespond() && request.maxWaitMs > 0 && !leading.delayedFetches.isFull)
+    await leading.delayedFetches.wait(keyText(replica), request.maxWaitMs, canRespond)
+  if (hasLostLeadership()) return fetchResponse(core, 'NOT_LEADER_OR_FOLLOWER', {})
+  return fetchResponse(core, 'NONE', readForFetch(core, requested))
+}
+
+function findFetchError(core: Core, requested: RequestedPartition, maxWaitMs: number): KafkaErrorName | undefined {
+  const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch } = requested
+  // Without the epoch of the follower's last record, the leader cannot tell whether the follower's log is a prefix of its own.
+  const hasValidEpoch = lastFetchedEpoch >= 0 && lastFetchedEpoch <= currentLeaderEpoch
+  const isValid = maxWaitMs >= 0 && fetchOffset >= 0 && hasValidEpoch
+  if (!isValid) return 'INVALID_REQUEST'
+  if (currentLeaderEpoch < core.role.epoch) return 'FENCED_LEADER_EPOCH'
+  if (currentLeaderEpoch > core.role.epoch) return 'UNKNOWN_LEADER_EPOCH'
+  return undefined
 }
 
 /**
@@ -243,7 +247,8 @@ function findLogMismatch(
   const { log } = core.options
   const snapshot = log.latestSnapshot()
   if (snapshot !== undefined && fetchOffset < log.startOffset) return { snapshotId: snapshot }
-  if (fetchOffset === 0 && lastFetchedEpoch === 0) return undefined
+  const isFollowerLogEmpty = fetchOffset === 0 && lastFetchedEpoch === 0
+  if (isFollowerLogEmpty) return undefined
   // Where the follower's last epoch, or the closest earlier one, ends in our own log. Its epoch is negative if there is none.
   const own = log.endOffsetOfEpoch(lastFetchedEpoch)
   if (own.epoch < 0) return snapshot === undefined ? { divergingEpoch: { epoch: 0, endOffset: 0 } } : { snapshotId: snapshot }
@@ -263,22 +268,10 @@ function recordReplicaFetch(core: Core, leading: Leading, replica: ReplicaKey, f
   updateHighWatermark(core, leading)
 }
 
-/** Resolves when there is something new, or at the deadline. A later fetch of the same replica replaces this one in `delayed`. */
-function delayFetch(core: Core, leading: Leading, replica: string, maxWaitMs: number, hasNews: () => boolean): Promise<void> {
-  return new Promise(resolve => {
-    const finish = () => {
-      if (leading.delayed.get(replica) === entry) leading.delayed.delete(replica)
-      cancel()
-      resolve()
-    }
-    const entry: DelayedFetch = {
-      complete() {
-        if (hasNews()) finish()
-      },
-    }
-    const cancel = core.options.timers.after(maxWaitMs, finish)
-    const earlier = leading.delayed.get(replica)
-    leading.delayed.set(replica, entry)
-    earlier?.complete()
-  })
+/** Returns the records at the fetch offset, or the id of a snapshot if the log no longer has that offset. */
+function readForFetch(core: Core, { fetchOffset, partitionMaxBytes }: RequestedPartition): Partial<FetchedQuorumPartition> {
+  const { log } = core.options
+  if (fetchOffset < log.startOffset) return { snapshotId: log.latestSnapshot() ?? { endOffset: 0, epoch: 0 } }
+  if (fetchOffset >= log.endOffset) return { records: { chunks: [], sizeBytes: 0 } }
+  return { records: log.readRecords(fetchOffset, Math.max(1, partitionMaxBytes)) }
 }

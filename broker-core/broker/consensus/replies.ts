@@ -13,10 +13,12 @@ import type { Core } from './core.ts'
 import { metadataTopic, metadataTopicId, type OffsetAndEpoch } from './ports.ts'
 import { type VoterListener, listenerNamed, type ReplicaKey, type Voter } from './voter-set.ts'
 
-const snapshotPieceBytes = 1024 * 1024
+const snapshotChunkBytes = 1024 * 1024
 const fetchBytesMax = 8 * 1024 * 1024
 
-/** The single partition of a single topic, or undefined when the message is about anything else. */
+// Checks of incoming messages
+
+/** Returns the only partition of a message, or undefined if it has none or several. */
 export function onlyPartition<P>(topics: readonly { readonly partitions: readonly P[] }[]): P | undefined {
   return topics.length === 1 && topics[0]?.partitions.length === 1 ? topics[0].partitions[0] : undefined
 }
@@ -29,11 +31,12 @@ export function metadataPartition<P extends { readonly partitionIndex: number }>
   return topics[0]?.topicName === metadataTopic && partition?.partitionIndex === 0 ? partition : undefined
 }
 
+/** A request without a cluster id is accepted. */
 export function clusterMismatch(core: Core, clusterId: string | null): boolean {
   return clusterId !== null && clusterId !== core.options.clusterId
 }
 
-/** On the wire a zero uuid means that there is no id. */
+/** A replica is identified by its node id and the id of its log directory (KIP-853). An unknown directory id is sent as the zero UUID. */
 export const directoryOnWire = (directoryId: string | undefined): string => directoryId ?? zeroUuid
 export const replicaKeyOf = (id: number, directoryId: string): ReplicaKey => ({
   id,
@@ -44,36 +47,46 @@ export const replicaKeyOf = (id: number, directoryId: string): ReplicaKey => ({
  * Whether a request is addressed to this replica, or to no particular one (a negative id, or a zero directory id). A request with this
  * node's id but another directory id is for a disk that the node no longer has.
  */
-export const isMeant = (core: Core, voterId: number, directoryId: string): boolean =>
-  (voterId < 0 || voterId === core.nodeId) && (directoryId === zeroUuid || directoryId === core.self.directoryId)
+export function isMeant(core: Core, voterId: number, directoryId: string): boolean {
+  const isForThisNode = voterId < 0 || voterId === core.nodeId
+  return isForThisNode && (directoryId === zeroUuid || directoryId === core.self.directoryId)
+}
 
 const wrongRecipientErrors: readonly number[] = [errorCode('INVALID_VOTER_KEY'), errorCode('INCONSISTENT_CLUSTER_ID')]
 /** Whether the error shows that a request has reached another node or cluster than the intended one. */
 export const isForAnother = (error: number | undefined): boolean => error !== undefined && wrongRecipientErrors.includes(error)
 
-/** Remembers the leader's address from a response. `false` marks it as second-hand. */
+// The leader's address
+
+/** Remembers the leader's address from another node's response. */
 export function learnLeader(core: Core, leaderId: number, endpoints: readonly (Endpoint & { readonly nodeId: number })[]): void {
   const found = endpoints.find(({ nodeId }) => nodeId === leaderId)
-  if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, false)
+  const isSelfReported = false
+  if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, isSelfReported)
 }
 
-/** Remembers the address that a leader reports for itself. `true` marks it as first-hand. */
+/** Remembers the address that a leader reports for itself. It takes precedence over addresses that other nodes report. */
 export function learnOwnAddress(core: Core, leaderId: number, endpoints: readonly VoterListener[]): void {
   const found = listenerNamed(endpoints, core.members.listenerName) ?? endpoints[0]
-  if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, true)
-}
-
-/** The partition's part of a response, with the leader and the epoch that this node knows. */
-export function partitionAnswer(core: Core, error: KafkaErrorName) {
-  return { partitionIndex: 0, errorCode: errorCode(error), leaderId: core.leaderId() ?? -1, leaderEpoch: core.role.epoch }
+  const isSelfReported = true
+  if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, isSelfReported)
 }
 
 /** Returns the leader's address, if it is known. Responses include it, so that other nodes can find the leader. */
 export function leaderEndpoints(core: Core): { nodeId: number; host: string; port: number }[] {
   const leaderId = core.leaderId()
+  if (leaderId === undefined) return []
   const ownListener = leaderId === core.nodeId ? core.options.listeners?.[0] : undefined
-  const endpoint = leaderId === undefined ? undefined : (ownListener ?? core.members.endpointsOf(leaderId, leaderId)[0])
-  return leaderId === undefined || endpoint === undefined ? [] : [{ nodeId: leaderId, host: endpoint.host, port: endpoint.port }]
+  // `endpointsOf` takes a node's id and the current leader's id, and returns the addresses of that node, best first.
+  const endpoint = ownListener ?? core.members.endpointsOf(leaderId, leaderId)[0]
+  return endpoint === undefined ? [] : [{ nodeId: leaderId, host: endpoint.host, port: endpoint.port }]
+}
+
+// Elections: Vote, BeginQuorumEpoch and EndQuorumEpoch
+
+/** Builds the partition entry of an election response, with the leader and the epoch that this node knows. */
+export function partitionAnswer(core: Core, error: KafkaErrorName) {
+  return { partitionIndex: 0, errorCode: errorCode(error), leaderId: core.leaderId() ?? -1, leaderEpoch: core.role.epoch }
 }
 
 export function voteRequest(core: Core, voter: Voter): RequestOf<typeof vote> {
@@ -98,11 +111,13 @@ export function voteRequest(core: Core, voter: Voter): RequestOf<typeof vote> {
 
 type VotePartition = ResponseOf<typeof vote>['topics'][number]['partitions'][number]
 
+/** `error` is the top-level error. Without `partition`, the response lists no partition. */
 export function voteResponse(core: Core, error: KafkaErrorName, partition: VotePartition | undefined): ResponseOf<typeof vote> {
   const topics = partition === undefined ? [] : [{ topicName: metadataTopic, partitions: [partition] }]
   return { ...vote.response.zero, errorCode: errorCode(error), topics, nodeEndpoints: leaderEndpoints(core) }
 }
 
+/** Builds the BeginQuorumEpoch request with which this node announces its leadership to a voter. */
 export function beginRequest(core: Core, voter: Voter): RequestOf<typeof beginQuorumEpoch> {
   const voterDirectoryId = directoryOnWire(voter.directoryId)
   const partition = { partitionIndex: 0, voterDirectoryId, leaderId: core.nodeId, leaderEpoch: core.role.epoch }
@@ -126,11 +141,13 @@ export function beginResponse(
   return { ...beginQuorumEpoch.response.zero, errorCode: errorCode(error), topics, nodeEndpoints: leaderEndpoints(core) }
 }
 
+/** Builds the EndQuorumEpoch request with which this node resigns. `candidates` are its preferred successors, best first. */
 export function endRequest(core: Core, candidates: readonly ReplicaKey[]): RequestOf<typeof endQuorumEpoch> {
   const partition = {
     partitionIndex: 0,
     leaderId: core.nodeId,
     leaderEpoch: core.role.epoch,
+    // Version 0 of the request has the first of these fields, and later versions have the second.
     preferredSuccessors: candidates.map(({ id }) => id),
     preferredCandidates: candidates.map(({ id, directoryId }) => ({
       candidateId: id,
@@ -145,6 +162,7 @@ export function endRequest(core: Core, candidates: readonly ReplicaKey[]): Reque
   }
 }
 
+/** `error` is the top-level error. Without `partitionError`, the response lists no partition. */
 export function endResponse(
   core: Core,
   error: KafkaErrorName,
@@ -156,6 +174,8 @@ export function endResponse(
 }
 
 const listOwnListeners = (core: Core): readonly VoterListener[] => core.options.listeners ?? []
+
+// Replication: Fetch and FetchSnapshot
 
 type FetchTopic = RequestOf<typeof fetch>['topics'][number]
 type FetchedTopic = ResponseOf<typeof fetch>['responses'][number]
@@ -211,10 +231,12 @@ export function fetchResponse(
   }
 }
 
+/** Builds a response with only a top-level error. */
 export function fetchFailure(error: KafkaErrorName): ResponseOf<typeof fetch> {
   return { ...fetch.response.zero, errorCode: errorCode(error) }
 }
 
+/** Requests the next chunk of the snapshot `id`. `position` is the number of bytes that this node has received so far. */
 export function snapshotRequest(core: Core, id: OffsetAndEpoch, position: number): RequestOf<typeof fetchSnapshot> {
   const partition = {
     partition: 0,
@@ -227,27 +249,28 @@ export function snapshotRequest(core: Core, id: OffsetAndEpoch, position: number
     ...fetchSnapshot.request.zero,
     clusterId: core.options.clusterId,
     replicaId: core.nodeId,
-    maxBytes: snapshotPieceBytes,
+    maxBytes: snapshotChunkBytes,
     topics: [{ name: metadataTopic, partitions: [partition] }],
   }
 }
 
 type SnapshotPartition = ResponseOf<typeof fetchSnapshot>['topics'][number]['partitions'][number]
 
+/** `chunk` is left out for an error. Its `sizeBytes` is the size of the whole snapshot. */
 export function snapshotResponse(
   core: Core,
   error: KafkaErrorName,
   id: OffsetAndEpoch,
-  piece?: { bytes: Uint8Array; sizeBytes: number; position: number },
+  chunk?: { bytes: Uint8Array; sizeBytes: number; position: number },
 ): ResponseOf<typeof fetchSnapshot> {
-  const bytes = piece?.bytes ?? new Uint8Array(0)
+  const bytes = chunk?.bytes ?? new Uint8Array(0)
   const partition: SnapshotPartition = {
     index: 0,
     errorCode: errorCode(error),
     snapshotId: { endOffset: id.endOffset, epoch: id.epoch },
     currentLeader: { leaderId: core.leaderId() ?? -1, leaderEpoch: core.role.epoch },
-    size: piece?.sizeBytes ?? 0,
-    position: piece?.position ?? 0,
+    size: chunk?.sizeBytes ?? 0,
+    position: chunk?.position ?? 0,
     unalignedRecords: { chunks: [bytes], sizeBytes: bytes.length },
   }
   return {
@@ -257,6 +280,7 @@ export function snapshotResponse(
   }
 }
 
+/** Builds a response with only a top-level error. */
 export function snapshotFailure(error: KafkaErrorName): ResponseOf<typeof fetchSnapshot> {
   return { ...fetchSnapshot.response.zero, errorCode: errorCode(error) }
 }

@@ -1,3 +1,6 @@
+// The KRaft controller of one node. It becomes active when the node leads the quorum and has applied everything that was committed.
+// The active controller runs each request's `decide` function on the metadata image, appends the records that it returns, and responds
+// once they are committed. It also fences brokers whose session has expired, and moves leadership back to preferred replicas.
 import { assert } from '../../kafka/base/assert.ts'
 import { lateTimerShare } from '../consensus/fetch-timeout.ts'
 import type { RaftNode } from '../consensus/raft-node.ts'
@@ -17,6 +20,7 @@ import type { MetadataLoader } from './metadata-loader.ts'
 import { encodeMetadataRecords } from './metadata-record-codec.ts'
 import type { MetadataRecord } from './metadata-records.ts'
 import { openSessions, type SessionBook } from './sessions.ts'
+import { BrokerProcessWatches } from './process-watches.ts'
 
 interface ControllerOptions {
   readonly raft: RaftNode
@@ -37,11 +41,7 @@ interface ControllerOptions {
   readonly watch?: BrokerWatch
 }
 
-/**
- * Starts the KRaft controller of one node. Call it before `raft.start()`. It becomes active when this node leads the quorum and knows
- * everything that was committed. From then on, `perform` runs a request's `decide` function, appends the metadata records that it
- * returns, and replies once they are committed. `decide` sees a metadata image that includes uncommitted records.
- */
+/** Call this before `raft.start()`. */
 export function startController(options: ControllerOptions): Controller {
   const { raft, clock } = options
   let active: ActiveController | undefined
@@ -62,10 +62,12 @@ export function startController(options: ControllerOptions): Controller {
   })
   return {
     isActive: () => active !== undefined,
+    /** Resolves to undefined if this node is not the active controller, or stops being it before the records are committed. */
     async perform<Reply>(decide: (state: ControllerState) => ControllerDecision<Reply>): Promise<Reply | undefined> {
       const controller = active
       if (controller === undefined) return undefined
       const { records, reply, kraftVersion } = decide(controller.state())
+      // kraft.version is stored by the Raft layer, and not in a metadata record. `decide` has already validated the upgrade.
       if (kraftVersion !== undefined) {
         const upgradeProblem = raft.upgradeKRaftVersion(kraftVersion, { isTrial: false })
         assert(upgradeProblem === undefined, `controller: kraft.version was not upgraded: ${upgradeProblem}`)
@@ -73,13 +75,17 @@ export function startController(options: ControllerOptions): Controller {
       // A response without records waits too, because it may be based on records that are not committed yet.
       const lastOffset = records.length === 0 ? raft.logEndOffset - 1 : controller.append(records)
       if (lastOffset === undefined) return undefined
-      return (await raft.whenCommitted(lastOffset, controller.epoch)) ? reply : undefined
+      const isCommitted = await raft.whenCommitted(lastOffset, controller.epoch)
+      return isCommitted ? reply : undefined
     },
     heartbeatReceived(request) {
       const { brokerId, brokerEpoch, currentMetadataOffset } = request
-      if (active?.image.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch) return
-      active.inContact.add(brokerId)
+      if (active === undefined) return
+      const isCurrentRegistration = active.image.brokers.get(brokerId)?.brokerEpoch === brokerEpoch
+      if (!isCurrentRegistration) return
+      active.processWatches.recordHeartbeat(brokerId)
       active.sessions.renew(brokerId, currentMetadataOffset, clock.monotonicMs())
+      // A heartbeat can report where the broker's logs end, which helps to elect a leader in an unclean recovery.
       active.sessions.replaceLogEnds(brokerId, readLogEnds(request) ?? [])
     },
     stop() {
@@ -89,25 +95,17 @@ export function startController(options: ControllerOptions): Controller {
   }
 }
 
-/**
- * How long live brokers have to contact a new controller. After that, a refused connection counts against a broker that has not
- * been in contact.
- */
-const firstContactTimeoutMs = 120
-
 const unknownMetadataOffset = -1
 
-/** State that exists only on the active controller: the image including uncommitted records, sessions, watches, timers. */
+/** The state and the timers that exist only while this node is the active controller, for one leader epoch. */
 class ActiveController {
   readonly epoch: number
   readonly sessions: SessionBook
-  /** Brokers that have sent a heartbeat to this controller in this epoch. */
-  readonly inContact = new Set<number>()
-  readonly #activeSinceMs: number
+  /** Detects brokers whose process has ended before their session expires. */
+  readonly processWatches: BrokerProcessWatches
+  /** The metadata, including the records that are not committed yet. */
   image: MetadataImage
   readonly #options: ControllerOptions
-  /** By broker: the watched registration, and how to end the watch. */
-  readonly #watches = new Map<number, { readonly brokerEpoch: number; cancel(): void }>()
   #cancelExpiry: CancelTimer = () => {}
   #cancelBalance: CancelTimer = () => {}
   #hasResigned = false
@@ -115,7 +113,12 @@ class ActiveController {
   constructor(options: ControllerOptions, epoch: number) {
     this.epoch = epoch
     this.#options = options
-    this.#activeSinceMs = options.clock.monotonicMs()
+    this.processWatches = new BrokerProcessWatches({
+      watch: options.watch,
+      ownNodeId: options.raft.nodeId,
+      clock: options.clock,
+      onProcessGone: brokerId => this.#fence(brokerId, 'process-gone'),
+    })
     this.image = options.metadata.image()
     this.sessions = openSessions({
       sessionTimeoutMs: options.defaults.sessionTimeoutMs,
@@ -127,11 +130,10 @@ class ActiveController {
   begin(): void {
     const { raft, logger, defaults, bootstrap } = this.#options
     logger.write('info', 'controller.active', { node: raft.nodeId, epoch: this.epoch, offset: this.image.offset })
-    if (!this.image.features.has('metadata.version')) {
-      this.append(bootstrapRecords(bootstrap, defaults))
-    }
+    const isNewCluster = !this.image.features.has('metadata.version')
+    if (isNewCluster) this.append(bootstrapRecords(bootstrap, defaults))
     this.#scheduleSessionExpiry()
-    this.#updateProcessWatches()
+    this.processWatches.update(this.image.brokers)
     this.#scheduleLeaderBalancing()
   }
 
@@ -141,9 +143,10 @@ class ActiveController {
     this.#hasResigned = true
     this.#cancelExpiry()
     this.#cancelBalance()
-    for (const watch of this.#watches.values()) watch.cancel()
+    this.processWatches.stop()
   }
 
+  /** Returns what a `decide` function gets to see. */
   state(): ControllerState {
     const { raft, clock, defaults, random, digest } = this.#options
     return {
@@ -169,25 +172,29 @@ class ActiveController {
   append(records: readonly MetadataRecord[]): number | undefined {
     const lastOffset = this.#options.raft.append(encodeMetadataRecords(records, metadataVersionOf(this.image)), this.epoch)
     if (lastOffset === undefined) return undefined
-    const { brokers } = this.image
+    const previousBrokers = this.image.brokers
     this.image = evolveImage(this.image, records, { offset: lastOffset + 1, epoch: this.epoch })
     for (const record of records) this.#updateSessions(record, lastOffset)
-    if (this.image.brokers !== brokers) this.#updateProcessWatches()
+    if (this.image.brokers !== previousBrokers) this.processWatches.update(this.image.brokers)
     return lastOffset
   }
 
   #updateSessions(record: MetadataRecord, lastOffset: number): void {
     if (record.type === 'RegisterBrokerRecord' || record.type === 'UnregisterBrokerRecord') this.sessions.forget(record.brokerId)
     if (record.type !== 'BrokerRegistrationChangeRecord') return
-    // In this record, `inControlledShutdown: 1` begins a controlled shutdown, and `fenced: -1` unfences the broker.
-    if (record.inControlledShutdown === 1) this.sessions.shutdownDecided(record.brokerId, lastOffset)
-    if (record.fenced === -1) {
+    const beginsControlledShutdown = record.inControlledShutdown === 1
+    const unfencesBroker = record.fenced === -1
+    if (beginsControlledShutdown) this.sessions.shutdownDecided(record.brokerId, lastOffset)
+    if (unfencesBroker) {
       this.sessions.renew(record.brokerId, unknownMetadataOffset, this.#options.clock.monotonicMs())
       this.#scheduleSessionExpiry()
     }
   }
 
-  /** REPL-20: sets one timer for the earliest time at which a session can expire. Heartbeats do not reset the timer. */
+  /**
+   * REPL-20: sets one timer for the earliest time at which a session can expire. A heartbeat does not move the timer. If no session has
+   * expired when it fires, it is just set again.
+   */
   #scheduleSessionExpiry(): void {
     const { clock, timers } = this.#options
     this.#cancelExpiry()
@@ -214,36 +221,6 @@ class ActiveController {
     assert(broker !== undefined, `controller: broker ${brokerId}, which is to be fenced, is not registered`)
     logger.write('info', 'controller.broker-fenced', { node: raft.nodeId, broker: brokerId, reason })
     this.append(fenceRecords(this.state(), broker))
-  }
-
-  /** Keeps one watch on each unfenced broker other than this node, and fences a broker as soon as its process is gone. */
-  #updateProcessWatches(): void {
-    const { raft, watch } = this.#options
-    if (watch === undefined) return
-    for (const [brokerId, watched] of this.#watches) {
-      const broker = this.image.brokers.get(brokerId)
-      if (broker?.brokerEpoch === watched.brokerEpoch && !broker.fenced) continue
-      watched.cancel()
-      this.#watches.delete(brokerId)
-    }
-    for (const { brokerId, brokerEpoch, fenced, endpoints } of this.image.brokers.values()) {
-      const [endpoint] = endpoints
-      if (fenced || brokerId === raft.nodeId || endpoint === undefined || this.#watches.has(brokerId)) continue
-      // The callback runs when a connection is refused. `wasReached` says whether an earlier connection succeeded.
-      const cancel = watch.watch(endpoint, wasReached => {
-        const isStillWatched = !this.#hasResigned && this.#watches.get(brokerId)?.brokerEpoch === brokerEpoch
-        if (isStillWatched && (wasReached || this.#hasMissedFirstContact(brokerId))) this.#fence(brokerId, 'process-gone')
-      })
-      this.#watches.set(brokerId, { brokerEpoch, cancel })
-    }
-  }
-
-  /**
-   * Live brokers contact a new controller at once. A broker that does not, and cannot be reached, ended together with the old
-   * controller.
-   */
-  #hasMissedFirstContact(brokerId: number): boolean {
-    return !this.inContact.has(brokerId) && this.#options.clock.monotonicMs() - this.#activeSinceMs > firstContactTimeoutMs
   }
 
   /** LEAD-02: periodically moves leaderships back to the preferred replicas. */

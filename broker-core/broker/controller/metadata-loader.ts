@@ -1,13 +1,12 @@
 import type { Logger } from '../../kafka/env/logger.ts'
-import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
+import type { Timers } from '../../kafka/env/clock.ts'
 import type { RaftBatch } from '../consensus/ports.ts'
 import type { RaftListener, RaftNode } from '../consensus/raft-node.ts'
 import { draftImage, type ImageDraft } from './image-draft.ts'
 import { emptyImage, type MetadataDelta, type MetadataImage, type MetadataSubscriber, type MetadataView } from './image.ts'
-import { metadataVersionOf } from './feature-levels.ts'
-import { eachImageRecord } from './image-records.ts'
 import type { MetadataRecord } from './metadata-records.ts'
-import { decodeMetadataRecord, encodeMetadataRecord } from './metadata-record-codec.ts'
+import { decodeMetadataRecord } from './metadata-record-codec.ts'
+import { MetadataSnapshotWriter } from './snapshot-writer.ts'
 
 /**
  * The committed metadata of this node. The loader applies records from the quorum to an image (an immutable view of all
@@ -16,6 +15,7 @@ import { decodeMetadataRecord, encodeMetadataRecord } from './metadata-record-co
  * Usage: `raft.subscribe(metadata.listener)`, then `metadata.snapshotInto(raft)`, then `raft.start()`.
  */
 export interface MetadataLoader extends MetadataView {
+  /** Receives the committed batches and snapshots from the Raft node. */
   readonly listener: RaftListener
   /** Starts to write snapshots to this node's log. */
   snapshotInto(raft: RaftNode, limits?: SnapshotLimits): void
@@ -39,7 +39,7 @@ interface MetadataLoaderOptions {
 
 const defaultLimits: SnapshotLimits = { bytes: 20 * 1024 * 1024, intervalMs: 3_600_000 }
 
-/** The maximum number of pending `whenAtLeast` calls. Further calls return false at once, as if they had timed out. */
+/** The maximum number of callers that wait for an offset with `whenAtLeast`. Further calls return false, as if they had timed out. */
 const waitersMax = 10_000
 
 interface Waiter {
@@ -56,7 +56,7 @@ class Loader implements MetadataLoader {
   readonly #appliedSinceSnapshot = { bytes: 0, batches: 0 }
   #image: MetadataImage
   #waiters: Waiter[] = []
-  #snapshotWriter: SnapshotWriter | undefined
+  #snapshotWriter: MetadataSnapshotWriter | undefined
 
   constructor(options: MetadataLoaderOptions) {
     this.#options = options
@@ -98,14 +98,23 @@ class Loader implements MetadataLoader {
   }
 
   snapshotInto(raft: RaftNode, limits = defaultLimits): void {
-    this.#snapshotWriter = new SnapshotWriter(raft, limits, this.#options, this)
+    this.#snapshotWriter = new MetadataSnapshotWriter({
+      raft,
+      timers: this.#options.timers,
+      logger: this.#options.logger,
+      bytesBetweenSnapshots: limits.bytes,
+      intervalMs: limits.intervalMs,
+      image: () => this.#image,
+      bytesSinceSnapshot: () => this.#appliedSinceSnapshot.bytes,
+      onSnapshotStarted: () => this.#resetSnapshotCounters(),
+    })
   }
 
   sinceSnapshot(): { readonly bytes: number; readonly batches: number } {
     return this.#appliedSinceSnapshot
   }
 
-  resetSnapshotCounters(): void {
+  #resetSnapshotCounters(): void {
     this.#appliedSinceSnapshot.bytes = 0
     this.#appliedSinceSnapshot.batches = 0
   }
@@ -114,7 +123,7 @@ class Loader implements MetadataLoader {
     // A draft collects the changes to an image. `finish` returns them as a delta, whose `next` is the new image.
     const draft = draftImage(emptyImage(this.#options.clusterId))
     applyValues(draft, values, this.#options)
-    this.resetSnapshotCounters()
+    this.#resetSnapshotCounters()
     this.#publish(toReplacementDelta(this.#image, draft.finish(position)))
   }
 
@@ -124,6 +133,7 @@ class Loader implements MetadataLoader {
     for (const value of batch.values) this.#appliedSinceSnapshot.bytes += value.length
     this.#appliedSinceSnapshot.batches += 1
     this.#publish(draft.finish({ offset: batch.lastOffset + 1, epoch: batch.epoch }))
+    // A batch without values only has Raft control records, which do not change the metadata.
     if (batch.values.length > 0) this.#snapshotWriter?.writeIfDue()
   }
 
@@ -137,79 +147,6 @@ class Loader implements MetadataLoader {
   }
 }
 
-/**
- * A snapshot encodes this many records per turn of the event loop. Encoding a large image at once would block the broker for half a second.
- */
-const recordsPerStep = 500
-
-/** Writes a snapshot when enough bytes were applied, or when the interval has passed since the first batch after the last snapshot. */
-class SnapshotWriter {
-  readonly #raft: RaftNode
-  readonly #limits: SnapshotLimits
-  readonly #options: MetadataLoaderOptions
-  readonly #loader: Loader
-  #hasIntervalElapsed = false
-  #isWriting = false
-  #cancelTimer: CancelTimer | undefined
-
-  constructor(raft: RaftNode, limits: SnapshotLimits, options: MetadataLoaderOptions, loader: Loader) {
-    this.#raft = raft
-    this.#limits = limits
-    this.#options = options
-    this.#loader = loader
-  }
-
-  writeIfDue(): void {
-    this.#startIntervalUnlessRunning()
-    const image = this.#loader.image()
-    const isDue = this.#hasIntervalElapsed || this.#loader.sinceSnapshot().bytes >= this.#limits.bytes
-    if (isDue && !this.#isWriting && this.#isNewerThanLastSnapshot(image)) this.#startWriting(image)
-  }
-
-  #startIntervalUnlessRunning(): void {
-    this.#cancelTimer ??= this.#options.timers.after(this.#limits.intervalMs, () => {
-      this.#hasIntervalElapsed = true
-      this.writeIfDue()
-    })
-  }
-
-  #isNewerThanLastSnapshot(image: MetadataImage): boolean {
-    return image.offset > this.#raft.snapshotEndOffset
-  }
-
-  #startWriting(image: MetadataImage): void {
-    this.#isWriting = true
-    this.#hasIntervalElapsed = false
-    this.#cancelTimer?.()
-    this.#cancelTimer = undefined
-    this.#loader.resetSnapshotCounters()
-    this.#encodeAndWrite(image)
-  }
-
-  /** Encodes the image over several turns of the event loop. The image is immutable, so new batches may be applied meanwhile. */
-  #encodeAndWrite(image: MetadataImage): void {
-    const records = eachImageRecord(image)
-    const values: Uint8Array[] = []
-    const encodeNextRecords = (): void => {
-      for (let count = 0; count < recordsPerStep; count++) {
-        const next = records.next()
-        if (next.done === true) return this.#write(image, values)
-        values.push(encodeMetadataRecord(next.value, metadataVersionOf(image)))
-      }
-      this.#options.timers.soon(encodeNextRecords)
-    }
-    encodeNextRecords()
-  }
-
-  #write(image: MetadataImage, values: readonly Uint8Array[]): void {
-    this.#isWriting = false
-    // Meanwhile the leader may have sent a newer snapshot, or the node may have stopped.
-    if (!this.#isNewerThanLastSnapshot(image) || this.#raft.isStopped()) return
-    this.#raft.writeSnapshot(image.offset, values)
-    this.#options.logger.write('info', 'metadata.snapshot', { endOffset: image.offset, epoch: image.epoch })
-  }
-}
-
 function applyValues(
   draft: ImageDraft,
   values: readonly Uint8Array[],
@@ -218,7 +155,7 @@ function applyValues(
   for (const value of values) draft.apply(correct(decodeMetadataRecord(value)))
 }
 
-/** A snapshot replaces everything: what is missing in it was deleted, and the rest may have changed. */
+/** A snapshot replaces the whole image. Subscribers are told that the topics it lacks were deleted, and that all else has changed. */
 function toReplacementDelta(previous: MetadataImage, loaded: MetadataDelta): MetadataDelta {
   const { next } = loaded
   return {
