@@ -1,36 +1,30 @@
 // Reads a partition straight from Kafka's segment and index files, without a broker.
-// A span is a range of bytes in a segment file: a batch, messages in a format from before Kafka 0.11, or damaged bytes. Only a batch has a
-// `header`. `batchSpans` lists the spans from a position on, and `asBatches` converts a span's bytes to batches, skipping damaged ones.
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs'
-import { batchLastOffset, batchMaxTimestamp } from '../../broker-core/kafka/records/batch-header.ts'
+// A span is a range of bytes in a segment file, normally one batch. `batchSpans` lists the spans from a byte position on.
+import { readFileSync } from 'node:fs'
+import { batchLastOffset } from '../../broker-core/kafka/records/batch-header.ts'
 import { decodeTransactionIndex } from '../../broker-core/broker/storage/segments/transaction-index.ts'
 import {
-  batchSpans,
-  fileSizeOf,
-  type BatchSpan,
-  type SegmentFile,
-  asBatches,
-  getMaxTimestamp,
-  readValidBatches,
-} from './batch-spans.ts'
-import { offsetEntries, searchEntries, timeEntries, isValidTimeEntry, findLastValidEntry } from './index-files.ts'
-import type { TimeEntry } from '../contract/views/storage.ts'
+  findBatchAtTime,
+  findIndexEntry,
+  findNewestBatch,
+  findSpanAtOffset,
+  type IndexPosition,
+  listSegmentsFrom,
+  readFromSpan,
+} from './batch-lookup.ts'
+import { batchSpans, fileSizeOf, type SegmentFile, readValidBatches } from './batch-spans.ts'
 import { listSegments, segmentStats } from './segment-list.ts'
-
-const batchBytesMax = 104_857_600
-/** How many damaged bytes are returned at most. */
-const damagedBytesMax = 1_048_576
 
 /** The files of one partition, read-only. A broker may be writing them at the same time. */
 export interface PartitionFiles {
   readonly directory: string
   startOffset(): number
-  /** The offset after the last batch on disk, even if that is incomplete. */
+  /** The offset after the last batch on disk, even if that batch is incomplete. */
   endOffset(): number
   sizeBytes(): number
   /**
-   * Reads from the batch that contains `offset`: at least that batch, otherwise up to `bytesMax`, damaged or not. Empty at the
-   * end of the log.
+   * Reads up to `bytesMax` bytes, starting at the batch that contains `offset`. As in a Fetch, the first batch is returned even if it is
+   * larger. Damaged bytes are included. The result is empty at the end of the log.
    */
   read(offset: number, bytesMax: number): Uint8Array
   /** Finds the batch that contains the offset and how the index leads to it; undefined if there is none. */
@@ -55,38 +49,16 @@ export interface BatchPosition {
   readonly sizeBytes: number
   readonly baseOffset: number
   readonly lastOffset: number
+  /** The entry of the offset index that was used. */
   readonly index: IndexPosition
   /** The number of headers that were read after the index entry, including that of the batch. */
   readonly scannedBatches: number
-}
-
-/** The entry of the offset index that was used. */
-interface IndexPosition {
-  /** The number of entries in the index. */
-  readonly entries: number
-  /** Starts at 1. 0 means that no entry is before the offset, so that reading starts with the segment. */
-  readonly entry: number
-  readonly offset: number
-  readonly position: number
-}
-
-interface FoundBatch {
-  readonly segment: SegmentFile
-  readonly span: BatchSpan
 }
 
 export function partitionFiles(directory: string, logStartOffset: () => number | undefined): PartitionFiles {
   const segments = () => listSegments(directory).segments
   /** Recomputed when the last segment has grown. */
   let cachedEnd: { readonly path: string; readonly size: number; readonly end: number } | undefined
-  const findBatch = (offset: number): FoundBatch | undefined => {
-    const all = segments()
-    const firstIndex = all.findLastIndex(segment => segment.baseOffset <= offset)
-    for (const segment of all.slice(Math.max(0, firstIndex)))
-      for (const span of batchSpans(segment, findIndexEntry(segment, offset).position))
-        if (span.lastOffset >= offset) return { segment, span }
-    return undefined
-  }
   return {
     directory,
     startOffset: () => Math.max(logStartOffset() ?? 0, segments()[0]?.baseOffset ?? 0),
@@ -95,44 +67,17 @@ export function partitionFiles(directory: string, logStartOffset: () => number |
       if (last === undefined) return 0
       const sizeNow = fileSizeOf(last.path)
       if (cachedEnd?.path === last.path && cachedEnd.size === sizeNow) return cachedEnd.end
-      // Scan from the last index entry to the end of the segment.
-      let end = last.baseOffset
-      for (const { lastOffset } of batchSpans(last, findIndexEntry(last, Number.MAX_SAFE_INTEGER).position)) end = lastOffset + 1
-      cachedEnd = { path: last.path, size: sizeNow, end }
-      return end
+      cachedEnd = { path: last.path, size: sizeNow, end: scanEndOffset(last) }
+      return cachedEnd.end
     },
     sizeBytes: () => segments().reduce((sum, segment) => sum + (segmentStats(segment)?.sizeBytes ?? 0), 0),
     read(offset, bytesMax) {
-      const found = findBatch(offset)
-      return found === undefined ? new Uint8Array(0) : readFrom(found, bytesMax)
+      const found = findSpanAtOffset(segments(), offset)
+      return found === undefined ? new Uint8Array(0) : readFromSpan(found, bytesMax)
     },
     locate: offset => locate(segments(), offset),
-    batchAt(timestampMs) {
-      const all = segments()
-      for (const [index, segment] of all.entries()) {
-        const start = findStartPositionByTime(segment, timestampMs, index === all.length - 1)
-        if (start === undefined) continue
-        for (const span of batchSpans(segment, start)) {
-          if (getMaxTimestamp(span) < timestampMs) continue
-          const batches = asBatches(readSpan({ segment, span }), span)
-          const found = batches.find(batch => batchMaxTimestamp(batch, 0) >= timestampMs)
-          if (found !== undefined) return found
-        }
-      }
-      return undefined
-    },
-    newest() {
-      // The newest span is found by headers alone. If its records turn out to be damaged, it is excluded, and the search is repeated.
-      const damagedSpans = new Set<string>()
-      for (;;) {
-        const newestSpan = findNewestSpan(segments(), damagedSpans)
-        if (newestSpan === undefined) return undefined
-        const { timestampMs, span } = newestSpan
-        const batch = asBatches(readSpan(newestSpan), span).find(it => batchMaxTimestamp(it, 0) === timestampMs)
-        if (batch !== undefined) return { batch, timestampMs }
-        damagedSpans.add(toSpanKey(newestSpan))
-      }
-    },
+    batchAt: timestampMs => findBatchAtTime(segments(), timestampMs),
+    newest: () => findNewestBatch(segments),
     batches: offset => batchesFrom(segments(), offset),
     aborted: (from, to) =>
       segments()
@@ -142,27 +87,18 @@ export function partitionFiles(directory: string, logStartOffset: () => number |
   }
 }
 
-const toSpanKey = ({ segment, span }: FoundBatch): string => `${segment.path} ${span.position}`
-
-function* batchesFrom(segments: readonly SegmentFile[], offset: number): Generator<Uint8Array> {
-  const firstIndex = segments.findLastIndex(segment => segment.baseOffset <= offset)
-  for (const segment of segments.slice(Math.max(0, firstIndex)))
-    for (const batch of readValidBatches(segment, findIndexEntry(segment, offset).position))
-      if (batchLastOffset(batch, 0) >= offset) yield batch
+/** Scans the batch headers from the last index entry to the end of the segment. */
+function scanEndOffset(segment: SegmentFile): number {
+  const lastIndexEntry = findIndexEntry(segment, Number.MAX_SAFE_INTEGER)
+  let endOffset = segment.baseOffset
+  for (const { lastOffset } of batchSpans(segment, lastIndexEntry.position)) endOffset = lastOffset + 1
+  return endOffset
 }
 
-function findNewestSpan(
-  segments: readonly SegmentFile[],
-  damagedSpans: ReadonlySet<string>,
-): (FoundBatch & { readonly timestampMs: number }) | undefined {
-  let newestSpan: (FoundBatch & { readonly timestampMs: number }) | undefined
-  for (const segment of segments)
-    for (const span of batchSpans(segment, 0)) {
-      const timestampMs = getMaxTimestamp(span)
-      if (timestampMs <= (newestSpan?.timestampMs ?? -1) || damagedSpans.has(toSpanKey({ segment, span }))) continue
-      newestSpan = { segment, span, timestampMs }
-    }
-  return newestSpan
+function* batchesFrom(segments: readonly SegmentFile[], offset: number): Generator<Uint8Array> {
+  for (const segment of listSegmentsFrom(segments, offset))
+    for (const batch of readValidBatches(segment, findIndexEntry(segment, offset).position))
+      if (batchLastOffset(batch, 0) >= offset) yield batch
 }
 
 export function readIfExists(path: string): Uint8Array {
@@ -196,39 +132,4 @@ function locate(segments: readonly SegmentFile[], offset: number): BatchPosition
     }
   }
   return undefined
-}
-
-/** Returns the last valid entry of the offset index at or before the offset. */
-function findIndexEntry(segment: SegmentFile, offset: number): IndexPosition {
-  const entries = offsetEntries(segment)
-  return { entries: entries.count, ...findLastValidEntry(segment, entries, it => it.offset <= offset).used }
-}
-
-/**
- * The position in the segment at which to start looking for a time. Undefined if all records are older, which is only known for a
- * closed segment: the last entry of its index is its largest timestamp.
- */
-function findStartPositionByTime(segment: SegmentFile, timestampMs: number, isActive: boolean): number | undefined {
-  const timeIndex = timeEntries(segment)
-  const isValid = (entry: TimeEntry) => isValidTimeEntry(segment, entry, findIndexEntry(segment, entry.offset).position)
-  const lastEntry = timeIndex.count === 0 ? undefined : timeIndex.at(timeIndex.count - 1)
-  if (!isActive && lastEntry !== undefined && lastEntry.timestampMs < timestampMs && isValid(lastEntry)) return undefined
-  const { found: olderEntryCount } = searchEntries(timeIndex.count, index => timeIndex.at(index).timestampMs < timestampMs)
-  const lastOlderEntry = olderEntryCount === 0 ? undefined : timeIndex.at(olderEntryCount - 1)
-  return lastOlderEntry === undefined || !isValid(lastOlderEntry) ? 0 : findIndexEntry(segment, lastOlderEntry.offset).position
-}
-
-const readSpan = (found: FoundBatch): Uint8Array => readFrom(found, 0)
-
-/** Reads the whole span, and continues in the same segment up to a total of `bytesMax`. */
-function readFrom({ segment, span }: FoundBatch, bytesMax: number): Uint8Array {
-  const spanBytes = Math.min(span.sizeBytes, span.header === undefined ? damagedBytesMax : batchBytesMax)
-  const length = Math.min(Math.max(spanBytes, bytesMax), fileSizeOf(segment.path) - span.position)
-  const bytes = new Uint8Array(length)
-  const file = openSync(segment.path, 'r')
-  try {
-    return bytes.subarray(0, readSync(file, bytes, 0, length, span.position))
-  } finally {
-    closeSync(file)
-  }
 }

@@ -1,6 +1,5 @@
 // Shows the groups and transactions in a broker's data directory without a running broker, by replaying the internal topics through the
-// coordinators' own state machines. A machine decodes each record into a "fact", which is one change of state, and applies it with
-// `evolve`. Each partition of an internal topic has a state of its own.
+// coordinators' own state machines. Each partition of an internal topic gives a state of its own, so a lookup searches all the states.
 import { emptyClassicGroup } from '../../broker-core/broker/coordinator/groups/classic/classic-group.ts'
 import type { GroupContext } from '../../broker-core/broker/coordinator/groups/common/context.ts'
 import { describeConsumerGroup } from '../../broker-core/broker/coordinator/groups/consumer/describe.ts'
@@ -16,14 +15,10 @@ import { describeTransactionIn, listTransactionsIn } from '../../broker-core/bro
 import { transactionMachine } from '../../broker-core/broker/coordinator/transactions/machine.ts'
 import { defaultTransactionSettings } from '../../broker-core/broker/coordinator/transactions/settings.ts'
 import type { TransactionCoordinator } from '../../broker-core/broker/coordinator/transactions/transaction-coordinator.ts'
-import { type Compression, CompressionError } from '../../broker-core/kafka/env/codec.ts'
+import type { Compression } from '../../broker-core/kafka/env/codec.ts'
 import type { TopicFinder } from '../../broker-core/broker/server/topic-address.ts'
 import type { DirectoryTopic, OpenedDirectory } from './opened-directory.ts'
-import { factsIn } from '../../broker-core/broker/coordinator/runtime/fact-reader.ts'
-import type { Machine } from '../../broker-core/broker/coordinator/runtime/machine.ts'
-import { CorruptRecords } from '../../broker-core/kafka/records/record-reader.ts'
-import { createYielder } from '../base/scheduling/async.ts'
-import type { PartitionFiles } from './partition-files.ts'
+import { createStateLoader } from './coordinator-replay.ts'
 
 export interface StoredParts {
   readonly directory: OpenedDirectory
@@ -31,6 +26,7 @@ export interface StoredParts {
   readonly nowMs: () => number
 }
 
+/** Looks up the directory's topics by name or id. The partition count is inferred from the highest partition that the directory has. */
 export function storedTopicNames(directory: OpenedDirectory): TopicFinder {
   const toCoordinatorTopic = (topic: DirectoryTopic | undefined): CoordinatorTopic | undefined =>
     topic && { name: topic.name, topicId: topic.topicId, partitionCount: (topic.partitions.at(-1)?.partition ?? -1) + 1 }
@@ -77,6 +73,7 @@ export function storedGroups(parts: StoredParts): ReadGroups {
   }
 }
 
+/** A group whose consumers use assign() has offset records, but no group record. A coordinator shows it as an empty classic group. */
 function addGroupsWithOffsetsOnly({ groups, offsets }: GroupsState, nowMs: number): void {
   for (const groupId of offsets.groupIds()) if (!groups.has(groupId)) groups.set(groupId, emptyClassicGroup(groupId, nowMs))
 }
@@ -124,80 +121,4 @@ export async function storedShareStarts(parts: StoredParts) {
       const topic = names.get(topicId)
       return topic === undefined ? [] : [{ groupId, topic, partition, startOffset }]
     })
-}
-
-type StoredMachine<State, Fact> = Pick<Machine<State, never, Fact, never>, 'initial' | 'evolve' | 'decode'>
-
-interface ReplayedState<State> {
-  readonly state: State
-  /** The batches before this offset have been applied to `state`. */
-  readonly endOffset: number
-}
-
-/**
- * Returns a function that loads the coordinator state of each local partition of an internal topic. Each call replays only the batches
- * that are new since the previous one, and skips damaged batches.
- */
-function createStateLoader<State, Fact>(
-  {
-    directory,
-    topic,
-    compression,
-  }: { readonly directory: OpenedDirectory; readonly topic: string; readonly compression: Compression },
-  machine: StoredMachine<State, Fact>,
-): () => Promise<readonly State[]> {
-  const cached = new Map<number, ReplayedState<State>>()
-  const update = async (): Promise<readonly State[]> => {
-    const partitions = directory.topic(topic)?.partitions ?? []
-    for (const { partition, files } of partitions) {
-      const known = cached.get(partition) ?? { state: machine.initial(), endOffset: 0 }
-      cached.set(partition, { state: known.state, endOffset: await replayNewBatches(files, known, { machine, compression }) })
-    }
-    return partitions.flatMap(({ partition }) => cached.get(partition)?.state ?? [])
-  }
-  // Updates run one after another, so that no batch is applied twice.
-  let lastUpdate: Promise<unknown> = Promise.resolve()
-  return () => {
-    const nextUpdate = lastUpdate.then(update, update)
-    lastUpdate = nextUpdate
-    return nextUpdate
-  }
-}
-
-/** Applies the new batches to the state, and returns the offset up to which it is complete. */
-async function replayNewBatches<State, Fact>(
-  files: PartitionFiles,
-  { state, endOffset: from }: ReplayedState<State>,
-  { machine, compression }: { readonly machine: StoredMachine<State, Fact>; readonly compression: Compression },
-): Promise<number> {
-  try {
-    const endOffset = files.endOffset()
-    if (endOffset <= from) return from
-    // An internal topic can have millions of records.
-    const yieldToEventLoop = createYielder()
-    for (const batch of files.batches(from)) {
-      applyBatch(state, batch, { machine, compression })
-      await yieldToEventLoop()
-    }
-    return endOffset
-  } catch (error) {
-    // Ignore file system errors, which have a `code`, so that an unreadable or deleted file does not hide the other partitions.
-    if ((error as NodeJS.ErrnoException).code === undefined) throw error
-    return from
-  }
-}
-
-function applyBatch<State, Fact>(
-  state: State,
-  batch: Uint8Array,
-  { machine, compression }: { readonly machine: StoredMachine<State, Fact>; readonly compression: Compression },
-): void {
-  try {
-    for (const { persisted, timestampMs } of factsIn(batch, compression)) {
-      const fact = machine.decode(persisted, timestampMs)
-      if (fact !== undefined) machine.evolve(state, fact)
-    }
-  } catch (error) {
-    if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error
-  }
 }

@@ -2,21 +2,11 @@
 // that state is a `MetadataImage`. For example, if the record at offset 7 creates a topic, `imageBefore(8)` has the topic, and
 // `imageBefore(7)` doesn't. An image's `offset` is the first offset that it does not include.
 
-import {
-  baseOffsetsIn,
-  checkpointFileName,
-  parseCheckpointFileName,
-  segmentFileName,
-} from '../../../broker-core/kafka/model/file-names.ts'
-import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs'
-import { join } from 'node:path'
 import { evolveImage } from '../../../broker-core/broker/controller/image-draft.ts'
-import { emptyImage, type MetadataImage } from '../../../broker-core/broker/controller/image.ts'
+import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import { decodeMetadataRecord } from '../../../broker-core/broker/controller/metadata-record-codec.ts'
 import type { MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
-import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/codecs/compression.ts'
-import { snapshotValues } from '../../../broker-core/broker/metadata-log/raft-snapshot-files.ts'
 import {
   batchBaseOffset,
   batchIsControl,
@@ -25,7 +15,7 @@ import {
 } from '../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
-import { notFound } from '../../base/failures.ts'
+import { MetadataLogReader, readStartImage } from './metadata-log-reader.ts'
 
 export interface StoredMetadataRecord {
   readonly offset: number
@@ -38,6 +28,7 @@ export interface StoredMetadataRecord {
 export interface MetadataHistory {
   /** The state before the first record in `records`. */
   readonly start: MetadataImage
+  /** Control records and no-op records are left out, so the offsets have gaps. */
   readonly records: readonly StoredMetadataRecord[]
   readonly endOffset: number
   imageBefore(offset: number): MetadataImage
@@ -45,127 +36,97 @@ export interface MetadataHistory {
 
 /** At most this many records are kept. Older ones are applied to the `start` image, and then dropped. */
 const defaultRecordsMax = 50_000
-const chunkBytes = 8_388_608
 /** The position of a batch within its byte array. Here, each batch has an array of its own. */
 const batchStart = 0
 
 /** Reads a metadata log. Later calls read only what was added since. */
 export function openMetadataHistory(directory: string, recordsMax = defaultRecordsMax): { read(): MetadataHistory } {
-  let log = openLog(directory, recordsMax)
+  let history = new GrowingHistory(directory, recordsMax)
   return {
     read() {
-      const isContinued = log.advance()
-      if (!isContinued) {
-        // The log was truncated or replaced.
-        log = openLog(directory, recordsMax)
-        log.advance()
+      const outcome = history.readNewRecords()
+      if (outcome === 'log replaced') {
+        history = new GrowingHistory(directory, recordsMax)
+        history.readNewRecords()
       }
-      return log
+      return history
     },
   }
 }
 
-interface GrowingLog extends MetadataHistory {
-  /** Reads what was added. Returns false if the earlier content is no longer there. */
-  advance(): boolean
-}
+class GrowingHistory implements MetadataHistory {
+  start: MetadataImage
+  readonly records: StoredMetadataRecord[] = []
+  endOffset: number
+  readonly #recordsMax: number
+  readonly #reader: MetadataLogReader
+  readonly #imageBuilder = new ImageBuilder()
 
-function openLog(directory: string, recordsMax: number): GrowingLog {
-  let startImage = readStartImage(directory)
-  const records: StoredMetadataRecord[] = []
-  let endOffset = startImage.offset
-  /** The next read starts in this segment, at `bytePosition`. */
-  let segmentBaseOffset = listSegments(directory).findLast(baseOffset => baseOffset <= endOffset) ?? 0
-  let bytePosition = 0
+  constructor(directory: string, recordsMax: number) {
+    this.start = readStartImage(directory)
+    this.endOffset = this.start.offset
+    this.#recordsMax = recordsMax
+    this.#reader = new MetadataLogReader(directory, this.endOffset)
+  }
 
-  function addBatch(batch: Uint8Array): void {
-    const isNew = batchLastOffset(batch, batchStart) >= endOffset
+  imageBefore(offset: number): MetadataImage {
+    return this.#imageBuilder.buildImageBefore(offset, this)
+  }
+
+  /** Returns `'log replaced'` if the files no longer continue what has been read so far, for example after a truncation. */
+  readNewRecords(): 'up to date' | 'log replaced' {
+    for (const chunk of this.#reader.readNewChunks()) {
+      if (chunk === 'truncated') return 'log replaced'
+      for (const batch of batchesIn(chunk)) {
+        if (this.#isAfterGap(batch)) return 'log replaced'
+        this.#addBatch(batch)
+      }
+      this.#evictOldest()
+    }
+    return 'up to date'
+  }
+
+  /** Whether offsets are missing between the batches that have been read and this batch. */
+  #isAfterGap(batch: Uint8Array): boolean {
+    const hasReadBatches = this.endOffset > this.start.offset
+    return hasReadBatches && batchBaseOffset(batch, batchStart) > this.endOffset
+  }
+
+  #addBatch(batch: Uint8Array): void {
+    const isNew = batchLastOffset(batch, batchStart) >= this.endOffset
     if (!isNew) return
-    endOffset = batchLastOffset(batch, batchStart) + 1
+    this.endOffset = batchLastOffset(batch, batchStart) + 1
     if (batchIsControl(batch, batchStart)) return
     const epoch = batchLeaderEpoch(batch, batchStart)
     for (const { offset, timestampMs, value } of recordsOf(batch, nodeCompression)) {
-      const isAlreadyInStartImage = offset < startImage.offset
+      const isAlreadyInStartImage = offset < this.start.offset
       if (value === null || isAlreadyInStartImage) continue
       const record = decodeMetadataRecord(Uint8Array.from(value))
-      if (record.type !== 'NoOpRecord') records.push({ offset, epoch, atMs: timestampMs, record })
+      if (record.type !== 'NoOpRecord') this.records.push({ offset, epoch, atMs: timestampMs, record })
     }
   }
 
-  function evictOldest(): void {
-    if (records.length <= recordsMax) return
-    const evictedRecords = records.splice(0, records.length - recordsMax)
-    startImage = applyRecords(startImage, evictedRecords)
-  }
-
-  /** Reads the rest of a segment. Returns false if the file is gone or has shrunk, or if its batches don't continue from `endOffset`. */
-  function readSegment(path: string): boolean {
-    const size = statSync(path, { throwIfNoEntry: false })?.size
-    if (size === undefined || size < bytePosition) return false
-    for (;;) {
-      const bytes = readRange(path, bytePosition, Math.min(chunkBytes, size - bytePosition))
-      let consumedBytes = 0
-      for (const batch of batchesIn(bytes)) {
-        const hasReadRecords = endOffset > startImage.offset
-        const leavesGap = batchBaseOffset(batch, batchStart) > endOffset
-        if (hasReadRecords && leavesGap) return false
-        addBatch(batch)
-        consumedBytes += batch.length
-      }
-      // No complete batch is left. A batch that is still being written is read next time.
-      if (consumedBytes === 0) return true
-      bytePosition += consumedBytes
-      evictOldest()
-    }
-  }
-
-  return {
-    get start() {
-      return startImage
-    },
-    get records() {
-      return records
-    },
-    get endOffset() {
-      return endOffset
-    },
-    imageBefore: createImageBuilder(() => ({ start: startImage, records })),
-    advance() {
-      for (const baseOffset of listSegments(directory).filter(it => it >= segmentBaseOffset)) {
-        if (baseOffset !== segmentBaseOffset) bytePosition = 0
-        segmentBaseOffset = baseOffset
-        if (!readSegment(join(directory, segmentFileName(baseOffset, '.log')))) return false
-      }
-      return true
-    },
+  #evictOldest(): void {
+    const excessCount = this.records.length - this.#recordsMax
+    if (excessCount <= 0) return
+    const evictedRecords = this.records.splice(0, excessCount)
+    this.start = applyRecords(this.start, evictedRecords)
   }
 }
 
 /** One image is cached for every 1,000 records. That takes little memory, because images share their unchanged parts. */
 const recordsPerImage = 1_000
 
-/**
- * Returns `imageBefore`, which builds an image by applying records to the nearest earlier one. It remembers two kinds of images:
- * - its last result, because the UI polls for the latest state every few seconds;
- * - images at regular intervals, because a user may step back through the log one record at a time.
- */
-function createImageBuilder(readLog: () => Pick<MetadataHistory, 'start' | 'records'>): MetadataHistory['imageBefore'] {
-  /** In order of their offsets. */
-  let cachedImages: MetadataImage[] = []
-  let lastResult: MetadataImage | undefined
+/** Builds an image by applying records to the nearest earlier image that it remembers. */
+class ImageBuilder {
+  /** Images at regular intervals, in order of their offsets. They help a user who steps back through the log one record at a time. */
+  #cachedImages: MetadataImage[] = []
+  /** The last result helps the UI, which polls for the latest state every few seconds. */
+  #lastResult: MetadataImage | undefined
 
-  /** Returns the newest known image that has no records from `offset` on. */
-  function findBaseImage(start: MetadataImage, offset: number): MetadataImage {
-    const isUsable = (image: MetadataImage) => image.offset >= start.offset && image.offset <= offset
-    const nearestCached = cachedImages.findLast(isUsable) ?? start
-    if (lastResult === undefined || !isUsable(lastResult)) return nearestCached
-    return lastResult.offset > nearestCached.offset ? lastResult : nearestCached
-  }
-
-  return offset => {
-    const { start, records } = readLog()
-    cachedImages = cachedImages.filter(it => it.offset > start.offset)
-    let image = findBaseImage(start, offset)
+  buildImageBefore(offset: number, { start, records }: Pick<MetadataHistory, 'start' | 'records'>): MetadataImage {
+    this.#cachedImages = this.#cachedImages.filter(it => it.offset > start.offset)
+    let image = this.#findBaseImage(start, offset)
     let index = findRecordIndex(records, image.offset)
     const endIndex = findRecordIndex(records, offset)
     // Records are applied in steps that end at multiples of `recordsPerImage`, where the image can be cached.
@@ -173,14 +134,27 @@ function createImageBuilder(readLog: () => Pick<MetadataHistory, 'start' | 'reco
       const nextCacheIndex = (Math.floor(index / recordsPerImage) + 1) * recordsPerImage
       const nextIndex = Math.min(endIndex, nextCacheIndex)
       image = applyRecords(image, records.slice(index, nextIndex))
-      const isNewerThanCache = image.offset > (cachedImages.at(-1)?.offset ?? start.offset)
-      if (nextIndex === nextCacheIndex && isNewerThanCache) cachedImages.push(image)
+      if (nextIndex === nextCacheIndex) this.#cacheIfNewest(image, start)
       index = nextIndex
     }
-    // The image's offset is the one after its last record. The requested one may be higher, because `records` has gaps.
+    // The image now ends after its last record. The requested offset may be higher, so it is set without applying any more records.
     const noMoreRecords: MetadataRecord[] = []
-    lastResult = evolveImage(image, noMoreRecords, { offset, epoch: image.epoch })
-    return lastResult
+    this.#lastResult = evolveImage(image, noMoreRecords, { offset, epoch: image.epoch })
+    return this.#lastResult
+  }
+
+  /** Returns the newest known image that has no records from `offset` on. */
+  #findBaseImage(start: MetadataImage, offset: number): MetadataImage {
+    const isUsable = (image: MetadataImage) => image.offset >= start.offset && image.offset <= offset
+    const nearestCached = this.#cachedImages.findLast(isUsable) ?? start
+    const lastResult = this.#lastResult
+    if (lastResult === undefined || !isUsable(lastResult)) return nearestCached
+    return lastResult.offset > nearestCached.offset ? lastResult : nearestCached
+  }
+
+  #cacheIfNewest(image: MetadataImage, start: MetadataImage): void {
+    const newestImage = this.#cachedImages.at(-1) ?? start
+    if (image.offset > newestImage.offset) this.#cachedImages.push(image)
   }
 }
 
@@ -201,34 +175,4 @@ export function findRecordIndex(records: readonly StoredMetadataRecord[], offset
     else to = middle
   }
   return from
-}
-
-const listSegments = (directory: string): number[] => baseOffsetsIn(readdirSync(directory), '.log')
-
-/** Returns an empty image if the log starts at offset 0. Otherwise loads the oldest snapshot from which the log continues. */
-function readStartImage(directory: string): MetadataImage {
-  const unknownClusterId = ''
-  const empty = emptyImage(unknownClusterId)
-  const [firstOffset = 0] = listSegments(directory)
-  if (firstOffset === 0) return empty
-  const snapshots = readdirSync(directory).flatMap(name => parseCheckpointFileName(name) ?? [])
-  const [oldestSnapshot] = snapshots.filter(it => it.endOffset >= firstOffset).sort((a, b) => a.endOffset - b.endOffset)
-  if (oldestSnapshot === undefined)
-    throw notFound(`the metadata log in ${directory} begins at offset ${firstOffset}, and the snapshot before that is missing`)
-  const values = snapshotValues(readFileSync(join(directory, checkpointFileName(oldestSnapshot))), {
-    compression: nodeCompression,
-    crc32c,
-  })
-  return evolveImage(empty, values.map(decodeMetadataRecord), { offset: oldestSnapshot.endOffset, epoch: oldestSnapshot.epoch })
-}
-
-function readRange(path: string, position: number, length: number): Uint8Array {
-  if (length === 0) return new Uint8Array(0)
-  const file = openSync(path, 'r')
-  try {
-    const bytes = new Uint8Array(length)
-    return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, position))
-  } finally {
-    closeSync(file)
-  }
 }

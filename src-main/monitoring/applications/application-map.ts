@@ -6,10 +6,10 @@ import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import { perRecentSecond, recentMs } from '../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
-import type { Application, ApplicationMap, TopicUse } from '../../contract/views/applications.ts'
-import { knownRecords } from '../../contract/lag.ts'
-import { clientName, isOurOwn as isBrokerbenchClient } from '../diagnosis/libraries.ts'
+import type { ApplicationMap } from '../../contract/views/applications.ts'
+import { isOurOwn as isBrokerbenchClient } from '../diagnosis/libraries.ts'
 import type { GroupTopicProgress } from '../../admin/topics/topic-consumers.ts'
+import { ApplicationMapBuilder, type MutableTopicUse } from './application-map-builder.ts'
 import { ApplicationModel, type GroupLink, toEvidence } from './application-model.ts'
 import { isStreamsThreadClient } from './client-ids.ts'
 
@@ -38,7 +38,7 @@ export function buildApplicationMap({
   groupProgress,
   traffic,
 }: MapSources): Pick<ApplicationMap, 'applications' | 'uses'> {
-  const builder = new MapBuilder(topics)
+  const builder = new ApplicationMapBuilder(topics)
   for (const { group, topic, total: totalLag, perSecond } of groupProgress) {
     const use = builder.getOrAddUse(builder.getOrAddGroup(group), 'reads', topic)
     use.total = totalLag
@@ -71,8 +71,8 @@ export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (grou
   const recentEvidence = toEvidence(recent)
   const streamsThreadKeys = new Set(all.clients.filter(it => isStreamsThreadClient(it.clientId)).map(it => it.key))
   const runningMemberKeys = new Set(recentEvidence.members.map(it => it.client))
-  // A restart gives a Kafka Streams application new client ids, but its old producers stay on the map. They can be linked to the group
-  // only through the old stream threads that were its members. So these count too, unlike other former members.
+  // Former members are left out, except for the threads of Kafka Streams. A restarted Streams application has new client ids, while its
+  // old producers stay on the map. Only the old threads, which were members, still link those producers to the group.
   const formerStreamsMembers = allEvidence.members.filter(
     it => streamsThreadKeys.has(it.client) && !runningMemberKeys.has(it.client),
   )
@@ -85,6 +85,30 @@ export function modelClients({ all, recent }: ObservedTraffic, hasOffsets: (grou
     lookups: [],
     fetchers: allEvidence.fetchers,
   })
+}
+
+/**
+ * Adds the consumers with their fetch rates. A Fetch request names no group, so if a client consumes a topic in several groups,
+ * its rate cannot be split. Those uses keep the rate that was computed from their commits.
+ */
+function addConsumers(builder: ApplicationMapBuilder, traffic: IndexedTraffic): void {
+  const { recent, clients } = traffic
+  const fetchRates = new Map<MutableTopicUse, number>()
+  const ambiguousUses = new Set<MutableTopicUse>()
+  for (const { client: key, topic, counts, shareGroup } of recent.consumed.filter(it => isStillConsuming(it, recent.asOfMs))) {
+    const client = clients.get(key)
+    if (client === undefined || isBrokerbenchClient(client)) continue
+    const groupIds = shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]
+    const groups = groupIds.map(group => builder.getOrAddGroup(group))
+    const applications = groups.length === 0 ? [builder.getOrAddClient(client)] : groups
+    const { offsets: fetchedRecords } = counts
+    for (const application of applications) {
+      const use = builder.getOrAddUse(application, 'reads', topic)
+      fetchRates.set(use, (fetchRates.get(use) ?? 0) + perRecentSecond(fetchedRecords, recent.asOfMs))
+      if (groups.length > 1) ambiguousUses.add(use)
+    }
+  }
+  for (const [use, perSecond] of fetchRates) if (!ambiguousUses.has(use)) use.perSecond = perSecond
 }
 
 /** Returns the groups for which a client may be consuming a topic. */
@@ -101,36 +125,16 @@ function listConsumingGroups({ model, progressByGroup }: IndexedTraffic, client:
   return [...new Set(links.map(it => it.groupId))]
 }
 
-/**
- * Adds the consumers with their fetch rates. A Fetch request names no group, so if a client consumes a topic in several groups,
- * its rate cannot be split. Those uses keep the rate that was computed from their commits.
- */
-function addConsumers(builder: MapBuilder, traffic: IndexedTraffic): void {
-  const { recent, clients } = traffic
-  const fetchRates = new Map<Use, number>()
-  const ambiguousUses = new Set<Use>()
-  for (const { client: key, topic, counts, positions, shareGroup } of recent.consumed) {
-    // A consumer that has stopped consuming the topic may stay connected, so only a recent Fetch request counts. `positions` has the
-    // last one for each partition. Share consumers have no positions, so they always count.
-    const hasStoppedFetching = positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)
-    if (shareGroup === undefined && hasStoppedFetching) continue
-    const client = clients.get(key)
-    if (client === undefined || isBrokerbenchClient(client)) continue
-    const groupIds = shareGroup === undefined ? listConsumingGroups(traffic, key, topic) : [shareGroup]
-    const groups = groupIds.map(group => builder.getOrAddGroup(group))
-    const applications = groups.length === 0 ? [builder.getOrAddClient(client)] : groups
-    const { offsets: fetchedRecords } = counts
-    for (const application of applications) {
-      const use = builder.getOrAddUse(application, 'reads', topic)
-      fetchRates.set(use, (fetchRates.get(use) ?? 0) + perRecentSecond(fetchedRecords, recent.asOfMs))
-      if (groups.length > 1) ambiguousUses.add(use)
-    }
-  }
-  for (const [use, perSecond] of fetchRates) if (!ambiguousUses.has(use)) use.perSecond = perSecond
+/** A consumer that has stopped consuming a topic may stay connected, so it counts only if it has recently fetched one of the partitions. */
+function isStillConsuming({ shareGroup, positions }: ClientActivity['consumed'][number], nowMs: number): boolean {
+  // The fetches of a share consumer are not tracked by partition, so it always counts.
+  if (shareGroup !== undefined) return true
+  return positions.some(({ requestedMs: lastFetchMs }) => nowMs - lastFetchMs < recentMs)
 }
 
+/** Adds every client that has produced to a topic. A producer that belongs to a group's application is shown as that group. */
 function addProducers(
-  builder: MapBuilder,
+  builder: ApplicationMapBuilder,
   { all, recent, clients, model }: IndexedTraffic,
   createdMs: MapSources['createdMs'],
 ): void {
@@ -152,55 +156,3 @@ function addProducers(
     use.idleSinceMs = use.perSecond > 0 ? null : lastMs
   }
 }
-
-/** A use that is still being filled in. Its lag is in `total`, from which `build` derives the deprecated number `lag`. */
-type Use = { -readonly [Name in Exclude<keyof TopicUse, 'lag'>]: TopicUse[Name] }
-type ApplicationDraft = Omit<Application, 'clients'> & { readonly clients: Set<string> }
-
-/** Collects the map. The entries that it returns are mutable, and the callers fill them in. */
-class MapBuilder {
-  readonly #topics: ReadonlySet<string>
-  readonly #applications = new Map<string, ApplicationDraft>()
-  readonly #uses = new Map<string, Use>()
-
-  constructor(topics: ReadonlySet<string>) {
-    this.#topics = topics
-  }
-
-  getOrAddGroup(group: string): ApplicationDraft {
-    return this.#getOrAddApplication('group', group)
-  }
-
-  getOrAddClient(client: ObservedClient): ApplicationDraft {
-    const application = this.#getOrAddApplication('client', clientName(client))
-    application.clients.add(client.key)
-    return application
-  }
-
-  getOrAddUse({ id: application }: ApplicationDraft, does: Use['does'], topic: string): Use {
-    const key = `${topic} ${does} ${application}`
-    const use = this.#uses.get(key) ?? { application, topic, does, perSecond: null, total: null, idleSinceMs: null }
-    this.#uses.set(key, use)
-    return use
-  }
-
-  build(): Pick<ApplicationMap, 'applications' | 'uses'> {
-    const uses = sortByKey(this.#uses)
-      .filter(use => this.#topics.has(use.topic))
-      .map(use => ({ ...use, lag: use.total && knownRecords(use.total) }))
-    const usedApplicationIds = new Set(uses.map(use => use.application))
-    const applications = sortByKey(this.#applications).filter(it => usedApplicationIds.has(it.id))
-    return { applications: applications.map(it => ({ ...it, clients: [...it.clients].sort() })), uses }
-  }
-
-  #getOrAddApplication(kind: 'group' | 'client', name: string): ApplicationDraft {
-    const id = `${kind} ${name}`
-    const isGroup = kind === 'group'
-    const application = this.#applications.get(id) ?? { id, name, isGroup, clients: new Set() }
-    this.#applications.set(id, application)
-    return application
-  }
-}
-
-const sortByKey = <Value>(byKey: ReadonlyMap<string, Value>): Value[] =>
-  [...byKey].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, value]) => value)

@@ -15,20 +15,16 @@ interface ErrorAdvice {
   readonly fix: string
 }
 
-/** Returns a function that builds the table entries of one class, as in `fatal(fix, cause)`. */
-const advise =
-  (errorClass: ErrorClass) =>
-  (fix: string, cause?: string): Omit<ErrorAdvice, 'cause'> & { readonly cause: string | undefined } => ({
-    errorClass,
-    fix,
-    cause,
-  })
-const retriable = advise('retriable')
-const fatal = advise('fatal')
+/** Without a `cause`, Kafka's own description of the error is shown. */
+type TableEntry = Omit<ErrorAdvice, 'cause'> & { readonly cause: string | undefined }
+
+const routine = (fix: string, cause?: string): TableEntry => ({ errorClass: 'routine', fix, cause })
+const retriable = (fix: string, cause?: string): TableEntry => ({ errorClass: 'retriable', fix, cause })
+const fatal = (fix: string, cause?: string): TableEntry => ({ errorClass: 'fatal', fix, cause })
 
 // Entries that several errors share.
-const protocolStep = advise('routine')('Nothing to fix: the client library handles it.')
-const adminResult = advise('routine')('Nothing to fix, unless the caller expected another result.')
+const protocolStep = routine('Nothing to fix: the client library handles it.')
+const adminResult = routine('Nothing to fix, unless the caller expected another result.')
 const betweenBrokers = retriable('Check the logs of the brokers and controllers. Applications do not send this request.')
 const leaderMoved = retriable(
   'Check that all brokers are running, and that the client refreshes its metadata and can reach the new leader.',
@@ -69,12 +65,12 @@ const lostProducerState = retriable(
 )
 const staleSession = retriable('Check for two threads that share one consumer, and for brokers that keep restarting.')
 
-/** The type requires an entry for every error of the protocol. Without a cause, Kafka's own description of the error is used. */
-const table: Readonly<Record<KafkaErrorName, ReturnType<typeof fatal>>> = {
+/** The type requires an entry for every error of the protocol. */
+const table: Readonly<Record<KafkaErrorName, TableEntry>> = {
   UNKNOWN_SERVER_ERROR: retriable(
     "Check the broker's log, its disks and its connections to the other brokers. For a producer, also check how its library compresses batches.",
   ),
-  NONE: advise('routine')('Nothing to fix.', 'The request succeeded.'),
+  NONE: routine('Nothing to fix.', 'The request succeeded.'),
   OFFSET_OUT_OF_RANGE: retriable(
     "Reset the group's offsets, or set auto.offset.reset to earliest or latest.",
     'The offset was deleted or lies past the end of the partition, and the consumer does not reset it.',
@@ -243,6 +239,11 @@ const table: Readonly<Record<KafkaErrorName, ReturnType<typeof fatal>>> = {
   CONTROLLER_ID_NOT_REGISTERED: adminResult,
 }
 
+export const adviceFor = (error: KafkaErrorName): ErrorAdvice => ({
+  ...table[error],
+  cause: table[error].cause ?? errorMessage(error),
+})
+
 const notRegistered = {
   cause: 'the subject or schema is not registered',
   fix: 'Register the schema or enable auto.register.schemas, and check the subject name strategy. A lookup needs an identical schema.',
@@ -278,7 +279,9 @@ const registryTable: Readonly<Record<number, Omit<ErrorAdvice, 'errorClass'>>> =
 export const unknownSchemaIdFix =
   'Use the same schema registry in producers and consumers. If the registry was reset, restart the producers, which cache ids.'
 
+/** Returns undefined for an error that the user need not fix. */
 export function registryAdviceFor(code: number, message: string) {
+  // The message has this name if a property was added to a JSON schema that already allows any property.
   if (message.includes('PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL')) {
     const fix = 'Start the subject again with "additionalProperties": false, or change its compatibility level.'
     return { cause: 'the schema is incompatible', fix }
@@ -287,8 +290,3 @@ export function registryAdviceFor(code: number, message: string) {
   const fallsBackToStatus = /^(409|422)\d\d$/.test(String(code))
   return registryTable[code] ?? (fallsBackToStatus ? registryTable[Math.floor(code / 100)] : undefined)
 }
-
-export const adviceFor = (error: KafkaErrorName): ErrorAdvice => ({
-  ...table[error],
-  cause: table[error].cause ?? errorMessage(error),
-})

@@ -7,6 +7,7 @@ import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { oncePer } from '../../base/once.ts'
 import type { FindingId } from '../../contract/finding-ids.ts'
 import type { Finding, FindingLevel, Verdict } from '../../contract/views/findings.ts'
+import { type DraftRole, draftRoles, dropExplainedEffects } from './causes-and-effects.ts'
 import type { Harm } from './harm.ts'
 import { distinct, fitHeadline, joinSentences, mentions, stripBidiControls } from './wording.ts'
 import { formatList } from '../../shared/text/lists.ts'
@@ -21,28 +22,6 @@ export type Basis =
   | { readonly level: 'risk'; readonly harmless: string }
   | { readonly level: 'hint'; readonly harmless?: string }
 
-/** What part a draft plays in an incident. Within a level, drafts are sorted in this order. */
-const roles = [
-  'outage', // Brokers or replicas are unavailable.
-  'fault', // The user has injected a fault.
-  'error', // The brokers have returned an error to a client.
-  'cause', // A reason for a consumer to stall, such as a late poll. Below, a "cause" is any draft that can explain another.
-  'redelivery', // A consumer receives the same records again and again.
-  'other', // The default.
-  'symptom', // An effect, such as a growing lag.
-  'advice', // A setting could be better. This never becomes the headline of a page.
-] as const
-type Role = (typeof roles)[number]
-
-/** A draft with the role on the left can be the cause of drafts with the roles on the right, its effects. It then hides them. */
-const explainedRoles: Partial<Readonly<Record<Role, readonly Role[]>>> = {
-  fault: ['cause', 'redelivery', 'symptom'],
-  error: ['redelivery', 'symptom'],
-  cause: ['redelivery', 'symptom'],
-  redelivery: ['symptom'],
-}
-const effectRoles: ReadonlySet<Role> = new Set(Object.values(explainedRoles).flat())
-
 /** `about` is the client, group or other entity that the draft concerns. `lines` are configuration snippets, one per client library. */
 export interface DraftContent
   extends Pick<Finding, 'sentence' | 'evidence' | 'cure' | 'about'>,
@@ -52,7 +31,8 @@ export interface DraftContent
   readonly of?: string
   /** Drafts with the same `id` and the same text here are merged, even if they are about different clients or groups. */
   readonly sharedCause?: string
-  readonly role?: Role
+  /** The part that it plays in an incident, such as `cause` or `symptom`. This decides which drafts it explains, and how it is sorted. */
+  readonly role?: DraftRole
   /** When it last occurred. Absent for a current state. */
   readonly lastMs?: number
   readonly occurrences?: number
@@ -61,8 +41,6 @@ export interface DraftContent
 /** The result of a check. */
 export type Draft = DraftContent & Basis
 
-/** A cause explains effects for this long after it last occurred: an eviction or a stall may follow a session timeout later. */
-const aftermathMs = 60_000
 const levels: readonly FindingLevel[] = ['problem', 'risk', 'hint']
 const tones: Readonly<Record<FindingLevel, Verdict['tone']>> = { problem: 'bad', risk: 'warn', hint: 'info' }
 
@@ -71,87 +49,24 @@ export function determineLevel(basis: Basis): FindingLevel {
   return basis.harm === undefined ? 'risk' : 'problem'
 }
 
+/** Advice says that a setting could be better. It never becomes the headline of a page. */
 export const isAdvice = (draft: Draft): boolean => draft.role === 'advice'
 
 /** Sorts by level, and within a level by role. */
 function compareWorstFirst(one: Draft, other: Draft): number {
   const byLevel = levels.indexOf(determineLevel(one)) - levels.indexOf(determineLevel(other))
-  return byLevel || roles.indexOf(one.role ?? 'other') - roles.indexOf(other.role ?? 'other')
+  return byLevel || draftRoles.indexOf(one.role ?? 'other') - draftRoles.indexOf(other.role ?? 'other')
 }
 
-/** Drafts with the same key are merged. `about.records` is left out, so that the key stays the same if it points to other records. */
+/** Drafts with the same key are merged. The key ignores which records a draft points to, so it stays the same while a consumer advances. */
 export const toDraftKey = ({ id, about, of: qualifier = '', sharedCause }: Draft): string =>
   JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, qualifier]])
 
-const namesGroup = ({ groups }: Draft): boolean => groups !== undefined && groups.length > 0
-
 /** Drops the drafts that another one explains, sorts the rest with the worst first, and merges those with the same key. */
 export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
-  const ranked = dropExplainedEffects(drafts, nowMs).sort(compareWorstFirst)
+  const isProblem = (draft: Draft) => determineLevel(draft) === 'problem'
+  const ranked = dropExplainedEffects(drafts, nowMs, isProblem).sort(compareWorstFirst)
   return [...groupedBy(ranked, toDraftKey).values()].map(mergeDrafts)
-}
-
-/** A client or a group that a draft is about. Causes are matched with effects that have the same subject. */
-type SubjectKey = `client ${string}` | `group ${string}`
-
-function dropExplainedEffects(drafts: readonly Draft[], nowMs: number): Draft[] {
-  const causes = drafts.filter(it => explainedRoles[it.role ?? 'other'] !== undefined)
-  const causesBySubject = groupedBy(
-    causes.flatMap(cause => listCauseSubjects(cause).map(subject => ({ subject, cause }))),
-    it => it.subject,
-  )
-  const sharedClients = findClientsInSeveralGroups(drafts)
-  const hasCauseAt = (subject: SubjectKey, effect: Draft): boolean => {
-    // Example: billing and shipping both use the client id "rdkafka". A cause that names only this id could be in either application,
-    // so it must not hide an effect in billing.
-    const mustNameGroup = sharedClients.has(subject) && namesGroup(effect)
-    const candidates = causesBySubject.get(subject) ?? []
-    return candidates.some(({ cause }) => (!mustNameGroup || namesGroup(cause)) && explains(cause, effect, nowMs))
-  }
-  return drafts.filter(draft => !listEffectSubjects(draft).some(subject => hasCauseAt(subject, draft)))
-}
-
-/** Returns the subjects that have effects in more than one group. These are client ids that several groups use, such as "rdkafka". */
-function findClientsInSeveralGroups(drafts: readonly Draft[]): Set<SubjectKey> {
-  const firstGroups = new Map<SubjectKey, string>()
-  const sharedSubjects = new Set<SubjectKey>()
-  for (const draft of drafts) {
-    const group = draft.groups?.[0]
-    if (group === undefined) continue
-    for (const subject of listEffectSubjects(draft)) {
-      if (!firstGroups.has(subject)) firstGroups.set(subject, group)
-      if (firstGroups.get(subject) !== group) sharedSubjects.add(subject)
-    }
-  }
-  return sharedSubjects
-}
-
-const toClientSubject = (clientId: string): SubjectKey => `client ${clientId}`
-const toGroupSubject = (group: string): SubjectKey => `group ${group}`
-
-/** A cause can explain effects on any of its clients and groups. */
-function listCauseSubjects({ clients = [], groups = [] }: Draft): SubjectKey[] {
-  return [...clients.map(toClientSubject), ...groups.map(toGroupSubject)]
-}
-
-/** An effect is matched by its clients, or by its groups if it names no client. Empty for a role that nothing explains. */
-function listEffectSubjects({ clients = [], groups = [], role = 'other' }: Draft): SubjectKey[] {
-  if (!effectRoles.has(role)) return []
-  return clients.length > 0 ? clients.map(toClientSubject) : groups.map(toGroupSubject)
-}
-
-function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
-  if (!explainedRoles[cause.role ?? 'other']?.includes(effect.role ?? 'other')) return false
-  // Clients with the same default id, but in different groups, are different applications.
-  const bothNameGroups = namesGroup(cause) && namesGroup(effect)
-  if (bothNameGroups && !cause.groups?.some(it => effect.groups?.includes(it))) return false
-  // A cause that occurred only once may be a coincidence, so it must not hide redeliveries or symptoms that have become a problem.
-  const isRedeliveryOrSymptom = effect.role === 'redelivery' || effect.role === 'symptom'
-  const isSingleEvent = (cause.occurrences ?? 1) < 2
-  if (isSingleEvent && isRedeliveryOrSymptom && determineLevel(effect) === 'problem') return false
-  const effectMs = effect.lastMs ?? nowMs
-  const aftermathEndMs = (cause.lastMs ?? nowMs) + aftermathMs
-  return effectMs >= (cause.sinceMs ?? 0) && effectMs <= aftermathEndMs
 }
 
 /** Keeps the texts of the first draft, which is the worst, and adds the clients, groups and topics of the others. */

@@ -11,7 +11,7 @@ import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
-import { clientName, identifyLibrary, isTool, type Library } from '../libraries.ts'
+import { clientName, isTool } from '../libraries.ts'
 import * as librarySettings from '../library-settings.ts'
 import { distinct } from '../wording.ts'
 import {
@@ -24,6 +24,7 @@ import {
   rowsOfTopic,
   toOccurrences,
 } from './client-context.ts'
+import { findUnreadCodec } from './unread-codecs.ts'
 
 const listGroupIds = (context: ClientContext, consumed: ConsumedTopic): string[] =>
   distinct(listGroupOffsets(context, consumed).map(it => it.groupId))
@@ -34,7 +35,7 @@ export const abortedRecordsRead: Check = context =>
     const client = context.clientOf(consumed)
     const { aborted } = consumed.counts
     if (aborted.total === 0 || isTool(client)) return []
-    // The isolation level is that of the latest fetch.
+    // The consumer has used read_uncommitted before. `isReadCommitted` is the isolation level of its latest fetch.
     const hasSwitchedToReadCommitted = consumed.isReadCommitted
     return clientDraft([client], {
       id: 'aborted-records-read',
@@ -78,8 +79,8 @@ export const positionLost: Check = context =>
   })
 
 /**
- * A reset counts only if the consumer got to the deleted offset by consuming, or from its group's committed offset. Otherwise the
- * application sought to that offset on purpose.
+ * Returns the consumer's last forward reset in a partition, if it got to the deleted offset by consuming, or from its group's committed
+ * offset. Otherwise the application has called seek() with that offset on purpose.
  */
 function findUnintendedReset(context: ClientContext, consumed: ConsumedTopic, { jump: reset, partition }: Position) {
   if (reset === null) return undefined
@@ -94,6 +95,7 @@ export const missingCodec: Check = context =>
   context.activity.consumed.flatMap(consumed => {
     const unreadCodec = findUnreadCodec(context, consumed)
     if (unreadCodec === undefined) return []
+    // `hasStopped` is false if the consumer may also just be slow.
     const { codec, hasStopped, position } = unreadCodec
     // Null unless the consumer has been sent the same records more than once.
     const { repeat: redelivery } = position
@@ -116,55 +118,10 @@ export const missingCodec: Check = context =>
       occurrences: 1 + (redelivery?.times ?? 0),
     })
     const groups = listGroupIds(context, consumed)
-    return groups.length === 0 ? [draft] : groups.map(group => ({ ...draft, of: `${consumed.topic} ${group}`, groups: [group] }))
+    if (groups.length === 0) return [draft]
+    // Each of the consumer's groups gets a finding of its own.
+    return groups.map(group => ({ ...draft, of: `${consumed.topic} ${group}`, groups: [group] }))
   })
-
-interface UnreadCodec {
-  readonly codec: Position['codecs'][number]
-  readonly position: Position
-  /** True if the consumer behaves as its library does without the package, and false if that is only possible. */
-  readonly hasStopped: boolean
-}
-
-/** Finds a batch that the consumer has never read past, in a codec for which its library needs an extra package. */
-function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic): UnreadCodec | undefined {
-  const library = identifyLibrary(context.clientOf(consumed))?.library
-  if (library === undefined) return undefined
-  // `codecPackage` returns an object with install instructions, which has a key for each library that lacks the codec.
-  const needsPackage = (codec: UnreadCodec['codec']) => library in librarySettings.codecPackage(codec)
-  const hasReceivedRecords = consumed.counts.deliveries.total > 0
-  // The position of a closed connection counts only if the consumer has received records in the period that is being checked.
-  const positions = consumed.positions.filter(it => it.isConnected || hasReceivedRecords)
-  for (const position of positions) {
-    // `position.codecs` are the codecs of the batches at the fetch offset. `codecsRead` are those that the consumer has got past before.
-    const codec = position.codecs.find(it => needsPackage(it) && !consumed.codecsRead.includes(it))
-    if (codec === undefined) continue
-    const groupCommits = listCommitted(context, consumed, position.partition)
-    const hasCommittedPastBatch = groupCommits.some(it => it.offset > position.offset)
-    if (hasCommittedPastBatch) continue
-    if (hasStoppedAtBatch(library, position)) return { codec, position, hasStopped: true }
-    const hasGroup = groupCommits.length > 0
-    if (hasGroup && mayHaveStoppedAtBatch(context, library, position)) return { codec, position, hasStopped: false }
-  }
-  return undefined
-}
-
-/** A batch that was delivered this often at the same offset is not being processed. */
-const stuckDeliveriesMin = 3
-
-/** kafkajs disconnects for good at the first batch that it cannot decompress. The others, such as aiokafka, fetch it again. */
-function hasStoppedAtBatch(library: Library, { isConnected, repeat: redelivery, deliveries }: Position): boolean {
-  if (library === 'kafkajs') return !isConnected
-  return redelivery !== null && deliveries >= stuckDeliveriesMin
-}
-
-const codecPauseMinMs = 5_000
-
-/** kafka-python throws once and stops fetching. A slow handler looks the same to the brokers, so a pause is no proof. */
-function mayHaveStoppedAtBatch({ activity }: ClientContext, library: Library, { deliveredMs }: Position): boolean {
-  const hasPausedSinceDelivery = deliveredMs !== null && activity.asOfMs - deliveredMs >= codecPauseMinMs
-  return library === 'kafka-python' && hasPausedSinceDelivery
-}
 
 /** A consumer looks up the latest offset soon after it has learned that its group has none. */
 const resetWithinMs = 10_000
@@ -196,11 +153,11 @@ export const startedAtEnd: Check = context =>
 /** Finds the group whose missing offset made the consumer start at the end of a partition that had records. */
 function findResetToEnd(context: ClientContext, consumed: ConsumedTopic, { partition, startAtEnd }: Position) {
   if (startAtEnd === null) return undefined
-  const { offset, atMs } = startAtEnd
-  const logStart = context.topics.get(consumed.topic)?.startOffset?.(partition) ?? offset
-  const skipped = offset - logStart
-  // Shortly before the reset, OffsetFetch must have told the client that the group has no committed offset.
-  const hadNoOffset = ({ missingMs: toldAtMs }: CommittedPartition) => toldAtMs <= atMs && atMs - toldAtMs < resetWithinMs
+  const { offset: endOffset, atMs } = startAtEnd
+  const logStartOffset = context.topics.get(consumed.topic)?.startOffset?.(partition)
+  const skipped = logStartOffset === undefined ? 0 : endOffset - logStartOffset
+  // `missingMs` is when OffsetFetch told the client that the group has no committed offset. That must be shortly before the reset.
+  const hadNoOffset = ({ missingMs }: CommittedPartition) => missingMs <= atMs && atMs - missingMs < resetWithinMs
   const groupsWithoutOffset = listCommitted(context, consumed, partition).filter(hadNoOffset)
   const [mostRecent] = groupsWithoutOffset.sort((one, other) => other.missingMs - one.missingMs)
   if (mostRecent === undefined || skipped <= 0) return undefined

@@ -5,7 +5,6 @@
 // - `harm` is the damage that was observed, and `harmless` tells the user when the finding can be ignored.
 // - `role: 'cause'` hides the findings that are only its effects, such as a growing lag.
 import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { Count } from '../../../../broker-core/traffic/tally.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'
@@ -16,31 +15,13 @@ import { clientDraft, type Check, type ClientContext, doubleTimeout, rowsOfClien
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Draft } from '../finding.ts'
 import { formatList } from '../../../shared/text/lists.ts'
+import { type DifferingPair, findDifferingPair, type SubscribedMember } from './differing-subscriptions.ts'
 
-/**
- * A group member, which was seen from `firstMs` to `lastMs`, and has had its current subscription since `topicsSinceMs`.
- * `subscription` is the sorted list of its topics as one string, for comparisons.
- */
-type Subscriber = ObservedMember & { readonly topics: readonly string[]; readonly subscription: string }
-
-/** How long the subscriptions of two members must have differed before that is reported. */
-const mismatchMinMs = 3_000
-/** How long a rolling deployment may take. In that time, the old and the new version of an application may differ. */
-const deploymentMaxMs = 120_000
-/** Members that start or stop within this time of each other do so together. */
-const simultaneousMs = 1_000
-/** Members are compared in pairs, so only about this many of a group are compared. */
-const comparedMembersMax = 200
-
-/**
- * Reports a group whose members subscribe to different topics.
- * Example: two members start together, one subscribed to orders and one to payments. That is reported after 3 s. If the second starts
- * later and subscribes to both, it may be a new version in a rolling deployment, and is reported only after 2 minutes.
- */
+/** Reports a group whose members subscribe to different topics, unless that may be due to a rolling deployment. */
 export const mixedSubscriptions: Check = context => {
   const subscribers = context.activity.members.flatMap(({ topics, ...member }) => {
     const isActive = member.assigned !== null && member.counts.heartbeats.total > 0
-    if (!isActive || !topics?.length) return []
+    if (!isActive || topics === null || topics.length === 0) return []
     return { ...member, topics, subscription: topics.toSorted().join(', ') }
   })
   return [...groupedBy(subscribers, it => it.groupId).values()].flatMap(members => {
@@ -49,66 +30,17 @@ export const mixedSubscriptions: Check = context => {
   })
 }
 
-interface DifferingPair {
-  /** The member that subscribed first. */
-  readonly older: Subscriber
-  readonly newer: Subscriber
-}
-
-function findDifferingPair(members: readonly Subscriber[]): DifferingPair | undefined {
-  if (members.every(it => it.subscription === members[0]?.subscription)) return undefined
-  const comparedMembers = selectCompared(members)
-  const oldestFirst = comparedMembers.toSorted((one, other) => one.topicsSinceMs - other.topicsSinceMs)
-  for (const [index, older] of oldestFirst.entries()) {
-    const newer = oldestFirst.slice(index + 1).find(it => haveDifferedTooLong(older, it, comparedMembers))
-    if (newer !== undefined) return { older, newer }
-  }
-  return undefined
-}
-
-function haveDifferedTooLong(older: Subscriber, newer: Subscriber, members: readonly Subscriber[]): boolean {
-  if (older.subscription === newer.subscription) return false
-  // How long both members were active with their different subscriptions.
-  const overlapMs = Math.min(older.lastMs, newer.lastMs) - newer.topicsSinceMs
-  if (overlapMs < mismatchMinMs) return false
-  return overlapMs >= deploymentMaxMs || !mayBeDeployment(older, newer, members)
-}
-
-/** Returns the members to compare. In a large group, each subscription contributes equally many of its most recently active members. */
-function selectCompared(members: readonly Subscriber[]): Subscriber[] {
-  const mostRecentFirst = (one: Subscriber, other: Subscriber) => other.lastMs - one.lastMs
-  const bySubscription = groupedBy(members.toSorted(mostRecentFirst), it => it.subscription)
-  const isSmallGroup = members.length <= comparedMembersMax
-  const perSubscription = isSmallGroup ? comparedMembersMax : Math.ceil(comparedMembersMax / bySubscription.size)
-  return [...bySubscription.values()].flatMap(subscribers => subscribers.slice(0, perSubscription)).sort(mostRecentFirst)
-}
-
-/** A new version starts later than the old one, and either keeps some of its topics or replaces one of its members. */
-function mayBeDeployment(older: Subscriber, newer: Subscriber, members: readonly Subscriber[]): boolean {
-  const haveStartedTogether = newer.topicsSinceMs - older.topicsSinceMs < simultaneousMs
-  if (haveStartedTogether) return false
-  if (newer.topics.some(topic => older.topics.includes(topic))) return true
-  const oldVersionMembers = members.filter(it => it.subscription === older.subscription)
-  return oldVersionMembers.some(it => wasReplacedInRollingRestart(it, older, newer))
-}
-
-/**
- * In a rolling restart, the instances of the old version stop one by one. `member` and `older` are two of them. Returns whether `member`
- * has stopped while `older` kept running, and `newer` started soon enough to be the replacement of `member`.
- */
-function wasReplacedInRollingRestart(member: Subscriber, older: Subscriber, newer: Subscriber): boolean {
-  const hasStopped = member.end !== null || member.disconnectedMs !== null
-  const hasOlderKeptRunning = older.lastMs - member.lastMs > simultaneousMs
-  const hasNewerStartedInTime = newer.firstMs - member.lastMs < deploymentMaxMs
-  return hasStopped && hasOlderKeptRunning && hasNewerStartedInTime
-}
-
-function describeMismatch(context: ClientContext, groupMembers: readonly Subscriber[], { older, newer }: DifferingPair): Draft {
+/** The member `older` has subscribed to its topics first, and `newer` to other topics at `newer.topicsSinceMs`. */
+function describeMismatch(
+  context: ClientContext,
+  groupMembers: readonly SubscribedMember[],
+  { older, newer }: DifferingPair,
+): Draft {
   const { groupId } = older
   const currentMembers = groupMembers.filter(it => it.lastMs >= newer.topicsSinceMs)
   const unassigned = countUnassigned(context, currentMembers)
   const unassignedCount = unassigned.reduce((sum, it) => sum + it.partitionCount, 0)
-  const describe = (it: Subscriber) => `${clientName(context.clientOf(it))} subscribes to ${formatList(it.topics)}`
+  const describe = (it: SubscribedMember) => `${clientName(context.clientOf(it))} subscribes to ${formatList(it.topics)}`
   const bothSubscriptions = `${describe(older)}; ${describe(newer)}.`
   const clients = [context.clientOf(older), context.clientOf(newer)]
   const cure = 'Give each application its own group id, and set the offsets of a new group before it starts.'
@@ -143,10 +75,13 @@ interface UnassignedPartitions {
 }
 
 /** Counts the partitions that are assigned to no subscriber. Empty during a rebalance, or if some members may be unobserved. */
-function countUnassigned({ seesAllClients, topics }: ClientContext, members: readonly Subscriber[]): UnassignedPartitions[] {
+function countUnassigned(
+  { seesAllClients, topics }: ClientContext,
+  members: readonly SubscribedMember[],
+): UnassignedPartitions[] {
   if (!seesAllClients) return []
   // A classic member has its whole assignment once it has finished joining and sent a heartbeat. Other protocols assign in steps.
-  const hasFinalAssignment = (it: Subscriber) =>
+  const hasFinalAssignment = (it: SubscribedMember) =>
     it.protocol === 'classic' && it.joiningSinceMs === null && it.heartbeatMs !== null
   if (!members.every(hasFinalAssignment)) return []
   return [...new Set(members.flatMap(it => it.topics))].flatMap(topic => {
@@ -191,12 +126,11 @@ export const latePoll: Check = context =>
     })
   })
 
-/**
- * Returns the member's `max.poll.interval.ms`, or undefined if it is unknown. It is the limit that the member exceeded (`limitMs`, which is
- * 0 if unknown), or else the member's rebalance timeout, which clients set to the same value.
- */
+/** Returns the member's `max.poll.interval.ms`, or undefined if it is unknown. */
 function findMaxPollIntervalMs({ activity }: ClientContext, { client, groupId, limitMs }: GroupIncidents): number | undefined {
+  // `limitMs` is the limit that the member exceeded, or 0 if that was not observed.
   if (limitMs !== 0) return limitMs
+  // Clients send their max.poll.interval.ms as the rebalance timeout.
   const member = rowsOfClient(activity.members, client).find(it => it.groupId === groupId)
   return member?.rebalanceTimeoutMs || undefined
 }
@@ -209,7 +143,8 @@ function hasRefetchedSince({ activity }: ClientContext, { client, groupId }: Gro
       .filter(it => it.groupId === groupId)
       .map(it => it.topic),
   )
-  return rowsOfClient(activity.consumed, client).some(it => topics.has(it.topic) && it.counts.repeats.lastMs >= latePolls.firstMs)
+  const consumedTopics = rowsOfClient(activity.consumed, client).filter(it => topics.has(it.topic))
+  return consumedTopics.some(({ counts: { repeats: redeliveries } }) => redeliveries.lastMs >= latePolls.firstMs)
 }
 
 /** Reports a member that stayed connected, but sent no heartbeat for longer than its session timeout. */

@@ -2,18 +2,16 @@
 // each group joins, or may join, and then compares the keys that the brokers have sampled in them.
 // Example: a group consumes orders and customers. The key "42" is in partition 1 of orders (Java, murmur2) and in partition 4 of
 // customers (librdkafka, CRC32), so the join misses that key.
-// The input is `context.activity`, the client requests that the brokers have observed. Its table `produced` has a row for each producer
-// and topic, with a sample of the keys. The output is a `Draft` of a finding for each affected join.
+// The input is `context.activity`, the client requests that the brokers have observed. The output is a `Draft` of a finding for each
+// affected join. Its `sentence`, `evidence` and `cure` are the headline, the explanation and the fix.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
-import { modelApplications } from '../../applications/application-model.ts'
 import type { Draft } from '../finding.ts'
 import { clientName, isStreamsMember } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, joinSentences } from '../wording.ts'
-import { type Check, type ClientContext, clientDraft, rowsOfTopic } from './client-context.ts'
-import { findDisagreements, identifyPartitioner, type KeyedProducer } from './partitioners.ts'
+import { type Check, type ClientContext, clientDraft } from './client-context.ts'
+import { CoPartitioningChecker, type JoinSide, type PartitioningMismatch, type ProducedKey } from './co-partitioning.ts'
 
 /** Topics with the same number of partitions, which a group may expect to be co-partitioned. */
 interface Join {
@@ -26,36 +24,12 @@ interface Join {
   readonly isStreams: boolean
 }
 
-/** One of the joined topics, with a producer of it. */
-interface Side {
-  readonly topic: string
-  readonly client: KeyedProducer['client']
-  /** Undefined if the sampled keys do not identify one. */
-  readonly partitioner: KeyedProducer['partitioner'] | undefined
-}
-
-type ProducedKey = Side & SampledKey
-
-/** Two topics of a join that are partitioned differently. */
-interface Mismatch {
-  readonly sides: readonly [Side, Side]
-  /** One key as it was sampled in each of the topics, in different partitions. */
-  readonly misplacedKey?: readonly [ProducedKey, ProducedKey]
-}
-
 export const joinedTopics: Check = context => {
   // In a stream-table join, the table's topic is often produced long before the stream's, so old key samples are needed too.
   // If `context` covers only the recent past, its `cumulative` field has the activity of all time.
-  const allTimeContext = context.cumulative ?? context
-  const keysByTopic = new Map<string, ProducedKey[]>()
-  const listKeys = (topic: string): ProducedKey[] => {
-    if (!keysByTopic.has(topic)) keysByTopic.set(topic, listProducedKeys(allTimeContext, topic))
-    return keysByTopic.get(topic) ?? []
-  }
+  const checker = new CoPartitioningChecker(context.cumulative ?? context)
   return listJoins(context).flatMap(join => {
-    const mismatch = join.isInTopology
-      ? checkTopologyJoin(allTimeContext, join, listKeys)
-      : checkGuessedJoin(allTimeContext, join, listKeys)
+    const mismatch = join.isInTopology ? checker.checkKnownJoin(join.topics) : checker.checkGuessedJoin(join.topics, join.groupId)
     return mismatch === undefined ? [] : describeMismatch(join, mismatch)
   })
 }
@@ -68,6 +42,7 @@ const retryTopic = /(^|[._-])(retry|retries|dlt|dlq)([._-]|$)/i
 /** Lists the joins of the groups that were active in the period of the activity. */
 export function listJoins({ activity, topics }: ClientContext): Join[] {
   const activeMembers = activity.members.filter(({ counts }) => counts.heartbeats.total + counts.joins.total > 0)
+  // A streams group sends its topology, whose copartition groups are the sets of topics that it joins.
   const copartitionedByGroup = new Map(activity.topologies.map(it => [it.groupId, it.copartitionGroups]))
   return [...groupedBy(activeMembers, it => it.groupId)].flatMap(([groupId, members]) => {
     const newestMember = members.reduce((one, other) => (other.lastMs > one.lastMs ? other : one))
@@ -105,77 +80,12 @@ function canJoinByPartition({ protocol, assignors }: ObservedMember): boolean {
   return !scatteringAssignor.test(assignors[0] ?? brokerDefaultAssignor)
 }
 
-/** Identifies a key by two of its hashes, because its sampled text may be truncated. */
-const toKeyId = ({ hashes }: SampledKey): string => `${hashes.murmur2} ${hashes.CRC32}`
-
-/** Returns where each sampled key of a topic was last produced. */
-function listProducedKeys(context: ClientContext, topic: string): ProducedKey[] {
-  const keys = rowsOfTopic(context.activity.produced, topic).flatMap(row => {
-    const partitioner = identifyPartitioner(row, context)?.partitioner
-    // If partitions were added to the topic, keys that match no partitioner may have been hashed with the old partition count.
-    if (partitioner === undefined && context.activity.grownTopics.includes(topic)) return []
-    // Empty keys are left out, because libraries disagree on whether they are keys.
-    return row.sample.keys
-      .filter(key => key.text !== '')
-      .map(key => ({ ...key, topic, client: context.clientOf(row), partitioner }))
-  })
-  const oldestFirst = keys.sort((one, other) => one.lastMs - other.lastMs)
-  const latestByKey = new Map(oldestFirst.map(key => [toKeyId(key), key]))
-  return [...latestByKey.values()]
-}
-
-function findKeyInTwoPartitions(keys: readonly ProducedKey[]): Mismatch | undefined {
-  for (const [first, ...otherOccurrences] of groupedBy(keys, toKeyId).values()) {
-    const second = otherOccurrences.find(it => it.partition !== first?.partition)
-    if (first !== undefined && second !== undefined) return { sides: [first, second], misplacedKey: [first, second] }
-  }
-  return undefined
-}
-
-type KeyLister = (topic: string) => readonly ProducedKey[]
-
-/**
- * A join in a Streams topology is certain. It is reported if a key is in different partitions, or even if the producers of two
- * of its topics merely use different partitioners.
- */
-function checkTopologyJoin(context: ClientContext, { topics }: Join, listKeys: KeyLister): Mismatch | undefined {
-  const mismatch = findKeyInTwoPartitions(topics.flatMap(listKeys))
-  if (mismatch !== undefined) return mismatch
-  // A producer no longer matters once another one has produced all its keys again, for example after a fix.
-  const isLastProducerOfAnyKey = (topic: string, client: string) => listKeys(topic).some(key => key.client.key === client)
-  const producers = topics.flatMap(topic =>
-    rowsOfTopic(context.activity.produced, topic)
-      .filter(row => isLastProducerOfAnyKey(topic, row.client))
-      .flatMap(row => identifyPartitioner(row, context) ?? [])
-      .map(producer => ({ ...producer, topic })),
-  )
-  const sides = findDisagreements(producers).find(([one, other]) => one.topic !== other.topic)
-  return sides === undefined ? undefined : { sides }
-}
-
-/**
- * A join that is only guessed from a subscription needs stronger evidence: a key in different partitions, from two recognized
- * partitioners.
- */
-function checkGuessedJoin(context: ClientContext, { groupId, topics }: Join, listKeys: KeyLister): Mismatch | undefined {
-  const model = modelApplications(context.activity)
-  const keys = topics.flatMap(listKeys)
-  const isProducedByGroup = (key: ProducedKey) => model.findGroupOfProducer(key.client.key) === groupId
-  const mismatch = findKeyInTwoPartitions(keys.filter(key => key.partitioner !== undefined && !isProducedByGroup(key)))
-  if (mismatch === undefined) return undefined
-
-  // The group may repartition a mismatched topic itself, by copying its records to another topic that it consumes. That solves the
-  // problem, and shows in the group producing the same keys as that topic has.
-  const keyIdsFromGroup = new Set(keys.filter(isProducedByGroup).map(toKeyId))
-  const isRepartitioned = ({ topic }: Side) => listKeys(topic).some(key => keyIdsFromGroup.has(toKeyId(key)))
-  return mismatch.sides.some(isRepartitioned) ? undefined : mismatch
-}
-
-function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join, mismatch: Mismatch): Draft {
+/** The mismatch has two `sides`, each a topic with a producer. It may also have a `misplacedKey`: one key as it was found on each side. */
+function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join, mismatch: PartitioningMismatch): Draft {
   const { sides, misplacedKey } = mismatch
   const [one, other] = sides
   const bothTopics = `${one.topic} and ${other.topic}`
-  const describeSide = ({ client, partitioner, topic }: Side) =>
+  const describeSide = ({ client, partitioner, topic }: JoinSide) =>
     partitioner !== undefined && `${clientName(client)} produces to ${topic} with ${partitioner}.`
   const sidesToChange = listSidesWithoutMurmur2(mismatch, partitions)
   return clientDraft([one.client, other.client], {
@@ -208,7 +118,7 @@ function describeMismatch({ groupId, partitions, isInTopology, isStreams }: Join
 }
 
 /** A misplaced key shows which side does not use murmur2, even if there are too few keys to identify that side's partitioner. */
-function listSidesWithoutMurmur2({ sides, misplacedKey }: Mismatch, partitions: number): Side[] {
+function listSidesWithoutMurmur2({ sides, misplacedKey }: PartitioningMismatch, partitions: number): JoinSide[] {
   if (misplacedKey === undefined) return sides.filter(it => it.partitioner !== 'murmur2')
   return misplacedKey.filter(key => key.hashes.murmur2 % partitions !== key.partition)
 }

@@ -2,8 +2,9 @@
 // Example: 900 requests a second with one record each, every one sent right after the previous response, gives "sends one
 // record at a time".
 // Each `Check` looks at what the brokers have observed of all clients (`activity`), and returns a `Draft` for each hint to show.
+// A draft's `cure` is the fix, and its `cost` compares the request rate `now` with the rate that is expected after the fix (`cured`).
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { ProducerActivity, RequestTimes } from '../../../../broker-core/traffic/producers.ts'
+import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
@@ -12,9 +13,8 @@ import { clientName, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { clientDraft, type Check, type ClientContext, rowsOfClient } from './client-context.ts'
 import { listProducedTopics, roundRate } from './producer-costs.ts'
+import { listGapsAfterResponsesMs, measureRequestTiming } from './request-timing.ts'
 
-/** A request follows right after the previous response if no more than this time lies between them. */
-const backToBackMs = 2
 /** The linger.ms that the hint suggests. */
 const lingerMs = 20
 const defaultBatchBytes = 16_384
@@ -44,9 +44,7 @@ export const batching: Check = context =>
     if (sendMode === 'synchronous') return [describeOneAtATime(producer, context)]
     // Without knowing whether the producer waits, more linger could either help or harm, so nothing is suggested.
     if (sendMode === 'unknown') return []
-    const rateWithLinger = (countRequestsPerLinger(context.clientOf(producer), produced) * 1000) / lingerMs
-    // Even with linger, a batch is sent as soon as it is full.
-    const expectedRate = Math.max(rateWithLinger, countFullBatchesPerSecond(producer))
+    const expectedRate = estimateRateWithLinger(producer, context.clientOf(producer), produced)
     return wouldGainFromLinger(producer, expectedRate) ? [describeSmallBatches(producer, expectedRate, context)] : []
   })
 
@@ -60,15 +58,22 @@ function classifySendMode(
   { counts, lastRequests }: ProducerActivity,
   produced: readonly ProducedTopic[],
 ): 'synchronous' | 'asynchronous' | 'unknown' {
-  const { overlappingShare, backToBackShare } = measureTiming(lastRequests)
+  const { overlappingShare, backToBackShare } = measureRequestTiming(lastRequests)
   const getsResponses = produced.every(it => it.acks !== 0)
   const mayWaitForResponses = getsResponses && overlappingShare < asyncOverlapShareMin
   if (!mayWaitForResponses) return 'asynchronous'
-  // The margin is tiny, because a producer that does not wait has two records in a request now and then.
+  // The tolerance must be tiny: even a producer that does not wait may have a second record in only a few of its requests.
   const hasOneRecordPerRequest = counts.records.total <= 1.001 * counts.requests.total
   const sendsRightAfterResponse = backToBackShare >= backToBackShareMin
   if (hasOneRecordPerRequest && sendsRightAfterResponse) return 'synchronous'
   return hasOneRecordPerRequest || sendsRightAfterResponse ? 'unknown' : 'asynchronous'
+}
+
+/** Estimates how many requests per second the producer would send with the suggested linger.ms. */
+function estimateRateWithLinger(producer: ProducerActivity, client: ObservedClient, produced: readonly ProducedTopic[]): number {
+  const lingeringRate = (countRequestsPerLinger(client, produced) * 1000) / lingerMs
+  // Even with linger, a batch is sent as soon as it is full.
+  return Math.max(lingeringRate, countFullBatchesPerSecond(producer))
 }
 
 function wouldGainFromLinger({ counts: { batches, records, requests } }: ProducerActivity, expectedRate: number): boolean {
@@ -87,52 +92,7 @@ function countRequestsPerLinger(client: ObservedClient, produced: readonly Produ
   return library === 'librdkafka' ? partitions : Math.min(partitions, brokerCount)
 }
 
-interface RequestTiming {
-  /** The share of requests whose records were created before the previous response arrived. */
-  readonly overlappingShare: number
-  /** The share of requests that were created or sent right after the previous response. */
-  readonly backToBackShare: number
-}
-
-/** Compares the time of each request with that of the previous response. */
-function measureTiming(requests: readonly RequestTimes[]): RequestTiming {
-  // A record's timestamp comes from the client's clock, which may be behind the broker's. The shortest delay between creation and
-  // arrival is taken as the difference between the clocks. It also includes the linger time, so some real overlaps are missed.
-  const clockOffsetMs = Math.min(...requests.map(it => it.startedMs - it.createdMs))
-  const followUps = listFollowUps(requests)
-  return {
-    overlappingShare: followUps.filter(it => wasCreatedBeforeResponse(it, clockOffsetMs)).length / followUps.length,
-    backToBackShare: followUps.filter(isBackToBack).length / followUps.length,
-  }
-}
-
-/** A request that is not the producer's first. */
-interface FollowUp {
-  /** The timestamp of its first record, from the client's clock. */
-  readonly createdMs: number
-  /** When the broker received it. */
-  readonly receivedMs: number
-  readonly previousResponseMs: number
-}
-
-const listFollowUps = (requests: readonly RequestTimes[]): FollowUp[] =>
-  requests.flatMap(({ createdMs, startedMs }, index) => {
-    const previous = requests[index - 1]
-    return previous === undefined ? [] : { createdMs, receivedMs: startedMs, previousResponseMs: previous.answeredMs }
-  })
-
-function wasCreatedBeforeResponse({ createdMs, receivedMs, previousResponseMs }: FollowUp, clockOffsetMs: number): boolean {
-  // Timestamps that are this far off are probably event times, which say nothing about when a record was sent.
-  const areEventTimes = clockOffsetMs > 1_000
-  if (areEventTimes) return receivedMs < previousResponseMs
-  // The extra millisecond allows for truncated timestamps.
-  return createdMs + clockOffsetMs + 1 < previousResponseMs
-}
-
-const isBackToBack = ({ createdMs, receivedMs, previousResponseMs }: FollowUp): boolean =>
-  receivedMs - previousResponseMs <= backToBackMs || Math.abs(createdMs - previousResponseMs) <= backToBackMs
-
-/** How many batches of the default size its records would fill per second. */
+/** How many batches of the default size the producer's records would fill per second. */
 const countFullBatchesPerSecond = ({ counts }: ProducerActivity): number =>
   Math.ceil(perActiveSecond(counts.bytes) / defaultBatchBytes)
 
@@ -176,14 +136,14 @@ function describeSmallBatches(producer: ProducerActivity, expectedRate: number, 
 const batchTimeoutMs = 1_000
 
 /**
- * A synchronous write with kafka-go waits for a full batch or for the timeout, so each request follows the previous response
- * by a second.
+ * Reports a kafka-go producer that writes single records synchronously. Each write waits for a full batch or for the timeout, so each
+ * request follows the previous response by a second.
  */
 export const batchTimeout: Check = ({ activity, clientOf }) =>
   activity.producers.flatMap(producer => {
     const { lastRequests, counts } = producer
     if (lastRequests.length === 0 || identifyLibrary(clientOf(producer))?.library !== 'kafka-go') return []
-    const gapsMs = listFollowUps(lastRequests).map(it => it.receivedMs - it.previousResponseMs)
+    const gapsMs = listGapsAfterResponsesMs(lastRequests)
     const timeoutGaps = gapsMs.filter(ms => ms >= batchTimeoutMs && ms < 1.1 * batchTimeoutMs)
     const mostlyWaits = timeoutGaps.length >= 0.8 * gapsMs.length
     const hasTinyBatches = counts.records.total <= 2 * counts.requests.total

@@ -2,9 +2,8 @@
 // error code. It examines the client's other activity, and names the cause or dismisses the error as harmless.
 // Example: PRODUCER_FENCED becomes "Two producers have the same transactional id" if another producer has claimed that id, and "A
 // transaction timed out" if none has.
-// `activity` has tables of what the brokers have observed, from which the `rowsOf…` functions select. A result's `settings` are the
-// configs to recommend, for each client library. An error's `count` says how often it occurred (`total`), in how many distinct
-// seconds (`seconds`), and when it last occurred (`lastMs`).
+// `activity` has tables of what the brokers have observed, from which the `rowsOf…` functions select. An error's `count` says how often
+// it occurred (`total`), in how many distinct seconds (`seconds`), and when it last occurred (`lastMs`).
 import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import type { ClientError } from '../../../../broker-core/traffic/client-errors.ts'
@@ -24,7 +23,10 @@ import {
 import { findExpiredTimeoutMs, findSuccessors } from './producer-fencing.ts'
 import { changeTopologyFix } from './streams-groups.ts'
 
-/** Overrides the general cause and fix that the error table has for each error code. */
+/**
+ * Overrides the general cause and fix that the error table has for each error code. `id` is the kind of finding, and `settings` are the
+ * configs to recommend, for each client library.
+ */
 export interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
   /** The headline. `clientNames` is the name of the affected client, or the number of clients. */
   sentence(clientNames: string): string
@@ -63,6 +65,7 @@ const explainers: Partial<Readonly<Record<KafkaErrorName, (error: ClientError, c
 export const findSpecificCause = (error: ClientError, context: ClientContext): Explanation =>
   explainers[error.error]?.(error, context)
 
+/** Tells a record that is too large from a batch that is only too large as a whole. */
 function explainTooLarge(error: ClientError, { clientOf }: ClientContext): Explanation {
   const { batch, topic } = error
   if (batch === null) return undefined
@@ -99,22 +102,26 @@ function explainUnknownTopic(error: ClientError, context: ClientContext): Explan
   const usedTopics = [...rowsOfClient(activity.produced, client), ...rowsOfClient(activity.consumed, client)]
   const hasUsedTopic = usedTopics.some(it => it.topic === topic)
   if (topic === null || existingTopics.has(topic) || hasUsedTopic) return 'harmless'
-  const sentence = (clientNames: string) => `Topic ${topic} does not exist, but is requested by ${clientNames}.`
-  // The sentence says it all, so the empty `cause` replaces the one from the error table.
-  if (!isWaitingConsumer(error, context)) return { id: 'unknown-topic', sentence, cause: '' }
+  const missingTopic: SpecificCause = {
+    id: 'unknown-topic',
+    sentence: clientNames => `Topic ${topic} does not exist, but is requested by ${clientNames}.`,
+    // The headline says it all, so an empty text replaces the cause from the error table.
+    cause: '',
+  }
+  if (!isWaitingConsumer(error, context)) return missingTopic
   const harmless = 'This is harmless if the consumer is waiting for the topic to be created.'
-  return { id: 'unknown-topic', subject: `consumers of ${topic}`, sentence, cause: '', harmless }
+  return { ...missingTopic, subject: `consumers of ${topic}`, harmless }
 }
 
-/**
- * Whether the client is a consumer that is waiting for the topic. librdkafka doesn't join before one of its topics exists, so a
- * client that has looked up a coordinator also counts, unless it is a transactional producer.
- */
+/** Whether the client is a consumer that is waiting for the missing topic to be created. */
 function isWaitingConsumer(error: ClientError, { activity, clientOf }: ClientContext): boolean {
-  const hasUsed = (api: string) => clientOf(error).apis.some(it => it.api === api)
   const isSubscribed = rowsOfClient(activity.members, error.client).some(it => it.topics?.includes(error.topic ?? ''))
-  const isTransactionalProducer = () => rowsOfClient(activity.transactionalIds, error.client).length > 0
-  return isSubscribed || (hasUsed('FindCoordinator') && !isTransactionalProducer())
+  if (isSubscribed) return true
+  // librdkafka does not join its group until one of its topics exists, so its subscription is unknown. But it does look up the
+  // coordinator. A transactional producer does that too, and must not be mistaken for a consumer.
+  const hasLookedUpCoordinator = clientOf(error).apis.some(it => it.api === 'FindCoordinator')
+  const isTransactionalProducer = rowsOfClient(activity.transactionalIds, error.client).length > 0
+  return hasLookedUpCoordinator && !isTransactionalProducer
 }
 
 /** Detects a client that tries SASL on a listener without SASL. */
@@ -131,13 +138,14 @@ function explainSaslState({ api, identity }: ClientError): Explanation {
   }
 }
 
+/** Detects a client that is too old for Kafka 4. */
 function explainUnsupportedVersion(error: ClientError, { clientOf }: ClientContext): Explanation {
   const { api, version } = error
   const oldestSupported = knownApis.find(it => it.name === api)?.versions[0] ?? 0
   if (version >= oldestSupported) return undefined
-  // ZooKeeper's connect request begins with zeros, which read as Produce version 0 without a client id.
-  const mayBeZooKeeperClient =
-    api === 'Produce' && version === 0 && error.identity.clientId === '' && clientOf(error).apis.length === 1
+  // ZooKeeper's connect request begins with zeros, which a broker parses as Produce version 0 without a client id.
+  const isAllZeros = api === 'Produce' && version === 0 && error.identity.clientId === ''
+  const mayBeZooKeeperClient = isAllZeros && clientOf(error).apis.length === 1
   if (mayBeZooKeeperClient)
     return {
       id: 'old-api-version',
@@ -158,6 +166,7 @@ function explainUnsupportedVersion(error: ClientError, { clientOf }: ClientConte
 /** Only the message tells a changed topology from a malformed request. Our brokers and Apache Kafka word it differently. */
 const changedTopologyMessage = /^The topology differs|^Topology updates/
 
+/** Detects a Kafka Streams instance whose topology differs from that of its group. */
 function explainInvalidRequest({ api, groupId, message }: ClientError): Explanation {
   if (api !== 'StreamsGroupHeartbeat' || !changedTopologyMessage.test(message ?? '')) return undefined
   return {
@@ -190,12 +199,12 @@ function explainGroupNotFound({ api, groupId, message }: ClientError): Explanati
 function explainInconsistentProtocol(error: ClientError, { activity }: ClientContext): Explanation {
   const { assignors: offeredAssignors, count, groupId } = error
   if (offeredAssignors.length === 0) return undefined
+  const errorMs = count.lastMs
   const membersAtError = rowsOfGroup(activity.members, groupId).filter(
-    it => it.firstMs <= count.lastMs && (it.end === null || it.end.atMs >= count.lastMs),
+    ({ firstMs: joinedMs, end: departure }) => joinedMs <= errorMs && (departure === null || departure.atMs >= errorMs),
   )
   if (membersAtError.some(it => it.protocol === 'streams')) return describeOtherProtocol(groupId)
-  const assignorLists = membersAtError.map(it => it.assignors).filter(list => list.length > 0)
-  const commonAssignors = (assignorLists[0] ?? []).filter(name => assignorLists.every(list => list.includes(name)))
+  const commonAssignors = listCommonAssignors(membersAtError)
   const membersText = commonAssignors.length === 0 ? '' : `, and the members ${formatList(commonAssignors)}`
   const missingAssignor = commonAssignors.find(name => !offeredAssignors.includes(name))
   return {
@@ -204,6 +213,12 @@ function explainInconsistentProtocol(error: ClientError, { activity }: ClientCon
     cause: `The consumer offers ${formatList(offeredAssignors)}${membersText}.`,
     settings: missingAssignor === undefined ? {} : settings.assignor(missingAssignor),
   }
+}
+
+/** Lists the assignors that all members support. Members whose assignors are unknown are ignored. */
+function listCommonAssignors(members: readonly { readonly assignors: readonly string[] }[]): string[] {
+  const [firstList = [], ...otherLists] = members.map(it => it.assignors).filter(list => list.length > 0)
+  return firstList.filter(name => otherLists.every(list => list.includes(name)))
 }
 
 function explainFencedInstance({ groupId, instanceId }: ClientError, { activity }: ClientContext): Explanation {
@@ -216,24 +231,16 @@ function explainFencedInstance({ groupId, instanceId }: ClientError, { activity 
   }
 }
 
-/** Whether the client was removed from the group for a late poll or for missed heartbeats. */
-function wasEvicted(activity: ClientContext['activity'], client: string, groupId: string | null): boolean {
-  const counts = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
-  if (counts === undefined) return false
-  const { latePolls: statedLatePolls, absences: inferredLatePolls, silences: sessionTimeouts } = counts
-  return statedLatePolls.total + inferredLatePolls.total + sessionTimeouts.total > 0
-}
-
 /** Detects a consumer that uses assign() and commits for a group in which other consumers use subscribe(). */
 function explainUnknownMember(error: ClientError, { activity }: ClientContext): Explanation {
   const { api, client, count, groupId, isMember: hasMemberId } = error
   // An eviction has its own finding, which also names the reason.
   if (wasEvicted(activity, client, groupId)) return 'harmless'
   if (api !== 'OffsetCommit' || hasMemberId) return undefined
-  // An offset reset tool is rejected in the same way, but fetches nothing.
+  // A tool that resets offsets also commits without a member id, but it fetches nothing.
   const isConsumer = rowsOfClient(activity.consumed, client).length > 0
   if (!isConsumer) return 'harmless'
-  // A member's last commit after leaving is rejected too, but only briefly.
+  // A member that has just left its group may also commit without a member id, but only briefly.
   const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)
   const isBrief = count.total <= 2 || count.seconds < 2
   if (wasMember && isBrief) return undefined
@@ -246,7 +253,15 @@ function explainUnknownMember(error: ClientError, { activity }: ClientContext): 
   }
 }
 
-/** Kafka Streams recovers from a transaction timeout, so a timeout is reported only if errors occurred in this many distinct seconds. */
+/** Whether the client was removed from the group for a late poll or for missed heartbeats. */
+function wasEvicted(activity: ClientContext['activity'], client: string, groupId: string | null): boolean {
+  const counts = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
+  if (counts === undefined) return false
+  const { latePolls: statedLatePolls, absences: inferredLatePolls, silences: sessionTimeouts } = counts
+  return statedLatePolls.total + inferredLatePolls.total + sessionTimeouts.total > 0
+}
+
+/** A transaction timeout of Kafka Streams is reported only if errors have occurred in this many distinct seconds. */
 const streamsErrorSecondsMin = 3
 
 /** The coordinator fences a producer only if another one takes its transactional id, or if its transaction times out. */
@@ -254,7 +269,7 @@ function explainFencedProducer(
   { error, transactionalId, count, identity }: ClientError,
   { activity }: ClientContext,
 ): Explanation {
-  // A producer that is only idempotent bumps its epoch and retries.
+  // A producer without a transactional id recovers from INVALID_PRODUCER_EPOCH: it bumps its epoch and retries.
   if (transactionalId === null) return error === 'INVALID_PRODUCER_EPOCH' ? 'harmless' : undefined
   const usesOfId = rowsOfTransactionalId(activity.transactionalIds, transactionalId)
   // A successor is a producer that took over the id while an earlier instance was still sending requests.

@@ -1,20 +1,23 @@
 // Finds problems with brokers and replicas: partitions without a leader or under min.insync.replicas, brokers that are down, lost
 // log directories, and replicas out of sync. Each kind gives at most one draft of a finding, for all affected partitions.
 // Example: broker 2 is down and had the only replica of orders-1. That gives "Broker 2 is down: 1 partition has no leader."
+// In a draft, `sentence`, `evidence` and `cure` are the headline, the explanation and the fix. A draft with `harm` is a problem. The
+// others are risks, and their `harmless` text tells the user when they can be ignored.
 import { oncePer } from '../../../base/once.ts'
 import type { ClusterHealth } from '../../../contract/views/cluster.ts'
 import type { Subject } from '../../../contract/views/findings.ts'
-import { type ClusterState, type ReplicaState, type TopicState, brokersWithVerb } from './cluster-state.ts'
-import { type Draft } from '../finding.ts'
+import { type ClusterState, type TopicState, brokersWithVerb } from './cluster-state.ts'
+import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { distinct, countWithVerb } from '../wording.ts'
 import { formatList } from '../../../shared/text/lists.ts'
-
-interface Partition extends ReplicaState {
-  readonly topic: TopicState
-  /** The ISR without brokers that are down, which the cluster may not have removed yet. */
-  readonly liveIsr: readonly number[]
-}
+import {
+  hasTooFewInSync,
+  isLeaderless,
+  listLaggingReplicas,
+  listUnhealthyPartitions,
+  type UnhealthyPartition,
+} from './unhealthy-partitions.ts'
 
 const sortDistinct = (ids: Iterable<number>): number[] => [...new Set(ids)].sort((a, b) => a - b)
 
@@ -29,11 +32,11 @@ export function findPartitionProblems(cluster: ClusterState, onlyTopic?: TopicSt
   const brokersWithLostDisk = keepRelevant(cluster.brokersWithLostDisk)
 
   // Each partition is reported under its worst condition only.
-  const leaderless = partitions.filter(hasNoLeader)
-  const withLeader = partitions.filter(it => !hasNoLeader(it))
-  const underMinIsr = withLeader.filter(isUnderMinIsr)
+  const leaderless = partitions.filter(isLeaderless)
+  const withLeader = partitions.filter(it => !isLeaderless(it))
+  const underMinIsr = withLeader.filter(hasTooFewInSync)
   const failedBrokers = new Set([...downBrokers, ...brokersWithLostDisk])
-  const withLaggingReplica = withLeader.filter(it => !isUnderMinIsr(it) && listLaggingReplicas(it, failedBrokers).length > 0)
+  const withLaggingReplica = withLeader.filter(it => !hasTooFewInSync(it) && listLaggingReplicas(it, failedBrokers).length > 0)
   return [
     leaderless.length > 0 && describeNoLeader(leaderless, downBrokers),
     underMinIsr.length > 0 && describeUnderMinIsr(underMinIsr, downBrokers),
@@ -43,10 +46,11 @@ export function findPartitionProblems(cluster: ClusterState, onlyTopic?: TopicSt
   ].filter(it => it !== false)
 }
 
-/** Local broker states are known directly. A remote broker is down if it is still a replica, but no longer listed. */
+/** The states of local brokers are known directly. A remote broker is down if it has a replica, but the cluster no longer lists it. */
 export function listDownBrokers({ brokers, local, topics }: ClusterState): number[] {
   if (local !== null) return local.brokers.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
-  return listReplicaBrokers(topics).filter(id => brokers?.includes(id) === false)
+  const isMissing = (id: number) => brokers !== null && !brokers.includes(id)
+  return listReplicaBrokers(topics).filter(isMissing)
 }
 
 const listReplicaBrokers = oncePer((topics: readonly TopicState[]): number[] => {
@@ -56,11 +60,11 @@ const listReplicaBrokers = oncePer((topics: readonly TopicState[]): number[] => 
 })
 
 /** Reports the brokers that are down, unless the findings about unavailable partitions already name all of them. */
-function checkBrokersDown(partitions: readonly Partition[], downBrokers: readonly number[]): Draft[] {
-  const unavailable = partitions.filter(it => hasNoLeader(it) || isUnderMinIsr(it))
+function checkBrokersDown(partitions: readonly UnhealthyPartition[], downBrokers: readonly number[]): Draft[] {
+  const unavailable = partitions.filter(it => isLeaderless(it) || hasTooFewInSync(it))
   const alreadyNamedBrokers = keepReplicaBrokers(unavailable, downBrokers)
   if (alreadyNamedBrokers.length === downBrokers.length) return []
-  const withReplicaDown = partitions.filter(it => !hasNoLeader(it) && it.replicas.some(id => downBrokers.includes(id)))
+  const withReplicaDown = partitions.filter(it => !isLeaderless(it) && it.replicas.some(id => downBrokers.includes(id)))
   const evidence = `${describeLeaders(partitions, downBrokers)} ${describeMissingReplicas(withReplicaDown)}`.trim()
   return [describeBrokerDown(downBrokers, evidence)]
 }
@@ -68,77 +72,44 @@ function checkBrokersDown(partitions: readonly Partition[], downBrokers: readonl
 export function countUnhealthyPartitions(cluster: ClusterState): Omit<ClusterHealth, 'notPreferred'> {
   const partitions = listUnhealthyPartitions(cluster.topics, listDownBrokers(cluster))
   return {
-    offline: partitions.filter(hasNoLeader).length,
-    underMinIsr: partitions.filter(isUnderMinIsr).length,
+    offline: partitions.filter(isLeaderless).length,
+    underMinIsr: partitions.filter(hasTooFewInSync).length,
     underReplicated: partitions.filter(it => it.liveIsr.length < it.replicas.length).length,
   }
 }
 
-/** The last result for each list of topics, and the brokers that were down at that time. */
-const unhealthyCache = new WeakMap<readonly TopicState[], { readonly downBrokersKey: string; readonly partitions: Partition[] }>()
-
-/** Cached, because there may be 100,000 partitions to check. */
-function listUnhealthyPartitions(topics: readonly TopicState[], downBrokers: readonly number[]): Partition[] {
-  const downBrokersKey = downBrokers.join()
-  const cached = unhealthyCache.get(topics)
-  if (cached?.downBrokersKey === downBrokersKey) return cached.partitions
-  const isUnhealthy = ({ leaderId, replicas, isr }: ReplicaState) =>
-    leaderId < 0 || replicas.some(id => downBrokers.includes(id) || !isr.includes(id))
-  const partitions = topics.flatMap(topic =>
-    topic.partitions.filter(isUnhealthy).map(({ partition, leaderId, replicas, isr }) => ({
-      partition,
-      leaderId,
-      replicas,
-      isr,
-      topic,
-      liveIsr: isr.filter(id => !downBrokers.includes(id)),
-    })),
-  )
-  unhealthyCache.set(topics, { downBrokersKey, partitions })
-  return partitions
-}
-
-/** The replicas outside the ISR. Those on failed brokers (down, or with a lost disk) have their own finding. */
-const listLaggingReplicas = ({ replicas, isr }: Partition, failedBrokers: ReadonlySet<number>): number[] =>
-  replicas.filter(id => !isr.includes(id) && !failedBrokers.has(id))
-
 /** Keeps the brokers that have a replica of any of these partitions. */
-const keepReplicaBrokers = (partitions: readonly Partition[], ids: readonly number[]): number[] =>
+const keepReplicaBrokers = (partitions: readonly UnhealthyPartition[], ids: readonly number[]): number[] =>
   ids.filter(id => partitions.some(it => it.replicas.includes(id)))
 
-/** Also true if all in-sync replicas are down. A crashed broker remains the leader until the controller misses its heartbeats. */
-const hasNoLeader = ({ leaderId, liveIsr }: Partition): boolean => leaderId < 0 || liveIsr.length === 0
-
-/** Brokers cap min.insync.replicas at the replication factor. */
-const isUnderMinIsr = ({ topic, liveIsr, replicas }: Partition): boolean =>
-  liveIsr.length < Math.min(topic.minInSync ?? 0, replicas.length)
-
-const formatPartitions = (partitions: readonly Partition[]): string =>
+const formatPartitions = (partitions: readonly UnhealthyPartition[]): string =>
   formatList(partitions.map(it => `${it.topic.name}-${it.partition}`))
 
-function chooseSubject([first, ...others]: readonly Partition[]): Subject {
+/** A finding is about a topic if all its partitions belong to that topic, and otherwise about the cluster. */
+function chooseSubject([first, ...others]: readonly UnhealthyPartition[]): Subject {
   const topic = first?.topic.name ?? ''
   return others.every(it => it.topic.name === topic) ? { kind: 'topic', topic } : { kind: 'cluster' }
 }
 
-function formatDownBrokersPrefix(partitions: readonly Partition[], downBrokers: readonly number[]): string {
+/** Returns the start of a headline, such as "Broker 2 is down: ". Empty if no replica of these partitions is down. */
+function formatDownBrokersPrefix(partitions: readonly UnhealthyPartition[], downBrokers: readonly number[]): string {
   const brokerIds = keepReplicaBrokers(partitions, downBrokers)
   return brokerIds.length === 0 ? '' : `${brokersWithVerb(brokerIds, 'is', 'are')} down: `
 }
 
-/** Empty if a partition has no leader, which has its own finding. */
-function describeLeaders(partitions: readonly Partition[], downBrokers: readonly number[]): string {
-  if (partitions.some(hasNoLeader)) return ''
+/** Says whether the partitions still have working leaders. Empty if a partition has no leader at all, because that has its own finding. */
+function describeLeaders(partitions: readonly UnhealthyPartition[], downBrokers: readonly number[]): string {
+  if (partitions.some(isLeaderless)) return ''
   const waitingCount = partitions.filter(it => downBrokers.includes(it.leaderId)).length
   return waitingCount === 0
     ? 'Every partition still has a leader.'
     : `${countWithVerb(waitingCount, 'partition', 'is', 'are')} waiting for a new leader.`
 }
 
-const describeMissingReplicas = ({ length }: readonly Partition[]): string =>
-  length === 0 ? '' : `${countWithVerb(length, 'partition', 'is', 'are')} missing a replica.`
+const describeMissingReplicas = (partitions: readonly UnhealthyPartition[]): string =>
+  partitions.length === 0 ? '' : `${countWithVerb(partitions.length, 'partition', 'is', 'are')} missing a replica.`
 
-const describeNoLeader = (partitions: readonly Partition[], downBrokers: readonly number[]): Draft => ({
+const describeNoLeader = (partitions: readonly UnhealthyPartition[], downBrokers: readonly number[]): Draft => ({
   id: 'no-leader',
   role: 'outage',
   harm: Harm.fromState('unavailable', partitions),
@@ -149,7 +120,7 @@ const describeNoLeader = (partitions: readonly Partition[], downBrokers: readonl
   about: chooseSubject(partitions),
 })
 
-const describeUnderMinIsr = (partitions: readonly Partition[], downBrokers: readonly number[]): Draft => ({
+const describeUnderMinIsr = (partitions: readonly UnhealthyPartition[], downBrokers: readonly number[]): Draft => ({
   id: 'too-few-in-sync',
   role: 'outage',
   harm: Harm.fromState('unavailable', partitions),
@@ -182,9 +153,9 @@ const describeLostDisk = (brokers: readonly number[], evidence: string): Draft =
   about: { kind: 'cluster' },
 })
 
-function describeOutOfSync(partitions: readonly Partition[], failedBrokers: ReadonlySet<number>): Draft {
+function describeOutOfSync(partitions: readonly UnhealthyPartition[], failedBrokers: ReadonlySet<number>): Draft {
   const laggingBrokers = sortDistinct(partitions.flatMap(it => listLaggingReplicas(it, failedBrokers)))
-  // Producing can only be promised if min.insync.replicas is known, and not every user may read that setting.
+  // Whether producing continues depends on min.insync.replicas, which may be unknown, because not every user may read it.
   const effect = partitions.every(it => it.topic.minInSync !== null)
     ? 'Producing and consuming continue.'
     : 'Consuming continues.'

@@ -2,16 +2,23 @@
 // A `Draft` is a finding as a check returns it, before it is ranked. Its level is problem, risk or hint.
 // An "alarm" is a problem or a risk that is more than advice about settings. If there is an alarm, the worst finding is the verdict.
 // Otherwise the verdict says how healthy things look, such as "All good." with "3 brokers are running, and every group is keeping up."
-import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
+// Such a verdict is made by `plainVerdict(tone, headline, details)`. In a `ClusterState`, null means unknown.
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
-import { type ClusterState, type GroupStatus, type TopicState, brokersWithVerb } from './cluster-state.ts'
+import { type ClusterState, type TopicState, brokersWithVerb } from './cluster-state.ts'
 import { checkCluster, isRunning, detectOutage } from './cluster-findings.ts'
+import {
+  countLagRecords,
+  describeGroupsKeepingUp,
+  describeUncertainLag,
+  describeWorstLag,
+  type GroupLagStatus,
+} from './lag-summary.ts'
 import { findPartitionProblems } from './partitions.ts'
 import { type Draft, plainVerdict, toVerdict, toFinding, rankDrafts, determineLevel, isAdvice } from '../finding.ts'
 import { countWithVerb } from '../wording.ts'
-import { formatList } from '../../../shared/text/lists.ts'
-import { formatLag, isConsumerProtocol, knownRecords } from '../../../contract/lag.ts'
+import { isConsumerProtocol } from '../../../contract/lag.ts'
 
 /** What the diagnoses of groups and clients have found. */
 export interface OtherFindings {
@@ -21,11 +28,6 @@ export interface OtherFindings {
   readonly uncheckedGroups?: number
 }
 
-/** A group's lag in the whole cluster or in one topic. `lag` counts records, and `lagMs` is the age of the oldest unconsumed one. */
-type GroupLagStatus = Pick<GroupStatus, 'group' | 'state' | 'lag' | 'lagMs'> & Partial<Pick<GroupStatus, 'topics'>>
-
-/** A group that is less than this behind is keeping up. Most clients commit only every 5 s, so it may have consumed those records. */
-const normalLagMs = 10_000
 /** A group whose oldest unconsumed record is this old counts as late. Few clients commit less often than once a minute. */
 export const lateMs = 60_000
 const inSyncHeadline = 'All replicas are in sync.'
@@ -56,7 +58,8 @@ function buildDiagnosis({ nowMs }: ClusterState, drafts: readonly Draft[]): Diag
   const ranked = rankDrafts(drafts, nowMs)
   const findings = ranked.map(toFinding)
   const alarmCount = ranked.filter(isAlarm).length
-  const verdict = alarmCount === 0 || findings[0] === undefined ? null : toVerdict(findings[0])
+  const [worstFinding] = findings
+  const verdict = alarmCount > 0 && worstFinding !== undefined ? toVerdict(worstFinding) : null
   return { asOfMs: nowMs, findings, alarmCount, adviceCount: ranked.filter(isAdvice).length, verdict }
 }
 
@@ -97,57 +100,18 @@ function judgeClusterWithoutAlarms(
     : plainVerdict('good', 'All good.', detail)
 }
 
-/** Returns a verdict if the lag of some group is too high or too uncertain for "All good". */
-const judgeLag = (groups: readonly GroupLagStatus[], groupDrafts: readonly Draft[]): Verdict | undefined =>
-  reportLateGroup(groups, groupDrafts) ?? reportUnknownAge(groups) ?? reportUnknownLag(groups)
-
 /**
- * Returns a verdict if a group is at least `lateMs` behind. Such a group may raise no alarm, for example because it was stopped
- * or is catching up, but it still prevents "All good". If there is a hint about the group, that becomes the verdict.
+ * Returns a verdict if the lag of some group is too high or too uncertain for "All good". A late group may raise no alarm, for example
+ * because it was stopped or is catching up. If there is a hint about such a group, the hint becomes the verdict.
  */
-function reportLateGroup(groups: readonly GroupLagStatus[], groupDrafts: readonly Draft[]): Verdict | undefined {
+function judgeLag(groups: readonly GroupLagStatus[], groupDrafts: readonly Draft[]): Verdict | undefined {
   const lateGroups = groups.filter(it => countLagRecords(it) > 0 && (it.lagMs ?? 0) >= lateMs)
   const lateGroupIds = new Set(lateGroups.map(it => it.group))
-  const draft = groupDrafts.find(({ about }) => about.kind === 'group' && lateGroupIds.has(about.group))
-  if (draft !== undefined) return toVerdict(toFinding(draft))
-  return lateGroups.length === 0 ? undefined : plainVerdict('good', inSyncHeadline, `${describeWorstLag(lateGroups)}.`)
+  const hint = groupDrafts.find(({ about }) => about.kind === 'group' && lateGroupIds.has(about.group))
+  if (hint !== undefined) return toVerdict(toFinding(hint))
+  const lagText = lateGroups.length > 0 ? `${describeWorstLag(lateGroups)}.` : describeUncertainLag(groups)
+  return lagText === undefined ? undefined : plainVerdict('good', inSyncHeadline, lagText)
 }
-
-/** If the age of a group's oldest unconsumed record is unknown, the group may be late, so the verdict cannot be "All good" yet. */
-function reportUnknownAge(groups: readonly GroupLagStatus[]): Verdict | undefined {
-  const withUnknownAge = groups.filter(it => countLagRecords(it) > 0 && it.lagMs === null)
-  const [worst] = withUnknownAge.sort((a, b) => countLagRecords(b) - countLagRecords(a))
-  return worst && plainVerdict('good', inSyncHeadline, `${worst.group} has a lag of ${formatLag(worst.lag, 'sentence')}.`)
-}
-
-/** Returns a verdict if the lag of a group is unknown, or is only a lower bound (`at-least`). */
-function reportUnknownLag(groups: readonly GroupLagStatus[]): Verdict | undefined {
-  const isUnused = ({ state, topics }: GroupLagStatus) => state === 'Empty' && topics?.length === 0
-  const inexact = groups.filter(it => it.lag.kind !== 'exact' && !isUnused(it))
-  if (inexact.length === 0) return undefined
-  const partly = inexact.some(it => it.lag.kind === 'at-least') ? 'partly ' : ''
-  return plainVerdict('good', inSyncHeadline, `The lag of ${formatList(inexact.map(it => it.group))} is ${partly}unknown.`)
-}
-
-/** Names the group that is furthest behind. Undefined if none is at least `normalLagMs` behind. */
-function describeWorstLag(groups: readonly GroupLagStatus[]): string | undefined {
-  const [worst] = groups.filter(it => countLagRecords(it) > 0).sort((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
-  return worst !== undefined && (worst.lagMs ?? 0) >= normalLagMs
-    ? `${worst.group} is ${formatDuration(worst.lagMs)} behind`
-    : undefined
-}
-
-/** Says how many groups are keeping up. Undefined if no lag is exact, or if a group is somewhat behind or falling behind. */
-function describeGroupsKeepingUp(groups: readonly GroupStatus[]): string | undefined {
-  const withExactLag = groups.filter(it => it.lag.kind === 'exact')
-  const isAnyBehind = describeWorstLag(withExactLag) !== undefined
-  const isAnyFallingBehind = withExactLag.some(it => it.isLagGrowing === true)
-  if (withExactLag.length === 0 || isAnyBehind || isAnyFallingBehind) return undefined
-  if (withExactLag.length === groups.length) return `${withExactLag.length === 1 ? 'the group' : 'every group'} is keeping up`
-  return `${formatCount(withExactLag.length)} of ${plural(groups.length, 'group')} ${withExactLag.length === 1 ? 'is' : 'are'} keeping up`
-}
-
-const countLagRecords = ({ lag }: GroupLagStatus): number => knownRecords(lag) ?? 0
 
 /** What is known about a topic besides its replicas. */
 export interface TopicActivity {
@@ -175,6 +139,7 @@ export function diagnoseTopic(cluster: ClusterState, activity: TopicActivity, ot
   return { ...diagnosis, verdict: diagnosis.verdict ?? judgeTopicWithoutAlarms(activity, topicDrafts) }
 }
 
+/** Returns null while the consumers of the topic are not known yet. */
 function judgeTopicWithoutAlarms(
   { isEmpty, mayBeLimited, hasUncheckedGroups, consumers, topic }: TopicActivity,
   groupDrafts: readonly Draft[],

@@ -1,0 +1,144 @@
+// Examines consumer groups for one round of the diagnosis. It gathers what is already known about a group, without sending requests,
+// and passes that to `examineGroup`. Most of it comes from the sampler, which polls the cluster in the background: `sampler.group(name)`
+// tracks a group's lag, and `sampler.description(name)` has its members.
+// Example: the members of billing have not been described yet. Its result is "The state of the group is unknown", with that reason.
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
+import { type Lag, unknownLag } from '../../../contract/lag.ts'
+import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
+import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
+import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
+import type { SampledGroup } from '../../../sampling/polling/probe.ts'
+import { type Draft, isAdvice, plainVerdict } from '../finding.ts'
+import { examineGroup } from '../groups/diagnose-group.ts'
+import type { ShareGroupActivity } from '../groups/group-input.ts'
+import { listTrendTotals } from '../groups/lag-trend.ts'
+import { isRebalancing } from '../groups/progress.ts'
+import type { FollowedGroups } from './followed-groups.ts'
+import { buildSampledDetail } from './sampled-detail.ts'
+
+export interface GroupExamination {
+  /** What the group's page shows. */
+  readonly diagnosis: GroupDiagnosis
+  /** The group's findings, before they are ranked and merged with those of the whole cluster. */
+  readonly drafts: readonly Draft[]
+}
+
+interface RoundInput {
+  readonly sources: Pick<ConnectionMonitor, 'topicDetails' | 'sampler'>
+  /** Knows how each group's committed offsets have moved, and which obstacles, such as open transactions, are holding it back. */
+  readonly followed: FollowedGroups
+  /** The sampler's result for the whole cluster, from the start of the round. */
+  readonly sample: ClusterSample
+  /** The requests of the clients, if they can be observed. */
+  readonly activity: ClientActivity | undefined
+  readonly shareGroups: ReadonlyMap<string, ShareGroupActivity>
+  /** What the checks of client applications have found. */
+  readonly clientDrafts: readonly Draft[]
+  readonly retentionMs: (topic: string) => number | undefined
+}
+
+const notCheckedText = 'It has not been checked yet.'
+
+/** Examines each group at most once, so that a group's page shows the same text as the list of findings. */
+export class GroupExaminer {
+  readonly #input: RoundInput
+  readonly #clientDraftsByGroup: ClientDraftsByGroup
+  readonly #examinations = new Map<string, GroupExamination>()
+
+  constructor(input: RoundInput) {
+    this.#input = input
+    this.#clientDraftsByGroup = indexByGroup(input.clientDrafts)
+  }
+
+  get asOfMs(): number {
+    return this.#input.sample.asOfMs
+  }
+
+  hasExamined(group: string): boolean {
+    return this.#examinations.has(group)
+  }
+
+  examine(group: SampledGroup): GroupExamination {
+    const examination = this.#examinations.get(group.group) ?? this.#examineAnew(group)
+    this.#examinations.set(group.group, examination)
+    return examination
+  }
+
+  /** Returns a diagnosis that only has the group's lag, and says that the group has not been checked yet. */
+  describeUnchecked(group: string): GroupDiagnosis {
+    const { sources, sample } = this.#input
+    return createUnknownResult(sample, notCheckedText, sources.sampler.group(group)?.now.lag).diagnosis
+  }
+
+  #examineAnew(group: SampledGroup): GroupExamination {
+    const { sources, followed, sample, activity, shareGroups, retentionMs } = this.#input
+    const { sampler } = sources
+    const { group: name, type, protocolType, coordinatorId, topics, error } = group
+
+    const lagTracker = sampler.group(name)
+    if (error !== null) return createUnknownResult(sample, `Its offsets could not be read: ${error}`)
+    const hasLastPollFailed = sample.failure !== null || lagTracker?.now.isStale === true
+    if (hasLastPollFailed) return createUnknownResult(sample, 'Its coordinator is not responding.')
+    if (lagTracker === undefined || lagTracker.now.asOfMs === null) return createUnknownResult(sample, notCheckedText)
+
+    const description = group.state === 'Empty' ? { state: 'Empty', members: [] } : sampler.description(name)
+    // A stable group always has members, so a description without any is outdated.
+    if (description === undefined || (description.members.length === 0 && group.state === 'Stable'))
+      return createUnknownResult(sample, 'Its members are not known yet.', lagTracker.now.lag)
+    // A description from the middle of a rebalance has no assignments, so the group counts as rebalancing until it is described again.
+    const state = isRebalancing(description.state) ? description.state : group.state
+
+    const summary = { group: name, state, type, protocolType, coordinatorId, topics, error }
+    const { obstacles } = followed
+    const { lags } = lagTracker.now
+    return examineGroup({
+      detail: buildSampledDetail(sources, summary, lagTracker, description.members),
+      progress: followed.updateProgress(name),
+      totals: listTrendTotals(lagTracker),
+      clientActivity: activity,
+      clientDrafts: this.#clientDraftsByGroup.get(name)?.map(it => it.draft),
+      shareGroup: shareGroups.get(name),
+      rebalances: sampler.recentRebalances(name),
+      // The partitions in which an open transaction holds back read_committed consumers.
+      held: obstacles.held,
+      // Whether real records follow a committed offset, and not only transaction markers.
+      hasRecordsFrom: committed => !hasOnlyMarkers(lags.find(committed)) && obstacles.hasRecordsFrom(committed),
+      retentionMs,
+    })
+  }
+}
+
+type ClientDraftsByGroup = ReadonlyMap<string, readonly { readonly draft: Draft }[]>
+
+/** Leaves out the drafts that are only advice on how a client is configured or used. */
+function indexByGroup(clientDrafts: readonly Draft[]): ClientDraftsByGroup {
+  const relevant = clientDrafts.filter(it => !isAdvice(it))
+  const entries = relevant.flatMap(draft => (draft.groups ?? []).map(group => ({ group, draft })))
+  return groupedBy(entries, it => it.group)
+}
+
+/** Whether a partition's lag consists only of transaction markers. */
+function hasOnlyMarkers(partitionLag: PartitionLag | undefined): boolean {
+  if (partitionLag === undefined) return false
+  const { lag, isBehind: hasWaitingRecord } = partitionLag
+  return (lag ?? 0) > 0 && !hasWaitingRecord
+}
+
+const createUnknownResult = ({ asOfMs }: ClusterSample, why: string, lag: Lag = unknownLag): GroupExamination => ({
+  drafts: [],
+  diagnosis: {
+    asOfMs,
+    verdict: plainVerdict('muted', 'The state of the group is unknown.', why),
+    findings: [],
+    members: [],
+    lag,
+    trend: 'unknown',
+    keepingUp: [],
+    held: [],
+    standing: [],
+    readPerSecond: null,
+    writtenPerSecond: null,
+  },
+})
