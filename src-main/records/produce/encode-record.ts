@@ -9,8 +9,7 @@ import { badInput } from '../../base/failures.ts'
 import type { PartEncoder } from '../../formats/decoders/schemas/schema-encoders.ts'
 import type { RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts'
 import { SchemaMismatch } from '../../formats/decoders/decoder.ts'
-import { declareContentType, isSpringSchemaHeader, springTypesHeader } from '../../formats/decoders/schemas/spring-header.ts'
-import { findEnvelopePart } from '../../contract/envelope.ts'
+import { replaceEnvelopeHeaders } from './envelope-headers.ts'
 
 /** A key, value or header value as the user typed it: a text and its encoding. */
 export type TypedPart = NonNullable<ParsedOf<'records.produce'>['key']>
@@ -47,44 +46,27 @@ export const encodeTypedRecord = (request: ProduceRequest, encoders?: PartEncode
   ),
 })
 
-/** Replaces the headers of each encoded part's envelope, because deserializers prefer a schema id in a header to the one in the payload. */
+/**
+ * Makes the record's headers agree with the schemas in which its key and value have been encoded. The headers may have been copied from
+ * another record, and may still name that record's schema.
+ */
 export function withEnvelopeHeaders(
   headers: EncodedRecord['headers'],
   encoders: PartEncoders | undefined,
 ): EncodedRecord['headers'] {
-  const withKeyEnvelope = replaceEnvelopeHeaders(headers, 'key', encoders)
-  return replaceEnvelopeHeaders(withKeyEnvelope, 'value', encoders)
+  const withKeyEnvelope = applyEncoderHeaders(headers, 'key', encoders?.get('key'))
+  return applyEncoderHeaders(withKeyEnvelope, 'value', encoders?.get('value'))
 }
 
-function replaceEnvelopeHeaders(
+function applyEncoderHeaders(
   headers: EncodedRecord['headers'],
   part: 'key' | 'value',
-  encoders: PartEncoders | undefined,
+  encoder: PartEncoder | undefined,
 ): EncodedRecord['headers'] {
-  const newHeaders = encoders?.get(part)?.headers
-  if (newHeaders === undefined) return headers
-  const isOutdated = ({ key, value }: EncodedRecord['headers'][number]) => {
-    const namesSchemaOfPart = findEnvelopePart(key) === part || (part === 'value' && isSpringSchemaHeader({ name: key, value }))
-    return namesSchemaOfPart || newHeaders.some(({ name }) => name === key)
-  }
-  const firstOutdatedIndex = headers.findIndex(isOutdated)
-  const hasOutdated = firstOutdatedIndex >= 0
-  if (!hasOutdated && newHeaders.length === 0) return headers
-  const keptHeaders = headers.filter(header => !isOutdated(header))
-  // The new headers take the position of the old ones, or else go to the end.
-  const insertIndex = hasOutdated ? firstOutdatedIndex : keptHeaders.length
-  const result = keptHeaders.toSpliced(insertIndex, 0, ...newHeaders.map(({ name, value }) => ({ key: name, value })))
-  return newHeaders.some(isSpringSchemaHeader) ? withSpringTypes(result) : result
-}
-
-/**
- * Spring names the schema in a content type header, and lists the Java types of all headers in `springTypesHeader`. This adds the content
- * type to that list, which is created if necessary.
- */
-function withSpringTypes(headers: EncodedRecord['headers']): EncodedRecord['headers'] {
-  const index = headers.findLastIndex(({ key }) => key === springTypesHeader)
-  const typesHeader = { key: springTypesHeader, value: declareContentType(headers[index]?.value) }
-  return index < 0 ? [...headers, typesHeader] : headers.with(index, typesHeader)
+  // A part that names no schema of a registry, such as plain text or Avro without a prefix, leaves the record's headers alone.
+  if (encoder?.headers === undefined) return headers
+  // If the encoder puts the schema id in a prefix, its list is empty. The old headers that name a schema must be removed even then.
+  return replaceEnvelopeHeaders(headers, part, encoder.headers)
 }
 
 const formatEncodings: ReadonlySet<TypedPart['encoding']> = new Set<TypedPart['encoding']>([

@@ -1,10 +1,10 @@
 // Finds the value that the user probably meant, when a search condition names one that no sampled record has.
-// Examples: `status:PIAD` → `status:PAID`; `name:Ad%` → `name:Ad*`; `city:New York` → `city:"New York"`.
+// Examples: `status:PIAD` → `status:PAID`; `city:New York` → `city:"New York"`.
 // A condition such as `status:NEW,PAID` consists of a field, an operator and an operand. The parser turns the operand into tests, here one
 // for `NEW` and one for `PAID`. A `match` test is a pattern, whose `pieces` are the texts between its wildcards: `a*b` has `a` and `b`.
-// Each exported rule gets a context. Its `values` are the field's sampled values, and `watched.hasMatched` says whether any record has met
-// the condition. A diagnosis that `isSuspicious` is a probable mistake. Any other is only shown to explain an empty result.
-import { parseQuery } from '../../shared/query/parse-query.ts'
+// There are two rules, `checkMisspeltValues` and `checkNoMatch`, and each gets a context. Its `values` are the field's sampled values, and
+// `watched.hasMatched` says whether any record has met the condition.
+// A diagnosis that `isSuspicious` is a probable mistake. Any other is only shown to explain an empty result.
 import { type BasicTest, type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
 import { parseBound } from '../search/value-test.ts'
@@ -16,7 +16,7 @@ import {
   replaceValue,
   rewriteCondition as rewriteWithOperand,
 } from './condition-context.ts'
-import type { SampledValues } from './sampled-values.ts'
+import { diagnoseUnmatchedValue, widenPattern } from './reinterpret-operand.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 
 /**
@@ -58,7 +58,8 @@ function findWholeValue(test: BasicTest): string | undefined {
 function diagnoseSingleValue(context: ConditionContext, value: string): TermDiagnosis | undefined {
   const correction = quoteWithNextWords(context, value) ?? fixSpelling(context, value)
   if (correction !== undefined) return suggestValue(context, value, correction)
-  // Other corrections are left to the rule `checkNoMatch` below. But that rule skips an exclusion of an unknown value, which has matches.
+  // The value may be a pattern, a list or a part of a value instead. `checkNoMatch` tries that, but only for a condition without matches.
+  // An exclusion of an unknown value matches every record, so it has to be tried here.
   return excludesValues(context.condition) ? diagnoseUnmatchedValue(context, value) : undefined
 }
 
@@ -82,89 +83,18 @@ function fixSpelling(context: ConditionContext, value: string): Correction | und
 /** In `city:New York`, the value is only `New`. If a sampled value continues as the query does, this suggests `city:"New York"`. */
 function quoteWithNextWords(context: ConditionContext, value: string): Correction | undefined {
   const { condition, query, values, operand } = context
+  const isBareValue = operand === value
+  if (!isBareValue) return undefined
   const { operandFrom } = condition.source
   const remainingQuery = query.text.slice(operandFrom).toLowerCase()
   const hasSpaceAfterValue = (text: string) => text[value.length] === ' '
   const fullValue = values.texts.find(text => hasSpaceAfterValue(text) && remainingQuery.startsWith(text.toLowerCase()))
-  if (fullValue === undefined || operand !== value) return undefined
+  if (fullValue === undefined) return undefined
   const replaceUpTo = operandFrom + fullValue.length
   return rewriteWithOperand(context, formatOperand(fullValue), replaceUpTo)
 }
 
-/** Tries the other things that an operand may stand for: a comparison, a pattern, a list, or a part of the value. */
-function diagnoseUnmatchedValue(context: ConditionContext, value: string): TermDiagnosis | undefined {
-  const { field, operand, recordNoun } = context
-  const summary = `No ${recordNoun} has ${formatOperand(value)} as the whole value of ${field}.`
-  const suggest = (correction: Correction | undefined): TermDiagnosis => ({ summary, correction, isSuspicious: true })
-  if (isOperatorReversed(context)) {
-    const operator = `${operand.charAt(0)}=`
-    return suggest(replaceCondition(context, field + operator + operand.slice(1)))
-  }
-  const matchingOperand = listOtherOperands(context, value).find(other => wouldMatch(context, other))
-  if (matchingOperand !== undefined) return suggest(rewriteWithOperand(context, matchingOperand))
-  if (isWordInProse(context, value)) return suggest(rewriteWithOperand(context, `*${formatOperand(value)}*`))
-  return undefined
-}
-
-/** Whether this operand would match a sampled value. Only the operand is evaluated, so it is parsed with a dummy field name. */
-function wouldMatch({ values }: ConditionContext, operand: string): boolean {
-  const { root: parsed } = parseQuery(`field:${operand}`)
-  // A regular expression could backtrack for a long time, so it is never tried.
-  const isSafe = parsed?.kind === 'condition' && listBasicTests(parsed.test).every(test => test.kind !== 'regex')
-  return isSafe && values.someMatch(parsed.test)
-}
-
-/** `total=>5` was meant as `total>=5`, but is parsed as the operator `=` with the operand `>5`. */
-function isOperatorReversed({ condition, operand }: ConditionContext): boolean {
-  const { subject: textBeforeOperand } = condition.source
-  const isSingleEqualsSign = /[^=!]=$/.test(textBeforeOperand)
-  return isSingleEqualsSign && /^[<>]/.test(operand)
-}
-
-/** If the field holds sentences, a word is almost certainly meant as a part of one, even if the sample lacks it. */
-function isWordInProse({ condition, values }: ConditionContext, value: string): boolean {
-  const isWord = value !== 'null' && /[\p{L}\p{N}]/u.test(value)
-  return isWord && isProse(values) && !excludesValues(condition)
-}
-
-/** The wildcards of SQL and Lucene. */
-const foreignWildcards = /[*%?]+/
-/** Brackets and punctuation around a value, and Lucene's modifiers such as `~2` and `^1.5`. */
-const valueDecoration = /^[+([]|[;,~)\]]$|[~^][\d.]+$/g
-
-/** Returns the operands that the user may have meant, the most likely first: `Ad%` → `Ad*`, `NEW|PAID` → `NEW,PAID`, `time` → `*time*`. */
-function listOtherOperands(context: ConditionContext, value: string): string[] {
-  const pieces = value.split(foreignWildcards).map(piece => (piece === '' ? '' : formatOperand(piece)))
-  const listItems = value.replaceAll(valueDecoration, '').split(/\|+/).map(formatOperand)
-  const operands = [pieces.join('*'), listItems.join(',')]
-  // These operands are tried with the operator `:`, which allows wildcards, lists and days. So even the unchanged operand may match.
-  const hasQuotesOrSpaces = /["'\s]/.test(context.operand)
-  if (!hasQuotesOrSpaces) operands.push(context.operand)
-  if (isPartOfSampledValue(context, value)) operands.push(`*${formatOperand(value)}*`)
-  return operands.filter(operand => operand !== '' && operand !== '*')
-}
-
-/** Whether a sampled value contains `value`. The occurrence must not end within a number: ORD-1 is not a part of ORD-12. */
-function isPartOfSampledValue({ values, query }: ConditionContext, value: string): boolean {
-  if (values.kind !== 'text' || value === '' || value === 'null') return false
-  const normalizeCase = (text: string) => (query.settings.caseSensitive ? text : text.toLowerCase())
-  const endsWithDigit = /\d$/.test(value)
-  return values.texts.some(text => {
-    const textsAfterMatches = normalizeCase(text).split(normalizeCase(value)).slice(1)
-    const continuesNumber = (textAfter: string) => endsWithDigit && /^\d/.test(textAfter)
-    return textsAfterMatches.some(textAfter => !continuesNumber(textAfter))
-  })
-}
-
-/** Whether most values have three words or more, and they are not a small, fixed set. */
-function isProse({ isEnum, texts }: SampledValues): boolean {
-  const sentences = texts.filter(text => text.split(' ').length > 2)
-  return !isEnum && sentences.length > texts.length / 2
-}
-
-const recentRanges = ['-1h', '-1d', '-7d', '-30d', '-365d']
-
-/** The condition has matched nothing. Tries a looser form of it, and otherwise describes the values that the field does have. */
+/** For a condition that has matched nothing, suggests a looser form, or else describes the values that the field does have. */
 export const checkNoMatch: ConditionRule = context => {
   const { condition, watched, typedCondition, values, recordNoun, query } = context
   if (watched.hasMatched) return undefined
@@ -183,21 +113,7 @@ function findRequiredValue(condition: Condition): string | undefined {
   return findWholeValue(test)
 }
 
-/** Tries two corrections of a pattern: it removes Lucene's escapes (`\/api*` → `/api*`), or matches anywhere (`timeout*` → `*timeout*`). */
-function widenPattern(context: ConditionContext): TermDiagnosis | undefined {
-  const { test } = context.condition
-  const pieces = test.kind === 'match' ? test.pieces.filter(piece => piece !== '') : []
-  if (pieces.length === 0 || context.values.kind !== 'text') return undefined
-  const unescapedOperand = context.operand.replaceAll('\\/', '/')
-  const containsPattern = `*${pieces.map(formatOperand).join('*')}*`
-  const widenedOperand = [unescapedOperand, containsPattern].find(operand => wouldMatch(context, operand))
-  if (widenedOperand === undefined) return undefined
-  return {
-    summary: `${context.typedCondition} matches the whole value of no ${context.recordNoun}.`,
-    correction: rewriteWithOperand(context, widenedOperand),
-    isSuspicious: true,
-  }
-}
+const recentRanges = ['-1h', '-1d', '-7d', '-30d', '-365d']
 
 /** For a lower time bound such as `createdAt>-5m`, suggests the shortest of `recentRanges` that has a sampled value: `createdAt>-1d`. */
 function widenTime(context: ConditionContext): Correction | undefined {

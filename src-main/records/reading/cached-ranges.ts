@@ -6,11 +6,9 @@
 import { orCancelled } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { type FetchedOrDamagedBatch, type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk, RangeReading, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
-import { batchLastOffset, readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
-import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
-import type { CachedBatchSpan, CacheResult } from './scan-cache.ts'
+import { toCacheableSpan, toFetchedChunk } from './cached-chunks.ts'
+import type { CacheResult } from './scan-cache.ts'
 import { type RemoteCache, VerifiedLogs } from './verified-logs.ts'
 
 /** Reads ranges from the brokers, without the cache. */
@@ -62,8 +60,8 @@ class CachedRanges {
   }
 
   /**
-   * Has the same effect as `fetchRanges`. The cache may hold batches after the last stable offset, so it is used only for partitions whose
-   * ranges already end where the isolation level allows (`isEndStable`).
+   * Has the same effect as `fetchRanges`. A broker withholds the batches after the last stable offset from a read_committed consumer, but
+   * the cache does not. So the cache is only used for a partition whose ranges are known to end before such batches (`isEndStable`).
    */
   async read(reading: RangeReading, isEndStable: (partition: number) => boolean, fetchRanges: FetchRanges): Promise<void> {
     const partitions = reading.ranges.filter(isUnfinished).map(it => it.partition)
@@ -80,7 +78,7 @@ class CachedRanges {
     }
   }
 
-  /** Passes on cached batches until no range has its next offset in the cache. */
+  /** Passes on cached batches until each range is finished or has reached a hole. One response of the cache holds only a few megabytes. */
   async #readCached({ reading, logIds }: CachedReading): Promise<CachedPass> {
     const missingRanges: ReadRange[] = []
     let ranges = reading.ranges.filter(isUnfinished)
@@ -92,8 +90,7 @@ class CachedRanges {
       ranges = split.rangesToLookUpAgain
       // The main process prepares the next batches while these are searched.
       pendingLookup = this.#lookUp(ranges, logIds)
-      // Avoid an unhandled rejection if the reading ends before the lookup is awaited.
-      pendingLookup.catch(() => undefined)
+      ignoreIfNeverAwaited(pendingLookup)
       for (const { range, chunk, endOffset } of split.cachedChunks) {
         const shouldContinue = await reading.onChunk(chunk)
         if (!shouldContinue) return { shouldContinue, missingRanges }
@@ -109,7 +106,8 @@ class CachedRanges {
   }
 
   /** Fetches the ranges, and writes each chunk to the cache before passing it on. Returns false if `onChunk` ended the reading. */
-  async #fetchMissing({ reading, logIds, fetchRanges }: CachedReading, missingRanges: readonly ReadRange[]): Promise<boolean> {
+  async #fetchMissing(context: CachedReading, missingRanges: readonly ReadRange[]): Promise<boolean> {
+    const { reading, logIds, fetchRanges } = context
     const state = { shouldContinue: true, lastWrite: Promise.resolve() }
     const onChunk = async (chunk: FetchedChunk): Promise<boolean> => {
       const logId = logIds.get(chunk.partition)
@@ -118,7 +116,7 @@ class CachedRanges {
         // At most one write is in flight, so that messages to a busy main process don't pile up.
         await orCancelled(state.lastWrite, reading.signal)
         state.lastWrite = this.#cache.call('write', logId, span)
-        state.lastWrite.catch(() => undefined)
+        ignoreIfNeverAwaited(state.lastWrite)
       }
       const shouldContinue = await reading.onChunk(chunk)
       state.shouldContinue &&= shouldContinue
@@ -127,31 +125,43 @@ class CachedRanges {
     try {
       await fetchRanges({ ...reading, ranges: missingRanges, onChunk })
     } catch (error) {
-      if (!(error instanceof KafkaClientError) || reading.signal.aborted) throw error
-      // A scan without the cache reads all healthy partitions to their ends before it reports a failed one. Do the same here.
-      const failedPartitions = new Set(missingRanges.filter(it => it.done < it.to).map(it => it.partition))
-      await fetchRanges({ ...reading, ranges: reading.ranges.filter(it => !failedPartitions.has(it.partition)) })
+      const hasPartitionFailed = error instanceof KafkaClientError && !reading.signal.aborted
+      if (hasPartitionFailed) await finishHealthyPartitions(context, missingRanges)
       throw error
     }
     return state.shouldContinue
   }
 }
 
+/** The reading may end before a call to the cache is awaited. A failure of that call must not become an unhandled rejection. */
+function ignoreIfNeverAwaited(call: Promise<unknown>): void {
+  call.catch(() => undefined)
+}
+
+/** A scan without the cache reads all healthy partitions to their ends before it reports a failed one. This does the same. */
+function finishHealthyPartitions({ reading, fetchRanges }: CachedReading, attemptedRanges: readonly ReadRange[]): Promise<void> {
+  const failedPartitions = new Set(attemptedRanges.filter(it => it.done < it.to).map(it => it.partition))
+  return fetchRanges({ ...reading, ranges: reading.ranges.filter(it => !failedPartitions.has(it.partition)) })
+}
+
+/** What one response of the cache means for the ranges that were looked up. */
 interface SplitRanges {
+  /** The batches to pass on. After that, the range is `done` up to `endOffset`. */
   readonly cachedChunks: { readonly range: ReadRange; readonly chunk: FetchedChunk; readonly endOffset: number }[]
+  /** The holes that must be fetched. */
   readonly missingRanges: ReadRange[]
   /** The cache may have more of these ranges than fitted into its response. */
   readonly rangesToLookUpAgain: ReadRange[]
 }
 
-/** Moves each range's `next` offset past its cached batches, so that the next lookup can start. Returns those batches, and the rest. */
+/** Moves each range's `next` offset past its cached batches, so that the next lookup can start. `results` has one item per range. */
 function advancePastCachedBatches(ranges: readonly ReadRange[], results: readonly CacheResult[]): SplitRanges {
   const split: SplitRanges = { cachedChunks: [], missingRanges: [], rangesToLookUpAgain: [] }
   for (const [index, range] of ranges.entries()) {
     const { spans, missingTo } = results[index] as CacheResult
     const lastSpan = spans.at(-1)
     if (lastSpan !== undefined) {
-      const chunk = toChunk(range, spans)
+      const chunk = toFetchedChunk(range, spans)
       range.next = Math.min(lastSpan.to, range.to)
       split.cachedChunks.push({ range, chunk, endOffset: range.next })
     }
@@ -179,39 +189,3 @@ const limitRange = (range: ReadRange, to: number): ReadRange => ({
     range.done = offset
   },
 })
-
-/** Returns the cached batches from the range's `next` offset on, in the form of a fetch result. */
-function toChunk(range: ReadRange, spans: readonly CachedBatchSpan[]): FetchedChunk {
-  const { partition, next: from, to } = range
-  const batches: FetchedBatch[] = []
-  for (const span of spans) {
-    for (const [index, bytes] of [...batchesIn(span.bytes)].entries()) {
-      const lastOffset = batchLastOffset(bytes, 0)
-      const transactionOutcome = span.outcomes[index] ?? 'none'
-      if (lastOffset >= from) batches.push({ header: readBatchHeader(bytes), lastOffset, bytes, outcome: transactionOutcome })
-    }
-  }
-  const fetchedBytes = 0
-  return { partition, from, to, batches, bytes: fetchedBytes }
-}
-
-/** Whether a batch is intact, and not part of a transaction whose outcome is still open or unknown. */
-const isFinal = (batch: FetchedOrDamagedBatch): batch is FetchedBatch =>
-  !isDamaged(batch) && batch.outcome !== 'open' && batch.outcome !== 'unknown'
-
-/** Returns the chunk's batches up to the first one that is not final, since that one may look different when it is fetched again. */
-function toCacheableSpan({ from, batches }: FetchedChunk): CachedBatchSpan | undefined {
-  const finalBatches: FetchedBatch[] = []
-  for (const batch of batches) {
-    if (!isFinal(batch)) break
-    finalBatches.push(batch)
-  }
-  const lastBatch = finalBatches.at(-1)
-  if (lastBatch === undefined) return undefined
-  return {
-    from,
-    to: lastBatch.lastOffset + 1,
-    bytes: Buffer.concat(finalBatches.map(it => it.bytes)),
-    outcomes: finalBatches.map(it => it.outcome),
-  }
-}

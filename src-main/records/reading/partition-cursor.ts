@@ -1,15 +1,18 @@
-import { endOf, type LogRecord } from '../../formats/log-record.ts'
+// Reads one partition record by record, forward or backward. A page of the record list merges one cursor per partition by timestamp.
+// A cursor buffers records and fetches only on request: call `fill` until `isReady`, then look at `head` and remove it with `take`.
+// A batch that cannot be decoded appears as one placeholder record, which covers all of the batch's offsets.
+import type { LogRecord } from '../../formats/log-record.ts'
+import { chooseNextWidth, readOffsetWindow } from './offset-window.ts'
 import type { PartitionSource, ReadLimits } from './partition-source.ts'
 import { sortKeyAt, lookAhead } from './row-order.ts'
 
-/** Iterates over the records of one partition in one direction. A page merges the cursors of its partitions. */
 export interface PartitionCursor {
   readonly partition: number
   /** The next record in the cursor's direction; undefined when `fill` is needed or the cursor is exhausted. */
   head(): LogRecord | undefined
   /**
-   * The sort key of the head record. A merge takes the record with the lowest key first. The key is normally the timestamp, negated when
-   * reading backward. It is compared with the next `lookAhead` records, so that a single wrong timestamp does not disturb the order.
+   * The sort key of the head record: its timestamp, negated when reading backward. A merge takes the record with the lowest key first.
+   * If the next few records (`lookAhead`) show that the timestamp is an outlier, one of their timestamps is used instead.
    */
   due(): number
   /** Removes and returns the head record. */
@@ -47,7 +50,7 @@ const firstReadBytes = 32_768
 const forwardSign = 1
 const backwardSign = -1
 
-/** Reads forward from `from` (inclusive). `firstWidth` estimates how many records will be needed, since a batch may have thousands. */
+/** Reads forward from `from` (inclusive). The first fetch decodes at most `firstWidth` records, since one batch may have thousands. */
 export function forwardCursor(options: CursorOptions, from: number, firstWidth = Number.POSITIVE_INFINITY): PartitionCursor {
   let bounds = options.bounds
   let buffered: LogRecord[] = []
@@ -75,6 +78,7 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
       const recordsMax = firstWidth * fetchSizeFactor
       fetchSizeFactor *= 4
       const result = await options.source.read(options.partition, fetchOffset, { ...limits, bytesMax, recordsMax })
+      // Each result also has the partition's current start and end offset.
       bounds = result
       scanned += result.records.length
       // A placeholder for a damaged batch can begin before the requested offset. It is moved up, so that the cursor never goes back.
@@ -91,6 +95,7 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
     cut() {
       const head = buffered[headIndex]
       if (head === undefined) return fetchOffset
+      // Hidden records may precede the head. They only count as passed once a record has been taken.
       return hasTaken ? head.offset : from
     },
     get bounds() {
@@ -103,9 +108,8 @@ export function forwardCursor(options: CursorOptions, from: number, firstWidth =
 }
 
 /**
- * Reads backward from `before` (exclusive). Kafka can only fetch forward, so this reads whole windows [low, high) and returns their
- * records in reverse. The window adapts to the data: it is wide if records are small or compacted away, and a single record if they are
- * large.
+ * Reads backward from `before` (exclusive). Kafka can only fetch forward, so each `fill` reads a window of offsets [low, high), and the
+ * cursor returns its records in reverse. The first window has `firstWidth` offsets, and later ones adapt to the size of the records.
  */
 export function backwardCursor(options: CursorOptions, before: number, firstWidth: number): PartitionCursor {
   const { partition, source, include } = options
@@ -116,6 +120,8 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
   let width = Math.max(1, firstWidth)
   let scanned = 0
   let sortKey: number | undefined
+  const isAtStart = (): boolean => high <= bounds.startOffset
+  const isExhausted = (): boolean => buffered.length === 0 && isAtStart()
   return {
     partition,
     head: () => buffered.at(-1),
@@ -126,26 +132,27 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
       cutOffset = record.offset
       return record
     },
-    isReady: () => high <= bounds.startOffset || buffered.length > lookAhead,
+    isReady: () => isAtStart() || buffered.length > lookAhead,
     async fill(limits) {
-      if (high <= bounds.startOffset) return
+      if (isAtStart()) return
       const low = Math.max(bounds.startOffset, high - width)
-      const window = await readWindow(source, partition, { low, high }, limits)
+      const window = await readOffsetWindow(source, partition, { low, high }, limits)
       bounds = window.bounds
-      scanned += window.records.length
-      if (!window.isWhole) {
-        // The window was too large. The next attempt is half as wide as the part that could be read.
-        width = Math.max(1, Math.floor((high - low) * 0.5 * (window.covered / (high - low))))
+      if (window.kind === 'too-wide') {
+        width = window.narrowerWidth
         return
       }
+      scanned += window.records.length
       buffered = [...window.records.filter(include), ...buffered]
       sortKey = undefined
       // The placeholder for a damaged batch may begin before the window. The next window then ends there, so that it is not shown twice.
-      high = Math.max(Math.min(low, window.records[0]?.offset ?? low), bounds.startOffset)
+      const lowestOffsetRead = Math.min(low, window.records[0]?.offset ?? low)
+      high = Math.max(lowestOffsetRead, bounds.startOffset)
       width = chooseNextWidth(width, window, limits.bytesMax)
     },
-    isExhausted: () => buffered.length === 0 && high <= bounds.startOffset,
-    cut: () => (buffered.length === 0 && high <= bounds.startOffset ? Math.min(cutOffset, bounds.startOffset) : cutOffset),
+    isExhausted,
+    // Once nothing is left, any hidden records at the start of the log count as passed too.
+    cut: () => (isExhausted() ? Math.min(cutOffset, bounds.startOffset) : cutOffset),
     get bounds() {
       return bounds
     },
@@ -153,57 +160,6 @@ export function backwardCursor(options: CursorOptions, before: number, firstWidt
       return scanned
     },
   }
-}
-
-interface Window {
-  readonly records: LogRecord[]
-  readonly bounds: PartitionBounds
-  readonly bytes: number
-  /** False if the byte limit was reached before `high`. The newest records are then missing, so none of the window can be shown yet. */
-  readonly isWhole: boolean
-  /** The number of offsets that were read, if the window is incomplete. */
-  readonly covered: number
-}
-
-async function readWindow(
-  source: PartitionSource,
-  partition: number,
-  range: { readonly low: number; readonly high: number },
-  limits: ReadLimits,
-): Promise<Window> {
-  const records: LogRecord[] = []
-  let fetchOffset = range.low
-  let bytes = 0
-  for (;;) {
-    const result = await source.read(partition, fetchOffset, { ...limits, recordsMax: range.high - fetchOffset })
-    for (const record of result.records) if (record.offset < range.high) records.push(clampDamage(record, range.high))
-    bytes += result.bytes
-    const hasAdvanced = result.nextOffset > fetchOffset
-    fetchOffset = Math.max(result.nextOffset, result.startOffset)
-    const bounds = { startOffset: result.startOffset, endOffset: result.endOffset }
-    if (fetchOffset >= range.high || !hasAdvanced)
-      return { records, bounds, bytes, isWhole: true, covered: fetchOffset - range.low }
-    // A window of a single record is read whatever its size.
-    const isFull = bytes >= limits.bytesMax || records.length >= windowRecordsMax
-    if (isFull && range.high - range.low > 1)
-      return { records: [], bounds, bytes, isWhole: false, covered: Math.max(1, fetchOffset - range.low) }
-  }
-}
-
-/** Limits a window by its records too, because a few compressed bytes can contain millions of them. */
-const windowRecordsMax = 65_536
-
-/** Shortens the placeholder for a damaged batch so that it ends before `high`. Other records are returned unchanged. */
-const clampDamage = (record: LogRecord, high: number): LogRecord =>
-  record.damage === undefined || endOf(record) <= high
-    ? record
-    : { ...record, damage: { ...record.damage, lastOffset: high - 1 } }
-
-/** Quadruples the window if it was almost empty, and otherwise sizes it to about half of the fetch limit. */
-function chooseNextWidth(width: number, window: Window, bytesMax: number): number {
-  if (window.records.length * 8 < width) return Math.min(width * 4, Number.MAX_SAFE_INTEGER)
-  const bytesPerOffset = Math.max(1, window.bytes / width)
-  return Math.min(Math.max(1, Math.floor((bytesMax * 0.5) / bytesPerOffset)), width * 4)
 }
 
 /** Wraps a cursor so that it reports its first read error and then acts as exhausted, which lets the other partitions be shown. */
@@ -222,6 +178,7 @@ export function tolerantCursor(cursor: PartitionCursor, onError: (partition: num
     },
     isReady: () => isBroken || cursor.isReady(),
     isExhausted: () => (isBroken && cursor.head() === undefined) || cursor.isExhausted(),
+    // Spreading `cursor` has only copied the current values of its getters.
     get bounds() {
       return cursor.bounds
     },

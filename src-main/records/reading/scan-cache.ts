@@ -1,10 +1,10 @@
 // Caches the record batches that searches have fetched, so that the next search of the same topic need not fetch them again.
 // A topic is cached only while its page is open in the UI. Each partition is cached as a log of spans: runs of adjacent batches.
 // Example: the spans 0–500 and 800–900 are cached → a read from 0 returns the first, and a read from 500 returns `missingTo: 800`.
-// A "scan" is one search or statistics run. It "overflows" if the cache has no room for some of the batches that it fetches.
+// A "scan" is one search or statistics run.
 import type { TransactionOutcome } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
-import { splitUncached } from './split-spans.ts'
+import { CachedLog } from './cached-log.ts'
+import { ScanCacheBudget } from './scan-cache-budget.ts'
 
 /** All batches of a partition from offset `from` up to `to` (exclusive). None is damaged or belongs to an open transaction. */
 export interface CachedBatchSpan {
@@ -70,22 +70,6 @@ export interface CacheOwner {
   readonly topic: string
 }
 
-/** A span in the cache. */
-interface Entry {
-  span: CachedBatchSpan
-  readonly log: CachedLog
-  /** The span's last batch. */
-  readonly newest: NonNullable<OpenedLog['newest']>
-  /** The number of scans that had overflowed when this entry was last used. An entry's age is the number of overflows since then. */
-  overflowCountAtLastUse: number
-}
-
-interface CachedLog extends LogVersion {
-  readonly id: number
-  /** In order of offsets, without overlaps. */
-  readonly entries: Entry[]
-}
-
 interface CachedTopic {
   readonly connection: string
   readonly byPartition: Map<number, CachedLog>
@@ -98,42 +82,23 @@ const cacheBytesMax = 268_435_456
 /** The limits of one call of `read`: for each partition, and in total. */
 const partitionReadBytesMax = 1_048_576
 const readBytesMax = 4_194_304
-/**
- * An entry may be evicted once this many scans have overflowed since its last use. Two would be too few: a search and its statistics
- * are two scans, and both may overflow before the next search needs the entry again.
- */
-const overflowsUntilEviction = 3
-
-const bytesPerOutcome = 8
-const spanOverheadBytes = 1_024
-
-/** Estimates the memory of a span. The fixed overhead also limits the number of entries. */
-const estimateBytes = ({ bytes, outcomes }: CachedBatchSpan): number =>
-  bytes.length + outcomes.length * bytesPerOutcome + spanOverheadBytes
 
 /**
  * Keeps the batches that the scans of open pages have fetched. Scans run in worker processes, but the cache lives in the main process.
  * So all workers share it, and it survives when a worker is killed. A scan checks the cached batches against the broker before using them.
- *
- * A full cache rejects new batches instead of evicting the least recently used ones. Those are the start of the topic, which is exactly
- * what the next scan needs first. A batch is evicted only after several scans have overflowed without using it.
  */
 export class ScanCache {
-  readonly #bytesMax: number
+  /** Limits the memory of all topics together, and decides what is evicted. */
+  readonly #budget: ScanCacheBudget
   readonly #topics = new Map<string, CachedTopic>()
-  /** In order of their last use. */
-  readonly #entries = new Set<Entry>()
-  #bytes = 0
-  /** The number of finished scans that have overflowed. */
-  #overflowCount = 0
   #lastId = 0
 
   constructor(bytesMax = cacheBytesMax) {
-    this.#bytesMax = bytesMax
+    this.#budget = new ScanCacheBudget(bytesMax)
   }
 
   get sizeBytes(): number {
-    return this.#bytes
+    return this.#budget.usedBytes
   }
 
   /** Call this when a topic's page is opened. Its scans are cached until the returned function is called. */
@@ -153,7 +118,7 @@ export class ScanCache {
       topic.openPageCount -= 1
       if (topic.openPageCount > 0) return
       this.#topics.delete(key)
-      this.#disable(topic)
+      disableTopic(topic)
     }
   }
 
@@ -162,7 +127,7 @@ export class ScanCache {
     for (const topic of this.#topics.values()) {
       if (topic.connection !== connection) continue
       // Disabling frees the batches. The topic may then be cached again.
-      this.#disable(topic)
+      disableTopic(topic)
       topic.isEnabled = true
     }
   }
@@ -171,169 +136,61 @@ export class ScanCache {
   lease(owner: CacheOwner): CacheLease | undefined {
     const topic = this.#topics.get(toKey(owner))
     if (topic?.isEnabled !== true) return undefined
-    let hasOverflowed = false
-    let evictableEntries: Entry[] | undefined
-    // Returns whether a new span fits, after evicting unused entries if necessary.
-    const makeRoom = (bytes: number): boolean => {
-      if (this.#bytes + bytes > this.#bytesMax) {
-        evictableEntries ??= this.#listEvictable()
-        this.#evict(evictableEntries, bytes)
-      }
-      const fits = this.#bytes + bytes <= this.#bytesMax
-      hasOverflowed ||= !fits
-      return fits
-    }
+    const scan = this.#budget.startScan()
     return {
       access: {
         open: versions => versions.map(version => this.#open(topic, version)),
-        trim: (id, startOffset) => this.#trim(topic.byId.get(id), startOffset),
-        discard: id => this.#discard(topic, topic.byId.get(id)),
-        disable: () => this.#disable(topic),
-        read: requests => this.#read(topic, requests),
-        write: (id, span) => this.#write(topic.byId.get(id), span, makeRoom),
+        trim: (id, startOffset) => topic.byId.get(id)?.trim(startOffset),
+        discard: id => discardLog(topic, topic.byId.get(id)),
+        disable: () => disableTopic(topic),
+        read: requests => readLogs(topic, requests),
+        write: (id, span) => topic.byId.get(id)?.write(span, scan),
       },
-      release: () => {
-        if (hasOverflowed) this.#overflowCount += 1
-      },
+      release: () => this.#budget.finishScan(scan),
     }
   }
 
   #open(topic: CachedTopic, version: LogVersion): OpenedLog {
     const cachedLog = topic.byPartition.get(version.partition)
-    if (cachedLog?.topicId === version.topicId && cachedLog.leaderEpoch === version.leaderEpoch)
-      return { id: cachedLog.id, newest: cachedLog.entries.at(-1)?.newest }
-    this.#discard(topic, cachedLog)
+    if (cachedLog !== undefined && isSameVersion(cachedLog.version, version))
+      return { id: cachedLog.id, newest: cachedLog.newestBatch }
+    discardLog(topic, cachedLog)
     this.#lastId += 1
-    const log = { ...version, id: this.#lastId, entries: [] }
+    const log = new CachedLog(this.#lastId, version, this.#budget)
     // If caching is disabled, the log is not registered, so that reads with its id miss and writes are ignored.
     if (topic.isEnabled) {
-      topic.byPartition.set(log.partition, log)
+      topic.byPartition.set(version.partition, log)
       topic.byId.set(log.id, log)
     }
     return { id: log.id, newest: undefined }
-  }
-
-  #read(topic: CachedTopic, requests: readonly CacheRead[]): CacheResult[] {
-    let totalBytes = 0
-    return requests.map(({ id, from, to }) => {
-      const entries = topic.byId.get(id)?.entries ?? []
-      // The start of the first span that contains or follows `from`.
-      const cachedFrom = entries[findEntryIndex(entries, from)]?.span.from ?? to
-      if (cachedFrom > from) return { spans: [], missingTo: Math.min(cachedFrom, to) }
-      const bytesMax = Math.min(readBytesMax - totalBytes, partitionReadBytesMax)
-      const spans = this.#readAdjacentSpans(entries, { from, to }, bytesMax)
-      for (const { bytes } of spans) totalBytes += bytes.length
-      return { spans }
-    })
-  }
-
-  /** Returns the spans from an offset on, up to the first hole. The last one may exceed `bytesMax`. */
-  #readAdjacentSpans(entries: readonly Entry[], { from, to }: Omit<CacheRead, 'id'>, bytesMax: number): CachedBatchSpan[] {
-    const spans: CachedBatchSpan[] = []
-    let sizeBytes = 0
-    let nextOffset = from
-    for (let index = findEntryIndex(entries, from); nextOffset < to && sizeBytes < bytesMax; index += 1) {
-      const entry = entries[index]
-      if (entry === undefined || entry.span.from > nextOffset) break
-      this.#markUsed(entry)
-      spans.push(entry.span)
-      sizeBytes += entry.span.bytes.length
-      nextOffset = entry.span.to
-    }
-    return spans
-  }
-
-  #write(log: CachedLog | undefined, fetchedSpan: CachedBatchSpan, makeRoom: (bytes: number) => boolean): void {
-    if (log === undefined) return
-    // Store only the parts that are not cached yet. `lastBatchAt` is the byte position of a part's last batch.
-    const newSpans = splitUncached(fetchedSpan, (from, to) => overlapsEntry(log.entries, from, to))
-    for (const { span, lastBatchAt } of newSpans) {
-      if (!makeRoom(estimateBytes(span))) return
-      // Copied, because a view would keep the whole message in memory.
-      const bytes = new Uint8Array(span.bytes)
-      const newest = { header: bytes.slice(lastBatchAt, lastBatchAt + batchHeaderBytes), sizeBytes: bytes.length - lastBatchAt }
-      const entry = { span: { ...span, bytes }, log, newest, overflowCountAtLastUse: this.#overflowCount }
-      log.entries.splice(findEntryIndex(log.entries, span.from), 0, entry)
-      this.#bytes += estimateBytes(span)
-      this.#markUsed(entry)
-    }
-  }
-
-  #markUsed(entry: Entry): void {
-    entry.overflowCountAtLastUse = this.#overflowCount
-    this.#entries.delete(entry)
-    this.#entries.add(entry)
-  }
-
-  #isEvictable(entry: Entry): boolean {
-    return this.#entries.has(entry) && this.#overflowCount - entry.overflowCountAtLastUse >= overflowsUntilEviction
-  }
-
-  /**
-   * Returns the entries that may be evicted, with the first one to evict at the end. That is the entry that has been unused for the most
-   * overflows. The sort is stable, so among equals it is the most recently used one, which a repeated scan would reach last.
-   */
-  #listEvictable(): Entry[] {
-    return [...this.#entries]
-      .filter(entry => this.#isEvictable(entry))
-      .sort((a, b) => b.overflowCountAtLastUse - a.overflowCountAtLastUse)
-  }
-
-  /** Pops entries off the stack and removes them, until the needed bytes fit. */
-  #evict(evictableEntries: Entry[], neededBytes: number): void {
-    while (this.#bytes + neededBytes > this.#bytesMax) {
-      const entry = evictableEntries.pop()
-      if (entry === undefined) return
-      // The entry may have been used or removed since the list was made.
-      if (!this.#isEvictable(entry)) continue
-      this.#remove(entry.log, { index: findEntryIndex(entry.log.entries, entry.span.from), count: 1 })
-    }
-  }
-
-  /** Removes the spans that end before the start offset. A span that contains it keeps its bytes, but then begins at that offset. */
-  #trim(log: CachedLog | undefined, startOffset: number): void {
-    if (log === undefined) return
-    this.#remove(log, { index: 0, count: findEntryIndex(log.entries, startOffset) })
-    const [firstEntry] = log.entries
-    if (firstEntry !== undefined && firstEntry.span.from < startOffset)
-      firstEntry.span = { ...firstEntry.span, from: startOffset }
-  }
-
-  #remove(log: CachedLog, { index, count }: { readonly index: number; readonly count: number }): void {
-    for (const entry of log.entries.splice(index, count)) {
-      this.#entries.delete(entry)
-      this.#bytes -= estimateBytes(entry.span)
-    }
-  }
-
-  #discard(topic: CachedTopic, log: CachedLog | undefined): void {
-    if (log === undefined) return
-    this.#remove(log, { index: 0, count: log.entries.length })
-    topic.byPartition.delete(log.partition)
-    topic.byId.delete(log.id)
-  }
-
-  #disable(topic: CachedTopic): void {
-    topic.isEnabled = false
-    for (const log of topic.byId.values()) this.#discard(topic, log)
   }
 }
 
 const toKey = ({ callerId, connection, topic }: CacheOwner): string => JSON.stringify([callerId, connection, topic])
 
-/** Returns the index of the first entry that ends after the offset. */
-function findEntryIndex(entries: readonly Entry[], offset: number): number {
-  let low = 0
-  let high = entries.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((entries[middle] as Entry).span.to > offset) high = middle
-    else low = middle + 1
-  }
-  return low
+const isSameVersion = (a: LogVersion, b: LogVersion): boolean => a.topicId === b.topicId && a.leaderEpoch === b.leaderEpoch
+
+function readLogs(topic: CachedTopic, requests: readonly CacheRead[]): CacheResult[] {
+  let totalBytes = 0
+  return requests.map(({ id, from, to }) => {
+    const log = topic.byId.get(id)
+    const firstCachedOffset = log?.findFirstCachedOffset(from) ?? to
+    if (firstCachedOffset > from) return { spans: [], missingTo: Math.min(firstCachedOffset, to) }
+    const bytesMax = Math.min(readBytesMax - totalBytes, partitionReadBytesMax)
+    const spans = log?.readAdjacentSpans({ from, to }, bytesMax) ?? []
+    for (const { bytes } of spans) totalBytes += bytes.length
+    return { spans }
+  })
 }
 
-function overlapsEntry(entries: readonly Entry[], from: number, to: number): boolean {
-  const entry = entries[findEntryIndex(entries, from)]
-  return entry !== undefined && entry.span.from < to
+function discardLog(topic: CachedTopic, log: CachedLog | undefined): void {
+  if (log === undefined) return
+  log.clear()
+  topic.byPartition.delete(log.version.partition)
+  topic.byId.delete(log.id)
+}
+
+function disableTopic(topic: CachedTopic): void {
+  topic.isEnabled = false
+  for (const log of topic.byId.values()) discardLog(topic, log)
 }

@@ -14,11 +14,12 @@ import {
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import { type Coverage, createGap, type Gap, toCoverage } from '../../contract/coverage.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { type BatchReadOptions, isDataRecord, recordsAtOnceMax, recordsOfBatch } from './batch-records.ts'
+import { isDataRecord, recordsAtOnceMax } from './batch-records.ts'
 import { findCachedRanges } from './cached-ranges.ts'
 import { kafkaSource } from './kafka-source.ts'
 import { PartitionGaps, toReadGap } from './partition-gaps.ts'
 import { type Isolation, type PartitionSource, type ReadLimits, type SourceRead, toIsolationLevel } from './partition-source.ts'
+import { matchRecordsToPositions } from './records-at-positions.ts'
 import { resolvePartitions, resolveStart, type StartOffsets, type StartOffsetsRequest } from './start-offsets.ts'
 
 export interface ReaderOptions {
@@ -61,11 +62,12 @@ export class TopicReader implements PartitionSource {
   readonly #client: KafkaClient
   readonly #topic: string
   readonly #isolation: Isolation
+  /** Tracks each partition's failed fetches, deleted offsets and open transactions. */
   readonly #gaps: PartitionGaps
   readonly #source: PartitionSource
   /** The partitions whose start and end offsets could not be listed. A successful fetch does not close these gaps. */
   readonly #failedLookups = new Map<number, Gap>()
-  /** Reading a time range may stop before the log end. That is a gap, because timestamps can be out of order, so later records may fit. */
+  /** Set if reading stops soon after a time range. That is a gap, because a later record may still have a timestamp within the range. */
   readonly #earlyStops: Gap[] = []
   /** Where each log started when this reader first saw it. Records that were deleted earlier don't count as a gap. */
   readonly #logStarts = new Map<number, number>()
@@ -107,7 +109,7 @@ export class TopicReader implements PartitionSource {
     if (earlyStopNote !== null) this.#earlyStops.push(createGap('limit', { detail: earlyStopNote }))
   }
 
-  /** Declares that the caller does not need a partition's records from this offset on. */
+  /** Declares that the caller does not need a partition's records from this offset on, so that it is no gap if they are held back. */
   endAt(partition: number, offset: number): void {
     this.#gaps.expectUntil(partition, offset)
   }
@@ -135,7 +137,8 @@ export class TopicReader implements PartitionSource {
       known: this.known,
       onDeleted: (partition, from, to) => this.#gaps.noteDeleted(partition, from, to),
     }
-    // Ranges that were read earlier may be cached. The cache is only used for partitions whose offsets this reader has seen.
+    // Batches from an earlier scan may be cached. The cache does not stop at the last stable offset, as a broker would. So it is only used
+    // for a partition whose end offset this reader has seen, and whose ranges therefore end in time.
     const hasKnownOffsets = (partition: number) => this.#logStarts.has(partition)
     const cachedRanges = findCachedRanges(this.#client, this.#topic)
     try {
@@ -188,37 +191,16 @@ export class TopicReader implements PartitionSource {
    * Pairs each position with the record at exactly that offset, or with undefined if there is none. Yields them in order of partition and
    * offset. Nearby positions share a fetch.
    */
-  async *recordsAt<Position extends PartitionOffset>(
+  recordsAt<Position extends PartitionOffset>(
     positions: readonly Position[],
     { atOnce = recordsAtOnceMax, stopsAtLogEnd = false, ...limits }: LookupOptions,
   ): AsyncGenerator<readonly [Position, LogRecord | undefined]> {
-    const { compression } = this.#client.env
-    // A stack, with the next position on top.
-    const pendingPositions = positions.toSorted(comparePartitionOffsets).reverse()
-    const takeNext = () => pendingPositions.pop() as Position
-    // Whether the next position to yield is in this partition, and before this offset.
-    const isNextBefore = (partition: number, endOffset: number): boolean => {
-      const next = pendingPositions.at(-1)
-      return next?.partition === partition && next.offset < endOffset
-    }
-    while (pendingPositions.length > 0) {
-      const { partition, offset } = pendingPositions.at(-1) as Position
-      const { batches, nextOffset } = await this.readBatches(partition, offset, limits)
-      for (const records of readRecordGroups(batches, { compression, from: offset, atOnce })) {
-        for (const record of records) {
-          // Records come in order, so a pending position before this record has none.
-          while (isNextBefore(partition, record.offset)) yield [takeNext(), undefined]
-          // Now come the positions with exactly this record's offset. The caller may have listed it more than once.
-          while (isNextBefore(partition, record.offset + 1)) yield [takeNext(), record]
-        }
-      }
-      // The remaining positions within the fetched range have no record either. That range includes the requested offset even if the
-      // fetch returned nothing, so that the loop always advances.
-      const fetchedUntilOffset = Math.max(nextOffset, offset + 1)
-      const isPastLogEnd = nextOffset <= offset
-      const searchedUntilOffset = isPastLogEnd && stopsAtLogEnd ? Number.POSITIVE_INFINITY : fetchedUntilOffset
-      while (isNextBefore(partition, searchedUntilOffset)) yield [takeNext(), undefined]
-    }
+    return matchRecordsToPositions(positions.toSorted(comparePartitionOffsets), {
+      readBatches: (partition, offset) => this.readBatches(partition, offset, limits),
+      compression: this.#client.env.compression,
+      atOnce,
+      stopsAtLogEnd,
+    })
   }
 
   /** Updates the gaps after a successful fetch. If the log start has moved past the requested offset, those records were deleted. */
@@ -256,8 +238,4 @@ export class TopicReader implements PartitionSource {
       onError,
     )
   }
-}
-
-function* readRecordGroups(batches: PartitionAnswer['batches'], options: BatchReadOptions): Generator<LogRecord[]> {
-  for (const batch of batches) yield* recordsOfBatch(batch, options)
 }

@@ -2,13 +2,13 @@
 // Example: no record has `stauts`, but the first records have `status` → "No scanned record has the field stauts. Did you mean status?"
 // A "screen" is a quick check of a record's raw bytes. A scan skips the records that fail its query's screen, without decoding them.
 // The watch needs to see some of those too, so `widen` extends the screen. The scan then calls `observe` with each record that passes.
-import { closestName } from '../../../broker-core/kafka/base/closest-name.ts'
 import { listFieldPaths } from '../../shared/fields/field-sample.ts'
-import { formatField, metadataFields, type RecordField } from '../../shared/fields/record-field.ts'
+import { formatField, type RecordField } from '../../shared/fields/record-field.ts'
 import type { FieldHint } from '../../contract/views/search.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { RecordFilter } from './combine-filters.ts'
+import { findNearestField } from './nearest-field.ts'
 import { anyScreen, everyScreen, fieldScreen, type Screen } from './raw-screen.ts'
 import type { RecordFields } from './record-fields.ts'
 import { createConditionReader, createJsonReader, decodeJson } from './record-field.ts'
@@ -86,6 +86,7 @@ export class FieldWatch {
   /** Whether further records cannot change the hints. */
   get isSettled(): boolean {
     if (this.#missingFields.size > 0) return false
+    // A sample shows whether the value has a field with the name of a built-in one.
     const needsSample = this.#builtInNames.size > 0 || this.#isSampleRequested
     return !needsSample || this.#sampledCount >= sampledRecordsMin
   }
@@ -102,8 +103,10 @@ export class FieldWatch {
 
   observe(partition: number, record: LogRecord): void {
     if (this.isSettled) return
-    for (const watched of this.#missingFields)
-      if (unlessUndecodable(() => watched.isIn(partition, record))) this.#missingFields.delete(watched)
+    for (const watched of this.#missingFields) {
+      const isFound = unlessUndecodable(() => watched.isIn(partition, record)) ?? false
+      if (isFound) this.#missingFields.delete(watched)
+    }
     if (this.#sampledCount < sampledRecordsMax) this.#sample(record)
   }
 
@@ -118,12 +121,7 @@ export class FieldWatch {
     const shadowedNames = [...this.#builtInNames].filter(name => this.sampledFields.has(`value.${name}`))
     return [
       ...[...missingNames].map(field => describeMissingField(field, findNearestField(field, knownFields))),
-      ...shadowedNames.map(field => ({
-        kind: 'shadowed' as const,
-        field,
-        suggestion: `value.${field}`,
-        message: `${field} refers to the record itself. For the field with that name, use value.${field}.`,
-      })),
+      ...shadowedNames.map(describeShadowedField),
       ...this.#ambiguities.values(),
     ]
   }
@@ -145,7 +143,7 @@ export class FieldWatch {
   }
 }
 
-/** Returns a screen that passes every record while the condition holds. The kind `position` is only used for its `test` callback. */
+/** Returns a screen that passes every record while the condition holds. It has the kind `position`, since that kind takes a callback. */
 const passWhile = (condition: () => boolean): Screen => ({ kind: 'position', test: condition })
 
 function unlessUndecodable<Result>(read: () => Result): Result | undefined {
@@ -164,41 +162,9 @@ const describeMissingField = (field: string, suggestion: string | undefined): Fi
   message: `No scanned record has the field ${field}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`}`,
 })
 
-/** Returns `city` for `address.city`, and `tags` for `tags[*]`. */
-const getLastName = (field: string): string => /[^.[\]"*]+(?=[.[\]"*]*$)/.exec(field)?.[0] ?? field
-/** Drops the prefix `value.`, letter case and punctuation, so that `value.order_id` and `orderId` are equal. */
-const normalizeName = (field: string): string => field.toLowerCase().replaceAll(/^value\.|[^\p{L}\p{N}]/gu, '')
-
-/** Translates the names that ksqlDB, Lenses and kafbat UI have for the record's own fields, such as `ROWKEY` and `_offset`. */
-function findRecordField(name: string): string | undefined {
-  const plainName = name
-    .toLowerCase()
-    // `ROWTIME` and `time` → `timestamp`
-    .replace(/^(?:row)?time$/, 'timestamp')
-    // `ROWKEY` → `key`, `_offset` → `offset`, `valueAsText` → `value`, `timestampMs` → `timestamp`
-    .replaceAll(/^row|^[_@]|(?:astext|ms)$/g, '')
-  return ['key', 'value', ...metadataFields].find(it => it === plainName)
-}
-
-/** Returns the known field that the user most likely meant. */
-function findNearestField(field: string, knownFields: readonly string[]): string | undefined {
-  const name = getLastName(field)
-  // `orderId` → `order_id`
-  const inOtherNotation = knownFields.find(it => normalizeName(it) === normalizeName(field))
-  if (inOtherNotation !== undefined) return inOtherNotation
-  // `city` → `address.city`
-  const atOtherPath = findByLastName(name, field, knownFields)
-  if (atOtherPath !== undefined) return atOtherPath
-  // `ROWKEY` → `key`, or `stauts` → `status`
-  const similarField = findRecordField(name) ?? closestName(field, knownFields)
-  if (similarField !== undefined) return similarField
-  // `ctiy` → `address.city`
-  const similarName = closestName(name, knownFields.map(getLastName))
-  return similarName === undefined ? undefined : findByLastName(similarName, field, knownFields)
-}
-
-/** If several known fields end in this name, returns the one that is most like the typed field. */
-function findByLastName(name: string, typedField: string, knownFields: readonly string[]): string | undefined {
-  const candidates = knownFields.filter(it => normalizeName(getLastName(it)) === normalizeName(name))
-  return closestName(typedField, candidates) ?? candidates[0]
-}
+const describeShadowedField = (field: string): FieldHint => ({
+  kind: 'shadowed',
+  field,
+  suggestion: `value.${field}`,
+  message: `${field} refers to the record itself. For the field with that name, use value.${field}.`,
+})

@@ -29,9 +29,11 @@ export type FieldReader = (partition: number, record: LogRecord) => readonly Can
 export type JsonReader = (partition: number, record: LogRecord) => readonly JsonToken[]
 
 const noValues: readonly never[] = []
-/** What a reader returns for a key or value that is not JSON. It is empty, so most callers can treat it like a missing field. */
+/**
+ * A reader returns exactly this array for a key or value that is not JSON. It is empty, so most callers can treat it like a missing field.
+ * The others recognize it by its identity, with `isNotJson`.
+ */
 export const notJson: readonly string[] = []
-/** Tells a key or value that is not JSON from JSON that lacks the field. */
 export const isNotJson = (values: readonly JsonToken[]): boolean => values === notJson
 
 /** Kafka writes -1 for a missing number. */
@@ -47,7 +49,7 @@ const metadataReaders: Readonly<Record<MetadataField, JsonReader>> = {
   compression: (_, { batch }) => (batch === undefined ? noValues : [JSON.stringify(batch.compression)]),
 }
 
-/** Throws BAD_INPUT if the text is not a path. */
+/** Returns a reader of canonical values for a field as the user typed it. Throws BAD_INPUT if the text is not a path. */
 export function createFieldReader(text: string, fields: RecordFields): FieldReader {
   const field = parseField(text)
   const read = createJsonReader(field, fields)
@@ -63,6 +65,7 @@ export function createFieldReader(text: string, fields: RecordFields): FieldRead
   }
 }
 
+/** A field's `root` is the part of the record that it is in, and its `steps` are the path within a key or value. */
 export function createJsonReader(field: RecordField, fields: RecordFields): JsonReader {
   const { decoding } = fields
   switch (field.root) {
@@ -70,6 +73,7 @@ export function createJsonReader(field: RecordField, fields: RecordFields): Json
     case 'value':
       return field.steps.length === 0 ? createPartReader(field.root, decoding) : createPathReader(field.root, field.steps, fields)
     case 'header':
+      // `everyMember` is the wildcard `*`. `decoding.compact` turns bytes into unformatted text.
       return (_, record) =>
         record.headers
           .filter(({ name }) => field.name === everyMember || name === field.name)
@@ -112,21 +116,22 @@ export function createConditionReader(field: RecordField, fields: RecordFields):
 /** Returns the part of the record (key or value) that a field is decoded from, or an empty list for headers and metadata. */
 export const listFieldParts = (field: RecordField): readonly PayloadPart[] => keyAndValue.filter(part => part === field.root)
 
-/** Reads a whole key or value as one JSON string. `decoding.compact` turns its bytes into unformatted text. */
+/** Reads a whole key or value as one JSON string. */
 const createPartReader =
   (part: 'key' | 'value', decoding: Decoding): JsonReader =>
   (_, record) =>
     record[part] === null ? noValues : [JSON.stringify(decoding.compact(part, record[part], record))]
 
+/** Reads the values at a path in a key or value: straight from its bytes if possible, and otherwise from its decoded JSON text. */
 function createPathReader(part: 'key' | 'value', steps: readonly PathStep[], fields: RecordFields): JsonReader {
   const partFields = fields[part]
   const pathId = partFields.addPath(steps)
+  // `findExactValues` can search a JSON text for several paths at once, but only this one is needed.
   const paths = [steps]
   const tree = buildPathTree(paths)
   return (_, record) => {
     const wasReadFromRawBytes = partFields.read(record)
     if (wasReadFromRawBytes) return partFields.getValues(pathId)
-    // The slow path decodes the part to JSON text, and searches that.
     const bytes = record[part]
     if (bytes === null) return noValues
     const text = decodeJson(part, bytes, record, fields.decoding)
@@ -154,22 +159,10 @@ export function decodeJson(part: 'key' | 'value', bytes: Uint8Array, record: Log
   return text
 }
 
+// Canonical values
+
+/** A longer value is shortened. */
 const charsMax = 200
-const hashChars = 16
-/** The first half of a surrogate pair, at the end of a text that has been cut. */
-const danglingSurrogate = /[\uD800-\uDBFF]$/
-
-/** Bounds the memory for a value. The hash keeps long values apart that differ only at the end. */
-function shorten(text: string): string {
-  if (text.length <= charsMax) return text
-  const start = text.slice(0, charsMax).replace(danglingSurrogate, '')
-  return `${start}… #${createHash('sha256').update(text).digest('hex').slice(0, hashChars)}`
-}
-
-const toCanonicalString = (text: string): string => JSON.stringify(shorten(text))
-
-/** A short string without escapes can be written in only one way. */
-const isCanonicalString = (token: string): boolean => token.length <= charsMax && !token.includes('\\')
 
 /** Converts a token to its canonical value. */
 export function toCanonicalValue(token: JsonToken): CanonicalValue {
@@ -184,14 +177,32 @@ export function toCanonicalValue(token: JsonToken): CanonicalValue {
   }
 }
 
+const toCanonicalString = (text: string): string => JSON.stringify(shorten(text))
+
+/** A short string without escapes can be written in only one way. */
+const isCanonicalString = (token: string): boolean => token.length <= charsMax && !token.includes('\\')
+
+const hashChars = 16
+/** The first half of a surrogate pair, at the end of a text that has been cut. */
+const danglingSurrogate = /[\uD800-\uDBFF]$/
+
+/** Bounds the memory for a value. The hash keeps long values apart that differ only at the end. */
+function shorten(text: string): string {
+  if (text.length <= charsMax) return text
+  const start = text.slice(0, charsMax).replace(danglingSurrogate, '')
+  return `${start}… #${createHash('sha256').update(text).digest('hex').slice(0, hashChars)}`
+}
+
 /** Converts a JSON number to its canonical value: a double if that loses no digit, and otherwise its exact digits as text. */
 export function parseNumber(token: string): CanonicalValue {
   const number = Number(token)
   if (String(number) === token) return number
+  // A number that is very long, or has an extreme exponent, is not normalized.
   const decimal = token.length <= charsMax ? parseDecimal(token) : undefined
   if (decimal === undefined) return shorten(token)
   const isExactAsDouble = compareDecimals(String(number), token) === 0
   if (isExactAsDouble) return number
+  // The exact text has no exponent, so it can be much longer than the token, as for `1e400`.
   const exactText = formatExactDecimal(decimal)
   return exactText.length <= charsMax ? exactText : token
 }
@@ -215,6 +226,7 @@ export function getValueType(value: CanonicalValue): ValueType {
   }
 }
 
+/** Converts a canonical value to the form that the UI gets: its type, and its text without quotes. */
 export function toFieldValue(value: CanonicalValue): FieldValue {
   const type = getValueType(value)
   return { type, value: type === 'string' ? (JSON.parse(value as string) as string) : String(value) }

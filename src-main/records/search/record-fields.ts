@@ -35,45 +35,48 @@ export class RecordFields {
 /** A larger value is left to the full decoder, which may reject it as too long. A walk would not notice that. */
 const walkedBytesMax = 4_194_304
 
-// A search must also find what the user sees in a row of the record list, and the list does not decode every large value.
-
-/** The list shows a larger value in hex. */
+/** The UI's record list shows a larger value in hex, instead of decoding it. */
 const decodedRowBytesMax = 65_536
-/** The list detects a format from this many bytes. If a larger value has its envelope in a header, it may be mistaken for text. */
+/** The record list detects a format from this many bytes. If a larger value has its envelope in a header, it may be mistaken for text. */
 const detectedRowBytesMax = 2_048
 
 /** A needle that could be one byte of a hex dump. */
 const hexByte = /^[\da-f]{1,2}$/
-/** `addNeedle` returns this for a text that a walk cannot look for. */
+/** Each needle is identified by one bit. A text that a walk cannot look for gets no bit. */
 const unusableNeedle = 0
 
+/** Takes the place of a walk that could not be compiled, so that compiling is not tried again. */
 const failingWalk: FieldWalk = () => false
 
 /**
  * Reads one part of each record: either its key or its value. A record is given as an object, or as a cursor that points at its bytes in
  * the batch. A `CursorRecord` is such a cursor with the interface of an object.
+ * The last record that was passed in is the "current" one. Its envelope and its walk's results are kept, so that it is walked only once.
  */
 export class PartFields {
-  /** The prefix or header that names the Avro or Protobuf schema of the last record. Undefined if it has no known one. */
+  /** The prefix or header that names the Avro or Protobuf schema of the current record. Undefined if it has no known one. */
   envelope: KnownEnvelope | undefined
   readonly #part: PayloadPart
   /** The topic's decoders and schemas. */
   readonly #decoding: Decoding
   /** Recognizes schemas and text from the raw bytes. */
   readonly #shortcuts: PartShortcuts
-  /** Holds the input and the results of the last walk. */
+  /** Holds the needles, and the input and the results of the last walk. */
   readonly #scan = new FieldScan()
+
+  // What to look for, and the walks that have been compiled for it.
   readonly #paths: (readonly PathStep[])[] = []
   readonly #slotsByPath = new Map<string, number>()
   readonly #walksByEnvelope = new Map<KnownEnvelope, FieldWalk>()
   #jsonWalk: FieldWalk | undefined
-  /** Each needle has one bit. These are the bits of the needles that could occur in a hex dump. */
+  /** The bits of the needles that could occur in a hex dump. */
   #hexByteNeedleBits = 0
-  /** The record that was read last, so that it is walked only once. */
-  #lastRecord: LogRecord | RecordCursor | undefined
+
+  // The current record.
+  #currentRecord: LogRecord | RecordCursor | undefined
   /** A cursor moves through its batch, so its byte position is needed to identify the record. */
-  #lastRecordStart = -1
-  /** Undefined until the last record has been walked. */
+  #currentRecordStart = -1
+  /** Undefined until the current record has been walked. */
   #hasWalkSucceeded: boolean | undefined
 
   constructor(part: PayloadPart, decoding: Decoding) {
@@ -105,12 +108,12 @@ export class PartFields {
     return bit
   }
 
-  /** Walks the record's key or value. Only if this returns true may `getValues` and `mayContainWhenDecoded` be used for the record. */
+  /** Walks the record's key or value. If this returns false, `getValues` and `mayContainWhenDecoded` must not be used for it. */
   read(record: LogRecord): boolean {
     if (record instanceof CursorRecord) return this.#readAt(record.cursor)
-    if (record !== this.#lastRecord) {
+    if (record !== this.#currentRecord) {
       const bytes = record[this.#part]
-      this.#lastRecord = record
+      this.#currentRecord = record
       this.envelope = bytes === null ? undefined : this.#shortcuts.findEnvelope(bytes, record.headers)
       const isReadable = bytes !== null && (this.envelope !== undefined || this.#shouldWalkAsJson(bytes, record))
       this.#hasWalkSucceeded = isReadable && this.#walk(bytes, 0, bytes.length)
@@ -125,10 +128,10 @@ export class PartFields {
 
   /** Makes the record at the cursor the current one, and returns the envelope of its part. */
   findEnvelope(cursor: RecordCursor): KnownEnvelope | undefined {
-    if (cursor === this.#lastRecord && cursor.start === this.#lastRecordStart) return this.envelope
+    if (cursor === this.#currentRecord && cursor.start === this.#currentRecordStart) return this.envelope
     const from = this.#getPartStart(cursor)
-    this.#lastRecord = cursor
-    this.#lastRecordStart = cursor.start
+    this.#currentRecord = cursor
+    this.#currentRecordStart = cursor.start
     this.#hasWalkSucceeded = undefined
     const length = this.#getPartLength(cursor)
     this.envelope = this.#shortcuts.findEnvelopeInBatch(cursor, from, from + length)
@@ -144,8 +147,8 @@ export class PartFields {
   }
 
   /**
-   * False if the part that was read has a type that need not decode to a JSON object, such as an Avro string or Protobuf's Timestamp.
-   * Always true for a part without a schema.
+   * Whether the current part's schema, if it has one, always decodes to a JSON object. That is not so for an Avro string, for example, or
+   * for Protobuf's well-known types, such as Timestamp.
    */
   get isObject(): boolean {
     const layout = this.envelope?.layout
@@ -153,12 +156,15 @@ export class PartFields {
     return layout.format === 'avro' ? layout.type.kind === 'record' : !isWellKnown(layout.type)
   }
 
-  /** Returns the values at a path in the record that was read last. The array is reused for the next record. */
+  /** Returns the values at a path in the current record. The array is reused for the next record. */
   getValues(slot: number): readonly JsonToken[] {
     return this.#scan.values[slot] as JsonToken[]
   }
 
-  /** Whether decoding the part may reveal the needle. The raw bytes are not covered, so the caller must search those itself. */
+  /**
+   * Whether the needle may occur in text that only decoding produces, such as a field name, an enum symbol or the digits of a number.
+   * This says nothing about the raw bytes, so the caller must search those itself.
+   */
   mayContainWhenDecoded(needleBit: number): boolean {
     // Only the walks for schemas look for needles. In all other cases, a match cannot be ruled out.
     if (needleBit === unusableNeedle || this.envelope === undefined) return true
@@ -166,7 +172,10 @@ export class PartFields {
     return isInField || this.#mayBeInUndecodedRow(needleBit, this.envelope)
   }
 
-  /** The record list may show a large key or value as text or in hex, in which a needle can occur although no field has it. */
+  /**
+   * A search must also find whatever the user sees in the UI's record list. That list does not decode every large key or value, and shows
+   * it as text or in hex instead. A needle can then occur in the row although no field has it.
+   */
   #mayBeInUndecodedRow(needleBit: number, envelope: KnownEnvelope): boolean {
     const sizeBytes = this.#scan.to - this.#scan.from
     const mayBeShownAsText = sizeBytes > detectedRowBytesMax && envelope.isInHeaders
@@ -238,6 +247,6 @@ export class PartFields {
   #discardCompiledWalks(): void {
     this.#walksByEnvelope.clear()
     this.#jsonWalk = undefined
-    this.#lastRecord = undefined
+    this.#currentRecord = undefined
   }
 }

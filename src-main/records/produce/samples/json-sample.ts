@@ -6,18 +6,10 @@
 // (`isExample`), it always makes the same choices. Otherwise it chooses at random, to produce varied records.
 import { validate, type Schema } from '@cfworker/json-schema'
 import { seededRandom } from '../../../base/random.ts'
-import { isObject } from '../../../shared/json/is-object.ts'
 import { formatErrorPath } from '../../../formats/decoders/decoder.ts'
 import type { JsonSchemaNode as Node, ResolvedJsonSchema } from '../../../formats/decoders/schemas/resolve-json-schema.ts'
-import {
-  countPrefixItems,
-  findConditionalSchemas,
-  findItemSchemas,
-  findPropertySchemas,
-  flattenSchemas,
-  listSuppliedValues,
-  listTypes,
-} from './json-keywords.ts'
+import { createArraySample, createObjectSample, type NestedSampler, type SampleField as Field } from './json-containers.ts'
+import { findConditionalSchemas, flattenSchemas, listSuppliedValues, listTypes } from './json-keywords.ts'
 import { listKeywordValues, createNumber, createString } from './json-scalars.ts'
 import { infiniteRecursionReason, Nesting } from './nesting.ts'
 import { SampleValues } from './sample-values.ts'
@@ -49,16 +41,6 @@ export function findViolation(
   }
 }
 
-/** The position of a value within the sample. Its name guides the value, so that `email` gets an address. */
-interface Field {
-  readonly name: string
-  readonly path: readonly (string | number)[]
-  /** Whether the value may be left out or be null. */
-  readonly isOptional: boolean
-  /** Makes the choices for this value. */
-  readonly values: SampleValues
-}
-
 /** What one value must satisfy. It grows as alternatives are chosen and conditions are applied. */
 interface Constraints {
   /** All of these apply to the value. */
@@ -73,7 +55,14 @@ interface Constraints {
 
 const noConstraints: Constraints = { schemas: [], decidedAlternatives: [], appliedConditions: [] }
 
-class JsonSampler {
+/**
+ * Searches for a valid value. The candidates come from four generators:
+ * 1. `#addSchemasAndGenerate` expands `$ref` and `allOf`, and adds the resulting schemas to the constraints.
+ * 2. `#chooseAlternativesAndGenerate` chooses an alternative of a `oneOf` or `anyOf`, and returns to step 1 with it.
+ * 3. `#generateForEachType` builds the values, once every alternative has been chosen.
+ * 4. `#repairConditions` finds the schemas that an `if` or a dependency requires of such a value, and returns to step 1 with them.
+ */
+class JsonSampler implements NestedSampler {
   /** Why the most recent value could not be created. */
   failure = infiniteRecursionReason
   readonly #schema: ResolvedJsonSchema
@@ -93,22 +82,29 @@ class JsonSampler {
   /** Creates a value that matches all schemas. Undefined if none was found. */
   create(nodes: readonly Node[], field: Field): unknown {
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
-      let isWorthRetrying = false
       const attemptField = attempt === 0 ? field : { ...field, values: this.#randomValues }
       const isLastAttempt = attempt === attemptsMax - 1
+      let hadCandidate = false
       for (const candidate of this.#addSchemasAndGenerate(noConstraints, nodes, attemptField, isLastAttempt)) {
-        this.#candidateCount += 1
-        if (this.#candidateCount > candidatesMax)
-          throw new Error(this.#describeFailure(field, 'Its constraints are too complex.'))
+        hadCandidate = true
+        this.#countCandidate(field)
         const violation = this.#findViolation(candidate, nodes)
         if (violation === undefined) return candidate
         this.failure = this.#describeFailure(field, violation)
-        isWorthRetrying = true
       }
       // If there was no candidate at all, a nested value has failed after its own attempts, and repeating them would not help.
-      if (!isWorthRetrying) break
+      if (!hadCandidate) break
     }
     return undefined
+  }
+
+  isValid(value: unknown, nodes: readonly Node[]): boolean {
+    return this.#findViolation(value, nodes) === undefined
+  }
+
+  #countCandidate(field: Field): void {
+    this.#candidateCount += 1
+    if (this.#candidateCount > candidatesMax) throw new Error(this.#describeFailure(field, 'Its constraints are too complex.'))
   }
 
   #describeFailure({ path }: Field, reason: string): string {
@@ -175,10 +171,28 @@ class JsonSampler {
     }
   }
 
+  /** Yields the constants that the constraints allow, or else one value of each allowed type. */
+  *#generateForEachType(constraints: Constraints, field: Field): Generator<unknown, void> {
+    const { schemas } = constraints
+    const constants = listConstants(schemas)
+    if (constants !== undefined) return yield* this.#orderConstants(constants, schemas, field.values)
+    // If no schema has a `type`, then `isDeclared` is false, and `types` lists all types, starting with the most likely one.
+    const { types, isDeclared } = listTypes(schemas)
+    if (types.length === 0) this.failure = this.#describeFailure(field, 'No type matches all of its schemas.')
+    const isOptional = field.isOptional || (isDeclared && types.includes('null'))
+    const orderedTypes = isDeclared ? orderAlternatives(types, it => it === 'null', field.values) : types
+    for (const type of orderedTypes) {
+      const value = this.#createOfType(type, constraints, { ...field, isOptional })
+      if (value !== undefined) yield value
+      // Give up if a guessed type has no value, as with an object that contains itself. Consumers would not expect the next type.
+      else if (!isDeclared) return
+    }
+  }
+
   /** If a value breaks an `if` or a dependency, yields candidates that also have the schemas that those conditions require. */
   *#repairConditions(value: unknown, constraints: Constraints, field: Field): Generator<unknown, void> {
     const { schemas, appliedConditions } = constraints
-    const matches = (node: Node) => this.#findViolation(value, [node]) === undefined
+    const matches = (node: Node) => this.isValid(value, [node])
     const meetsConditions = (schema: Schema) => findConditionalSchemas(schema, value, matches).every(matches)
     const violatedSchemas = schemas
       .filter(schema => !appliedConditions.includes(schema))
@@ -192,33 +206,16 @@ class JsonSampler {
     )
   }
 
-  /** Yields the constants that the constraints allow, or else one value of each allowed type. */
-  *#generateForEachType(constraints: Constraints, field: Field): Generator<unknown, void> {
-    const { schemas } = constraints
-    const constants = listConstants(schemas)
-    if (constants !== undefined) return yield* this.#orderConstants(constants, schemas, field.values)
-    const { types, isDeclared } = listTypes(schemas)
-    if (types.length === 0) this.failure = this.#describeFailure(field, 'No type matches all of its schemas.')
-    const isOptional = field.isOptional || (isDeclared && types.includes('null'))
-    const orderedTypes = isDeclared ? orderAlternatives(types, it => it === 'null', field.values) : types
-    for (const type of orderedTypes) {
-      const value = this.#createOfType(type, constraints, { ...field, isOptional })
-      if (value !== undefined) yield value
-      // Without a declared type, the most likely type comes first. If no such value can be created, as for an object that contains
-      // itself, give up. A value of another type would be valid, but consumers would not expect it.
-      else if (!isDeclared) return
-    }
-  }
-
   /**
-   * Returns the constants to try. If some of them match all `schemas`, which include the chosen `oneOf` or `anyOf` alternative, only those
-   * are tried. The others might pass the final validation by accident, through an alternative whose `format` the validator ignores.
+   * Returns the constants that fit the chosen `oneOf` or `anyOf` alternative and the other `schemas`, or all constants if none fits.
+   * The filter is needed because the validator ignores some formats, and could accept a wrong constant through another alternative.
    */
   #orderConstants(constants: readonly unknown[], schemas: readonly Schema[], values: SampleValues): readonly unknown[] {
-    const validConstants = constants.filter(value => this.#findViolation(value, schemas) === undefined)
+    const validConstants = constants.filter(value => this.isValid(value, schemas))
     return orderAlternatives(validConstants.length > 0 ? validConstants : constants, value => value === null, values)
   }
 
+  /** Undefined if no such value was found, or if an optional one is left out because the sample is large enough. */
   #createOfType(type: string, constraints: Constraints, field: Field): unknown {
     const { name, values } = field
     switch (type) {
@@ -232,105 +229,14 @@ class JsonSampler {
       case 'array': {
         // The size of a sample is limited by counting its objects and arrays. The arrays of an example are not counted.
         const isWithinSizeLimit = values.isExample || this.#nesting.tryAddContainer(field.isOptional)
-        return isWithinSizeLimit ? this.#createArray(constraints.schemas, field) : undefined
+        return isWithinSizeLimit ? createArraySample(this, constraints.schemas, field) : undefined
       }
-      case 'object':
-        return this.#nesting.tryAddContainer(field.isOptional) ? this.#createObject(constraints, field) : undefined
+      case 'object': {
+        const isWithinSizeLimit = this.#nesting.tryAddContainer(field.isOptional)
+        return isWithinSizeLimit ? createObjectSample(this, constraints, field) : undefined
+      }
       default:
         return createString(constraints.schemas, name, values)
-    }
-  }
-
-  #createArray(schemas: readonly Schema[], { name, path, isOptional, values }: Field): unknown[] | undefined {
-    const containsSchemas = listContainsSchemas(schemas)
-    const prefixCount = countPrefixItems(schemas)
-    const minItems = Math.max(0, ...listKeywordValues(schemas, 'minItems'), containsSchemas.length)
-    const count = chooseItemCount(schemas, { minItems, containsCount: containsSchemas.length }, values)
-    const isUnique = listKeywordValues(schemas, 'uniqueItems').includes(true)
-    const items: unknown[] = []
-    for (let index = 0; index < count; index += 1) {
-      // Each of the last items satisfies one of the `contains` schemas.
-      const distanceFromEnd = count - 1 - index
-      const containsSchema = containsSchemas[distanceFromEnd]
-      const nodes = [...findItemSchemas(schemas, index), ...(containsSchema === undefined ? [] : [containsSchema])]
-      // An item of a list such as `emails` is named `email`. The items of a tuple keep the array's name.
-      const isTupleItem = index < prefixCount
-      const itemName = isTupleItem ? name : name.replace(/s$/, '')
-      const field = { name: itemName, path: [...path, index], isOptional: index >= minItems, values }
-      const item = isUnique && index > 0 ? this.#createDistinctItem(nodes, field, items) : this.create(nodes, field)
-      if (item === undefined) break
-      items.push(item)
-    }
-    if (items.length < minItems) return undefined
-    // An example leaves out an optional array that has no items, unless the schema expressly allows that with `minItems: 0`.
-    const isEmptyInExample = values.isExample && items.length === 0
-    const isLeftOut = isEmptyInExample && isOptional && listKeywordValues(schemas, 'minItems').length === 0
-    return isLeftOut ? undefined : items
-  }
-
-  #createDistinctItem(nodes: readonly Node[], field: Field, earlierItems: readonly unknown[]): unknown {
-    const distinctSchemas = [...nodes, { not: { enum: [...earlierItems] } }]
-    const numberedItem = field.values.isExample ? countUp(earlierItems) : undefined
-    const isUsable = numberedItem !== undefined && this.#findViolation(numberedItem, distinctSchemas) === undefined
-    return isUsable ? numberedItem : this.create(distinctSchemas, field)
-  }
-
-  #createObject(constraints: Constraints, field: Field): unknown {
-    const { schemas, previousCandidate } = constraints
-    const requiredNames = listRequiredNames(schemas)
-    const declaredNames = new Set([...listKeywordValues(schemas, 'properties').flatMap(Object.keys), ...requiredNames])
-    const minProperties = Math.max(0, ...listKeywordValues(schemas, 'minProperties'))
-    const isOmitted = (name: string) =>
-      isObject(previousCandidate) ? !Object.hasOwn(previousCandidate, name) : field.values.shouldOmit()
-    let optionalSlotsLeft = Math.min(Infinity, ...listKeywordValues(schemas, 'maxProperties')) - requiredNames.size
-    const members = new Map<string, unknown>()
-    for (const name of declaredNames) {
-      const isOptional = !requiredNames.has(name)
-      if (isOptional && (optionalSlotsLeft <= 0 || isOmitted(name))) continue
-      const value = this.#createProperty(constraints, { ...field, name, path: [...field.path, name], isOptional })
-      if (value === undefined && !isOptional) return undefined
-      if (value === undefined) continue
-      members.set(name, value)
-      if (isOptional) optionalSlotsLeft -= 1
-    }
-    // An object without named properties that has a schema for arbitrary ones is a map, and gets a few entries.
-    const isMap = members.size === 0 && describesArbitraryProperties(schemas)
-    const mapSize = isMap ? Math.min(optionalSlotsLeft, field.values.chooseLength()) : 0
-    this.#addEntries(members, Math.max(minProperties, mapSize), schemas, field)
-    return Object.fromEntries(members)
-  }
-
-  /** Reuses the previous candidate's value for the property if that is still valid. */
-  #createProperty({ schemas, previousCandidate }: Constraints, property: Field): unknown {
-    const { name } = property
-    const nodes = findPropertySchemas(schemas, name)
-    const hasPreviousValue = isObject(previousCandidate) && Object.hasOwn(previousCandidate, name)
-    if (hasPreviousValue && this.#findViolation(previousCandidate[name], nodes) === undefined) return previousCandidate[name]
-    return this.create(nodes, property)
-  }
-
-  /** Adds properties that the schemas do not name, until the object has `size` of them or no more can be found. */
-  #addEntries(members: Map<string, unknown>, size: number, schemas: readonly Schema[], { path, values }: Field): void {
-    const patterns = listKeywordValues(schemas, 'patternProperties').flatMap(Object.keys)
-    while (members.size < size) {
-      const pattern = values.pick(patterns)
-      const keySchemas: Node[] = [
-        { type: 'string', not: { enum: [...members.keys()] } },
-        ...listKeywordValues(schemas, 'propertyNames'),
-      ]
-      if (pattern !== undefined) keySchemas.push({ pattern })
-      const plainKey = values.key()
-      const isUsable = this.#findViolation(plainKey, keySchemas) === undefined
-      const key = isUsable ? plainKey : this.create(keySchemas, { name: 'key', path, isOptional: true, values })
-      if (typeof key !== 'string') return
-      const value = this.create(findPropertySchemas(schemas, key), {
-        name: 'value',
-        path: [...path, key],
-        isOptional: true,
-        values,
-      })
-      if (value === undefined) return
-      members.set(key, value)
     }
   }
 }
@@ -340,38 +246,6 @@ function listConstants(schemas: readonly Schema[]): unknown[] | undefined {
   const schemaWithConst = schemas.find(schema => schema.const !== undefined)
   return schemaWithConst === undefined ? listKeywordValues(schemas, 'enum').at(-1) : [schemaWithConst.const]
 }
-
-/** Continues the items of an example from the first one: 1, 2, 3 or tag, tag2, tag3. Undefined for items of other types. */
-function countUp(earlierItems: readonly unknown[]): number | string | undefined {
-  const [firstItem] = earlierItems
-  if (typeof firstItem === 'number') return firstItem + earlierItems.length
-  return typeof firstItem === 'string' ? `${firstItem}${earlierItems.length + 1}` : undefined
-}
-
-/** Returns one schema for each item that `contains` and `minContains` require. */
-const listContainsSchemas = (schemas: readonly Schema[]): Node[] =>
-  schemas.flatMap(({ contains, minContains = 1 }) =>
-    contains === undefined ? [] : Array.from({ length: Math.min(minContains, candidatesMax) }, () => contains),
-  )
-
-/** A list gets a few items. Any other array, such as a tuple, gets only those that it has schemas for. */
-function chooseItemCount(
-  schemas: readonly Schema[],
-  { minItems, containsCount }: { readonly minItems: number; readonly containsCount: number },
-  values: SampleValues,
-): number {
-  const prefixCount = countPrefixItems(schemas)
-  const isList = prefixCount === 0 && listKeywordValues(schemas, 'items').length > 0
-  const preferredCount = isList ? values.chooseLength() + Math.max(0, minItems - 1) : prefixCount + containsCount
-  return Math.min(...listKeywordValues(schemas, 'maxItems'), Math.max(minItems, preferredCount))
-}
-
-/** Ignores the `required` of the first versions of JSON Schema, which was a boolean in each property. */
-const listRequiredNames = (schemas: readonly Schema[]): Set<string> =>
-  new Set(listKeywordValues(schemas, 'required').filter(Array.isArray).flat() as string[])
-
-const describesArbitraryProperties = (schemas: readonly Schema[]): boolean =>
-  listKeywordValues(schemas, 'additionalProperties').some(isObject) || listKeywordValues(schemas, 'patternProperties').length > 0
 
 /**
  * Returns the alternatives in the order in which to try them. Null usually comes last, because any other value shows more of the schema.

@@ -5,6 +5,11 @@
 import { randomWholeNumber, type NextFraction } from '../../../base/random.ts'
 import { dayMs } from '../../../shared/time/time-units.ts'
 import { compileTemplate, type Template } from '../template.ts'
+import { exampleUuid, interpretFieldName } from './field-name-meaning.ts'
+
+const idMax = 999_999_999
+/** The share of optional values that varied samples leave out. */
+const omittedShare = 0.25
 
 export interface SampleOptions {
   /** The time of an example. Varied times are in the 30 days before it. */
@@ -13,7 +18,7 @@ export interface SampleOptions {
   readonly contentRandom?: NextFraction
   /** The random numbers for branches, optional fields and lengths. Without them, a sample shows as much of the schema as it can. */
   readonly shapeRandom?: NextFraction
-  /** Returns the number to use for a field that must identify its record. Undefined for all other fields. */
+  /** For a field whose value must differ in every record, returns this record's id. Returns undefined for all other fields. */
   readonly findId?: (name: string) => number | undefined
 }
 
@@ -65,7 +70,10 @@ export class SampleValues {
     return shapeRandom === undefined ? 1 : randomWholeNumber(shapeRandom, 0, 4)
   }
 
-  /** Returns `example` in an example, and otherwise fills in `template`. These templates use neither `{{index}}` nor `{{line}}`. */
+  /**
+   * Returns `example` in an example, and otherwise fills in `template`, such as `{{firstName}} {{lastName}}`. A sample has no record number
+   * or input line, so the template must use neither `{{index}}` nor `{{line}}`.
+   */
   exampleOrTemplate(example: string, template: string): string {
     return this.exampleOr(example, random => compileOnce(template)({ index: 0, line: '', nowMs: this.options.nowMs, random }))
   }
@@ -99,32 +107,32 @@ export class SampleValues {
     return new Date(this.timeMs()).toISOString()
   }
 
-  /** `words` is the field's name in lower case with spaces, such as `first name`. `rule` is its entry in `textRules`, if any. */
+  /** Returns a text that suits the field's name. Without a better idea, an example has the name itself in words, such as `order note`. */
   text(name: string): string {
-    const { words, textRule: rule, isTimestamp, isId } = describeName(name)
+    const { words, textRule: rule, isTimestamp, isDate, isId } = describeName(name)
     const id = this.options.findId?.(name)
     const mustIdentifyRecord = id !== undefined
-    // A rule's values, such as cities, repeat. Only its UUIDs can identify a record.
+    // A rule supplies realistic values for a well-known name, such as `city`. Unless they are UUIDs, they repeat and cannot serve as ids.
     const ruleApplies = rule !== undefined && (rule.example === exampleUuid || !mustIdentifyRecord)
     if (ruleApplies) return this.exampleOrTemplate(rule.example, rule.template)
     if (isTimestamp) return this.instant()
-    if (/\b(date|day)$/.test(words)) return this.instant().slice(0, 'YYYY-MM-DD'.length)
+    if (isDate) return this.instant().slice(0, 'YYYY-MM-DD'.length)
     if (isId || mustIdentifyRecord) return formatId(words, id ?? this.exampleOrRandom(1, 1, idMax))
     return this.exampleOrTemplate(words || 'text', '{{word}} {{word}}')
   }
 
   integer(name: string): number {
-    const { words, integerRule: rule, isTimestamp, isId } = describeName(name)
+    const { integerRule: rule, isTimestamp, isMilliseconds, isYear, isId } = describeName(name)
     const id = this.options.findId?.(name)
     if (id !== undefined) return id
-    if (isTimestamp || /\b(ms|millis)$/.test(words)) return this.timeMs()
-    if (/\byear$/.test(words)) return new Date(this.options.nowMs).getUTCFullYear() - this.exampleOrRandom(0, 0, 5)
+    if (isTimestamp || isMilliseconds) return this.timeMs()
+    if (isYear) return new Date(this.options.nowMs).getUTCFullYear() - this.exampleOrRandom(0, 0, 5)
     if (rule !== undefined) return this.exampleOrRandom(rule.example, rule.from, rule.to)
     return this.exampleOrRandom(1, 1, isId ? idMax : 1_000)
   }
 
   float(name: string): number {
-    const isMoney = /\b(price|total|amount|cost|sum)$/.test(describeName(name).words)
+    const { isMoney } = describeName(name)
     const id = this.options.findId?.(name)
     if (id !== undefined) return id
     // Other numbers stay below 90, so that they are also valid as percentages and coordinates.
@@ -146,38 +154,6 @@ export const fitHex = (hex: string, sizeBytes: number | undefined): string =>
 /** Enum symbols that only say that the field was not set. */
 export const isUnsetSymbol = (symbol: string): boolean => /(^|_)(UNKNOWN|UNSPECIFIED)$/i.test(symbol)
 
-const exampleUuid = '3f2504e0-4f89-41d3-9a0c-0305e82c3301'
-const idMax = 999_999_999
-const omittedShare = 0.25
-
-/** The first rule that matches a field's name is used. Names are in lower case, with spaces between the words. */
-const textRules = [
-  { pattern: /\b(uuid|guid)$/, example: exampleUuid, template: '{{uuid}}' },
-  { pattern: /\be ?mail( address)?$/, example: 'ada@example.com', template: '{{email}}' },
-  { pattern: /\b(first|given) name$/, example: 'Ada', template: '{{firstName}}' },
-  { pattern: /\b(last|family) name$|\bsurname$/, example: 'Okafor', template: '{{lastName}}' },
-  { pattern: /\b(customer|user|full|display|contact)? ?name$/, example: 'Ada Okafor', template: '{{firstName}} {{lastName}}' },
-  { pattern: /\bcurrency( code)?$/, example: 'EUR', template: '{{pick EUR|USD|GBP|CHF|INR}}' },
-  { pattern: /\bcountry( code)?$/, example: 'DE', template: '{{country}}' },
-  { pattern: /\b(city|town)$/, example: 'Berlin', template: '{{city}}' },
-  { pattern: /\b(street|address( line)?)( 1)?$/, example: 'Hauptstraße 1', template: '{{random 1 200}} {{lastName}} Street' },
-  { pattern: /\b(postal code|postcode|zip( code)?)$/, example: '10115', template: '{{random 10000 99999}}' },
-  { pattern: /\b(phone|mobile)( number)?$/, example: '+49 30 901820', template: '+1 202 555 01{{random 10 99}}' },
-  { pattern: /\b(url|uri|link|website)$/, example: 'https://example.com', template: 'https://example.com/{{word}}' },
-  { pattern: /\b(language|locale)( code)?$/, example: 'en', template: '{{pick en|de|es|fr|ja}}' },
-] as const
-
-const integerRules = [
-  { pattern: /\bmonth$/, example: 1, from: 1, to: 12 },
-  { pattern: /\bday$/, example: 31, from: 1, to: 28 },
-  { pattern: /\bhours?$/, example: 1, from: 0, to: 23 },
-  { pattern: /\b(minutes?|seconds?)$/, example: 1, from: 0, to: 59 },
-  { pattern: /\bage$/, example: 1, from: 18, to: 90 },
-  { pattern: /\b(quantity|counts?|amount|items)$/, example: 2, from: 1, to: 20 },
-  { pattern: /\b(percent|percentage)$/, example: 50, from: 0, to: 100 },
-  { pattern: /\b(cents|price|total)$/, example: 1_299, from: 100, to: 50_000 },
-] as const
-
 const cacheSizeMax = 10_000
 
 /** Every generated record has the same field names and templates, so their analysis is cached. */
@@ -192,23 +168,4 @@ function memoize<T>(compute: (key: string) => T): (key: string) => T {
 
 const compileOnce = memoize((template): Template => compileTemplate(template, 'sample'))
 
-const describeName = memoize(name => {
-  const words = splitWords(name)
-  return {
-    words,
-    textRule: textRules.find(({ pattern }) => pattern.test(words)),
-    integerRule: integerRules.find(({ pattern }) => pattern.test(words)),
-    isTimestamp: /\b(at|time|timestamp|date time)$/.test(words),
-    isId: /\bid$/.test(words),
-  }
-})
-
-/** Converts `shippingAddress_line1` to `shipping address line 1`. */
-const splitWords = (name: string): string =>
-  name
-    .replace(/([a-z\d])([A-Z])/g, '$1 $2')
-    .replace(/([A-Z])([A-Z][a-z])/g, '$1 $2')
-    .replace(/([A-Za-z])(\d)/g, '$1 $2')
-    .replace(/[^\p{L}\p{N}]+/gu, ' ')
-    .trim()
-    .toLowerCase()
+const describeName = memoize(interpretFieldName)

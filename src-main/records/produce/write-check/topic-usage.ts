@@ -3,32 +3,24 @@
 // - A "part" is the key or the value of a record.
 // - A "framing" is the prefix or header by which a part names its schema. An "envelope" is a framing whose schema has been looked up.
 // - A "decoding" is the pair of decoders for a topic's keys and values. The decoder `auto` detects the format of each record.
-// - The "usual formats" are those of most sampled keys and values. A decoding uses them to recognize malformed records.
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { once } from '../../../base/once.ts'
+import { once, type Once } from '../../../base/once.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
 import { registrySchemas } from '../../../connections/registry/registry-schemas.ts'
 import type { Envelope } from '../../../contract/envelope.ts'
-import {
-  type ChosenDecoder,
-  type Decoding,
-  type DecodingChoice,
-  newDecoding,
-  type SchemaSources,
-} from '../../../formats/decoders/decoding.ts'
+import type { ChosenDecoder, Decoding, DecodingChoice, SchemaSources } from '../../../formats/decoders/decoding.ts'
 import { type Framing, readFraming } from '../../../formats/decoders/schemas/framings.ts'
 import type { Schemas } from '../../../formats/decoders/schemas/schemas.ts'
 import { readSpringFraming } from '../../../formats/decoders/schemas/spring-header.ts'
-import { createTopicFormat } from '../../../formats/decoders/topic-format/topic-format.ts'
 import { isDominant, type UsualFormat } from '../../../formats/decoders/topic-format/usual-format.ts'
-import { UsualFormatCache } from '../../../formats/decoders/topic-format/usual-format-cache.ts'
 import { describePart, findMostFrequent, type PartFormat, type WrittenBytes } from './part-format.ts'
+import { SampleDecodings } from './sample-decodings.ts'
 import { getSubjectLookup, type SubjectOfPart } from './subject-lookup.ts'
 import { recordsToEstablishFormat, readWriteSample } from './write-sample.ts'
 
 type Part = 'key' | 'value'
-/** The sample: runs of consecutive records from several positions in the topic, oldest first. */
+/** The sample consists of "windows": runs of consecutive records from several positions in the topic, oldest first. */
 type Windows = readonly (readonly WrittenBytes[])[]
 
 /** A topic that is about to be written to. */
@@ -54,7 +46,7 @@ export interface RecordOrigin {
 
 /** What the sample says about a topic's keys or values. */
 export interface PartUsage {
-  /** The part's usual format. */
+  /** The usual format, which is that of most sampled parts. Its kind is `framed` if they have schema ids, and `json` for plain JSON. */
   readonly expected: UsualFormat
   /** The formats of the newest parts in each window of the sample. If schema ids are expected, parts without one are left out. */
   readonly windows: readonly (readonly PartFormat[])[]
@@ -78,31 +70,25 @@ export class TopicUsage {
   /** True if the records could not be read, although the topic may have some. */
   hasSamplingFailed = false
   /** Returns the decoding that checks the records which are about to be written. Its decoders are chosen automatically. */
-  readonly openDecoding = once(() => this.#openDecoding({ key: 'auto', value: 'auto' }))
+  readonly openDecoding: Once<Decoding>
   readonly #readSample = once(() => this.#readWindows())
-  /**
-   * All decodings share this cache. The first one to load the usual formats determines them, using this topic's schemas. A later one may
-   * use another topic's schemas, and must not determine them again. So the cache's clock is stopped, and its entry never expires.
-   */
-  readonly #usualFormats = new UsualFormatCache({
-    read: async () => ({ windows: await this.#readSample(), isProvisional: false }),
-    nowMs: () => 0,
-  })
+  readonly #decodings: SampleDecodings
   readonly #subjects = { key: once(() => this.#readSubject('key')), value: once(() => this.#readSubject('value')) }
   readonly #usages = { key: once(() => this.#describe('key')), value: once(() => this.#describe('value')) }
 
   constructor(target: WriteTarget) {
     this.target = target
     const schemaSources = target.schemas ?? { schemas: target.registry === null ? undefined : registrySchemas(target.registry) }
-    // A `topicFormat` learns from each record that is decoded. The rest of the app must not learn from records that may never be
-    // produced, so each decoding here gets a new one. Only the usual formats are shared.
-    this.schemas = { ...schemaSources, topicFormat: () => ({ ...createTopicFormat(), usual: this.#usualFormats }) }
+    this.#decodings = new SampleDecodings(target, schemaSources, this.#readSample)
+    this.schemas = this.#decodings.schemas
+    this.openDecoding = this.#decodings.openAutomatic
   }
 
   get origin(): RecordOrigin {
     return { topic: this.target.topic, schemas: this.schemas.schemas }
   }
 
+  /** Returns the subject that is named after the topic, such as `orders-value`. */
   findSubject(part: Part): Promise<SubjectOfPart> {
     return this.#subjects[part]()
   }
@@ -116,7 +102,7 @@ export class TopicUsage {
     return (await this.#listRecent('value')).length === 0
   }
 
-  /** How the recent keys or values that are not null seem to name their schemas. Sends no request to the registry. */
+  /** Lists the framings of the recent parts, judging by their bytes and headers alone. Sends no request to the registry. */
   async listRecentFramings(part: Part): Promise<{ readonly framings: readonly Framing[]; readonly usesRegistry: boolean }> {
     const records = await this.#listRecent(part)
     const framings = records.flatMap(record => findUsedFraming(this.origin, part, record) ?? [])
@@ -126,12 +112,8 @@ export class TopicUsage {
   }
 
   /** Returns a decoding for records copied from another topic. It resolves schema ids at their origin, but expects this topic's formats. */
-  async openForeignDecoding(origin: RecordOrigin): Promise<Decoding> {
-    // This topic's own decoding is opened first, so that it is the one that determines the usual formats.
-    await this.openDecoding()
-    const decoding = newDecoding({ ...origin, topicFormat: this.schemas.topicFormat, key: 'auto', value: 'auto' })
-    await decoding.loadUsualFormats()
-    return decoding
+  openForeignDecoding(origin: RecordOrigin): Promise<Decoding> {
+    return this.#decodings.openForeign(origin)
   }
 
   /**
@@ -141,37 +123,28 @@ export class TopicUsage {
   async listEnvelopes(part: Part, decoder: ChosenDecoder, perWindow = describedPerWindow): Promise<readonly Envelope[]> {
     const { isMostlyText, mostFrequent } = await this.describe(part)
     if (decoder === 'auto' && isMostlyText) return []
-    const decoding = await this.#openPartDecoding(part, decoder)
-    const formats = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
-    const validFormats = formats.filter(it => it.envelope !== undefined && it.problem === undefined)
-    if (validFormats.length > 0) return putMostFrequentFirst(validFormats).flatMap(it => it.envelope ?? [])
+    const envelopes = await this.#decodeEnvelopes(part, decoder, perWindow)
     // Binary records may be Avro without any framing. The decoder `subject` tries to read them with the latest schema of the subject.
-    const mayBeBareAvro = decoder === 'auto' && mostFrequent?.kind === 'binary'
-    if (!mayBeBareAvro) return []
+    const mayBeBareAvro = envelopes.length === 0 && decoder === 'auto' && mostFrequent?.kind === 'binary'
+    if (!mayBeBareAvro) return envelopes
     const { latest } = await this.findSubject(part)
-    return latest?.type === 'AVRO' ? await this.listEnvelopes(part, 'subject', perWindow) : []
+    return latest?.type === 'AVRO' ? await this.#decodeEnvelopes(part, 'subject', perWindow) : []
+  }
+
+  async #decodeEnvelopes(part: Part, decoder: ChosenDecoder, perWindow: number): Promise<Envelope[]> {
+    const decoding = await this.#decodings.openForPart(part, decoder)
+    const newestFirst = (await this.#describeWindows(decoding, part, perWindow)).flat().toReversed()
+    const validFormats = newestFirst.filter(it => it.envelope !== undefined && it.problem === undefined)
+    return putMostFrequentFirst(validFormats).flatMap(it => it.envelope ?? [])
   }
 
   async #describe(part: Part): Promise<PartUsage> {
     const decoding = await this.openDecoding()
-    const expected = (await decoding.loadUsualFormats())[part]
-    const allWindows = await this.#describeWindows(decoding, part, describedPerWindow)
-    const expectsSchemaIds = expected.kind === 'framed'
-    const isRelevant = (format: PartFormat) => (expectsSchemaIds ? format.kind === 'envelope' : true)
-    const windows = allWindows.map(window => window.filter(isRelevant)).filter(window => window.length > 0)
-    const mostFrequent = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
-    // With schema ids, a single record establishes the format, even if its schema is unavailable.
-    const hasSchemaIds = mostFrequent?.kind === 'envelope' || mostFrequent?.hasUnavailableSchema === true
-    const isMostlyPlainText = () => mostFrequent?.kind === 'text' && isDominant(windows, it => it.kind === 'text')
-    return {
-      expected,
-      windows,
-      mostFrequent,
-      hasEstablishedFormat: hasSchemaIds || allWindows.flat().length >= recordsToEstablishFormat,
-      isMostlyText: expected.kind === 'json' || isMostlyPlainText(),
-    }
+    const usualFormat = (await decoding.loadUsualFormats())[part]
+    return summarizeUsage(usualFormat, await this.#describeWindows(decoding, part, describedPerWindow))
   }
 
+  /** Decodes the newest `perWindow` parts in each window of the sample, and returns their formats. */
   async #describeWindows(decoding: Decoding, part: Part, perWindow: number): Promise<PartFormat[][]> {
     return (await this.#readSample()).map(window =>
       window
@@ -179,22 +152,6 @@ export class TopicUsage {
         .slice(-perWindow)
         .flatMap(record => describePart(decoding, part, record) ?? []),
     )
-  }
-
-  /** With a chosen decoder, the other part is left as hex, which needs no schema. */
-  #openPartDecoding(part: Part, decoder: ChosenDecoder): Promise<Decoding> {
-    if (decoder === 'auto') return this.openDecoding()
-    return part === 'key'
-      ? this.#openDecoding({ key: decoder, value: 'hex' })
-      : this.#openDecoding({ key: 'hex', value: decoder })
-  }
-
-  async #openDecoding({ key, value }: Readonly<Record<Part, ChosenDecoder>>): Promise<Decoding> {
-    const { topic, createDecoding = newDecoding } = this.target
-    const decoding = createDecoding({ ...this.schemas, topic, key, value })
-    await decoding.prepare((await this.#readSample()).flat())
-    await decoding.loadUsualFormats()
-    return decoding
   }
 
   /** Returns the newest `recentRecords` records in which the part is not null, or all those of the last window if it has more. */
@@ -230,12 +187,30 @@ export class TopicUsage {
   }
 }
 
+function summarizeUsage(expected: UsualFormat, allWindows: PartUsage['windows']): PartUsage {
+  const expectsSchemaIds = expected.kind === 'framed'
+  const relevantWindows = expectsSchemaIds ? allWindows.map(window => window.filter(it => it.kind === 'envelope')) : allWindows
+  const windows = relevantWindows.filter(window => window.length > 0)
+  const mostFrequent = findMostFrequent(windows.flat().toReversed().slice(0, recentRecords))
+  // With schema ids, a single record establishes the format, even if its schema is unavailable.
+  const hasSchemaIds = mostFrequent?.kind === 'envelope' || mostFrequent?.hasUnavailableSchema === true
+  const isMostlyPlainText = mostFrequent?.kind === 'text' && isDominant(windows, it => it.kind === 'text')
+  return {
+    expected,
+    windows,
+    mostFrequent,
+    hasEstablishedFormat: hasSchemaIds || allWindows.flat().length >= recordsToEstablishFormat,
+    isMostlyText: expected.kind === 'json' || isMostlyPlainText,
+  }
+}
+
 /** Moves the parts with the format that is most frequent among the newest ones to the front. `formats` is ordered newest first. */
 function putMostFrequentFirst(formats: readonly PartFormat[]): PartFormat[] {
   const signature = findMostFrequent(formats.slice(0, recentRecords))?.signature
   return [...formats.filter(it => it.signature === signature), ...formats.filter(it => it.signature !== signature)]
 }
 
+/** Returns the framing of a record's part, or undefined if it has none. `hasGlobalIds` is set for Apicurio, whose ids may be longer. */
 export function findUsedFraming({ topic, schemas }: RecordOrigin, part: Part, record: WrittenBytes): Framing | undefined {
   const { [part]: bytes, headers } = record
   if (bytes === null) return undefined

@@ -5,7 +5,6 @@
 //   "offer" to encode it in the topic's format.
 // A "framing" is how a part names its schema, such as Confluent's magic byte and schema id. An "envelope" is a framing with its schema.
 // A record's "origin" is the topic and registry that its schema ids refer to. It differs from the target only for copied records.
-import { isApicurioApiUrl } from '../../../connections/registry/client.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { WriteWarning } from '../../../contract/views/records.ts'
 import { hasEnvelopeHeader } from '../../../formats/decoders/schemas/framings.ts'
@@ -14,7 +13,7 @@ import { rejectForRules, type WriteRule } from '../../../formats/decoders/schema
 import { isSchema, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
 import type { EncodedRecord, PartEncoders } from '../encode-record.ts'
 import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
-import { findTopicMismatch, type MismatchContext } from './find-mismatch.ts'
+import { FormatCheck, type FormatCheckOptions } from './format-check.ts'
 import type { WrittenBytes } from './part-format.ts'
 import { decodeIfText, type TextRecord, TopicEncoder } from './topic-encoder.ts'
 import { type PartRules, readRules } from './topic-rules.ts'
@@ -38,13 +37,13 @@ export class WriteCheck {
   /** Where the encoders find schemas. */
   readonly #sources: EncoderSources
   readonly #encoders: Readonly<Record<Part, TopicEncoder>>
-  /** The parts for which `loadEncoders` had to guess the framing. `findWarnings` warns about them. */
-  readonly #partsWithAssumedFraming = new Set<Part>()
+  readonly #formatCheck: FormatCheck
 
   private constructor(usage: TopicUsage, rules: Readonly<Record<Part, PartRules>>) {
     this.#topicUsage = usage
     this.#rules = rules
     this.mayReject = Object.values(rules).some(mayHaveRules)
+    // Besides the registry, there are the user's schema folder (`local`), custom decoders and AWS Glue.
     const { local, custom, glue } = usage.schemas
     const listEnvelopes = usage.listEnvelopes.bind(usage)
     this.#sources = { local, custom, glue, registry: usage.target.registry, listEnvelopes }
@@ -52,6 +51,7 @@ export class WriteCheck {
       key: new TopicEncoder(usage, 'key', this.#sources),
       value: new TopicEncoder(usage, 'value', this.#sources),
     }
+    this.#formatCheck = new FormatCheck(usage, this.#encoders)
   }
 
   /**
@@ -69,17 +69,11 @@ export class WriteCheck {
    * one is used. Throws BAD_INPUT, or REFUSED for a schema with rules.
    */
   async loadEncoders(request: Omit<Parameters<typeof loadRequestEncoders>[0], 'topic'>): Promise<PartEncoders> {
-    const { topic, registry } = this.#topicUsage.target
+    const { topic } = this.#topicUsage.target
     const encoders = await loadRequestEncoders({ ...request, topic }, this.#sources)
     for (const part of recordParts) {
       const needsTopicFraming = request[part]?.encoding === 'registry' && request[part].envelope === undefined
-      if (!needsTopicFraming) continue
-      // If no sampled record shows a format, the encoder uses Confluent's framing. That guess deserves a warning in two cases: the
-      // topic may have records that could not be read, or the registry is Apicurio, which has framings of its own.
-      const isGuessRisky = this.#topicUsage.hasSamplingFailed || (registry !== null && isApicurioApiUrl(registry))
-      if (!isGuessRisky) continue
-      const { mostFrequent: sampledFormat } = await this.#topicUsage.describe(part)
-      if (sampledFormat === undefined) this.#partsWithAssumedFraming.add(part)
+      if (needsTopicFraming) await this.#formatCheck.noteFramingNotSpecified(part)
     }
     return encoders
   }
@@ -99,79 +93,10 @@ export class WriteCheck {
     }
   }
 
-  /**
-   * Returns at most one warning for the keys and one for the values. `locate` describes where a record is, such as `in line 3`.
-   * Pass `origin` for copied records that still have the schema ids of their source.
-   */
-  async findWarnings(
-    allRecords: readonly EncodedRecord[],
-    options: { readonly locate?: (index: number) => string; readonly origin?: RecordOrigin | undefined } = {},
-  ): Promise<WriteWarning[]> {
-    const { locate, origin } = options
-    const topicUsage = this.#topicUsage
+  /** Returns at most one warning for the keys and one for the values. */
+  async findWarnings(allRecords: readonly EncodedRecord[], options: FormatCheckOptions = {}): Promise<WriteWarning[]> {
     const records = allRecords.slice(0, checkedRecordsMax).map(toBytes)
-    if (records.length === 0) return []
-    // The records are decoded as a consumer would decode them. `prepare` loads the schemas that they name.
-    const decoding = await (origin === undefined ? topicUsage.openDecoding() : topicUsage.openForeignDecoding(origin))
-    await decoding.prepare(records)
-    const schemaSource = origin ?? { ...topicUsage.schemas, topic: topicUsage.target.topic }
-    const unreadSubjectWarning = await this.#warnOfUnreadSubject(records)
-    const warnings: WriteWarning[] = []
-    for (const part of recordParts) {
-      if (records.every(record => record[part] === null)) continue
-      const context = {
-        part,
-        decoding,
-        source: schemaSource,
-        getsNewSchemaIds: origin !== undefined,
-        subject: await topicUsage.findSubject(part),
-        usage: await topicUsage.describe(part),
-      }
-      const mismatchWarning = await this.#warnOfMismatch(records, context, locate)
-      if (mismatchWarning !== undefined) warnings.push(mismatchWarning)
-      else if (unreadSubjectWarning?.part === part) warnings.push(unreadSubjectWarning)
-    }
-    return warnings
-  }
-
-  /** Warns if the part's framing was guessed, or else about the first record whose part does not fit the topic. */
-  async #warnOfMismatch(
-    records: readonly WrittenBytes[],
-    context: MismatchContext,
-    locate: ((index: number) => string) | undefined,
-  ): Promise<WriteWarning | undefined> {
-    const { part } = context
-    if (this.#partsWithAssumedFraming.has(part))
-      return { part, text: `The ${part} is in Confluent’s wire format, but no record shows what the consumers expect.` }
-    for (const [index, record] of records.entries()) {
-      const mismatch = findTopicMismatch(record, context)
-      if (mismatch === undefined) continue
-      const location = locate === undefined ? '' : ` ${locate(index)}`
-      const text = `The ${part}${location} ${mismatch.replace(/\.$/, '')}.`
-      return { part, text, ...(await this.#offerEncoding(part, record[part])) }
-    }
-    return undefined
-  }
-
-  /**
-   * Warns if a subject could not be read from the registry. If that is true of both subjects, the warning is about the value. There is
-   * no warning if the topic's records show that it does not use schemas.
-   */
-  async #warnOfUnreadSubject(records: readonly WrittenBytes[]): Promise<WriteWarning | undefined> {
-    for (const part of ['value', 'key'] as const) {
-      const { name, problem } = await this.#topicUsage.findSubject(part)
-      if (problem === undefined || records.every(record => record[part] === null)) continue
-      const { expected: usualFormat } = await this.#topicUsage.describe(part)
-      // The kind `any` is text, binary data or a mixture. An empty topic has that kind too, but may yet use schemas.
-      const expectsNoSchema = usualFormat.kind === 'json' || usualFormat.kind === 'any'
-      const isTopicWithoutSchemas = expectsNoSchema && !(await this.#topicUsage.isEmpty())
-      if (isTopicWithoutSchemas) continue
-      return {
-        part,
-        text: `The ${part} was not checked against the subject ${name} and its rules: ${problem.replace(/\.$/, '')}.`,
-      }
-    }
-    return undefined
+    return records.length === 0 ? [] : await this.#formatCheck.findWarnings(records, options)
   }
 
   /** Encodes the text in a record like the topic's records. Throws BAD_INPUT. */
@@ -179,20 +104,9 @@ export class WriteCheck {
     const withEncodedKey = await this.#encoders.key.encodeRecord(record)
     return await this.#encoders.value.encodeRecord(withEncodedKey)
   }
-
-  /** Offers the encoding that works for this text, or else the topic's default one. Binary data gets no offer. */
-  async #offerEncoding(part: Part, bytes: Uint8Array | null): Promise<Pick<WriteWarning, 'offer'>> {
-    const encoder = this.#encoders[part]
-    const text = decodeIfText(bytes)
-    if (text === undefined) return {}
-    const defaultEncoding = await encoder.findDefault()
-    if (defaultEncoding === undefined) return {}
-    const encoded = await encoder.encodeText(text).catch(() => undefined)
-    const encoding = encoded?.encoding ?? defaultEncoding
-    return { offer: { name: await encoder.describe(encoding), encoding } }
-  }
 }
 
+/** Converts a record to the form that decoders take. */
 export const toBytes = ({ key, value, headers }: EncodedRecord): WrittenBytes => ({
   key,
   value,
@@ -212,7 +126,10 @@ export function summarizeWarnings(warnings: readonly WriteWarning[]): { warnings
   return { warnings: warnings.map(it => it.text), ...(encodeAs !== undefined && { encodeAs }) }
 }
 
-/** Each of the two schemas is set only if it has rules. */
+/**
+ * A part's rules come from two schemas, each of which is set only if it has rules. `subjectSchema` is the latest schema of the topic's
+ * subject. `recentSchema` is a schema of another subject that the topic's recent records use.
+ */
 const hasRules = ({ subjectSchema, recentSchema }: PartRules): boolean =>
   subjectSchema !== undefined || recentSchema !== undefined
 
@@ -228,15 +145,22 @@ function assertRulesAreKnown({ lookupProblem }: PartRules, part: Part, record: E
   })
 }
 
-/**
- * `subjectSchema` is the latest schema of the topic's subject, and its rules apply to every record. `recentSchema` is a schema of another
- * subject that recent records use. Its rules apply only if the subject has none, and only to a record that names no schema itself.
- */
-function assertRulesAreApplied({ subjectSchema, recentSchema }: PartRules, ownSchema: RegisteredSchema | undefined): void {
-  const schemaWithRules = subjectSchema ?? (ownSchema === undefined ? recentSchema : undefined)
+/** `ownSchema` is the schema that the record's part names, if any. */
+function assertRulesAreApplied(rules: PartRules, ownSchema: RegisteredSchema | undefined): void {
+  const bindingSchema = findBindingSchema(rules, ownSchema)
+  if (bindingSchema === undefined) return
   const isApplied = (rule: WriteRule) => ownSchema?.rules?.some(it => it.name === rule.name && it.type === rule.type) === true
-  const skippedRules = schemaWithRules?.rules?.filter(rule => !isApplied(rule)) ?? []
-  if (skippedRules.length > 0) throw rejectForRules(skippedRules, schemaWithRules?.registeredAs?.subject)
+  const skippedRules = bindingSchema.rules?.filter(rule => !isApplied(rule)) ?? []
+  if (skippedRules.length > 0) throw rejectForRules(skippedRules, bindingSchema.registeredAs?.subject)
+}
+
+/** The rules of the topic's subject bind every record. Those of another subject only bind a record that names no schema itself. */
+function findBindingSchema(
+  { subjectSchema, recentSchema }: PartRules,
+  ownSchema: RegisteredSchema | undefined,
+): RegisteredSchema | undefined {
+  if (subjectSchema !== undefined) return subjectSchema
+  return ownSchema === undefined ? recentSchema : undefined
 }
 
 const isPlainText = (part: Part, record: EncodedRecord): boolean =>

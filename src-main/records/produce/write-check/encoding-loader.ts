@@ -1,0 +1,63 @@
+// Encodes text as a topic's key or value (the "part"), in an encoding that the caller has chosen. An encoding only names a format and its
+// schema, as in { encoding: 'registry', subject: 'orders-value', version: 3 }. That schema is loaded on first use, and is then cached.
+import type { PartEncoding } from '../../../contract/views/records.ts'
+import { avroName } from '../../../formats/decoders/avro/avro-type.ts'
+import { parseRegisteredAvro, type RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
+import { isJson } from '../../../shared/json/json-scanner.ts'
+import { encodePart, type PartEncoders } from '../encode-record.ts'
+import { type EncoderSources, loadRequestEncoders } from '../part-encoders.ts'
+
+export interface LoadedEncoding {
+  readonly encoding: PartEncoding
+  readonly encoders: PartEncoders
+  /** Undefined unless the schema comes from a registry. */
+  readonly schema: RegisteredSchema | undefined
+  /** The name of the Protobuf message or Avro record. The versions of a type share it. */
+  readonly type: string
+}
+
+export class EncodingLoader {
+  readonly #topic: string
+  readonly #part: 'key' | 'value'
+  /** Where the schemas are looked up. */
+  readonly #sources: EncoderSources
+  readonly #cache = new WeakMap<PartEncoding, Promise<LoadedEncoding>>()
+
+  constructor(topic: string, part: 'key' | 'value', sources: EncoderSources) {
+    this.#topic = topic
+    this.#part = part
+    this.#sources = sources
+  }
+
+  /** Throws BAD_INPUT if the text does not fit the encoding. */
+  async encode(encoding: PartEncoding, text: string): Promise<LoadedEncoding & { readonly bytes: Uint8Array | null }> {
+    // A key such as A-1 is not JSON, and is meant as the string "A-1".
+    const needsQuotes = this.#part === 'key' && encoding.encoding === 'registry' && !isJson(text)
+    const loaded = await this.load(encoding)
+    return {
+      ...loaded,
+      bytes: encodePart({ ...encoding, text: needsQuotes ? JSON.stringify(text) : text }, this.#part, loaded.encoders),
+    }
+  }
+
+  /** Rejects with BAD_INPUT if the schema is not found, and with REFUSED if it has data contract rules. */
+  load(encoding: PartEncoding): Promise<LoadedEncoding> {
+    const loading = this.#cache.get(encoding) ?? this.#loadUncached(encoding)
+    this.#cache.set(encoding, loading)
+    return loading
+  }
+
+  async #loadUncached(encoding: PartEncoding): Promise<LoadedEncoding> {
+    // Encoders can only be loaded for a produce request. So this builds one that has nothing but an empty part in this encoding.
+    const emptyPart = { ...encoding, text: '' }
+    const request = { topic: this.#topic, key: null, value: null, headers: [], [this.#part]: emptyPart }
+    const encoders = await loadRequestEncoders(request, this.#sources)
+    const schema = encoders.registeredSchema(emptyPart)
+    const recordName = schema?.type === 'AVRO' ? avroName(parseRegisteredAvro(schema)) : undefined
+    return { encoding, encoders, schema, type: recordName ?? findEncodingTypeName(encoding) }
+  }
+}
+
+/** Names an encoding's type without loading its schema: by its Protobuf message, or else by its schema file or its subject. */
+export const findEncodingTypeName = ({ message, schema, subject }: PartEncoding): string =>
+  message?.name ?? schema ?? subject ?? ''

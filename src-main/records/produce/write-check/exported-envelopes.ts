@@ -1,0 +1,68 @@
+// Chooses the encoding for an imported key or value (the "part") whose export has stored its "envelope": the schema id, subject and
+// Protobuf message that the original record had. The export may come from another registry, whose ids mean other schemas here.
+// So there are three cases:
+// 1. The envelope names the same schema here. It is used as it is.
+// 2. It has no subject, or one that is named after the exported topic, such as `orders-value`. The target topic's own schemas are used.
+// 3. It has another subject, such as `com.shop.Order`. That subject is looked up here.
+import { setNewest } from '../../../../broker-core/kafka/base/newest-entries.ts'
+import { badInput } from '../../../base/failures.ts'
+import { partEnvelope } from '../../../contract/calls/records.ts'
+import type { Envelope } from '../../../contract/envelope.ts'
+import { FailureError } from '../../../contract/failure.ts'
+import type { PartEncoding } from '../../../contract/views/records.ts'
+import { toEncoding } from './candidate-encodings.ts'
+import type { EncodingLoader } from './encoding-loader.ts'
+
+type EncodingChoice =
+  | { readonly kind: 'known'; readonly encoding: PartEncoding }
+  /** The caller must choose among the target topic's schemas. If the envelope names a Protobuf message, only that one qualifies. */
+  | { readonly kind: 'topic-schemas'; readonly messageName: string | undefined }
+
+const cachedChoicesMax = 1_000
+
+export class ExportedEnvelopes {
+  readonly #part: 'key' | 'value'
+  /** Loads schemas from the target's registry. */
+  readonly #loader: EncodingLoader
+  /** The most recently used choices, by the envelope's JSON. The records of an export share a few envelopes. */
+  readonly #choices = new Map<string, Promise<EncodingChoice>>()
+
+  constructor(part: 'key' | 'value', loader: EncodingLoader) {
+    this.#part = part
+    this.#loader = loader
+  }
+
+  chooseEncoding(envelopeJson: string): Promise<EncodingChoice> {
+    const choice = this.#choices.get(envelopeJson) ?? this.#choose(parseEnvelope(envelopeJson, this.#part))
+    setNewest(this.#choices, envelopeJson, choice, cachedChoicesMax)
+    return choice
+  }
+
+  async #choose(envelope: Envelope): Promise<EncodingChoice> {
+    const { subject } = envelope
+    const exactEncoding = toEncoding(envelope)
+    if (await this.#resolvesToSameSchema(exactEncoding, envelope)) return { kind: 'known', encoding: exactEncoding }
+    const message = envelope.message && { name: envelope.message.name }
+    if (subject === undefined || subject.endsWith(`-${this.#part}`)) return { kind: 'topic-schemas', messageName: message?.name }
+    return { kind: 'known', encoding: { encoding: 'registry', subject, message } }
+  }
+
+  /** True if the envelope names a file in the user's schema folder (`localSchema`), or if its id belongs to the same subject here. */
+  async #resolvesToSameSchema(encoding: PartEncoding, { subject, localSchema }: Envelope): Promise<boolean> {
+    try {
+      const { schema } = await this.#loader.load(encoding)
+      return localSchema !== undefined || schema?.registeredAs?.subject === subject
+    } catch (error) {
+      const isUnknownHere = error instanceof FailureError && error.failure.code === 'BAD_INPUT'
+      // The subject may still lead to a schema.
+      if (isUnknownHere && subject !== undefined) return false
+      throw error
+    }
+  }
+}
+
+function parseEnvelope(json: string, part: 'key' | 'value'): Envelope {
+  const parsed = partEnvelope.safeParse(JSON.parse(json))
+  if (parsed.success) return parsed.data
+  throw badInput(`“${part}Envelope” is not valid`, 'Remove the field, or export the records again.')
+}
