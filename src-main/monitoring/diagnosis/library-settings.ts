@@ -1,5 +1,6 @@
 // The fix for each finding about a client, as the configuration or code that a user of each client library would write.
-// They were checked against the sources of librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,
+// Example: for a producer that risks losing records, `acksAll` has `acks=all` for Java and `acks: -1` for kafkajs.
+// The fixes were checked against the sources of librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,
 // kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. Java's were checked against the ConfigDefs of Kafka 4.4.
 // Where the right value is the default, the fix may be to remove the override. A library that lacks the setting has no entry.
 // Values such as MAX_MESSAGE_BYTES and APPLICATION-INSTANCE are placeholders for the user to fill in.
@@ -46,7 +47,7 @@ export const idempotence: LibrarySettings = {
   'brokerbench/client': remove("'enable.idempotence' and acks"),
 }
 
-/** For a producer that already has acks=all. */
+/** Like `idempotence`, for a producer that already has acks=all. */
 export const idempotenceAlone: LibrarySettings = {
   ...idempotence,
   Java: remove('enable.idempotence=false and retries=0', 'idempotence is the default since 3.0'),
@@ -74,6 +75,7 @@ export const transactionTimeout = (ms: number): LibrarySettings => ({
   sarama: `config.Producer.Transaction.Timeout = ${ms / 1_000} * time.Second`,
 })
 
+/** For a producer whose batches exceed the topic's max.message.bytes. */
 export const smallerBatches: LibrarySettings = {
   librdkafka: 'batch.size=MAX_MESSAGE_BYTES',
   kafkajs: 'await producer.send({ topic, messages: fewerMessages })',
@@ -84,6 +86,7 @@ export const smallerBatches: LibrarySettings = {
   '@platformatic/kafka': 'await producer.send({ messages: fewerMessages })',
 }
 
+/** Sends each key to the same partition as the Java client does. */
 export const murmur2Partitioner: LibrarySettings = {
   librdkafka: 'partitioner=murmur2_random',
   kafkajs: remove('createPartitioner', 'murmur2 is the default since 2.0'),
@@ -92,6 +95,7 @@ export const murmur2Partitioner: LibrarySettings = {
   'kafka-go': 'kafka.Writer{Balancer: &kafka.Murmur2Balancer{}}',
 }
 
+/** For a producer that waits for each record's acknowledgement before it sends the next. */
 export const asyncSend: LibrarySettings = {
   Java: 'producer.send(record, callback); // no get(), and flush() only at the end',
   librdkafka: 'flush() once, after the last produce()',
@@ -104,6 +108,7 @@ export const asyncSend: LibrarySettings = {
   'brokerbench/client': 'await Promise.all(records.map(record => producer.send(record)))',
 }
 
+/** By default, each write of kafka-go waits a second for its batch to fill. */
 export const shortBatchTimeout: LibrarySettings = { 'kafka-go': 'kafka.Writer{BatchTimeout: 10 * time.Millisecond}' }
 
 export const linger = (ms: number): LibrarySettings => ({
@@ -140,6 +145,7 @@ export const resetToEarliest: LibrarySettings = {
 
 export const pollInterval = (ms: number): LibrarySettings => commonProperty('max.poll.interval.ms', ms)
 
+/** For a consumer that misses heartbeats. In kafkajs and aiokafka, a long handler holds up the heartbeats, so the fix is in the handler. */
 export const sessionTimeout = (ms: number): LibrarySettings => ({
   ...commonProperty('session.timeout.ms', ms),
   kafkajs: 'eachMessage: async ({ message, heartbeat }) => { /* between the steps of long work: */ await heartbeat() }',
@@ -156,6 +162,7 @@ export const consumerProtocol: LibrarySettings = {
   'brokerbench/client': "'group.protocol': 'consumer'",
 }
 
+/** Recommends the consumer protocol of KIP-848 to some libraries, and static membership to the others. */
 export const fewerRebalances: LibrarySettings = {
   ...consumerProtocol,
   'franz-go': 'kgo.InstanceID(instanceName)',
@@ -165,6 +172,7 @@ export const fewerRebalances: LibrarySettings = {
   '@platformatic/kafka': 'groupInstanceId: instanceName',
 }
 
+/** For a consumer that commits after every record. */
 export const commitPerPoll: LibrarySettings = {
   Java: 'consumer.commitSync(); // once, after the loop over the records of a poll',
   librdkafka: 'enable.auto.offset.store=false with automatic commits, and store each offset after processing',
@@ -177,11 +185,13 @@ export const commitPerPoll: LibrarySettings = {
   'brokerbench/client': 'await consumer.commitSync() // once, after the loop over the records of a poll',
 }
 
+/** For a consumer that never commits. These libraries commit only the records that the application marks or commits itself. */
 export const markProcessed: LibrarySettings = {
   sarama: 'session.MarkMessage(message, "")',
   'kafka-go': 'reader.CommitMessages(ctx, message) // after FetchMessage',
 }
 
+/** For a consumer that fetches in a busy loop. */
 export const fetchWait: LibrarySettings = {
   Java: remove('fetch.max.wait.ms and fetch.min.bytes'),
   librdkafka: remove('fetch.wait.max.ms'),
@@ -194,6 +204,7 @@ export const fetchWait: LibrarySettings = {
   'brokerbench/client': remove("'fetch.max.wait.ms' and 'fetch.min.bytes'"),
 }
 
+/** For a client that is pinned to API versions which the broker no longer supports. */
 export const negotiatedVersions: LibrarySettings = {
   'franz-go': remove('kgo.MaxVersions'),
   sarama: 'config.Version = sarama.V2_1_0_0 // or newer',
@@ -207,13 +218,14 @@ const kafkajsCodecs: Readonly<Record<string, string>> = {
   zstd: "CompressionCodecs[CompressionTypes.ZSTD] = require('@kafkajs/zstd')()",
 }
 
-/** These libraries support only gzip without an extra package. The others have all codecs built in. */
+/** Installs the package that kafkajs and the Python libraries need for snappy, lz4 or zstd. Any other codec needs no package. */
 export function codecPackage(codec: string): LibrarySettings {
   const kafkajs = kafkajsCodecs[codec]
   if (kafkajs === undefined) return {}
   return { kafkajs, 'kafka-python': `pip install 'kafka-python[${codec}]'`, aiokafka: `pip install 'aiokafka[${codec}]'` }
 }
 
+/** For each assignor's name in the protocol, the stem of its class name in the libraries. */
 const assignorClasses = new Map([
   ['range', 'Range'],
   ['roundrobin', 'RoundRobin'],
@@ -221,17 +233,20 @@ const assignorClasses = new Map([
   ['cooperative-sticky', 'CooperativeSticky'],
 ])
 
+/** Configures a consumer to use the assignor with this name. An unknown assignor has no fix. */
 export function assignor(name: string): LibrarySettings {
   const className = assignorClasses.get(name)
   if (className === undefined) return {}
   const isCooperative = name === 'cooperative-sticky'
-  const python = `partition_assignment_strategy=[${className}${isCooperative ? '' : 'Partition'}Assignor]`
+  const pythonClass = isCooperative ? `${className}Assignor` : `${className}PartitionAssignor`
+  const python = `partition_assignment_strategy=[${pythonClass}]`
   return {
     Java: `partition.assignment.strategy=org.apache.kafka.clients.consumer.${className}Assignor`,
     'franz-go': `kgo.Balancers(kgo.${className}Balancer())`,
     sarama: `config.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{sarama.NewBalanceStrategy${className}()}`,
     'kafka-python': python,
     'brokerbench/client': `'partition.assignment.strategy': '${name}'`,
+    // librdkafka has no `sticky` assignor, and aiokafka has no `cooperative-sticky` one.
     ...(name !== 'sticky' && { librdkafka: `partition.assignment.strategy=${name}` }),
     ...(!isCooperative && { aiokafka: python }),
   }

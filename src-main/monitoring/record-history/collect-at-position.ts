@@ -1,6 +1,7 @@
 // A record's history explains what happened to it: when it was appended, who consumed it, or why it is gone. This file collects the
 // evidence for the history of one offset: the log, the committed offsets, and the requests that the brokers or a proxy have observed.
-// A source that fails adds a note for the user, and the history is built without it. A "row" is a record as the UI lists it.
+// `collectAtPosition` lists the steps, and the functions below it are those steps. A step that fails adds a note for the user, such as
+// "The groups could not be read: …", and the history is built without its result. A "row" is a record as the UI lists it.
 import { reasonOf } from '../../base/failures.ts'
 import { once } from '../../base/once.ts'
 import { abortAfter } from '../../base/scheduling/abort-after.ts'
@@ -16,9 +17,10 @@ import { diagnosisTimeoutMs, type GroupStateSources, listGroupStates } from './c
 import { findMatchesUpToNow, findNewest, type NewestMatchQuery, type SearchSources } from './find-newest.ts'
 import { findIdenticalRecords } from './identical-records.ts'
 import { readCommits } from './read-commits.ts'
-import { mayHaveTransactions, readLogState, wasTruncatedAt } from './read-log-state.ts'
+import { mayHaveTransactions, readLogState } from './read-log-state.ts'
 import type { DeadLetterCopy, IdenticalRecord, LogAtOffset, RecordEvidence } from './record-evidence.ts'
 import { selectTopicFindings } from './related-findings.ts'
+import { findLostEpochs } from './lost-epochs.ts'
 
 interface DeadLetterSearch {
   readonly copies: readonly DeadLetterCopy[]
@@ -95,21 +97,23 @@ export async function collectAtPosition(
   const identicalRecords = await readIdenticalRecords(context, row)
   const observed = await readObserved(recordPosition)
 
-  const lostEpochs = log === null ? [] : await findLostEpochs(context, position.leaderEpoch, log, observed)
+  // The remaining steps follow up on what has been found so far.
+  const lostEpochs = log === null ? [] : await readLostEpochs(context, position.leaderEpoch, log, observed)
   const isCompacted = log?.content === 'compacted'
   const newerOffset = isCompacted ? await findNewerOffset(context).catch(noteFailure('the newer records')) : null
+  const areTransactionsRuledOut = await ruleOutTransactions(context, log)
+  const groups = await listGroupStates(sources, recordPosition, { commits, observed, findings }, notes)
   const isDeleted = log !== null && recordPosition.offset < log.startOffset
+  const retention = isDeleted ? await readRetentionEvents(context) : []
   return {
     position,
     row,
     log,
-    mayHaveTransactions: needsTransactionCheck(sources, log)
-      ? await mayHaveTransactions(sources.client, recordPosition, options)
-      : true,
+    mayHaveTransactions: !areTransactionsRuledOut,
     lostEpochs,
     observed,
-    groups: await listGroupStates(sources, recordPosition, { commits, observed, findings }, notes),
-    retention: isDeleted ? await readRetentionEvents(context) : [],
+    groups,
+    retention,
     newerOffset,
     deadLetters: deadLetters?.copies ?? [],
     identicalRecords,
@@ -117,16 +121,6 @@ export async function collectAtPosition(
     notes: [...new Set(notes), ...(deadLetters?.notes ?? [])],
     asOfMs: sources.nowMs(),
   }
-}
-
-/**
- * The history says that a record outside a transaction became visible when it was acknowledged. That is only certain if the partition has
- * no transactions, because an open one holds back the records after it. Finding that out costs a request. It is only sent for such a
- * record, and only if the local brokers may have observed the acknowledgement. Without the check, transactions are assumed to exist.
- */
-function needsTransactionCheck({ traffic }: EvidenceSources, log: LogAtOffset | null): boolean {
-  const isOutsideTransaction = log?.content === 'record'
-  return isOutsideTransaction && traffic?.source === 'requests'
 }
 
 function createContext(
@@ -153,7 +147,7 @@ function createContext(
   }
 }
 
-/** Searches for the record at most once, and not at all if it is the `match` of an earlier search. */
+/** Returns two functions that share one search for the record. `readRow` needs no search if an earlier one has found the `match`. */
 function createRowReader(
   { request, sources, recordPosition: { partition, offset } }: CollectionContext,
   match: RecordRow | null,
@@ -185,10 +179,7 @@ async function readRowAndDeadLetters(
   return { row, deadLetters: await search.catch(noteFailure('the dead-letter topics')) }
 }
 
-/**
- * Returns the diagnosis's findings, which are only of use together with observed requests. Gives up soon, so as not to delay the
- * history.
- */
+/** Returns the problems that the diagnosis has found, if requests are being observed. Gives up soon, so as not to delay the history. */
 async function readFindings({ sources, notes }: CollectionContext): Promise<readonly Finding[]> {
   const { client, traffic, listFindings } = sources
   if (traffic === undefined || listFindings === undefined) return []
@@ -198,43 +189,27 @@ async function readFindings({ sources, notes }: CollectionContext): Promise<read
 }
 
 /**
- * Looks for duplicates of the record, which explain why a user sees it twice although it was delivered once. Without observed requests,
- * deliveries are not counted, so the search is skipped.
+ * Looks for nearby records with the same key and value. The history mentions them to explain why an application has seen a record twice
+ * although it was delivered only once. Only observed requests can show that it was delivered once, so the search is skipped without them.
  */
 async function readIdenticalRecords(context: CollectionContext, row: RecordRow | null): Promise<readonly IdenticalRecord[]> {
   const { request, sources, notes, noteFailure } = context
-  if (row === null || sources.traffic === undefined) return []
+  const canCountDeliveries = sources.traffic !== undefined
+  if (row === null || !canCountDeliveries) return []
   const search = await findIdenticalRecords(request, sources, row).catch(noteFailure('the records nearby'))
   if (search?.isComplete === false) notes.push('Not all records nearby were checked for duplicates.')
   return search?.records ?? []
 }
 
-/** Kafka's value for an unknown leader epoch. */
-const noEpoch = -1
-
-/**
- * Returns the earlier leader epochs that had a record at this offset, which a later leader has truncated. The candidates are the epochs in
- * which an append at this offset was observed, and `requestedEpoch`, which the caller named.
- */
-async function findLostEpochs(
-  { sources: { client }, recordPosition, options, noteFailure }: CollectionContext,
+/** Returns the leader epochs whose record at this offset was lost in a leader change. */
+function readLostEpochs(
+  { sources, recordPosition: position, options, noteFailure }: CollectionContext,
   requestedEpoch: number | null,
   log: LogAtOffset,
-  { brokers }: RecordEvidence['observed'],
+  observed: RecordEvidence['observed'],
 ): Promise<number[]> {
-  const appendedEpochs = brokers.flatMap(broker => broker.appends.map(append => append.source.leaderEpoch))
-  const currentEpoch =
-    client.cluster().topics.get(recordPosition.topic)?.partitions[recordPosition.partition]?.leaderEpoch ?? noEpoch
   const onFailure = noteFailure('the leader epochs, which show whether a record was lost,')
-  const lostEpochs: number[] = []
-  for (const epoch of new Set([...appendedEpochs, requestedEpoch ?? noEpoch])) {
-    const isEarlierEpoch = epoch >= 0 && epoch < currentEpoch
-    const isStillInLog = epoch === log.leaderEpoch
-    if (!isEarlierEpoch || isStillInLog) continue
-    const wasTruncated = await wasTruncatedAt(client, recordPosition, epoch, options).catch(onFailure)
-    if (wasTruncated) lostEpochs.push(epoch)
-  }
-  return lostEpochs
+  return findLostEpochs(sources.client, { position, requestedEpoch, log, observed, onFailure }, options)
 }
 
 /** Returns the offset of the record that has replaced a compacted one, if the caller gave its key. */
@@ -247,8 +222,23 @@ async function findNewerOffset({ request, sources, recordPosition }: CollectionC
     hitsMax: 1,
   } satisfies NewestMatchQuery
   const { rows } = await findMatchesUpToNow(request, sources, search)
-  const isAbortedOrOpen = (row: RecordRow) => row.transaction !== null
+  const isAbortedOrOpen = ({ transaction }: RecordRow) => transaction === 'aborted' || transaction === 'open'
   return rows.find(it => it.offset > recordPosition.offset && !isAbortedOrOpen(it))?.offset ?? null
+}
+
+/**
+ * Returns true if the leader confirms that the partition has no transactions. No open transaction can then have held the record back,
+ * so the history can say that it became visible when it was acknowledged.
+ */
+async function ruleOutTransactions(
+  { sources, recordPosition, options }: CollectionContext,
+  log: LogAtOffset | null,
+): Promise<boolean> {
+  const isNonTransactionalRecord = log?.content === 'record'
+  const mayKnowAcknowledgementTime = sources.traffic?.source === 'requests'
+  const isWorthRequest = isNonTransactionalRecord && mayKnowAcknowledgementTime
+  if (!isWorthRequest) return false
+  return !(await mayHaveTransactions(sources.client, recordPosition, options))
 }
 
 /** The most events that the timeline returns for one request. */
@@ -274,6 +264,7 @@ async function readRetentionEvents({
   }
   // Parsing the request fills in its defaults.
   const response = await timeline?.window(timelineCalls['timeline.window'].input.parse(request))
+  const isComplete = response !== undefined && response.total === response.events.length
   // An incomplete list is not used, because it could lack the event that deleted the record.
-  return response !== undefined && response.total === response.events.length ? response.events : []
+  return isComplete ? response.events : []
 }

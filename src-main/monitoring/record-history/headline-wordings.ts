@@ -1,7 +1,7 @@
 // The texts at the top of a record's history, which tells the user what happened to one record. Each outcome, such as "deleted" or
 // "redelivered", has a headline, a tone (its color) and often a fix. If the cause of the outcome is known, a more specific text is used.
-// The tone is `warn` or `bad` only if the brokers have seen harm. If a correct application could look the same, the tone is `info`, and
-// the fix depends on a condition that the user must check.
+// The tone is `warn` or `bad` only if the brokers have seen harm. If the same could happen to a correct application, the tone is `info`,
+// and the fix begins with a condition, such as "If that is not intended".
 import type { GroupOutcome, HistoryHeadline, RecordOutcome } from '../../contract/views/record-history.ts'
 import type { InterruptionCause } from './interruption-causes.ts'
 
@@ -54,6 +54,7 @@ export const recordWordings: Readonly<Record<Exclude<RecordOutcome, 'visible'>, 
 
 /** These replace a record's default wording when more is known about the cause, or when no group consumes it. */
 export const recordCauseWordings = {
+  // A complete search has found no matching record.
   'no-match': {
     tone: 'warn',
     main: 'Not found.',
@@ -65,11 +66,13 @@ export const recordCauseWordings = {
     fix: 'The producer waited for all in-sync replicas, but too few were in sync, or an election was unclean. Keep at least 2, and avoid unclean elections.',
     setting: 'min.insync.replicas=2',
   },
+  // The record was lost with its leader before it was acknowledged, which is harmless.
   unacknowledged: {
     tone: 'info',
     main: 'This copy was not acknowledged.',
     consequence: 'With acks=all, the producer then sends the record again, or reports an error to the application.',
   },
+  // A record nearby has the same key and value, and looks like a retry.
   'retried-send': {
     tone: 'warn',
     main: 'Produced more than once.',
@@ -77,13 +80,16 @@ export const recordCauseWordings = {
     fix: 'Enable idempotence, so that the broker discards retried batches.',
     setting: 'enable.idempotence=true',
   },
+  // A record nearby has the same key and value, and does not look like a retry.
   copied: {
     tone: 'info',
     main: 'Produced more than once.',
     fix: 'If that is not intended, check whether the producer sends it again after an error or a restart.',
   },
   'no-consumer': { tone: 'info', main: 'In the log.' },
+  // In the last three cases, only consumers without a group are known.
   'no-group': { tone: 'info', main: 'Fetched without a group.', consequence: 'No commit shows whether it was processed.' },
+  // The record was fetched several times.
   'no-group-repeated': {
     tone: 'info',
     main: 'Fetched without a group.',
@@ -106,11 +112,13 @@ export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
     fix: 'Keep the records for longer than the group can be down or lag.',
   },
   'dead-lettered': { tone: 'bad', main: 'Dead-lettered.', fix: 'Fix the cause, and then replay it from the dead-letter topic.' },
+  // The group is stuck on this record.
   'stuck-on': {
     tone: 'bad',
     main: 'Blocking a group.',
     fix: 'Check what the application does with this record, or skip it for this group.',
   },
+  // The group is stuck on an earlier record.
   'stuck-before': {
     tone: 'bad',
     main: 'Waiting behind another record.',
@@ -135,7 +143,9 @@ export const groupWordings: Readonly<Record<GroupOutcome, Wording>> = {
   },
   pending: { tone: 'info', main: 'Waiting.' },
   unknown: { tone: 'muted', main: 'In the log.' },
+  // The group has committed past the record, but no delivery is certain.
   committed: { tone: 'info', main: 'Committed.' },
+  // The record was aborted, and the group's read_committed consumer has dropped it.
   filtered: { tone: 'muted', main: 'In the log.' },
   delivered: { tone: 'good', main: 'Delivered.' },
 }
@@ -153,6 +163,7 @@ export const groupCauseWordings = {
     fix: `${replayFix} With auto.offset.reset=latest, a consumer whose offset was deleted also skips the records that remain.`,
     setting: earliestResetSetting,
   },
+  // A consumer took over the partition while the group had no committed offset.
   'resumed-at-end': {
     tone: 'warn',
     main: 'Skipped in a rebalance.',
@@ -160,6 +171,7 @@ export const groupCauseWordings = {
     fix: `${replayFix} A group without a committed offset should start at the earliest one.`,
     setting: earliestResetSetting,
   },
+  // The record was deleted by a DeleteRecords request, and not by retention.
   'delete-records': {
     tone: 'bad',
     main: 'Deleted before a group got past it.',
@@ -179,9 +191,11 @@ export const groupCauseWordings = {
       'That is harmless if the application had finished the record. An automatic commit can come earlier, and then the record is lost.',
     fix: 'Check in the application’s log that it finished the record. If it did not, offsets are being committed or stored too early.',
   },
+  // The record was also in a response that may have gone to this group.
   unsure: { tone: 'info', main: 'Delivered, possibly more than once.' },
 } as const satisfies Record<string, Wording>
 
+// Texts that several of the `interruptionWordings` below have in common.
 const deliveredAgain = 'Delivered more than once.'
 const fetchedAgain = 'Fetched more than once.'
 const processedAgain = 'Whatever it had processed since its last commit is processed again.'
@@ -196,7 +210,8 @@ const fixIfCommitIsOneShort = 'If its log shows that it processed the record, co
 
 /**
  * The wordings for an interruption: a consumer received the record, and then did not commit it, or fetched it again. They are
- * keyed by the cause. Most of these headlines (`main`) apply only once the record has been fetched again.
+ * keyed by the cause. Most of the headlines say that the record was delivered again. Until that has happened, the caller replaces them
+ * with one that says that the record is not committed.
  */
 export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> = {
   'restart-at-end': {
@@ -262,23 +277,27 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
     consequence: 'The group’s offsets had expired or been deleted.',
     fix: 'If the group can be without members for that long, raise offsets.retention.minutes.',
   },
+  // A member committed a lower offset by accident.
   'commit-backwards': {
     tone: 'warn',
     main: deliveredAgain,
     consequence: 'The group resumed there.',
     fix: 'Commit from one thread and in order. With concurrent processing, commit only the offset below which all records are done.',
   },
+  // The consumer started over after OFFSET_OUT_OF_RANGE.
   'out-of-range-back': {
     tone: 'warn',
     main: deliveredAgain,
     fix: 'Check why the offset was out of range: the log was truncated, or the application sought or committed past its end.',
   },
+  // The consumer sought back to exactly this record.
   retry: {
     tone: 'info',
     main: fetchedAgain,
     consequence: 'Some libraries also do that after a pause.',
     fix: 'If you do not expect retries, check the application’s log for errors at this record.',
   },
+  // A member of a share group released the record, or its lock expired.
   released: {
     tone: 'warn',
     main: deliveredAgain,
@@ -293,6 +312,7 @@ export const interruptionWordings: Readonly<Record<InterruptionCause, Wording>> 
     fix: 'If it had, commit when partitions are revoked.',
   },
   'last-record-at-clean-exit': { tone: 'info', main: fetchedAgain, consequence: commitIsOneShort, fix: fixIfCommitIsOneShort },
+  // The record was probably only prefetched, but it is the first uncommitted one.
   'first-prefetched': {
     tone: 'info',
     main: fetchedAgain,

@@ -1,23 +1,21 @@
 // Part of the record history, which explains what happened to one record. This file summarizes what one group did with that record, based
-// on the requests that the brokers have observed. `group-outcome.ts` judges the result.
-// - A *response* is a Fetch response whose offsets included the record. Its `fetcher` is the connection on which it was sent. Its `time`
-//   is only known as a period, from `fromMs` to `toMs`.
-// - Fetch requests do not name a group. A response is *attributed* to one if its connection can be matched with one of the group's
-//   consumers. An attributed response is also called a *delivery*.
-// - A *passing commit* moved the group's committed offset past the record.
+// on the requests that the brokers have observed. Example: "it was sent the record twice, because a member crashed before it committed".
+// A *response* is a Fetch response whose offsets included the record. Its `fetcher` is the connection on which it was sent. Fetch requests
+// name no group, so a response has to be *attributed* to one. An attributed response is called a *delivery*.
 // The record's `status` says what has become of it in the log (`outcome`), and whether the brokers have observed every request for it.
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
-import { isPast, nonMemberId, type PassingCommit } from './commit-series.ts'
-import { attributeDeliveries, type DeliveryAttribution, type GroupDelivery } from './attribute-deliveries.ts'
+import { isPast } from './commit-series.ts'
+import { attributeDeliveries, type GroupDelivery } from './attribute-deliveries.ts'
 import type { ObservedRecord } from './observed-record.ts'
-import { describeDelivery, describeStart, limitEvents } from './delivery-events.ts'
+import { describeStart, limitEvents } from './delivery-events.ts'
 import { type GroupFetchPosition, findFetchPosition } from './fetch-position.ts'
 import { type Interruption, listInterruptions } from './interruptions.ts'
 import { findStopAfterCommit } from './stop-after-commit.ts'
-import { isDroppedByClient, mayBeDroppedByClient, type ObservedGroupMember, type RecordResponse } from './partition-traffic.ts'
+import type { ObservedGroupMember, RecordResponse } from './partition-traffic.ts'
 import { attributeToClient, createEvent, type GroupState } from './record-evidence.ts'
 import { listPassingCommits, describeOffsetChanges } from './offset-changes.ts'
+import { countPossibleDeliveries, describeGradedResponses, gradeResponses, wasAlwaysDropped } from './graded-responses.ts'
 
 /** What the observed requests, and the app's polls of committed offsets, show of one group and the record. */
 export interface GroupObservation extends GroupFetchPosition {
@@ -41,28 +39,12 @@ export interface GroupObservation extends GroupFetchPosition {
   readonly events: readonly HistoryEvent[]
   /** True if a tool moved the committed offset past the record, and no consumer is known to have committed past it. */
   readonly wasReset: boolean
-  /** The committed offset was not past the record before this time. Null if that is unknown. */
+  /** The earliest time at which the committed offset can have moved past the record. Null if that is unknown. */
   readonly passedAfterMs: number | null
   /** True if the record was sent to the group, and only with read_committed. */
   readonly isReadCommitted: boolean
   /** True if the group is known to use read_committed, and the record was aborted. */
   readonly isFiltered: boolean
-}
-
-/** The Fetch responses with the record, by how certain it is that the group's application got the record from them. */
-interface GradedResponses {
-  /** Known to have been sent to the group. */
-  readonly attributed: readonly GroupDelivery[]
-  /** May have been sent to the group. */
-  readonly unattributed: readonly RecordResponse[]
-  /** Attributed or unattributed. */
-  readonly possiblySent: readonly RecordResponse[]
-  /** Possibly sent, and not dropped by the client library, as an aborted record is with read_committed. */
-  readonly possiblyReceived: readonly RecordResponse[]
-  /** Attributed, known to contain the record, and not dropped. If such a response arrived, the application got the record. */
-  readonly fetched: readonly GroupDelivery[]
-  /** Fetched, and known to have arrived. */
-  readonly certainlyReceived: readonly GroupDelivery[]
 }
 
 export function observeGroup(record: ObservedRecord, state: GroupState): GroupObservation {
@@ -72,16 +54,21 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
   const isLost = status.outcome === 'lost'
   // A series is a run of consecutive commits by one client.
   const commitSeries = isLost ? [] : traffic.commitSeries.filter(it => it.groupId === state.group)
+  // These commits moved the group's committed offset past the record.
   const passingCommits = listPassingCommits(record, commitSeries)
-  const graded = gradeResponses(record, attribution, passingCommits)
-  const { possiblySent, possiblyReceived, fetched, certainlyReceived } = graded
 
+  const graded = gradeResponses(record, attribution, passingCommits)
+  // The lists go from the least to the most certain. `fetched` has the deliveries that reached the application, provided they arrived.
+  const { possiblySent, possiblyReceived, fetched, certainlyReceived } = graded
+  // If the brokers have missed requests, there is no upper bound.
   const deliveries = { atLeast: certainlyReceived.length, atMost: status.isFullyObserved ? possiblyReceived.length : null }
+
   const groupTraffic = { commitSeries, passingCommits, responses: possiblySent, isUndelivered: deliveries.atMost === 0 }
   const offsetChanges = describeOffsetChanges(record, state, groupTraffic)
   const position = findFetchPosition(record, state.group, commitSeries, { mayBeDelivered: possiblyReceived.length > 0 })
   const interruptions = isLost ? [] : listInterruptions(record, state, fetched)
   const isCommittedPastRecord = isPast(state.committedOffset, offset)
+  // The receiver, and its stop after the commit, are only mentioned if the record was fetched exactly once.
   const onlyDelivery = fetched.length === 1 ? fetched[0] : undefined
   return {
     ...offsetChanges,
@@ -96,7 +83,7 @@ export function observeGroup(record: ObservedRecord, state: GroupState): GroupOb
     stopAfterCommitText:
       isCommittedPastRecord && onlyDelivery !== undefined ? findStopAfterCommit(record, onlyDelivery) : undefined,
     events: [
-      ...describeResponses(record, graded),
+      ...describeGradedResponses(record, graded),
       ...limitEvents(interruptions.flatMap(describeInterruption)),
       ...offsetChanges.events,
       ...describeLateStart(position),
@@ -111,47 +98,6 @@ function describeLateStart({ connectionStartedAfterRecord: connection }: GroupFe
   return connection === undefined ? [] : [describeStart(connection, 'Without a committed offset')]
 }
 
-function gradeResponses(
-  { status }: ObservedRecord,
-  { attributed, unattributed }: DeliveryAttribution,
-  passingCommits: readonly PassingCommit[],
-): GradedResponses {
-  const possiblySent = [...attributed, ...unattributed]
-  const possiblyReceived = possiblySent.filter(it => !isDroppedByClient(status, it))
-  const mayNotReachApplication = (delivery: GroupDelivery) =>
-    isDroppedByClient(status, delivery) || mayBeDroppedByClient(status, delivery) || wasSentWhileClosing(delivery)
-  const fetched = attributed.filter(it => it.isKnownToContainRecord && !mayNotReachApplication(it))
-  // The consumer's next Fetch request confirms that a response has arrived. The last response may be confirmed by a commit instead.
-  const certainlyReceived = fetched.filter(
-    it => it.isKnownToHaveArrived || (it === fetched.at(-1) && isConfirmedByCommit(it, passingCommits, possiblyReceived)),
-  )
-  return { attributed, unattributed, possiblySent, possiblyReceived, fetched, certainlyReceived }
-}
-
-/** After a consumer has left its group, its library may wait this long for the last Fetch response before it closes the connection. */
-const closeWithinMs = 6_000
-
-/** Whether the response was sent to a consumer that had left the group and was closing. The application never sees such a response. */
-function wasSentWhileClosing({ member, fetcher, time }: GroupDelivery): boolean {
-  const departure = member?.departures.findLast(it => it.atMs < time.fromMs)
-  // A member that was expelled, and did not leave by itself, keeps running.
-  if (departure?.how !== 'left') return false
-  const closedAfterMs = (fetcher.connection.closedMs ?? Infinity) - departure.atMs
-  return closedAfterMs < closeWithinMs
-}
-
-/** Counts the responses from which the application may have got the record. */
-const countPossibleDeliveries = ({ possiblyReceived, attributed }: GradedResponses): number =>
-  possiblyReceived.length - attributed.filter(wasSentWhileClosing).length
-
-/** True if the group was sent the record, and its client library dropped it each time. */
-function wasAlwaysDropped({ status }: ObservedRecord, graded: GradedResponses, isCommittedPastRecord: boolean): boolean {
-  const { attributed, unattributed, possiblyReceived } = graded
-  if (possiblyReceived.length > 0) return false
-  // If no request was missed and the group is past the record, one of the unattributed responses is taken to be its own.
-  return attributed.length > 0 || (unattributed.length > 0 && isCommittedPastRecord && status.isFullyObserved)
-}
-
 /** Names the receiver if the group had other members then, because two services that share a group id miss each other's records. */
 function nameReceivingMember({ traffic }: ObservedRecord, { member, time }: GroupDelivery): string | undefined {
   if (member === null) return undefined
@@ -160,46 +106,10 @@ function nameReceivingMember({ traffic }: ObservedRecord, { member, time }: Grou
   return otherMembers.some(wasInGroupThen) ? clientName(member.client) : undefined
 }
 
-/**
- * A consumer that stops sends no further Fetch request to confirm its last response. A commit of an offset within that response confirms it
- * instead, unless the same connection was also sent the record in another response.
- */
-function isConfirmedByCommit(
-  delivery: GroupDelivery,
-  passingCommits: readonly PassingCommit[],
-  possiblyReceived: readonly RecordResponse[],
-): boolean {
-  const { member, memberId, time, endOffset, fetcher } = delivery
-  if (possiblyReceived.some(it => it !== delivery && it.fetcher === fetcher)) return false
-  // A consumer that uses `assign()` belongs to neither a consumer group nor a share group, and commits without a member id.
-  const assignsPartitionsItself = member === null && fetcher.share === null
-  const committerId = assignsPartitionsItself ? nonMemberId : memberId
-  const laterCommits = passingCommits.filter(it => it.memberId === committerId && it.time.toMs >= time.fromMs)
-  // `endOffset` is the offset after the last record that the connection was sent before it stopped.
-  return laterCommits.some(it => it.committedOffset <= endOffset)
-}
-
-/** Returns an event for each response. `limitEvents` shortens a long list to its first events and its last one. */
-function describeResponses(
-  { status }: ObservedRecord,
-  { attributed, unattributed, certainlyReceived }: GradedResponses,
-): HistoryEvent[] {
-  const isDropped = (response: RecordResponse) => isDroppedByClient(status, response)
-  const confirmed = new Set(certainlyReceived)
-  const uncertainEvents = [
-    ...attributed.filter(it => !confirmed.has(it) && !isDropped(it)).map(it => describeDelivery('unconfirmed', it)),
-    ...unattributed.filter(it => !isDropped(it)).map(it => describeDelivery('unattributed', it)),
-  ]
-  return [
-    ...limitEvents(certainlyReceived.map(it => describeDelivery('delivered', it))),
-    ...limitEvents(uncertainEvents),
-    ...limitEvents(attributed.filter(isDropped).map(it => describeDelivery('filtered', it))),
-  ]
-}
-
-/** Returns no event for a change of the committed offset, which `describeOffsetChanges` already reports. */
+/** Returns the event for an interruption, unless its time is unknown, or `describeOffsetChanges` already reports it. */
 function describeInterruption({ cause, text, atMs, delivery }: Interruption): HistoryEvent[] {
-  if (cause === 'reset' || cause === 'commit-backwards' || atMs === null) return []
+  const isOffsetChange = cause === 'reset' || cause === 'commit-backwards'
+  if (isOffsetChange || atMs === null) return []
   const time = { fromMs: atMs, toMs: atMs }
   return [createEvent('interrupted', text, { ...attributeToClient(delivery.fetcher.client), memberId: delivery.memberId, time })]
 }

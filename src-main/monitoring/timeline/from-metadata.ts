@@ -1,202 +1,125 @@
+// Converts the records of the KRaft metadata log to reports for the cluster's timeline, such as "Broker 2 was fenced".
+// A record has only the new state. So the reader starts from an image of the cluster and tracks the state, to say what each record changed.
+// Each report has the timeline's `event`, and in `similar` the rule for combining a burst of events with the same `key` into one.
+// An ongoing event is reported twice. The first report gives it a name (`span`), and the second ends it by that name (`endedSpan`).
 import { plural } from '../../shared/text/numbers.ts'
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import type { ConfigRecord, MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
 import type { StoredMetadataRecord } from '../../log-files/metadata/metadata-history.ts'
-import { isSecretName, resourceText, summarizeRecord } from '../../log-files/metadata/record-descriptions.ts'
-import { partitionReports, stateAfter, type ChangedPartition, type LoggedPartition } from './from-partition-change.ts'
+import { resourceText, summarizeRecord } from '../../log-files/metadata/record-descriptions.ts'
 import {
   newEvent,
   type ReportedEvent,
   type NewEvent,
   formatSettingChange,
-  settingText,
   neverCombined,
   type TimelineReport,
 } from './reported-event.ts'
-
-/** The number of configs listed in the text about a new topic. */
-const settingsShownMax = 4
-
-interface KnownTopic {
-  readonly name: string
-  readonly partitions: LoggedPartition[]
-}
-
-/** A topic that was just created or got more partitions, and has not been reported yet. */
-interface GrowingTopic {
-  readonly atMs: number
-  readonly isNew: boolean
-  /** The previous partition count. */
-  readonly before: number
-  /** The configs that a new topic was created with, as `name=value`. */
-  readonly configs: string[]
-}
+import { TopicChangeReporter } from './metadata-topics.ts'
 
 interface KnownBroker {
   fenced: boolean
   shuttingDown: boolean
 }
 
-/**
- * Converts KRaft metadata log records to timeline events. Tracks the current state, so that it can say what each record changed. Each event
- * is reported with a `similar` rule, with which the timeline combines a burst of events with the same key, as in "12 topics created".
- */
+/** How a record changes a broker's flags, encoded as in BrokerRegistrationChangeRecord. */
+const flagChange = { set: 1, keep: 0, clear: -1 } as const
+
+export const fencedSpan = (brokerId: number): string => `fenced ${brokerId}`
+
 export class MetadataReader {
-  readonly #topics = new Map<string, KnownTopic>()
+  readonly #topics: TopicChangeReporter
   readonly #brokers = new Map<number, KnownBroker>()
   /** The config values by `RESOURCE_TYPE:RESOURCE_NAME CONFIG_NAME`. */
   readonly #configs = new Map<string, string>()
   readonly #features = new Map<string, number>()
-  /** Topics that were just created or expanded. Their partitions arrive in several records with the same timestamp. */
-  readonly #growingTopics = new Map<string, GrowingTopic>()
 
   constructor(start: MetadataImage) {
-    for (const [id, { name, partitions }] of start.topicsById)
-      this.#topics.set(id, {
-        name,
-        partitions: partitions.map(it => ({ ...it, lastLeader: it.lastKnownElr[0] ?? it.leader, adding: it.addingReplicas })),
-      })
+    this.#topics = new TopicChangeReporter(start, brokerId => this.#explainAbsence(brokerId))
     for (const [id, broker] of start.brokers)
       this.#brokers.set(id, { fenced: broker.fenced, shuttingDown: broker.inControlledShutdown })
     for (const [key, values] of start.configs) for (const [name, value] of values) this.#configs.set(`${key} ${name}`, value)
     for (const [name, level] of start.features) this.#features.set(name, level)
   }
 
+  /** Applies the next records of the log, and returns their reports, oldest first. */
   read(records: readonly StoredMetadataRecord[]): TimelineReport[] {
-    const reports = records.flatMap(({ atMs, record }) => [...this.#flushGrowingTopics(atMs), ...this.#applyRecord(record, atMs)])
-    return [...reports, ...this.#flushGrowingTopics(Number.POSITIVE_INFINITY)].sort((a, b) => timeOf(a) - timeOf(b))
-  }
-
-  /** Reports and forgets the growing topics from before `atMs`. All of their records have been read by then. */
-  #flushGrowingTopics(atMs: number): ReportedEvent[] {
-    if (this.#growingTopics.size === 0) return []
-    const completeTopics = [...this.#growingTopics].filter(([, growth]) => growth.atMs < atMs)
-    for (const [id] of completeTopics) this.#growingTopics.delete(id)
-    return completeTopics.flatMap(([id, growth]) => this.#reportGrowth(id, growth))
+    // A new or expanded topic ("growing") takes several records with one timestamp. It is reported once a later timestamp is reached.
+    const reports = records.flatMap(({ atMs, record }) => [
+      ...this.#topics.flushGrowingTopics(atMs),
+      ...this.#applyRecord(record, atMs),
+    ])
+    return [...reports, ...this.#topics.flushGrowingTopics(Number.POSITIVE_INFINITY)].sort((a, b) => timeOf(a) - timeOf(b))
   }
 
   /** Reports the partitions that have no leader or have replicas out of sync, as events at the given time. */
   unhealthyPartitions(atMs: number): ReportedEvent[] {
-    const events: ReportedEvent[] = []
-    for (const { name, partitions } of this.#topics.values())
-      for (const [partition, after] of partitions.entries()) {
-        // Comparing the partition with a healthy version of itself yields the events that describe its problems.
-        const before = { ...after, leader: after.leader < 0 ? after.lastLeader : after.leader, isr: after.replicas }
-        events.push(...partitionReports({ ...this.#describePartition(name, partition, atMs), before, after, isUnclean: false }))
-      }
-    return events
+    return this.#topics.reportUnhealthyPartitions(atMs)
   }
 
   #applyRecord(record: MetadataRecord, atMs: number): TimelineReport[] {
     switch (record.type) {
       case 'TopicRecord':
-        this.#topics.set(record.topicId, { name: record.name, partitions: [] })
-        this.#growingTopics.set(record.topicId, { atMs, isNew: true, before: 0, configs: [] })
+        this.#topics.addTopic(record, atMs)
         return []
-      case 'PartitionRecord': {
-        const topic = this.#topics.get(record.topicId)
-        if (topic === undefined) return []
-        if (!this.#growingTopics.has(record.topicId))
-          this.#growingTopics.set(record.topicId, { atMs, isNew: false, before: topic.partitions.length, configs: [] })
-        topic.partitions[record.partitionId] = { ...record, lastLeader: record.leader, adding: record.addingReplicas }
+      case 'PartitionRecord':
+        this.#topics.addPartition(record, atMs)
         return []
-      }
       case 'PartitionChangeRecord':
-        return this.#applyPartitionChange(record, atMs)
+        return this.#topics.changePartition(record, atMs)
       case 'RemoveTopicRecord':
-        return this.#applyTopicRemoval(record.topicId, atMs)
+        this.#forgetTopicConfigs(record.topicId)
+        return this.#topics.removeTopic(record.topicId, atMs)
       case 'ConfigRecord':
         return this.#applyConfig(record, atMs)
       case 'FeatureLevelRecord':
         return this.#applyFeatureLevel(record.name, record.featureLevel, atMs)
+      case 'RegisterBrokerRecord': {
+        const isNew = !this.#brokers.has(record.brokerId)
+        this.#brokers.set(record.brokerId, { fenced: record.fenced, shuttingDown: record.inControlledShutdown })
+        return isNew ? [reportBrokerEvent(record.brokerId, 'joined the cluster', atMs)] : []
+      }
+      case 'UnregisterBrokerRecord':
+        this.#brokers.delete(record.brokerId)
+        return [reportBrokerEvent(record.brokerId, 'was removed from the cluster', atMs)]
+      case 'BrokerRegistrationChangeRecord':
+        return this.#applyRegistrationChange(
+          record.brokerId,
+          { fenced: record.fenced, shuttingDown: record.inControlledShutdown },
+          atMs,
+        )
+      case 'FenceBrokerRecord':
+        return this.#applyRegistrationChange(record.id, { fenced: flagChange.set, shuttingDown: flagChange.keep }, atMs)
+      case 'UnfenceBrokerRecord':
+        return this.#applyRegistrationChange(record.id, { fenced: flagChange.clear, shuttingDown: flagChange.keep }, atMs)
       default:
-        return this.#applyBrokerRecord(record, atMs) ?? reportAccessOrQuotaChange(record, atMs)
+        return reportAccessOrQuotaChange(record, atMs)
     }
   }
 
-  #applyPartitionChange(record: Extract<MetadataRecord, { type: 'PartitionChangeRecord' }>, atMs: number): ReportedEvent[] {
-    const topic = this.#topics.get(record.topicId)
-    const before = topic?.partitions[record.partitionId]
-    if (topic === undefined || before === undefined) return []
-    const after = stateAfter(before, record)
-    topic.partitions[record.partitionId] = after
-    // State 1 is RECOVERING, which an unclean election sets.
-    const isUnclean = record.leaderRecoveryState === 1
-    return partitionReports({ ...this.#describePartition(topic.name, record.partitionId, atMs), before, after, isUnclean })
-  }
-
-  /** `absenceOf` tells why a broker is unavailable, so that an event can give the reason for an election or an ISR change. */
-  #describePartition(
-    topic: string,
-    partition: number,
-    atMs: number,
-  ): Pick<ChangedPartition, 'atMs' | 'topic' | 'partition' | 'absenceOf'> {
-    const absenceOf = (id: number) => {
-      const broker = this.#brokers.get(id)
-      if (broker?.shuttingDown === true) return 'shutting down'
-      return broker === undefined || broker.fenced ? 'gone' : undefined
-    }
-    return { atMs, topic, partition, absenceOf }
-  }
-
-  #reportGrowth(topicId: string, { atMs, isNew, before, configs }: GrowingTopic): ReportedEvent[] {
-    const topic = this.#topics.get(topicId)
-    if (topic === undefined) return []
-    const { name } = topic
-    const count = topic.partitions.length
-    // Restoring a snapshot writes the same partitions again.
-    if (!isNew && count === before) return []
-    // The settings of internal topics are always the same.
-    const shownConfigs = name.startsWith('__') ? [] : configs.slice(0, settingsShownMax)
-    const others = configs.length > settingsShownMax ? [plural(configs.length - settingsShownMax, 'other setting')] : []
-    const settings = shownConfigs.length === 0 ? '' : ` (${[...shownConfigs, ...others].join(', ')})`
-    const text = isNew
-      ? `Topic ${name} was created with ${plural(count, 'partition')}${settings}`
-      : `Topic ${name} grew from ${before} to ${plural(count, 'partition')}`
-    const describeSeveral = isNew
-      ? (n: number) => `${plural(n, 'topic')} created`
-      : (n: number) => `${plural(n, 'topic')} with more partitions`
-    return [{ event: newEvent('topic', text, { atMs, topic: name }), similar: { key: `topic ${isNew}`, text: describeSeveral } }]
-  }
-
-  #applyTopicRemoval(topicId: string, atMs: number): ReportedEvent[] {
-    const name = this.#topics.get(topicId)?.name
-    this.#topics.delete(topicId)
-    this.#growingTopics.delete(topicId)
-    if (name === undefined) return []
+  #forgetTopicConfigs(topicId: string): void {
+    const name = this.#topics.findName(topicId)
+    if (name === undefined) return
     for (const key of this.#configs.keys()) if (key.startsWith(`${resourceTypes.topic}:${name} `)) this.#configs.delete(key)
-    const event = newEvent('topic', `Topic ${name} was deleted`, { atMs, topic: name })
-    return [{ event, similar: { key: 'topic deleted', text: n => `${plural(n, 'topic')} deleted` } }]
   }
 
   #applyConfig(record: ConfigRecord, atMs: number): ReportedEvent[] {
     const { resourceType, resourceName, name, value } = record
     const key = `${resourceType}:${resourceName} ${name}`
     const before = this.#configs.get(key)
+    // The value null removes a config.
     if (value === null) this.#configs.delete(key)
     else this.#configs.set(key, value)
+    const isUnchanged = this.#configs.get(key) === before
     // A new cluster writes its first settings before it has any broker.
-    if (before === (value ?? undefined) || this.#brokers.size === 0) return []
-    const creation = resourceType === resourceTypes.topic ? this.#findTopicInCreation(resourceName) : undefined
-    if (creation !== undefined) {
-      creation.configs.push(isSecretName(name) ? name : `${name}=${settingText(name, value ?? '')}`)
-      return []
-    }
-    const subject = resourceText(resourceType, resourceName)
-    const eventFields = {
-      topic: resourceType === resourceTypes.topic ? resourceName : null,
-      group: resourceType === resourceTypes.group ? resourceName : null,
-      brokerId: resourceType === resourceTypes.broker && resourceName !== '' ? Number(resourceName) : null,
-    }
-    const event = newEvent('configuration', `${subject}: ${formatSettingChange(name, before, value)}`, { atMs, ...eventFields })
-    return [{ event, similar: { key: `config ${subject}`, text: n => `${subject}: ${plural(n, 'setting')} changed` } }]
-  }
-
-  /** Finds the topic if it is being created by the current batch of records. */
-  #findTopicInCreation(name: string): GrowingTopic | undefined {
-    for (const [id, growth] of this.#growingTopics) if (growth.isNew && this.#topics.get(id)?.name === name) return growth
-    return undefined
+    const isNewCluster = this.#brokers.size === 0
+    if (isUnchanged || isNewCluster) return []
+    const isOfNewTopic = resourceType === resourceTypes.topic && this.#topics.isBeingCreated(resourceName)
+    if (!isOfNewTopic) return [reportConfigChange(record, before, atMs)]
+    // The configs of a new topic are listed in the event about its creation.
+    this.#topics.addInitialConfig(record)
+    return []
   }
 
   #applyFeatureLevel(name: string, level: number, atMs: number): ReportedEvent[] {
@@ -208,51 +131,45 @@ export class MetadataReader {
     return [{ event, similar: { key: 'feature', text: n => `${plural(n, 'feature')} changed` } }]
   }
 
-  /** Undefined if the record is not about a broker. */
-  #applyBrokerRecord(record: MetadataRecord, atMs: number): TimelineReport[] | undefined {
-    switch (record.type) {
-      case 'RegisterBrokerRecord': {
-        const isNew = !this.#brokers.has(record.brokerId)
-        this.#brokers.set(record.brokerId, { fenced: record.fenced, shuttingDown: record.inControlledShutdown })
-        return isNew ? [reportBrokerEvent(record.brokerId, 'joined the cluster', atMs)] : []
-      }
-      case 'UnregisterBrokerRecord':
-        this.#brokers.delete(record.brokerId)
-        return [reportBrokerEvent(record.brokerId, 'was removed from the cluster', atMs)]
-      case 'BrokerRegistrationChangeRecord':
-        return this.#applyRegistrationChange(record.brokerId, record.fenced, record.inControlledShutdown, atMs)
-      case 'FenceBrokerRecord':
-        return this.#applyRegistrationChange(record.id, 1, 0, atMs)
-      case 'UnfenceBrokerRecord':
-        return this.#applyRegistrationChange(record.id, -1, 0, atMs)
-      default:
-        return undefined
-    }
-  }
-
-  /**
-   * Both changes are encoded as in BrokerRegistrationChangeRecord: 1 sets the flag, -1 clears it, and 0 leaves it. Being fenced is an event
-   * with a duration: it begins with a report that has a `span` name, and ends with one that repeats the name as `endedSpan`.
-   */
-  #applyRegistrationChange(brokerId: number, fencedChange: number, shutdownChange: number, atMs: number): TimelineReport[] {
+  /** In `changes`, 1 sets a flag, -1 clears it, and 0 keeps it. Being fenced is an ongoing event, until the broker is unfenced. */
+  #applyRegistrationChange(brokerId: number, changes: Record<keyof KnownBroker, number>, atMs: number): TimelineReport[] {
     const broker = this.#brokers.get(brokerId)
     if (broker === undefined) return []
-    if (shutdownChange > 0) broker.shuttingDown = true
     const wasFenced = broker.fenced
-    if (fencedChange !== 0) broker.fenced = fencedChange > 0
-    if (fencedChange < 0 && wasFenced) return [{ endedSpan: fencedSpan(brokerId), atMs }]
-    const isNewlyFenced = fencedChange > 0 && !wasFenced
+    if (changes.shuttingDown > 0) broker.shuttingDown = true
+    if (changes.fenced !== 0) broker.fenced = changes.fenced > 0
+    if (broker.fenced === wasFenced) return []
+    if (!broker.fenced) return [{ endedSpan: fencedSpan(brokerId), atMs }]
     // Fencing is a normal step of a controlled shutdown.
-    if (!isNewlyFenced || broker.shuttingDown) return []
+    if (broker.shuttingDown) return []
     const text = `Broker ${brokerId} was fenced`
     const eventFields = { atMs, brokerId, level: 'warning', reason: 'it sent no heartbeats', isOpen: true } as const
     return [{ event: newEvent('broker', text, eventFields), similar: neverCombined, span: fencedSpan(brokerId) }]
   }
+
+  /** Returns why a broker cannot lead or follow a partition, or undefined if it can. */
+  #explainAbsence(brokerId: number): 'shutting down' | 'gone' | undefined {
+    const broker = this.#brokers.get(brokerId)
+    if (broker === undefined) return 'gone'
+    if (broker.shuttingDown) return 'shutting down'
+    return broker.fenced ? 'gone' : undefined
+  }
 }
 
-export const fencedSpan = (brokerId: number): string => `fenced ${brokerId}`
-
 const timeOf = (it: TimelineReport): number => ('event' in it ? it.event.atMs : it.atMs)
+
+function reportConfigChange(record: ConfigRecord, before: string | undefined, atMs: number): ReportedEvent {
+  const { resourceType, resourceName, name, value } = record
+  const subject = resourceText(resourceType, resourceName)
+  const eventFields = {
+    topic: resourceType === resourceTypes.topic ? resourceName : null,
+    group: resourceType === resourceTypes.group ? resourceName : null,
+    // The empty name stands for the default of all brokers.
+    brokerId: resourceType === resourceTypes.broker && resourceName !== '' ? Number(resourceName) : null,
+  }
+  const event = newEvent('configuration', `${subject}: ${formatSettingChange(name, before, value)}`, { atMs, ...eventFields })
+  return { event, similar: { key: `config ${subject}`, text: n => `${subject}: ${plural(n, 'setting')} changed` } }
+}
 
 function reportBrokerEvent(brokerId: number, what: string, atMs: number): ReportedEvent {
   const event = newEvent('broker', `Broker ${brokerId} ${what}`, { atMs, brokerId })

@@ -22,12 +22,13 @@ export interface ChangedPartition {
   readonly partition: number
   readonly before: LoggedPartition
   readonly after: LoggedPartition
-  /** True after an unclean election, whose new leader may lack records (LEAD-03). */
+  /** True after an unclean election, whose new leader may lack records. */
   readonly isUnclean: boolean
   /** Why a broker cannot lead or follow; undefined if it can. */
   readonly absenceOf: (brokerId: number) => 'shutting down' | 'gone' | undefined
 }
 
+/** Applies a change record, in which the lists that have not changed are null. */
 export function stateAfter(before: LoggedPartition, change: PartitionChangeRecord): LoggedPartition {
   const leader = change.leader === leaderUnchanged ? before.leader : change.leader
   return {
@@ -37,6 +38,13 @@ export function stateAfter(before: LoggedPartition, change: PartitionChangeRecor
     replicas: change.replicas ?? before.replicas,
     adding: change.addingReplicas ?? before.adding,
   }
+}
+
+/** What one event says. It can also have a level, a broker and a reason. */
+interface Description extends Partial<Pick<NewEvent, 'level' | 'brokerId' | 'reason'>> {
+  /** The text after the partition's name. */
+  readonly text: string
+  readonly combinedText: (count: number) => string
 }
 
 /** Reports elections, ISR changes and reassignments, each with its reason. */
@@ -50,99 +58,91 @@ export function partitionReports(change: ChangedPartition): ReportedEvent[] {
   const joinedIsr = after.isr.filter(
     id => !before.isr.includes(id) && before.replicas.includes(id) && !before.adding.includes(id),
   )
+  const isrChanges = [...leftIsr.map(id => describeOutOfSync(change, id)), ...joinedIsr.map(id => describeInSync(change, id))]
   return [
     ...elections,
-    ...leftIsr.map(id => reportOutOfSync(change, id)),
-    ...joinedIsr.map(id => reportInSync(change, id)),
-    ...reportReassignment(change),
+    ...isrChanges.map(it => hideInRestart(createReport(change, 'in-sync', it))),
+    ...describeReassignment(change).map(it => createReport(change, 'replicas', it)),
   ]
 }
-
-const formatIds = (ids: readonly number[]): string => ids.join(', ')
 
 function createReport(
   { atMs, topic, partition }: ChangedPartition,
   kind: NewEvent['kind'],
-  text: string,
-  eventFields: Partial<NewEvent>,
-  combinedText: (count: number) => string,
+  { text, combinedText, ...eventFields }: Description,
 ): ReportedEvent {
   const event = newEvent(kind, `${topic}-${partition}: ${text}`, { atMs, topic, partition, ...eventFields })
   // Events are combined if they have the same kind, wording and reason. The count 0 only serves to get the wording.
-  const similar = { key: `${kind} ${combinedText(0)} ${event.reason}`, text: combinedText }
-  // Elections and ISR changes are expected when the whole cluster restarts, and are hidden then.
-  return kind === 'replicas' ? { event, similar } : { event, similar, isRoutineInRestart: true }
+  return { event, similar: { key: `${kind} ${combinedText(0)} ${event.reason}`, text: combinedText } }
 }
+
+/** Marks an event that every partition goes through when the whole cluster restarts. The timeline hides it then. */
+const hideInRestart = (report: ReportedEvent): ReportedEvent => ({ ...report, isRoutineInRestart: true })
+
+const formatIds = (ids: readonly number[]): string => ids.join(', ')
 
 const formatPartitions = (count: number): string => plural(count, 'partition')
 
 function reportElection(change: ChangedPartition): ReportedEvent {
-  const { before, after, isUnclean } = change
-  const oldLeader = before.leader
-  const newLeader = after.leader
-  if (newLeader < 0) {
-    const eventFields = {
+  const mayHaveLostRecords = change.isUnclean && change.after.leader >= 0
+  // A possible loss is never routine, so it is shown during a restart too.
+  if (mayHaveLostRecords) return createReport(change, 'election', describeUncleanElection(change))
+  return hideInRestart(createReport(change, 'election', describeElection(change)))
+}
+
+function describeElection(change: ChangedPartition): Description {
+  const oldLeader = change.before.leader
+  const newLeader = change.after.leader
+  if (newLeader < 0)
+    return {
+      text: 'no leader',
+      combinedText: count => `${formatPartitions(count)} without a leader`,
       level: 'error',
       brokerId: oldLeader,
       reason: `${describeAbsence(change, oldLeader)}, and no other replica is in sync`,
-    } as const
-    return createReport(change, 'election', 'no leader', eventFields, count => `${formatPartitions(count)} without a leader`)
-  }
-  if (isUnclean) return reportUncleanElection(change)
-  if (oldLeader < 0) {
-    const eventFields = { brokerId: newLeader, reason: `broker ${newLeader} is back` }
-    return createReport(
-      change,
-      'election',
-      `leader none → ${newLeader}`,
-      eventFields,
-      count => `${formatPartitions(count)} with a leader again`,
-    )
-  }
+    }
+  if (oldLeader < 0)
+    return {
+      text: `leader none → ${newLeader}`,
+      combinedText: count => `${formatPartitions(count)} with a leader again`,
+      brokerId: newLeader,
+      reason: `broker ${newLeader} is back`,
+    }
   const text = `leader ${oldLeader} → ${newLeader}`
   const reason = explainElection(change)
-  if (change.absenceOf(oldLeader) !== undefined)
-    return createReport(
-      change,
-      'election',
+  const isOldLeaderAbsent = change.absenceOf(oldLeader) !== undefined
+  if (isOldLeaderAbsent)
+    return {
       text,
-      { brokerId: oldLeader, reason },
-      count => `${formatPartitions(count)} moved off broker ${oldLeader}`,
-    )
-  return createReport(
-    change,
-    'election',
+      combinedText: count => `${formatPartitions(count)} moved off broker ${oldLeader}`,
+      brokerId: oldLeader,
+      reason,
+    }
+  return {
     text,
-    { brokerId: newLeader, reason },
-    count => `Broker ${newLeader} leads ${plural(count, 'more partition')}`,
-  )
+    combinedText: count => `Broker ${newLeader} leads ${plural(count, 'more partition')}`,
+    brokerId: newLeader,
+    reason,
+  }
 }
 
-/** Records may be lost (LEAD-03), unless the last leader returns and had all of them on its disk (LEAD-07). */
-function reportUncleanElection(change: ChangedPartition): ReportedEvent {
-  const { before, after } = change
+/** Records may be lost, unless the last leader returns and had all of them on its disk (LEAD-03 and LEAD-07 in docs/rules). */
+function describeUncleanElection({ before, after }: ChangedPartition): Description {
   const newLeader = after.leader
-  const isLastLeader = before.lastLeader === newLeader
-  const eventFields = {
-    level: isLastLeader ? 'warning' : 'error',
-    brokerId: newLeader,
-    reason: 'no in-sync replica was running',
-  } as const
-  const text = isLastLeader
-    ? `its last leader ${newLeader} leads again, and may lack records that were not on its disk yet`
-    : `leader ${before.leader < 0 ? 'none' : before.leader} → ${newLeader}, which was not in sync: records may be lost`
-  const consequence = isLastLeader
-    ? 'with their last leader again, which may lack the newest records'
-    : 'with a leader that may lack records'
-  // An unclean election is never routine, so it is shown during a restart too.
-  const { isRoutineInRestart: _, ...report } = createReport(
-    change,
-    'election',
-    text,
-    eventFields,
-    count => `${formatPartitions(count)} ${consequence}`,
-  )
-  return report
+  const eventFields = { brokerId: newLeader, reason: 'no in-sync replica was running' }
+  if (newLeader === before.lastLeader)
+    return {
+      text: `its last leader ${newLeader} leads again, and may lack records that were not on its disk yet`,
+      combinedText: count => `${formatPartitions(count)} with their last leader again, which may lack the newest records`,
+      level: 'warning',
+      ...eventFields,
+    }
+  return {
+    text: `leader ${before.leader < 0 ? 'none' : before.leader} → ${newLeader}, which was not in sync: records may be lost`,
+    combinedText: count => `${formatPartitions(count)} with a leader that may lack records`,
+    level: 'error',
+    ...eventFields,
+  }
 }
 
 function describeAbsence(change: ChangedPartition, brokerId: number): string {
@@ -160,51 +160,46 @@ function explainElection(change: ChangedPartition): string | null {
 
 const formatInSyncCount = ({ after }: ChangedPartition): string => `${after.isr.length} of ${after.replicas.length} in sync`
 
-function reportOutOfSync(change: ChangedPartition, brokerId: number): ReportedEvent {
+const reasonsByAbsence = { gone: 'it was down', 'shutting down': 'it was shutting down' } as const
+
+/** Only a running broker that leaves the ISR is worth a warning. */
+function describeOutOfSync(change: ChangedPartition, brokerId: number): Description {
   const absence = change.absenceOf(brokerId)
-  const reason = absence === undefined ? 'it fell behind the leader' : absence === 'gone' ? 'it was down' : 'it was shutting down'
-  const text = `broker ${brokerId} fell out of sync (${formatInSyncCount(change)})`
-  const eventFields = { level: absence === undefined ? 'warning' : 'info', brokerId, reason } as const
-  return createReport(
-    change,
-    'in-sync',
-    text,
-    eventFields,
-    count => `Broker ${brokerId} fell out of sync for ${formatPartitions(count)}`,
-  )
+  return {
+    text: `broker ${brokerId} fell out of sync (${formatInSyncCount(change)})`,
+    combinedText: count => `Broker ${brokerId} fell out of sync for ${formatPartitions(count)}`,
+    level: absence === undefined ? 'warning' : 'info',
+    brokerId,
+    reason: absence === undefined ? 'it fell behind the leader' : reasonsByAbsence[absence],
+  }
 }
 
-function reportInSync(change: ChangedPartition, brokerId: number): ReportedEvent {
-  const text = `broker ${brokerId} is in sync again (${formatInSyncCount(change)})`
-  const eventFields = { brokerId, reason: 'it caught up with the leader' }
-  return createReport(
-    change,
-    'in-sync',
-    text,
-    eventFields,
-    count => `Broker ${brokerId} is in sync again for ${formatPartitions(count)}`,
-  )
-}
+const describeInSync = (change: ChangedPartition, brokerId: number): Description => ({
+  text: `broker ${brokerId} is in sync again (${formatInSyncCount(change)})`,
+  combinedText: count => `Broker ${brokerId} is in sync again for ${formatPartitions(count)}`,
+  brokerId,
+  reason: 'it caught up with the leader',
+})
 
-/** Reports the start, the end or the cancellation of a reassignment. Returns nothing for other changes. */
-function reportReassignment(change: ChangedPartition): ReportedEvent[] {
-  const { before, after } = change
+/** Describes the start, the end or the cancellation of a reassignment. Returns nothing for other changes. */
+function describeReassignment({ before, after }: ChangedPartition): Description[] {
   const wasReassigning = before.adding.length > 0
   const isReassigning = after.adding.length > 0
   if (isReassigning && wasReassigning) return []
   if (isReassigning) {
     const text = `copying to broker ${formatIds(after.adding)}`
     const combinedText = (count: number) => `Copying ${formatPartitions(count)} to other brokers`
-    return [createReport(change, 'replicas', text, { reason: 'a reassignment started' }, combinedText)]
+    return [{ text, combinedText, reason: 'a reassignment started' }]
   }
   const hasSameReplicas =
     before.replicas.length === after.replicas.length && before.replicas.every((id, index) => id === after.replicas[index])
   if (hasSameReplicas) return []
+  // During a reassignment, `replicas` lists both the original replicas and those that are being added.
   const originalReplicas = before.replicas.filter(id => !before.adding.includes(id))
   const isCancelled = wasReassigning && after.replicas.every(id => originalReplicas.includes(id))
   const reason = isCancelled ? 'the reassignment was cancelled' : 'a reassignment ended'
   const text = isCancelled
     ? `replicas stay on broker ${formatIds(after.replicas)}`
     : `replicas ${formatIds(originalReplicas)} → ${formatIds(after.replicas)}`
-  return [createReport(change, 'replicas', text, { reason }, count => `${formatPartitions(count)} reassigned`)]
+  return [{ text, combinedText: count => `${formatPartitions(count)} reassigned`, reason }]
 }

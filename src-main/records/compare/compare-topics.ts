@@ -5,22 +5,26 @@
 // Example: the keys a, b, c in the first topic and a, a, c in the second → a is duplicated, and b is missing.
 // Reading a topic gives a `LinkReading`, which has the number of records and says whether any were absent or unreadable.
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { ComparedRecord, Comparison } from '../../contract/views/comparison.ts'
-import type { LogRecord } from '../../formats/log-record.ts'
-import { readIntactRecord } from '../reading/one-record.ts'
-import { createFieldReader } from '../search/record-field.ts'
-import { RecordFields } from '../search/record-fields.ts'
+import type { Comparison } from '../../contract/views/comparison.ts'
 import { countOffsets } from '../search/record-selection.ts'
 import { findHints, suggestLink } from './comparison-hints.ts'
 import { concludeComparison } from './conclude-comparison.ts'
-import { judgeLinks, type LinkEvidence } from './judge-links.ts'
+import { judgeLinks } from './judge-links.ts'
 import { ComparisonTally } from './comparison-tally.ts'
-import { LinkHash, toLinkText } from './link-hash.ts'
+import { LinkHash } from './link-hash.ts'
 import { LinkTable } from './link-table.ts'
-import { noPosition, PositionEncoder } from './position-encoder.ts'
-import { findDeletedUntilMs, type LinkedTopic, type LinkReading, readLinks } from './linked-topic.ts'
+import { type LinkedTopic, type LinkReading, readLinks } from './linked-topic.ts'
 import { type ResolvedTopics, resolveTopics, tooManyRecords } from './resolve-topics.ts'
 import { type ReadLinks, readSelectedRecords, type SelectedRecords } from './selected-records.ts'
+import {
+  type ComparisonSide,
+  createUncertaintyTests,
+  hasEveryRecord,
+  hasUnreadableRecords,
+  showsCompaction,
+  openComparisonSide,
+} from './absent-counterparts.ts'
+import { readExampleRecords } from './example-records.ts'
 
 export type TopicSource = Pick<LinkedTopic, 'client' | 'decoding'>
 
@@ -36,24 +40,11 @@ interface CompareContext {
   readonly recordsMax?: number
 }
 
-/** What is noted about one topic while it is being read. */
-interface Side {
-  /** Packs a partition and an offset into one number, the position. */
-  readonly positions: PositionEncoder
-  /** Records up to this time may have been deleted from the topic. -Infinity if none were. */
-  readonly deletedUntilMs: number
-  /**
-   * A record is unverifiable if it is so old that retention may have removed its counterpart from the other topic. This has the position
-   * of the last such record in each partition, and is filled in while the topic is read. All earlier records of the partition count as
-   * unverifiable too, even those with a newer timestamp.
-   */
-  readonly lastUnverifiablePositions: number[]
-}
-
 interface ComparisonRun {
   readonly topics: ResolvedTopics
-  readonly first: Side
-  readonly second: Side
+  /** Each side packs a record's partition and offset into one number, its *position*, and knows how far retention has deleted. */
+  readonly first: ComparisonSide
+  readonly second: ComparisonSide
   /** The hash of the current record's link. One object is reused for all records. */
   readonly hash: LinkHash
   /** Reads a topic. For each record, it sets `hash` and then calls the given function. */
@@ -66,8 +57,6 @@ interface ComparisonRun {
 }
 
 const defaultRecordsMax = 20_000_000
-/** If at least this share of the records have distinct links, the link is a unique id. Otherwise it repeats, like a customer's key. */
-const distinctShareOfIds = 0.99
 /** A cautious estimate of how fast `judgeLinks` is. */
 const judgedEntriesPerMs = 200
 
@@ -85,24 +74,30 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
   // Step 1: put the links of the first topic into the table.
   const firstReading = await indexFirstTopic(run, recordsMax)
 
-  // Step 2: look up the links of the second topic. One that is not found is only "extra" if the table has the whole first topic.
+  // Step 2: look up the links of the second topic. A target without a source is "extra", provided the table has the whole first topic.
   const countsExtra = selected === undefined && hasEveryRecord(firstReading)
   const { reading: secondReading, hasAnyMatch } = await matchSecondTopic(run, { countsExtra })
 
   // Step 3: compare the sources and targets of each link. `judgeLinks` adds the differences that it finds to `tally`.
   context.busy?.(table.count / judgedEntriesPerMs)
-  const uncertainty = createUncertaintyTests(run, firstReading, secondReading)
+  // `uncertainty` tells it where retention, compaction or a failed read may explain an absent record.
+  const uncertainty = createUncertaintyTests(
+    { side: first, reading: firstReading },
+    { side: second, reading: secondReading },
+    table,
+  )
   const pairedCount = judgeLinks({ table, first: first.positions, second: second.positions, ...uncertainty, isSettled }, tally)
 
   // Step 4: build the result, and add hints if it is surprising.
+  // `selected` includes the reading of the selected records.
   const selectionReading: LinkReading = selected ?? firstReading
   const result = await buildResult(run, request, { selectionReading, secondReading, pairedCount, countsExtra })
   // For a compacted second topic, `findHints` compares the latest value of each key. That requires all of the first topic to be readable.
-  const canCompareLatestValues = isCompacted(secondReading) && !hasUnreadRecords(firstReading)
+  const canCompareLatestValues = showsCompaction(secondReading) && !hasUnreadableRecords(firstReading)
   const hints = await findHints(topics, result, {
     hasAnyMatch,
     isSecondCompacted: canCompareLatestValues,
-    isSelected: (partition, offset) => selected?.has(first.positions.toPosition(partition, offset)) ?? true,
+    isSelected: (partition, offset) => selected === undefined || selected.has(first.positions.toPosition(partition, offset)),
     isSettled,
   })
   return hints.length === 0 ? result : { ...result, hints }
@@ -111,7 +106,7 @@ export async function compareTopics(context: CompareContext): Promise<Comparison
 /** Looks up the offsets of both topics, finds the records that the user has selected, and allocates the table. */
 async function prepareRun(context: CompareContext, recordsMax: number): Promise<ComparisonRun> {
   const topics = await resolveTopics(context, recordsMax)
-  const [first, second] = await Promise.all([openSide(topics.first), openSide(topics.second)])
+  const [first, second] = await Promise.all([openComparisonSide(topics.first), openComparisonSide(topics.second)])
   const hash = new LinkHash()
   const read = createReader(context, topics, hash)
   const selected = topics.selected && (await readSelectedRecords(topics.selected, topics.first, read, hash))
@@ -122,29 +117,17 @@ async function prepareRun(context: CompareContext, recordsMax: number): Promise<
   return { topics, first, second, hash, read, selected, table, tally: new ComparisonTally(context.request.listMax) }
 }
 
-async function openSide(topic: LinkedTopic): Promise<Side> {
-  const deletedUntilMs = await findDeletedUntilMs(topic)
-  return { positions: new PositionEncoder(topic.resolved.ranges), deletedUntilMs, lastUnverifiablePositions: [] }
-}
-
-/** Whether some records were damaged, undecodable or out of reach. */
-const hasUnreadRecords = ({ summary }: LinkReading): boolean => summary.coverage.gaps.length > 0
-
-/** If everything could be read, only compaction explains offsets without a record. */
-const isCompacted = (reading: LinkReading): boolean => reading.hasAbsentOffsets && !hasUnreadRecords(reading)
-
-const hasEveryRecord = (reading: LinkReading): boolean => !reading.hasAbsentOffsets && !hasUnreadRecords(reading)
-
 /** Adds the records of the first topic to the table. */
 function indexFirstTopic(run: ComparisonRun, recordsMax: number): Promise<LinkReading> {
   const { topics, first, second, hash, read, selected, table } = run
   return read(topics.first, (partition, { offset, timestampMs }) => {
     const position = first.positions.toPosition(partition, offset)
+    // A record this old cannot be verified, because retention may have deleted its counterpart.
     if (timestampMs <= second.deletedUntilMs) first.lastUnverifiablePositions[partition] = position
     // An unselected record is still needed if, for example, it has the same link as a selected one.
-    const isNeeded = selected?.isLinkNeeded(hash) ?? true
+    const isNeeded = selected === undefined || selected.isLinkNeeded(hash)
     if (!isNeeded) return
-    const isSelected = selected?.has(position) ?? true
+    const isSelected = selected === undefined || selected.has(position)
     const isAdded = table.add(hash, position, timestampMs, isSelected)
     if (!isAdded) throw tooManyRecords(recordsMax)
   })
@@ -168,35 +151,11 @@ async function matchSecondTopic(
   return { reading, hasAnyMatch }
 }
 
-/** Returns two tests for whether a record's counterpart may be absent for a harmless reason: deletion, compaction or a failed read. */
-function createUncertaintyTests(
-  { first, second, table }: ComparisonRun,
-  firstReading: LinkReading,
-  secondReading: LinkReading,
-): Pick<LinkEvidence, 'mayLackSource' | 'mayLackTarget'> {
-  const mayLackAnySource = mayAnySourceBeAbsent(first, firstReading, table)
-  const mayLackAnyTarget = !hasEveryRecord(secondReading)
-  return {
-    mayLackSource: target => mayLackAnySource || mayHaveDeletedCounterpart(second, target),
-    mayLackTarget: source => mayLackAnyTarget || mayHaveDeletedCounterpart(first, source),
-  }
-}
-
-function mayAnySourceBeAbsent(first: Side, reading: LinkReading, table: LinkTable): boolean {
-  if (isCompacted(reading)) return true
-  // If links repeat, what looks like a duplicate may be the copy of another record with that link, which was deleted or not read.
-  const areLinksRepeated = table.linkCount < distinctShareOfIds * table.count
-  const hasDeletedRecords = first.deletedUntilMs > -Infinity
-  return areLinksRepeated && (hasUnreadRecords(reading) || hasDeletedRecords)
-}
-
-const mayHaveDeletedCounterpart = ({ positions, lastUnverifiablePositions }: Side, position: number): boolean =>
-  position <= (lastUnverifiablePositions[positions.findPartition(position)] ?? noPosition)
-
 /** Returns the function that reads a topic's links. It reports the progress of all reads together, from 0 to 1. */
 function createReader({ onProgress }: CompareContext, topics: ResolvedTopics, hash: LinkHash): ReadLinks {
   // There are up to three reads: of the selected part of the first topic, of the whole first topic, and of the second.
-  const totalOffsets = countOffsets(Object.values(topics).flatMap(topic => topic?.resolved.ranges ?? []))
+  const selectedRanges = topics.selected?.resolved.ranges ?? []
+  const totalOffsets = countOffsets([...selectedRanges, ...topics.first.resolved.ranges, ...topics.second.resolved.ranges])
   // If no record has the chosen link, the error message suggests another. A hint of the kind `note` has no suggestion.
   const listLinkSuggestions = async () => (await suggestLink(topics)).flatMap(hint => (hint.kind === 'note' ? [] : hint.message))
   let offsetsDone = 0
@@ -243,35 +202,4 @@ async function buildResult(
     ranges: { first: topics.first.resolved.ranges, second: topics.second.resolved.ranges },
     inFlightAgeMs: Date.now() - oldestInFlightMs,
   })
-}
-
-/**
- * The result lists some examples of each difference with their links. The table has only hashes, so these records are fetched again.
- * Also returns the oldest timestamp among the examples that are in flight, which means that they may still reach the second topic.
- */
-async function readExampleRecords(examples: ComparisonTally['examples'], topics: ResolvedTopics) {
-  const records: ComparedRecord[] = []
-  let oldestInFlightMs = Infinity
-  for (const example of examples.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)) {
-    const { kind, partition, offset } = example
-    const topic = kind === 'extra' ? topics.second : topics.first
-    const link = await readIntactRecord(topic.client, { topic: topic.selection.topic, partition, offset }, topic.signal)
-      .then(({ record }) => {
-        const hasTimestamp = record.timestampMs > 0
-        if (kind === 'inFlight' && hasTimestamp) oldestInFlightMs = Math.min(oldestInFlightMs, record.timestampMs)
-        return decodeLink(topic, partition, record)
-      })
-      // A record that can no longer be read is listed without its link.
-      .catch(() => null)
-    topic.signal.throwIfAborted()
-    records.push({ ...example, link })
-  }
-  return { records, oldestInFlightMs }
-}
-
-async function decodeLink({ decoding, field }: LinkedTopic, partition: number, record: LogRecord): Promise<string | null> {
-  await decoding.prepare([record])
-  if (field === 'key') return record.key && decoding.preview('key', record.key, record).text
-  const readField = createFieldReader(field, new RecordFields(decoding))
-  return toLinkText(readField(partition, record))
 }

@@ -1,4 +1,8 @@
 // The in-memory table behind a topic's key list. It has to hold a million keys, so it uses typed arrays instead of a Map of objects.
+// It has three parts. For the key `a` of partition 0, which was the third to be added and so has the id 2:
+// - The *slots* are a hash table with linear probing, which leads from the partition and the key to the id 2.
+// - There is one array per field, indexed by id: `offsets[2]` is the offset of the key's newest record.
+// - The *chunks* hold the bytes of all keys, back to back. `#keyAt[2]` says where those of `a` start.
 import { createHash } from 'node:crypto'
 import { type CompareBytes, encodeSortablePrefix } from './compare-keys.ts'
 import { hashBytes } from './hash-bytes.ts'
@@ -17,22 +21,20 @@ const storedBytesMax = 1_024
 /** The size of that hash, a SHA-256. */
 const wholeHashBytes = 32
 const prefixBytes = storedBytesMax - wholeHashBytes
-/** The bytes of the keys are stored back to back in chunks of this size. No key spans two chunks. */
+/** No key spans two chunks. */
 const chunkBytes = 1_048_576
 /** As in Kafka's record format. */
 const nullKeyLength = -1
 const emptySlot = 0
 /** A common multiplier for spreading small integers over 32 bits. */
 const goldenRatio32 = 0x9e3779b1
+const noBytes = new Uint8Array(0)
 
 /**
- * A hash table with the position of the newest record of every key in every partition. Each key needs 45 bytes plus its own length. It
- * uses open addressing with linear probing, and is at most half full. Keys are compared by their bytes.
+ * Holds the position of the newest record of every key in every partition. Each key needs 45 bytes plus its own length. The caller adds a
+ * key to get its id, and then fills in the public arrays from `offsets` to `isMatch`.
  *
- * Each key has an id, which is its index in the arrays below: `offsets[id]` is the offset of its newest record. Methods take a key as
- * `length` bytes at index `at` of `bytes`, so that it need not be copied out of its batch.
- *
- * A long key is replaced with its shortened form before it reaches the private methods. Their `length` is still that of the full key.
+ * Methods take a key as `length` bytes at index `at` of `bytes`, so that it need not be copied out of its batch.
  */
 export class KeyTable {
   readonly partitions: Int32Array
@@ -49,14 +51,15 @@ export class KeyTable {
   /** Where the key's bytes start, counted across all chunks. */
   readonly #keyAt: Uint32Array
   readonly #hashes: Int32Array
-  /** Each slot holds a key id plus one, so that a zero-filled slot is empty. Their number is a power of two. */
+  /** Each slot holds a key id plus one, so that 0 means empty. The number of slots is a power of two, and at most half are used. */
   readonly #slots: Int32Array
   readonly #chunks: Uint8Array[] = []
   readonly #limits: KeyTableLimits
   readonly #seed: number
+  /** Where the next key's bytes will start, counted across all chunks. */
   #usedBytes = 0
   #count = 0
-  /** The slot and hash of the key that `#find` last failed to find. `#findOrAdd` inserts the key with them. */
+  /** Two further results of `#find` for a missing key: where to insert it, and its hash. They are fields to avoid an allocation per key. */
   #freeSlot = 0
   #missingKeyHash = 0
 
@@ -74,7 +77,8 @@ export class KeyTable {
     this.keyLengths = new Int32Array(keysMax)
     this.#keyAt = new Uint32Array(keysMax)
     this.#hashes = new Int32Array(keysMax)
-    this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(Math.max(1, keysMax) * 2)))
+    const slotsMin = Math.max(1, keysMax) * 2
+    this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(slotsMin)))
   }
 
   /** Key ids run from 0 to `count - 1`, in insertion order. */
@@ -88,7 +92,7 @@ export class KeyTable {
     return this.#findOrAdd(partition, bytes, at, length)
   }
 
-  /** Like `findOrAdd`, but never adds the key. */
+  /** Whether the table has the key. */
   has(partition: number, bytes: Uint8Array, at: number, length: number): boolean {
     if (length > storedBytesMax) return this.#find(partition, shortenKey(bytes, at, length), 0, length) !== noKeyId
     return this.#find(partition, bytes, at, length) !== noKeyId
@@ -106,7 +110,7 @@ export class KeyTable {
     return this.#find(partition, this.#findChunk(id), this.#findStartInChunk(id), this.keyLengths[id]!)
   }
 
-  /** Returns the stored bytes of a key, or null. For a key longer than `storedBytesMax`, this is only its prefix. */
+  /** Returns the stored bytes of a key, or null for the null key. For a key longer than `storedBytesMax`, this is only its prefix. */
   key(id: number): Uint8Array | null {
     const length = this.keyLengths[id]!
     if (length < 0) return null
@@ -137,6 +141,36 @@ export class KeyTable {
     return compare(this.#findChunk(a), aFrom, aTo, this.#findChunk(b), bFrom, bTo)
   }
 
+  /**
+   * Returns the key's id. If it is missing, returns `noKeyId`, and sets `#freeSlot` and `#missingKeyHash`.
+   * For a long key, `bytes` must have its shortened form, while `length` is still that of the full key. The same goes for `#findOrAdd`.
+   */
+  #find(partition: number, bytes: Uint8Array, at: number, length: number): number {
+    const end = at + toStoredLength(length)
+    // The same key in another partition is another entry, so the partition is mixed into the hash.
+    const keySeed = this.#seed ^ Math.imul(partition + 1, goldenRatio32) ^ length
+    const hash = hashBytes(bytes, at, end, keySeed)
+    // With a power of two, `& mask` is the remainder after dividing by the number of slots.
+    const mask = this.#slots.length - 1
+    let slot = hash & mask
+    while (this.#slots[slot] !== emptySlot) {
+      const id = this.#slots[slot]! - 1
+      const isCandidate = this.#hashes[id] === hash && this.partitions[id] === partition && this.keyLengths[id] === length
+      if (isCandidate && this.#hasBytes(id, bytes, at, end)) return id
+      slot = (slot + 1) & mask
+    }
+    this.#missingKeyHash = hash
+    this.#freeSlot = slot
+    return noKeyId
+  }
+
+  #hasBytes(id: number, bytes: Uint8Array, from: number, to: number): boolean {
+    const chunk = this.#findChunk(id)
+    let chunkAt = this.#findStartInChunk(id)
+    for (let at = from; at < to; at++) if (bytes[at] !== chunk[chunkAt++]) return false
+    return true
+  }
+
   #findOrAdd(partition: number, bytes: Uint8Array, at: number, length: number): number {
     const existingId = this.#find(partition, bytes, at, length)
     if (existingId !== noKeyId) return existingId
@@ -158,7 +192,8 @@ export class KeyTable {
   /** Starts a new chunk for a key that does not fit into the last one. Returns false if that would exceed the limit. */
   #makeRoom(length: number): boolean {
     const capacity = this.#chunks.length * chunkBytes
-    if (this.#chunks.length > 0 && this.#usedBytes + length < capacity) return true
+    const fitsLastChunk = this.#chunks.length > 0 && this.#usedBytes + length < capacity
+    if (fitsLastChunk) return true
     if (capacity + chunkBytes > this.#limits.keyBytesMax) return false
     // The rest of the last chunk stays unused.
     this.#usedBytes = capacity
@@ -173,36 +208,9 @@ export class KeyTable {
   #findStartInChunk(id: number): number {
     return this.#keyAt[id]! % chunkBytes
   }
-
-  /** If the key is missing, remembers its hash and the free slot for a following insert. */
-  #find(partition: number, bytes: Uint8Array, at: number, length: number): number {
-    const end = at + toStoredLength(length)
-    // The same key in another partition is another entry, so the partition is mixed into the hash.
-    const keySeed = this.#seed ^ Math.imul(partition + 1, goldenRatio32) ^ length
-    const hash = hashBytes(bytes, at, end, keySeed)
-    const mask = this.#slots.length - 1
-    let slot = hash & mask
-    while (this.#slots[slot] !== emptySlot) {
-      const id = this.#slots[slot]! - 1
-      const isCandidate = this.#hashes[id] === hash && this.partitions[id] === partition && this.keyLengths[id] === length
-      if (isCandidate && this.#hasBytes(id, bytes, at, end)) return id
-      slot = (slot + 1) & mask
-    }
-    this.#missingKeyHash = hash
-    this.#freeSlot = slot
-    return noKeyId
-  }
-
-  #hasBytes(id: number, bytes: Uint8Array, from: number, to: number): boolean {
-    const chunk = this.#findChunk(id)
-    let chunkAt = this.#findStartInChunk(id)
-    for (let at = from; at < to; at++) if (bytes[at] !== chunk[chunkAt++]) return false
-    return true
-  }
 }
 
-const noBytes = new Uint8Array(0)
-
+/** Returns how many bytes a key takes in its chunk: none for a null key, and `storedBytesMax` for a long one. */
 const toStoredLength = (keyLength: number): number => Math.min(Math.max(keyLength, 0), storedBytesMax)
 
 /** Returns what is stored for a long key: its prefix, followed by the hash of the whole key. */

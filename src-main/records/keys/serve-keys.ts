@@ -2,7 +2,6 @@
 // with the table's id. While that call stays open, `page` returns filtered and sorted rows of the table.
 // Within a table, each key has an *id*: 0, 1, 2 and so on, in the order in which the keys were first seen.
 // This code runs in a worker process. `decoding` turns the bytes of the topic's keys and values into text.
-import { noExplanation } from '../../shared/query/explanation.ts'
 import { randomUUID } from 'node:crypto'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { streamEmitted, newest } from '../../base/calls/emitted.ts'
@@ -11,11 +10,11 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyPage, KeysProgress } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { filterKeys, prepareKeys, sortKeys, type FilteredKeys } from './choose-keys.ts'
-import { createKeyFilter, type KeyFilter } from './key-filter.ts'
+import { createKeyFilter } from './key-filter.ts'
 import { createKeyRows } from './key-rows.ts'
 import { openKeys, type TopicKeys } from './read-keys.ts'
-import { compareBytes, compareText, prefixOrder } from './compare-keys.ts'
-import type { KeyTable } from './key-table.ts'
+import { createKeyOrder } from './key-order.ts'
+import { createKeyProgressReader } from './key-scan-progress.ts'
 
 const progressIntervalMs = 200
 /** Sorting a million keys takes a second or two, and longer on a busy machine. */
@@ -43,48 +42,18 @@ interface KeyTablesEnv {
   readonly busy: (forMs: number) => void
 }
 
-export function createKeyTables({ nowMs, busy: announceBlockingStep }: KeyTablesEnv): KeyTables {
-  /** For each open table, by its id: the function that serves its pages. */
-  const pageServers = new Map<string, KeyTables['page']>()
-  const scanIntoTable = async (tableRequest: KeyTableRequest, emit: (progress: KeysProgress) => void) => {
-    const { client, request, decoding, signal, seed } = tableRequest
-    // The filter is the user's search, which the scan applies to the records. A page request can narrow the keys further.
-    const filter = request.filter === null ? undefined : createKeyFilter(request.filter, decoding, client, request)
-    // The table starts out empty. `keyScan.read` below fills it.
-    const keyScan = await openKeys({ client, request, filter, signal, seed })
-    const tableId = randomUUID()
-    const readProgress = createProgressReader(keyScan, filter, nowMs())
-    const servePage = createPageServer(tableRequest, keyScan, announceBlockingStep)
-    // Settles when the latest page request has been served.
-    let pendingPage: Promise<unknown> = Promise.resolve()
-    pageServers.set(tableId, async pageRequest => {
-      const page = servePage(pageRequest)
-      pendingPage = page.catch(() => undefined)
-      return await page
-    })
-    const report = ({ isDone }: { readonly isDone: boolean }) => emit({ ...readProgress(isDone), table: tableId })
-    try {
-      report({ isDone: false })
-      let reportedAtMs = performance.now()
-      // The scan awaits this callback after each fetched chunk.
-      await keyScan.read(async () => {
-        // Pause the scan while a page is being served, so that the user doesn't wait for it.
-        await pendingPage
-        if (performance.now() - reportedAtMs < progressIntervalMs) return
-        reportedAtMs = performance.now()
-        report({ isDone: false })
-      })
-      report({ isDone: true })
-      // Keep the table open until the caller cancels.
-      await waitForAbort(signal)
-    } finally {
-      pageServers.delete(tableId)
-    }
-  }
+/** For each open table, by its id: the function that serves its pages. */
+type PageServers = Map<string, KeyTables['page']>
+
+export function createKeyTables(env: KeyTablesEnv): KeyTables {
+  const pageServers: PageServers = new Map()
   return {
-    // `streamEmitted` turns the callback into a stream. With `newest`, a slow consumer receives only the latest progress.
-    read: tableRequest =>
-      streamEmitted(tableRequest.signal, (emit, signal) => scanIntoTable({ ...tableRequest, signal }, emit), newest),
+    read(tableRequest) {
+      const scan = (emit: (progress: KeysProgress) => void, signal: AbortSignal) =>
+        scanAndServe({ ...tableRequest, signal }, env, pageServers, emit)
+      // This turns the calls of `emit` into a stream. With `newest`, a slow consumer receives only the latest progress.
+      return streamEmitted(tableRequest.signal, scan, newest)
+    },
     async page(request) {
       const servePage = pageServers.get(request.table)
       if (servePage === undefined) throw notFound('this table has expired: refresh the keys')
@@ -93,52 +62,65 @@ export function createKeyTables({ nowMs, busy: announceBlockingStep }: KeyTables
   }
 }
 
+/** Scans the topic into a new table, which is listed in `pageServers` from the start of the scan until the signal aborts. */
+async function scanAndServe(
+  tableRequest: KeyTableRequest,
+  { nowMs, busy: announceBlockingStep }: KeyTablesEnv,
+  pageServers: PageServers,
+  emit: (progress: KeysProgress) => void,
+): Promise<void> {
+  const { client, request, decoding, signal, seed } = tableRequest
+  // The filter is the user's search, which the scan applies to the records. A page request can narrow the keys further.
+  const filter = request.filter === null ? undefined : createKeyFilter(request.filter, decoding, client, request)
+  // The table starts out empty. `runScan` below fills it.
+  const keyScan = await openKeys({ client, request, filter, signal, seed })
+  const tableId = randomUUID()
+  const readProgress = createKeyProgressReader(keyScan, filter, nowMs())
+  const servePage = createPageServer(tableRequest, keyScan, announceBlockingStep)
+
+  // This promise resolves when the latest page request has ended, with or without success.
+  let pendingPage: Promise<unknown> = Promise.resolve()
+  pageServers.set(tableId, async pageRequest => {
+    const page = servePage(pageRequest)
+    pendingPage = page.catch(() => undefined)
+    return await page
+  })
+  try {
+    await runScan(keyScan, {
+      waitForPage: () => pendingPage,
+      report: ({ isDone }) => emit({ ...readProgress(isDone), table: tableId }),
+    })
+    await waitForAbort(signal)
+  } finally {
+    pageServers.delete(tableId)
+  }
+}
+
+interface ScanCallbacks {
+  readonly waitForPage: () => Promise<unknown>
+  readonly report: (state: { readonly isDone: boolean }) => void
+}
+
+/** Reads the whole topic, and reports the progress at the start, at intervals and at the end. */
+async function runScan(keyScan: TopicKeys, { waitForPage, report }: ScanCallbacks): Promise<void> {
+  report({ isDone: false })
+  let reportedAtMs = performance.now()
+  // The scan awaits this callback after each fetched chunk.
+  await keyScan.read(async () => {
+    // Pause the scan while a page is being served, so that the user doesn't wait for the scan.
+    await waitForPage()
+    if (performance.now() - reportedAtMs < progressIntervalMs) return
+    reportedAtMs = performance.now()
+    report({ isDone: false })
+  })
+  report({ isDone: true })
+}
+
 const waitForAbort = (signal: AbortSignal): Promise<void> =>
   new Promise(resolve => {
     if (signal.aborted) resolve()
     signal.addEventListener('abort', () => resolve(), { once: true })
   })
-
-/** Returns a function that takes a snapshot of the scan's counters. */
-function createProgressReader(keyScan: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
-  const { table, keyRanges, counts } = keyScan
-  const startMs = performance.now()
-  return (isDone: boolean): Omit<KeysProgress, 'table'> => {
-    // `withoutKey` counts the records with a null key, and `leftOut` those whose keys did not fit into the table.
-    const { records, withoutKey, leftOut, bytes } = counts
-    const damagedBatches = counts.damaged.summary()
-    return {
-      isDone,
-      asOfMs,
-      keys: table.count,
-      records,
-      withoutKey,
-      leftOut,
-      bytes,
-      ...describeFilterResults(filter, isDone),
-      // There is one offset range per partition. `done` is the offset up to which the scan has read it.
-      offsetsDone: keyRanges.ranges.reduce((sum, { from, done }) => sum + done - from, 0),
-      offsetsTotal: keyRanges.offsetsTotal,
-      offsetsDeleted: keyRanges.offsetsDeleted,
-      tookMs: performance.now() - startMs,
-      // These two tell the user which partitions cannot be read, and what else the result leaves out.
-      unreadable: keyRanges.unreadable,
-      coverage: keyScan.coverage(),
-      ...(damagedBatches === undefined ? {} : { damaged: damagedBatches }),
-    }
-  }
-}
-
-/** Says on how many records the filter has failed, why it failed first, and how the user's query was understood. */
-function describeFilterResults(filter: KeyFilter | undefined, isDone: boolean) {
-  if (filter === undefined) return { undecodable: 0, firstProblem: null, explanation: noExplanation }
-  const { counting } = filter
-  return {
-    undecodable: counting.undecodable,
-    firstProblem: counting.firstProblem,
-    ...counting.explain({ isDone, hasTimeRange: false }),
-  }
-}
 
 /** Returns a function that serves pages of the table. The last sort order is cached until more records are read. */
 function createPageServer(
@@ -153,6 +135,7 @@ function createPageServer(
     const cacheKey = JSON.stringify([find, caseSensitive, states, sort, descending, keyScan.counts.records])
     if (lastResult?.cacheKey === cacheKey) return lastResult.filteredKeys
     announceBlockingStep(sortTimeoutMs)
+    // The ids start out sorted by key. `sortKeys` then applies the requested column and direction, in place.
     const filteredKeys = filterKeys(keyScan, listIdsInOrder(), { find, caseSensitive, states }, decoding)
     sortKeys(filteredKeys.ids, keyScan, { sort, descending })
     lastResult = { cacheKey, filteredKeys }
@@ -165,49 +148,4 @@ function createPageServer(
     const pageIds = [...ids.subarray(pageRequest.from, pageRequest.from + pageRequest.count)]
     return { rows: await keyRows.rows(pageIds, pageRequest.fields), total: ids.length, counts }
   }
-}
-
-/** The number of keys sampled to decide whether all are text. A topic usually has a single key format. */
-const sampledKeysMax = 100
-
-/**
- * Returns a function that lists the key ids, sorted by key. The null key comes first. Text keys are in natural order (`a2` before `a10`),
- * binary keys in byte order, and equal keys in partition order. Each call sorts only the new keys, and merges them in.
- */
-function createKeyOrder(table: KeyTable, decoding: Decoding): () => Uint32Array {
-  let sortedIds: Uint32Array = new Uint32Array(0)
-  let isText: boolean | undefined
-  return () => {
-    if (sortedIds.length === table.count) return sortedIds
-    isText ??= !hasBinaryKeys(table, decoding)
-    const compare = isText ? compareText : compareBytes
-    // The same key has one entry for each partition that it occurs in.
-    const compareIds = (a: number, b: number) => table.compareKeys(a, b, compare) || table.partitions[a]! - table.partitions[b]!
-    // Ids are consecutive, so the new keys are those from `sortedIds.length` on.
-    const newIds = Uint32Array.from({ length: table.count - sortedIds.length }, (_, index) => sortedIds.length + index)
-    // Comparing the first bytes is fast, and decides most pairs.
-    const comparePrefixes = prefixOrder(table, newIds, isText)
-    newIds.sort((a, b) => comparePrefixes(a, b) || compareIds(a, b))
-    sortedIds = sortedIds.length === 0 ? newIds : mergeSorted(sortedIds, newIds, compareIds)
-    return sortedIds
-  }
-}
-
-function hasBinaryKeys(table: KeyTable, decoding: Decoding): boolean {
-  for (let id = 0; id < Math.min(table.count, sampledKeysMax); id++) {
-    const key = table.key(id)
-    if (key !== null && key.length > 0 && decoding.isBinary('key', key)) return true
-  }
-  return false
-}
-
-function mergeSorted(left: Uint32Array, right: Uint32Array, compareIds: (a: number, b: number) => number): Uint32Array {
-  const merged = new Uint32Array(left.length + right.length)
-  let leftAt = 0
-  let rightAt = 0
-  for (let at = 0; at < merged.length; at++) {
-    const takesLeft = rightAt === right.length || (leftAt < left.length && compareIds(left[leftAt]!, right[rightAt]!) < 0)
-    merged[at] = takesLeft ? left[leftAt++]! : right[rightAt++]!
-  }
-  return merged
 }

@@ -1,66 +1,32 @@
-// A session is one view of a topic, which the user pages through forwards or backwards. A page merges the records of one cursor per
-// partition. It begins and ends at a `Cut`, which is a list with one offset for each partition, such as [10, 40].
+// A session is one view of a topic, which the user pages through forwards or backwards. This file opens sessions, and closes them when
+// they are idle, when their caller is gone, or when there are too many. A *caller* is a client of the app, such as a window of the UI.
+// A page begins and ends at a *cut*, which is a list with one offset for each partition, such as [10, 40].
 import { randomBytes } from 'node:crypto'
 import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { Cut, RecordPage, RecordSession } from '../../contract/views/records.ts'
+import type { RecordPage, RecordSession } from '../../contract/views/records.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { badInput, notFound, plainReason, reasonOf, refused } from '../../base/failures.ts'
+import { badInput, notFound, plainReason, refused } from '../../base/failures.ts'
 import type { Caller, CallContext } from '../../base/calls/handlers.ts'
-import {
-  backwardCursor,
-  forwardCursor,
-  tolerantCursor,
-  type PartitionCursor,
-  type CursorOptions,
-  type PartitionBounds,
-} from '../reading/partition-cursor.ts'
-import type { LogRecord } from '../../formats/log-record.ts'
-import { readRecordPage } from './page.ts'
-import { type PartitionSource, rangedSource } from '../reading/partition-source.ts'
-import { rowColumns, type RowColumns } from './row-columns.ts'
-import { lookAhead } from '../reading/row-order.ts'
+import { rangedSource } from '../reading/partition-source.ts'
+import { rowColumns } from './row-columns.ts'
 import type { StartOffsets } from '../reading/start-offsets.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
 import { inTimeRange } from '../reading/time-range.ts'
 import { withConnection } from '../../base/with-send.ts'
 import { BatchCache } from '../reading/batch-cache.ts'
+import { type PagedView, SessionPager } from './session-pager.ts'
 
 const sessionsMax = 256
 const sessionsPerCallerMax = 64
 const idleTimeoutMs = 900_000
 const sweepIntervalMs = 60_000
-/** The fetch budget that all cursors of a page share. Each gets between `cursorBytesMin` and `cursorBytesMax`. */
-const readBytesMax = 8_388_608
-const cursorBytesMin = 65_536
-const cursorBytesMax = 524_288
-/** A forward read prefetches this many pages. */
-const forwardPages = 3
 
 interface Session {
   /** The id of the client that has opened the session, such as a window of the UI. */
   readonly caller: string
-  readonly reader: TopicReader
-  readonly source: PartitionSource
-  /** The batches of the current page, whose cursors may read one batch in several steps. */
-  readonly batches: BatchCache
-  readonly partitions: readonly number[]
-  readonly include: (record: LogRecord) => boolean
-  readonly decoding: Decoding
-  readonly columns: RowColumns
-  /** The start and end offset of each partition, as of the last page. */
-  readonly bounds: PartitionBounds[]
-  /** The offsets at which the session started. Undefined for a time range, whose rows are ordered by timestamp alone. */
-  readonly anchor: Cut | undefined
-  /** The cursors of the last page in each direction, so that the next page can use their prefetched records. */
-  readonly lastCursors: Map<'forward' | 'backward', { readonly cursors: readonly PartitionCursor[]; readonly cut: Cut }>
-  /** Partitions that no page can read, because their start is unknown, with the reasons. */
-  readonly skipped: readonly string[]
-  /** Partitions that the current page could not read, with the reasons. */
-  missing: string[]
-  /** Settles when the previous page is done. A session builds one page at a time. */
-  last: Promise<unknown>
+  readonly pager: SessionPager
   usedAtMs: number
 }
 
@@ -87,6 +53,8 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
     for (const [id, session] of sessions) if (nowMs() - session.usedAtMs > idleTimeoutMs) sessions.delete(id)
   }, sweepIntervalMs)
   sweeper.unref()
+
+  // Each caller gets only one listener, which closes all of its sessions.
   const watchedCallers = new WeakSet<Caller>()
   const closeSessionsWithCaller = (caller: Caller) => {
     if (watchedCallers.has(caller)) return
@@ -101,21 +69,30 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
       const columns = rowColumns(request, decoding)
       // The first page needs the topic's usual formats, which are detected from a sample. Start that while the offsets are looked up.
       void decoding.loadUsualFormats()
-      // Pages get a connection of their own, so that the user does not wait behind other requests.
-      const batches = new BatchCache(request.inBackground === true ? client : withConnection(client, 'pages'))
+      // Pages that the user is waiting for get a connection of their own, so that they don't queue behind other requests.
+      const pageClient = request.inBackground === true ? client : withConnection(client, 'pages')
+      const batches = new BatchCache(pageClient)
+      // `wrap` returns a client whose fetches go through the cache.
       const reader = new TopicReader(batches.wrap(), request)
       const [start, timestampType] = await Promise.all([
         reader.resolveStart({ ...request, signal }),
         readTimestampType(client, request.topic, signal),
       ])
-      const partitions = start.partitions.map(it => it.partition)
       evictIfFull(sessions, caller.id)
-      const { source, skipped } = limitToStart(reader, start, request.start.kind === 'oldest')
-      const include = createRecordPredicate(request)
-      const anchor = request.start.kind === 'time' || request.untilMs !== null ? undefined : start.anchor
-      const reading = { reader, source, skipped, batches, partitions, include, decoding, columns, anchor }
-      const session = { caller: caller.id, ...reading, bounds: [...start.partitions] }
-      sessions.set(id, newSession(session, nowMs()))
+      const isTimeRange = request.start.kind === 'time' || request.untilMs !== null
+      const view: PagedView = {
+        reader,
+        batches,
+        partitions: start.partitions.map(it => it.partition),
+        bounds: start.partitions,
+        ...limitToStart(reader, start, request),
+        include: createRecordPredicate(request),
+        decoding,
+        columns,
+        // The anchor is the cut at which the session starts. A time range needs none, because its rows are ordered by timestamp alone.
+        anchor: isTimeRange ? undefined : start.anchor,
+      }
+      sessions.set(id, { caller: caller.id, pager: new SessionPager(view, nowMs), usedAtMs: nowMs() })
       closeSessionsWithCaller(caller)
       return {
         session: id,
@@ -132,16 +109,10 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
     async page(request, signal) {
       const session = sessions.get(request.session)
       if (session === undefined) throw notFound('this view has expired: open the topic again')
-      if (request.from.length !== session.partitions.length)
-        throw badInput(`from must have ${session.partitions.length} offsets, one per partition`)
+      const { partitionCount } = session.pager
+      if (request.from.length !== partitionCount) throw badInput(`from must have ${partitionCount} offsets, one per partition`)
       session.usedAtMs = nowMs()
-      // Wait for the session's previous page, whether or not it succeeds.
-      const result = session.last.then(
-        () => readPage(session, request, signal, nowMs),
-        () => readPage(session, request, signal, nowMs),
-      )
-      session.last = result.catch(() => undefined)
-      return await result
+      return await session.pager.readInTurn(request, signal)
     },
     has: session => sessions.has(session),
     close: session => void sessions.delete(session),
@@ -156,76 +127,31 @@ export function createRecordSessions(nowMs: () => number): RecordSessions {
  * Limits reading to the session's offset ranges. A partition whose start offset could not be looked up is skipped, unless the session
  * starts at the oldest records, for which offset 0 will do.
  */
-function limitToStart(reader: TopicReader, start: StartOffsets, isFromOldest: boolean): Pick<Session, 'source' | 'skipped'> {
+function limitToStart(
+  reader: TopicReader,
+  start: StartOffsets,
+  request: ParsedOf<'records.open'>,
+): Pick<PagedView, 'source' | 'skipped'> {
+  const isFromOldest = request.start.kind === 'oldest'
   const ranges = new Map(start.ranges)
   const skipped: string[] = []
   for (const [partition, error] of start.unreadable)
     if (isFromOldest) reader.ignoreFailedLookup(partition)
     else {
+      // An empty range keeps the partition from being read.
       ranges.set(partition, { from: 0, to: 0 })
       skipped.push(`partition ${partition}: ${plainReason(error)}`)
     }
   return { source: rangedSource(reader, ranges), skipped }
 }
 
-const newSession = (session: Omit<Session, 'lastCursors' | 'missing' | 'last' | 'usedAtMs'>, usedAtMs: number): Session => ({
-  ...session,
-  lastCursors: new Map(),
-  missing: [],
-  last: Promise.resolve(),
-  usedAtMs,
-})
-
-async function readPage(
-  session: Session,
-  request: ParsedOf<'records.page'>,
-  signal: AbortSignal,
-  nowMs: () => number,
-): Promise<RecordPage> {
-  const startMs = nowMs()
-  signal.throwIfAborted()
-  session.missing = [...session.skipped]
-  const cursors = prepareCursors(session, request)
-  session.lastCursors.delete(request.direction)
-  const bytesMax = Math.min(cursorBytesMax, Math.max(cursorBytesMin, Math.floor(readBytesMax / cursors.length)))
-  const { anchor, decoding, columns } = session
-  const pageRequest = { ...request, read: { bytesMax, signal }, ...(anchor === undefined ? {} : { anchor }) }
-  const { gaps, ...page } = await readRecordPage(cursors, pageRequest, decoding, columns).finally(() => session.batches.clear())
-  for (const [index, cursor] of cursors.entries()) session.bounds[index] = cursor.bounds
-  const cut = request.direction === 'forward' ? page.end : page.start
-  session.lastCursors.set(request.direction, { cursors, cut })
-  return { ...page, missing: session.missing, coverage: session.reader.coverage(gaps), tookMs: nowMs() - startMs }
-}
-
-/** Reuses the last page's cursors when this page continues it. Exhausted ones are replaced, because their partition may have grown. */
-function prepareCursors(session: Session, request: ParsedOf<'records.page'>): readonly PartitionCursor[] {
-  const { direction, from } = request
-  const last = session.lastCursors.get(direction)
-  const continuesLastPage = last !== undefined && last.cut.every((offset, index) => offset === from[index])
-  // Estimates what each cursor needs: its share of the page, a margin of 25%, and the records that it looks ahead at for sorting.
-  const recordsPerCursor = Math.ceil((request.count / session.partitions.length) * 1.25) + lookAhead + 1
-  const noteUnreadable = (partition: number, error: unknown) =>
-    void session.missing.push(`partition ${partition}: ${reasonOf(error)}`)
-  return session.partitions.map((partition, index) => {
-    const lastCursor = continuesLastPage ? last.cursors[index] : undefined
-    if (lastCursor !== undefined && !lastCursor.isExhausted()) return lastCursor
-    const { source, include } = session
-    const options: CursorOptions = { partition, source, include, bounds: session.bounds[index] as PartitionBounds }
-    const at = from[index] as number
-    return tolerantCursor(
-      direction === 'forward'
-        ? forwardCursor(options, at, recordsPerCursor * forwardPages)
-        : backwardCursor(options, at, recordsPerCursor),
-      noteUnreadable,
-    )
-  })
-}
-
-function createRecordPredicate(request: ParsedOf<'records.open'>): Session['include'] {
+/** Hides the records outside the time range, and transaction markers unless the request asks for them. */
+function createRecordPredicate(request: ParsedOf<'records.open'>): PagedView['include'] {
   const isInTimeRange = inTimeRange(request)
   return record => (request.showControl || record.control === null) && isInTimeRange(record)
 }
 
+/** Makes room for a session by closing one of the caller's own. Throws if other callers hold all sessions. */
 function evictIfFull(sessions: Map<string, Session>, caller: string): void {
   const ownSessions = [...sessions].flatMap(([id, session]) => (session.caller === caller ? [{ id, session }] : []))
   const isFull = ownSessions.length >= sessionsPerCallerMax || sessions.size >= sessionsMax

@@ -1,0 +1,49 @@
+// Computes how many records per second a group consumes, and how many are produced to its partitions.
+// The rates are measured from commit to commit, because committed offsets move in steps. Example: a commit takes the sum of the committed
+// offsets to 1,000, and the next one, 5 s later, to 1,500. The group consumes 100 records per second.
+
+/** The sums of a group's committed offsets and of its end offsets, over all partitions of one sample. */
+interface Totals {
+  readonly atMs: number
+  readonly committed: number
+  readonly end: number
+}
+
+export interface SummedSample {
+  readonly totals: Totals
+  /** True if any offset has advanced since the previous sample. */
+  readonly hasCommitted: boolean
+  /** False if the totals cannot be subtracted from the previous ones, as after an offset reset or a change of the partitions. */
+  readonly isComparable: boolean
+}
+
+/** The rates are averaged over this time. */
+const ratesOverMs = 30_000
+/** A group that commits rarely gets its rates from this many totals, however old they are. */
+const totalsMin = 3
+/** A group without lag is idle once it has not committed for this long. */
+const idleAfterMs = 10_000
+
+export class OffsetRates {
+  /** The totals at the start of the measurement and at the commits since then, oldest first. Old ones are dropped. */
+  #totals: Totals[] = []
+
+  add({ totals, hasCommitted, isComparable }: SummedSample): void {
+    const measureAgeMs = (earlier: Totals | undefined) => totals.atMs - (earlier?.atMs ?? totals.atMs)
+    const hasNoLag = totals.committed === totals.end
+    const isIdle = !hasCommitted && hasNoLag && measureAgeMs(this.#totals.at(-1)) > idleAfterMs
+    // Idle time would lower the rates of the next burst of records, so the measurement starts again then too.
+    if (!isComparable || isIdle) this.#totals = [totals]
+    else if (hasCommitted) this.#totals.push(totals)
+    while (this.#totals.length > totalsMin && measureAgeMs(this.#totals[0]) > ratesOverMs) this.#totals.shift()
+  }
+
+  /** Returns records per second, or undefined until the measurement includes a commit. */
+  compute(): { readonly consumed: number; readonly produced: number } | undefined {
+    const first = this.#totals[0]
+    const last = this.#totals.at(-1)
+    if (first === undefined || last === undefined || last.atMs <= first.atMs) return undefined
+    const seconds = (last.atMs - first.atMs) / 1_000
+    return { consumed: (last.committed - first.committed) / seconds, produced: Math.max(0, last.end - first.end) / seconds }
+  }
+}
