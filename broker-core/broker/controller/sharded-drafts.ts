@@ -47,9 +47,12 @@ export class TopicsDraft {
 
   /** Clears the eligible leader replicas (ELR, KIP-966) of one topic, or of all topics if the name is empty. */
   clearElr(topicName: string): void {
-    const topics = topicName === '' ? [...this.previous.topicsById.values()] : [this.previous.topicsByName.get(topicName)]
-    for (const topic of topics) {
-      if (topic === undefined || !topic.partitions.some(hasElr)) continue
+    const isSelected = (topic: TopicImage) => topicName === '' || topic.name === topicName
+    const previousTopics = topicName === '' ? this.previous.topicsById.values() : [this.previous.topicsByName.get(topicName)]
+    const unchangedTopics = [...previousTopics].filter(topic => topic !== undefined).filter(topic => this.isUnchanged(topic))
+    const changedTopics = [...this.copies.values()].filter(isSelected)
+    for (const topic of [...unchangedTopics, ...changedTopics]) {
+      if (!topic.partitions.some(hasElr)) continue
       const mutableTopic = this.editTopic(topic.topicId)
       mutableTopic.partitions = mutableTopic.partitions.map(partition =>
         hasElr(partition) ? { ...partition, eligibleLeaderReplicas: [], lastKnownElr: [] } : partition,
@@ -83,6 +86,12 @@ export class TopicsDraft {
       topicsByName: this.byName?.finish() ?? this.previous.topicsByName,
       topicsById: this.byId?.finish() ?? this.previous.topicsById,
     }
+  }
+
+  /** Whether this draft has neither edited nor removed a topic of the previous image. */
+  private isUnchanged({ topicId }: TopicImage): boolean {
+    const isRemoved = this.byId !== undefined && this.byId.get(topicId) === undefined
+    return !isRemoved && !this.copies.has(topicId)
   }
 
   /** Returns the mutable copy of a topic, which is created on first use. */
