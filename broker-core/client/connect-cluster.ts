@@ -1,20 +1,19 @@
-// Implements `KafkaClient`, whose methods are documented in kafka-client.ts. A request takes these steps:
-// 1. The router turns its destination, such as "the leader of orders-0", into an address.
-// 2. The pool provides a connection to that address, and a version of the API is chosen.
-// 3. If the request changes the cluster, the write guard has to admit it. This is what enforces read-only connections.
-// 4. The request is sent, and the write guard is told the outcome of a change.
-import { type Endpoint, isSameEndpoint } from '../kafka/env/network.ts'
-import { type Api, oldestRequestVersion } from '../kafka/protocol/api.ts'
+// Implements `KafkaClient`, whose methods are documented in kafka-client.ts. The client connects these parts:
+// - The metadata cache and the coordinator cache know the brokers, the partition leaders and the coordinators.
+// - The router uses those caches to turn a destination, such as "the leader of orders-0", into an address.
+// - The sender sends a request to that address, on a connection from the pool. It also enforces read-only connections.
+// `send` does not retry after Kafka's errors. Callers wrap it in `retry`, which marks cached entries as stale between the attempts.
+import type { Endpoint } from '../kafka/env/network.ts'
+import type { Api } from '../kafka/protocol/api.ts'
 import { findCoordinator } from '../kafka/protocol/messages/10-find-coordinator.ts'
-import { isReadRequest } from '../kafka/protocol/read-requests.ts'
-import type { OutboundConnection } from '../kafka/wire/outbound-connection.ts'
 import { orCancelled } from './cancel.ts'
 import { type ErrorContext, KafkaClientError } from './client-error.ts'
 import { type ClientEnv, type ClientOptions, clientSettings } from './client-options.ts'
-import { BrokerPool, sharedConnection } from './connections/broker-pool.ts'
+import { BrokerPool } from './connections/broker-pool.ts'
 import { CoordinatorCache, coordinatorContext } from './connections/coordinator-cache.ts'
 import { isOtherCluster } from './connections/cluster-guard.ts'
-import { asClientError } from './connections/as-client-error.ts'
+import { EndpointSender } from './connections/endpoint-sender.ts'
+import { findCommonVersions } from './connections/version-choice.ts'
 import type {
   CoordinatorType,
   Destination,
@@ -30,9 +29,7 @@ import { deferringMetadata as metadataApi } from './metadata/large-reply.ts'
 import { MetadataCache } from './metadata/metadata-cache.ts'
 import { retrying } from './retry.ts'
 import { Router } from './router.ts'
-import { unsupportedApi } from './unsupported-api.ts'
 import { type Warn, warnings } from './warnings.ts'
-import { findResponseError, listResources } from './write-guard.ts'
 
 /** The list of topics for a metadata refresh that reads just the brokers. */
 const onlyBrokers: readonly string[] = []
@@ -68,6 +65,7 @@ class Client implements KafkaClient {
   readonly env: ClientEnv
   readonly warn: Warn
   readonly #pool: BrokerPool
+  readonly #sender: EndpointSender
   readonly #metadata: MetadataCache
   readonly #coordinators: CoordinatorCache
   readonly #router: Router
@@ -84,12 +82,18 @@ class Client implements KafkaClient {
         this.#coordinators.forgetAll()
       },
     })
+    this.#sender = new EndpointSender(this.settings, this.#pool, {
+      cluster: () => this.#metadata.cluster(),
+      isClosed: () => this.#isClosed,
+      // The coordinators on an unreachable broker will move, and have to be looked up again. Leaders are updated with the metadata.
+      onUnreachable: endpoint => this.#coordinators.forgetNode(endpoint),
+    })
     this.#metadata = new MetadataCache(
       this.settings,
       env,
       // The cache sends its Metadata requests through this function.
       (endpoint, body, options) =>
-        this.#request(metadataApi, body, endpoint, noErrorContext, { ...options, versionMin: metadataVersionMin }),
+        this.#sender.request(metadataApi, body, endpoint, noErrorContext, { ...options, versionMin: metadataVersionMin }),
       this.#pool,
     )
     this.#coordinators = new CoordinatorCache(body => this.send(findCoordinator, body, { to: 'any' }))
@@ -133,7 +137,7 @@ class Client implements KafkaClient {
   ): Promise<Res> {
     if (this.#isClosed) throw new KafkaClientError('CLOSED')
     return this.#withEndpoint(destination, options, endpoint => {
-      const response = this.#request(api, body, endpoint, toErrorContext(destination), options)
+      const response = this.#sender.request(api, body, endpoint, toErrorContext(destination), options)
       // Requests share one connection per broker, unless they name one of their own. The pending requests on that shared connection are
       // counted, so that the router can choose the least loaded broker.
       const usesSharedConnection = options.connectionName === undefined
@@ -141,25 +145,39 @@ class Client implements KafkaClient {
     })
   }
 
+  async sendOneWay<Req>(
+    api: Api<Req, unknown>,
+    body: RequestBody<Req>,
+    destination: Destination,
+    options: SendOptions = {},
+  ): Promise<void> {
+    const { connection, version, request, reportToWriteGuard } = await this.#withEndpoint(destination, options, endpoint =>
+      this.#sender.prepare(api, body, endpoint, toErrorContext(destination), options),
+    )
+    connection.send(api, version, request)
+    // There is no response, and so no error to report.
+    reportToWriteGuard?.(undefined)
+  }
+
   /**
    * Calls `use` with the destination's address. If the broker there turns out to belong to another cluster, the cached address may be
    * out of date, so this refreshes the metadata and tries once more.
    */
   async #withEndpoint<T>(destination: Destination, { signal }: SendOptions, use: (endpoint: Endpoint) => Promise<T>): Promise<T> {
-    for (let isFirstAttempt = true; ; isFirstAttempt = false) {
-      const endpoint = await orCancelled(this.#router.endpointOf(destination), signal)
-      try {
-        return await orCancelled(use(endpoint), signal)
-      } catch (error) {
-        const shouldRetry = isFirstAttempt && isOtherCluster(error)
-        if (!shouldRetry) throw error
-        this.#metadata.markAllStale()
-        await orCancelled(this.#metadata.refresh(onlyBrokers), signal)
-      }
+    const endpoint = await orCancelled(this.#router.endpointOf(destination), signal)
+    try {
+      return await orCancelled(use(endpoint), signal)
+    } catch (error) {
+      if (!isOtherCluster(error)) throw error
+      this.#metadata.markAllStale()
+      await orCancelled(this.#metadata.refresh(onlyBrokers), signal)
+      const freshEndpoint = await orCancelled(this.#router.endpointOf(destination), signal)
+      return await orCancelled(use(freshEndpoint), signal)
     }
   }
 
   retry<T>(attempt: (number: number) => Promise<T>, options: RetryOptions = {}): Promise<T> {
+    // If retries are turned off, there is no time for further attempts.
     const timeoutMs = this.settings.retries ? (options.timeoutMs ?? this.settings.apiTimeoutMs) : 0
     const limits = { timeoutMs, signal: options.signal }
     const { clock, timers, random } = this.env
@@ -170,6 +188,19 @@ class Client implements KafkaClient {
       backoff: this.settings.backoff,
       onRetriable: error => this.noteFailure(error),
     })
+  }
+
+  /** Marks the cached metadata and coordinators that may have caused the error as stale, so that the next attempt looks them up again. */
+  noteFailure(error: KafkaClientError): void {
+    this.warn(error)
+    const { topic, group, transactionalId } = error.context
+    if (topic !== undefined) this.#metadata.markTopicStale(topic)
+    if (group !== undefined && mayHaveNewCoordinator(error)) this.#coordinators.forget('group', group)
+    if (transactionalId !== undefined && mayHaveNewCoordinator(error)) this.#coordinators.forget('transaction', transactionalId)
+    // The broker may be down, so refresh the list of brokers before the next attempt chooses one.
+    if (error.code === 'CONNECTION_FAILED' || error.code === 'NETWORK_EXCEPTION') this.#metadata.markBrokersStale()
+    // With ZooKeeper, brokers do not forward requests, so the new controller has to be looked up.
+    if (error.code === 'NOT_CONTROLLER') this.#metadata.markBrokersStale()
   }
 
   noteLeader(...args: Parameters<KafkaClient['noteLeader']>): void {
@@ -183,16 +214,8 @@ class Client implements KafkaClient {
 
   /** Returns the range of versions that both this client and the broker support. */
   async versionsOf(api: Api, destination: Destination): Promise<readonly [min: number, max: number] | undefined> {
-    const connection = await this.#withEndpoint(destination, {}, endpoint =>
-      this.#getConnection(endpoint, sharedConnection, { broker: this.#describeBroker(endpoint) }),
-    )
-    const brokerRange = connection.apiRanges.byKey.get(api.key)
-    if (brokerRange === undefined) return undefined
-    const [brokerMin, brokerMax] = brokerRange
-    const [, clientMax] = api.versions
-    const min = Math.max(brokerMin, oldestRequestVersion(api))
-    const max = Math.min(brokerMax, clientMax)
-    return min <= max ? [min, max] : undefined
+    const connection = await this.#withEndpoint(destination, {}, endpoint => this.#sender.getSharedConnection(endpoint))
+    return findCommonVersions(connection, api)
   }
 
   closeConnections(connectionName: string): void {
@@ -203,141 +226,11 @@ class Client implements KafkaClient {
     this.#isClosed = true
     await this.#pool.close()
   }
-
-  async sendOneWay<Req>(
-    api: Api<Req, unknown>,
-    body: RequestBody<Req>,
-    destination: Destination,
-    options: SendOptions = {},
-  ): Promise<void> {
-    const call = await this.#withEndpoint(destination, options, endpoint =>
-      this.#prepareRequest(api, body, endpoint, toErrorContext(destination), options),
-    )
-    call.connection.send(api, call.version, call.request)
-    // There is no response, and so no error to report.
-    call.reportToWriteGuard?.(undefined)
-  }
-
-  async #request<Req, Res>(
-    api: Api<Req, Res>,
-    body: RequestBody<Req>,
-    endpoint: Endpoint,
-    destinationContext: ErrorContext,
-    options: SendOptions,
-  ): Promise<Res> {
-    const { connection, version, request, context, reportToWriteGuard } = await this.#prepareRequest(
-      api,
-      body,
-      endpoint,
-      destinationContext,
-      options,
-    )
-    const { timeoutMs = this.settings.requestTimeoutMs, onBytes } = options
-    // By default, a read keeps waiting while data is arriving. A timeout would close the connection, and all its requests would
-    // start over, although the broker is only slow.
-    const waitsWhileReceiving = options.waitsWhileReceiving ?? (options.timeoutMs === undefined && isReadRequest(api, request))
-    try {
-      const response = (await connection.call(api, version, request, { timeoutMs, onBytes, waitsWhileReceiving })) as Res
-      this.#pool.noteResponse(endpoint, options.connectionName ?? sharedConnection, readThrottleTime(response))
-      reportToWriteGuard?.(findResponseError(response))
-      return response
-    } catch (error) {
-      reportToWriteGuard?.({ message: 'no response: the change may have been made', kafkaError: null })
-      throw this.#isClosed ? new KafkaClientError('CLOSED') : asClientError(error, context)
-    }
-  }
-
-  /** Every request passes through here, so none can bypass the write guard. */
-  async #prepareRequest<Req>(
-    api: Api<Req, unknown>,
-    body: RequestBody<Req>,
-    endpoint: Endpoint,
-    destinationContext: ErrorContext,
-    options: SendOptions,
-  ) {
-    const context: ErrorContext = { ...destinationContext, api: api.name, broker: this.#describeBroker(endpoint) }
-    const connection = await this.#getConnection(endpoint, options.connectionName ?? sharedConnection, context)
-    const version = chooseVersion(connection, api, options, context)
-    // `body` is either the request, or a function that builds it for the chosen version.
-    const request = typeof body === 'function' ? (body as (version: number) => Req)(version) : body
-    // `admit` throws if the change is not allowed. Otherwise it may return a function to call with the request's error, if any.
-    const reportToWriteGuard = isReadRequest(api, request)
-      ? undefined
-      : this.settings.writeGuard.admit({ operation: api.name, listResources: () => listResources(request) })
-    return { connection, version, context, reportToWriteGuard, request: request as Parameters<OutboundConnection['call']>[2] }
-  }
-
-  async #getConnection(endpoint: Endpoint, connectionName: string, context: ErrorContext): Promise<OutboundConnection> {
-    try {
-      return await this.#pool.connection(endpoint, connectionName, context)
-    } catch (error) {
-      // The broker is unreachable, so its coordinators will move and have to be looked up again. Leaders are updated with the metadata.
-      this.#coordinators.forgetNode(endpoint)
-      throw error
-    }
-  }
-
-  /** Marks whatever the error casts doubt on as stale, so that the next attempt looks it up again. */
-  noteFailure(error: KafkaClientError): void {
-    this.warn(error)
-    const { topic, group, transactionalId } = error.context
-    if (topic !== undefined) this.#metadata.markTopicStale(topic)
-    if (group !== undefined && mayHaveNewCoordinator(error)) this.#coordinators.forget('group', group)
-    if (transactionalId !== undefined && mayHaveNewCoordinator(error)) this.#coordinators.forget('transaction', transactionalId)
-    // The broker may be down, so refresh the list of brokers before the next attempt chooses one.
-    if (error.code === 'CONNECTION_FAILED' || error.code === 'NETWORK_EXCEPTION') this.#metadata.markBrokersStale()
-    // With ZooKeeper, brokers do not forward requests, so the new controller has to be looked up.
-    if (error.code === 'NOT_CONTROLLER') this.#metadata.markBrokersStale()
-  }
-
-  #describeBroker(endpoint: Endpoint): string {
-    for (const node of this.cluster().brokers.values()) {
-      if (isSameEndpoint(node, endpoint)) return `broker ${node.nodeId} at ${node.host}:${node.port}`
-    }
-    return `${endpoint.host}:${endpoint.port}`
-  }
-}
-
-/** Returns the highest version within the bounds that client and broker share. Throws UNSUPPORTED_VERSION. */
-function chooseVersion(
-  connection: OutboundConnection,
-  api: Api,
-  { versionMin = 0, versionMax }: SendOptions,
-  context: ErrorContext,
-): number {
-  const version = connection.negotiatedVersion(api, findNewestAllowedVersion(api, versionMax))
-  if (version !== undefined && version >= versionMin) return version
-  throw explainVersionMismatch(connection, api, versionMin, context)
-}
-
-function findNewestAllowedVersion(api: Api, versionMax: number | undefined): number {
-  const [oldestKnown, newestKnown] = api.versions
-  // The newest version of some APIs is not final yet, but test builds of brokers advertise it anyway.
-  const newestStable = api.latestVersionUnstable === true ? newestKnown - 1 : newestKnown
-  if (versionMax === undefined) return newestStable
-  // If the only version of an API is unstable, a caller can still select it with `versionMax`.
-  return Math.min(versionMax, Math.max(newestStable, oldestKnown))
-}
-
-function explainVersionMismatch(connection: OutboundConnection, api: Api, versionMin: number, context: ErrorContext) {
-  const brokerRange = connection.apiRanges.byKey.get(api.key)
-  // With version 0, the error says that the whole API is missing.
-  if (brokerRange === undefined) return unsupportedApi(api.name, 0, context)
-  const [brokerMin, brokerMax] = brokerRange
-  const neededVersion = Math.max(versionMin, oldestRequestVersion(api))
-  if (brokerMax < neededVersion) return unsupportedApi(api.name, neededVersion, context)
-  const detail = `this broker supports only versions ${brokerMin} to ${brokerMax} of ${api.name}, which are too new for this request`
-  return new KafkaClientError('UNSUPPORTED_VERSION', context, detail)
 }
 
 function toErrorContext(destination: Destination): ErrorContext {
   if (destination.to === 'leader') return { topic: destination.topic, partition: destination.partition }
   return destination.to === 'coordinator' ? coordinatorContext(destination.of, destination.key) : {}
-}
-
-/** Returns 0 for the few responses without a throttle time. */
-function readThrottleTime(response: unknown): number {
-  return (response as { readonly throttleTimeMs?: number }).throttleTimeMs ?? 0
 }
 
 function mayHaveNewCoordinator(error: KafkaClientError): boolean {

@@ -29,6 +29,7 @@ import {
   type LogState,
 } from './log-state.ts'
 import { appendBatches, roll, measureValidBatches } from './log-writing.ts'
+import { markGapsAsReported, mergeIntoLostEnd, selectUnresolvedRanges } from './recovery/loss-resolution.ts'
 import { isGap, type MissingRange } from './recovery/missing-ranges.ts'
 import type {
   AbortedRange,
@@ -41,7 +42,7 @@ import type {
   ReadResult,
   TimedOffset,
 } from './partition-log.ts'
-import type { ProducerStates } from './producers/producer-state.ts'
+import type { ProducerStates, RememberedBatch } from './producers/producer-state.ts'
 import type { SegmentList } from './segments/segment-list.ts'
 import type { Segment } from './segments/segment.ts'
 import { abortedOverlapping } from './segments/transaction-index.ts'
@@ -100,6 +101,7 @@ export class Log implements PartitionLog {
   get generation(): number {
     return this.#state.generation
   }
+  /** Where the next compaction starts; undefined if the log has never been compacted. */
   get firstDirtyOffset(): number | undefined {
     return this.#state.firstDirtyOffset
   }
@@ -113,19 +115,7 @@ export class Log implements PartitionLog {
     return this.#state.isClosed
   }
 
-  /**
-   * At startup, a log is compared with its checkpoints to find the offset ranges that it has lost. A range is either a gap, which has
-   * records after it, or the lost end of the log. This returns the ranges that are unresolved: they have not been fetched again from the
-   * leader, and have not been reported as lost for good.
-   */
-  get missing(): readonly MissingRange[] {
-    const ranges = this.#state.context.missingRecords.get(this)
-    if (ranges.length === 0) return ranges
-    const unreportedRanges = ranges.filter(({ kind }) => kind !== 'reported-gap')
-    // In a compacted topic, a `possible-gap` between two segments is the normal result of compaction, not a loss.
-    return this.config.compact ? unreportedRanges.filter(({ kind }) => kind !== 'possible-gap') : unreportedRanges
-  }
-
+  /** The first offset of the earliest open transaction, but never above the high watermark or below the log start. */
   get lastStableOffset(): number {
     const firstUnstableOffset = this.#state.producers.firstUnstableOffset()
     if (firstUnstableOffset === undefined || firstUnstableOffset >= this.#state.highWatermark) return this.#state.highWatermark
@@ -138,12 +128,7 @@ export class Log implements PartitionLog {
     // Validates the batches, and checks their sequence numbers for a retry of a batch that is already in the log.
     const verdict = judgeLeaderAppend(batches, options, config, this.#rules, this, context.env)
     if (verdict.kind === 'rejected') return { ok: false, rejection: verdict.rejection }
-    if (verdict.kind === 'duplicate') {
-      // A retry is acknowledged with the offsets that the batch got the first time.
-      const { lastOffset, offsetDelta, timestampMs } = verdict.batch
-      const logAppendTimeMs = config.timestampType === 'LogAppendTime' ? timestampMs : -1
-      return { ok: true, firstOffset: lastOffset - offsetDelta, lastOffset, logAppendTimeMs, duplicate: true, appendedBytes: 0 }
-    }
+    if (verdict.kind === 'duplicate') return acknowledgeRetry(verdict.batch, config)
     const { bytes, logAppendTimeMs } = verdict
     const firstOffset = this.#state.logEndOffset
     // Writes the offsets and the leader epoch into `bytes`.
@@ -159,6 +144,7 @@ export class Log implements PartitionLog {
     const { sizeBytes: validBytes, batchCount } = measureValidBatches(this.#state, batches, options.leaderEpochMax)
     for (let position = 0; position < validBytes; position = batchEnd(batches, position)) {
       const epoch = batchLeaderEpoch(batches, position)
+      // A batch without a leader epoch has -1.
       if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, position))
     }
     const validBatches = validBytes === batches.length ? batches : batches.subarray(0, validBytes)
@@ -205,40 +191,43 @@ export class Log implements PartitionLog {
     this.#state.context.flushLogStartOffsets()
   }
 
-  /** Clears `missing`, after those records have been fetched again or reported as lost. */
-  resolveMissingRanges(): void {
-    const { missingRecords } = this.#state.context
-    // Store the new log start. Otherwise a restart after a crash would detect and report a lost first segment again. The start is stored
-    // as the first entry of the leader epoch checkpoint, and writing that checkpoint needs the log end offset.
-    this.#state.durability.storeLogStart(this.logEndOffset)
-    // Gaps that still exist are remembered as reported, so that the next startup does not report them again.
-    const remainingGaps = missingRecords.get(this).filter(range => isGap(range) && range.to > this.logStartOffset)
-    missingRecords.set(
-      this,
-      remainingGaps.map(range => ({ ...range, kind: 'reported-gap' })),
-    )
-  }
-
-  /** Truncates to the first missing range that has records after it. Returns the directory with the backup of the removed records. */
-  truncateToFirstGap(): string | undefined {
-    const { missing } = this
-    const firstGap = missing.find(isGap)
-    if (firstGap === undefined) return undefined
-    const missingEnd = Math.max(this.highWatermark, ...missing.map(range => range.to))
-    // `open-end` means that the log may have been even longer than `missingEnd`.
-    const kind = missing.some(range => range.kind === 'open-end') ? 'open-end' : 'end'
-    const directory = truncateWithBackup(this.#state, firstGap.from)
-    // All missing ranges become a single one at the end of the log, which the follower fetches from the leader.
-    this.#state.context.missingRecords.set(this, [{ kind, from: this.logEndOffset, to: missingEnd }])
-    return directory
-  }
-
   truncateTo(offset: number): void {
     truncateTo(this.#state, offset)
   }
 
   truncateFullyAndStartAt(offset: number): void {
     truncateFullyAndStartAt(this.#state, offset)
+  }
+
+  /**
+   * At startup, a log is compared with its checkpoints to find the offset ranges that it has lost. This returns the ranges that have
+   * neither been fetched again from the leader, nor been reported as lost for good.
+   */
+  get missing(): readonly MissingRange[] {
+    return selectUnresolvedRanges(this.#state.context.missingRecords.get(this), this.config)
+  }
+
+  /**
+   * Truncates to the first missing range that has records after it, so that the follower can fetch everything from there on. Returns the
+   * directory with the backup of the removed records.
+   */
+  truncateToFirstGap(): string | undefined {
+    const { missing, highWatermark: highWatermarkBefore } = this
+    const firstGap = missing.find(isGap)
+    if (firstGap === undefined) return undefined
+    const backupDirectory = truncateWithBackup(this.#state, firstGap.from)
+    const lostEnd = mergeIntoLostEnd(missing, { highWatermarkBefore, logEndOffsetAfter: this.logEndOffset })
+    this.#state.context.missingRecords.set(this, [lostEnd])
+    return backupDirectory
+  }
+
+  /** Clears `missing`, after those records have been fetched again or reported as lost. */
+  resolveMissingRanges(): void {
+    const { missingRecords } = this.#state.context
+    // Store where the log now starts. Otherwise a restart after a crash would report a lost first segment again. `storeLogStart` does that
+    // by rewriting the leader epoch checkpoint, for which it needs the log end offset.
+    this.#state.durability.storeLogStart(this.logEndOffset)
+    missingRecords.set(this, markGapsAsReported(missingRecords.get(this), this.logStartOffset))
   }
 
   /**
@@ -256,7 +245,7 @@ export class Log implements PartitionLog {
     this.epochs.replaceWith(source.epochs.entries)
     this.#state.producers = source.#state.producers
     this.#state.snapshots.takeOrReplace(this.#state.producers, this.#state.logEndOffset)
-    // The new snapshot file has changed the directory, so the flush must sync the directory too.
+    // The new producer snapshot has changed the directory, so the flush must sync the directory too.
     this.#state.durability.directoryChanged()
     this.#state.durability.flush(this.#state.logEndOffset)
   }
@@ -342,6 +331,7 @@ export class Log implements PartitionLog {
     return this.#state.durability.isDue(this.#state.config.flushMs, this.#state.logEndOffset)
   }
 
+  /** Writes the leader epoch checkpoint. */
   writeEpochs(): void {
     this.#state.durability.writeEpochs(this.#state.logEndOffset)
   }
@@ -364,7 +354,7 @@ export class Log implements PartitionLog {
     // A log that never had a record has nothing to lose.
     if (this.#state.logEndOffset > 0) this.#state.durability.flush(this.#state.logEndOffset)
     this.writeEpochs()
-    // The snapshot and the sealed indexes are not synced, because the next startup can rebuild them after a power failure.
+    // The producer snapshot and the offset and time indexes are not synced, because a startup can rebuild them after a power failure.
     this.#state.snapshots.take(this.#state.producers, this.#state.logEndOffset)
     if (this.segments.active.isActive) this.segments.active.seal()
     // The transaction index is synced, because startup could not tell that it is incomplete.
@@ -378,4 +368,10 @@ export class Log implements PartitionLog {
     this.#state.tail.clear()
     for (const segment of this.segments.all) segment.close()
   }
+}
+
+/** A batch that is already in the log is acknowledged with the offsets that it got the first time. */
+function acknowledgeRetry({ lastOffset, offsetDelta, timestampMs }: RememberedBatch, config: LogConfig): AppendResult {
+  const logAppendTimeMs = config.timestampType === 'LogAppendTime' ? timestampMs : -1
+  return { ok: true, firstOffset: lastOffset - offsetDelta, lastOffset, logAppendTimeMs, duplicate: true, appendedBytes: 0 }
 }

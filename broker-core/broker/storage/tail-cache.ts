@@ -1,19 +1,12 @@
 // Keeps the newest batches of each log in memory, so that consumers and followers that are caught up need no file read. A `TailCache`
 // is a list of buffers, each with several consecutive appends. One `TailBudget` limits the memory of all caches in a log directory.
 
-import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
-import { batchEnd } from '../../kafka/records/batch-iterator.ts'
+import { type BatchBuffer, readBufferedBatches, type TailQuery, type TailRead } from './tail-reading.ts'
 
-/** Holds several consecutive appends of one log. */
-interface TailBuffer {
+/** Holds several consecutive appends of one log, from `baseOffset` to `lastOffset`, in the first `usedBytes` of its `bytes`. */
+interface TailBuffer extends BatchBuffer {
   readonly owner: TailCache
-  /** Replaced by an empty array when the buffer is dropped, so that its memory is freed even while the owner still lists it. */
-  bytes: Uint8Array
-  usedBytes: number
-  /** The position in `bytes` at which each append starts. An append is one or more batches. */
-  appendStarts: number[]
   readonly baseOffset: number
-  lastOffset: number
 }
 
 const noBytes = new Uint8Array(0)
@@ -47,11 +40,13 @@ export class TailBudget {
     this.#usedBytes += buffer.bytes.length
     while (this.#usedBytes > this.bytesMax) {
       const [oldest] = this.#buffers
-      // The owner removes that buffer from its list and calls `release`, which lowers `#usedBytes`.
-      oldest!.owner.dropOldest()
+      this.release(oldest!)
+      // The oldest buffer of all is also the oldest one of its owner.
+      oldest!.owner.forgetOldestBuffer()
     }
   }
 
+  /** Stops counting a buffer, and frees its memory at once, because its owner may keep it in its list for a while. */
   release(buffer: TailBuffer): void {
     this.#buffers.delete(buffer)
     this.#usedBytes -= buffer.bytes.length
@@ -106,9 +101,8 @@ export class TailCache {
     return buffer
   }
 
-  dropOldest(): void {
-    const buffer = this.#buffers[this.#firstLiveIndex]!
-    this.#budget.release(buffer)
+  /** Called after the oldest buffer has been released. */
+  forgetOldestBuffer(): void {
     this.#firstLiveIndex++
     // Shortens the list once most of its buffers have been dropped.
     if (this.#firstLiveIndex * 2 > this.#buffers.length) {
@@ -119,7 +113,10 @@ export class TailCache {
 
   /** After a compaction, records below `offset` must be read from the files. */
   dropBelow(offset: number): void {
-    while (this.startOffset < offset) this.dropOldest()
+    while (this.startOffset < offset) {
+      this.#budget.release(this.#buffers[this.#firstLiveIndex]!)
+      this.forgetOldestBuffer()
+    }
   }
 
   /** Truncations are rare, so if any cached record is affected, the whole cache is cleared. */
@@ -135,79 +132,8 @@ export class TailCache {
     this.#firstLiveIndex = 0
   }
 
-  /**
-   * Returns views on whole batches, starting with the one that contains `fromOffset`, which must be at least `startOffset`. All returned
-   * batches are below `belowOffset`.
-   */
-  read(query: { fromOffset: number; belowOffset: number; maxBytes: number; atLeastOneBatch: boolean }): TailRead {
-    const result: { chunks: Uint8Array[]; sizeBytes: number; firstBatchBaseOffset: number; nextOffset: number } = {
-      chunks: [],
-      sizeBytes: 0,
-      firstBatchBaseOffset: -1,
-      nextOffset: query.fromOffset,
-    }
-    for (let i = this.#findBufferIndex(query.fromOffset); i < this.#buffers.length; i++) {
-      const buffer = this.#buffers[i]!
-      const { bytes, usedBytes } = buffer
-      const isFirstChunk = result.sizeBytes === 0
-      const start = isFirstChunk ? findBatchPosition(buffer, query.fromOffset) : 0
-      const end = findReadEnd(buffer, start, query, result.sizeBytes)
-      if (end === start) break
-      if (isFirstChunk) result.firstBatchBaseOffset = batchBaseOffset(bytes, start)
-      result.chunks.push(bytes.subarray(start, end))
-      result.sizeBytes += end - start
-      const hasReadToBufferEnd = end === usedBytes
-      result.nextOffset = hasReadToBufferEnd ? buffer.lastOffset + 1 : batchBaseOffset(bytes, end)
-      if (!hasReadToBufferEnd) break
-    }
-    return result
+  /** Returns views on whole batches, starting with the one that contains `fromOffset`, which must be at least `startOffset`. */
+  read(query: TailQuery): TailRead {
+    return readBufferedBatches(this.#buffers, this.#firstLiveIndex, query)
   }
-
-  /** Returns the index of the first buffer that contains or follows `offset`. */
-  #findBufferIndex(offset: number): number {
-    let low = this.#firstLiveIndex
-    let high = this.#buffers.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.#buffers[middle]!.lastOffset < offset) low = middle + 1
-      else high = middle
-    }
-    return low
-  }
-}
-
-interface TailRead {
-  readonly chunks: readonly Uint8Array[]
-  readonly sizeBytes: number
-  readonly firstBatchBaseOffset: number
-  readonly nextOffset: number
-}
-
-/** The position of the first batch that contains or follows `offset`. Searches backwards, because most reads are at the end. */
-function findBatchPosition({ bytes, usedBytes, appendStarts }: TailBuffer, offset: number): number {
-  let index = appendStarts.length - 1
-  while (index > 0 && batchBaseOffset(bytes, appendStarts[index]!) > offset) index--
-  let at = appendStarts[index]!
-  while (at < usedBytes && batchLastOffset(bytes, at) < offset) at = batchEnd(bytes, at)
-  return at
-}
-
-/** Returns the position after the last batch from `start` on that the query allows. `takenBytes` were read from earlier buffers. */
-function findReadEnd(
-  { bytes, usedBytes }: TailBuffer,
-  start: number,
-  query: { belowOffset: number; maxBytes: number; atLeastOneBatch: boolean },
-  takenBytes: number,
-): number {
-  let at = start
-  // `batchEnd` returns -1 if no whole batch follows.
-  for (let end = batchEnd(bytes, at, usedBytes); end !== -1; end = batchEnd(bytes, at, usedBytes)) {
-    if (batchLastOffset(bytes, at) >= query.belowOffset) break
-    const isFirstBatch = takenBytes === 0 && at === start
-    const exceedsMaxBytes = takenBytes + end - start > query.maxBytes
-    const mayExceedMaxBytes = isFirstBatch && query.atLeastOneBatch
-    if (exceedsMaxBytes && !mayExceedMaxBytes) break
-    at = end
-  }
-  return at
 }

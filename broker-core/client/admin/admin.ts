@@ -1,3 +1,6 @@
+// The admin client of the public library. It wraps the admin functions in this folder, which return a result for each topic, group or
+// partition. It throws the first error among those results, and converts the data to the public types in admin-types.ts.
+
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { checkLocalBrokers, describeCluster } from './cluster.ts'
 import { alterConfigs, describeConfigs } from './configs.ts'
@@ -34,6 +37,19 @@ import type {
   TopicDescription,
 } from './admin-types.ts'
 
+/** The result for one topic, group or partition of a call. */
+interface ItemResult {
+  /** NONE if the item has succeeded. */
+  readonly error: ClientErrorCode
+  readonly message: string
+}
+
+/** Throws the error of the first item that has failed. `toContext` returns what the error is to name, such as the item's topic. */
+function throwFirstError<T extends ItemResult>(results: readonly T[], toContext: (result: T) => ErrorContext): void {
+  const failed = results.find(it => it.error !== 'NONE')
+  if (failed !== undefined) throw new KafkaClientError(failed.error, toContext(failed), failed.message)
+}
+
 /**
  * Manages topics, configurations, groups, offsets and records. A call about several items does what it can for each of them, and
  * then rejects with the first error.
@@ -57,11 +73,13 @@ export class KafkaAdmin {
       ...rest,
       ...(numPartitions === undefined ? {} : { partitions: numPartitions }),
     }))
-    throwFirstError((await createTopics(this.#client, requested)).map(it => ({ ...it, context: { topic: it.name } })))
+    const results = await createTopics(this.#client, requested)
+    throwFirstError(results, ({ name }) => ({ topic: name }))
   }
 
   async deleteTopics(names: readonly string[]): Promise<void> {
-    throwFirstError((await deleteTopics(this.#client, names)).map(it => ({ ...it, context: { topic: it.name } })))
+    const results = await deleteTopics(this.#client, names)
+    throwFirstError(results, ({ name }) => ({ topic: name }))
   }
 
   /** Returns the sorted names of all topics except internal ones. */
@@ -85,13 +103,14 @@ export class KafkaAdmin {
 
   /** Raises the number of partitions. Afterwards, keys may belong to other partitions. */
   async createPartitions(topic: string, totalCount: number): Promise<void> {
-    throwFirstError([{ ...(await createPartitions(this.#client, topic, totalCount)), context: { topic } }])
+    const result = await createPartitions(this.#client, topic, totalCount)
+    throwFirstError([result], () => ({ topic }))
   }
 
   async describeConfigs(resource: ConfigResource): Promise<readonly ConfigEntry[]> {
     const [described] = await describeConfigs(this.#client, [resource])
     if (described === undefined) return []
-    throwFirstError([{ ...described, context: toErrorContext(resource) }])
+    throwFirstError([described], () => toErrorContext(resource))
     return described.configs.map(({ name, value, source, isReadOnly }) => ({
       name,
       value,
@@ -105,7 +124,8 @@ export class KafkaAdmin {
     const changes = Object.entries(values).map(
       ([name, value]) => ({ name, value, operation: value === null ? 'remove' : 'set' }) as const,
     )
-    throwFirstError([{ ...(await alterConfigs(this.#client, resource, changes)), context: toErrorContext(resource) }])
+    const result = await alterConfigs(this.#client, resource, changes)
+    throwFirstError([result], () => toErrorContext(resource))
   }
 
   /** Returns the sorted ids of all groups. */
@@ -127,22 +147,26 @@ export class KafkaAdmin {
 
   /** Deletes groups without members, including their offsets. */
   async deleteConsumerGroups(groupIds: readonly string[]): Promise<void> {
-    throwFirstError((await deleteGroups(this.#client, groupIds)).map(it => ({ ...it, context: { group: it.groupId } })))
+    const results = await deleteGroups(this.#client, groupIds)
+    throwFirstError(results, ({ groupId }) => ({ group: groupId }))
   }
 
   /** Returns the committed offsets of the group. */
   async listConsumerGroupOffsets(groupId: string): Promise<readonly PartitionOffset[]> {
     const committed = await committedOffsets(this.#client, groupId)
+    // The offset is -1 for a partition without a commit.
     return committed.filter(it => it.offset >= 0).map(({ topic, partition, offset }) => ({ topic, partition, offset }))
   }
 
   /** The group must have no members. */
   async alterConsumerGroupOffsets(groupId: string, offsets: readonly OffsetToCommit[]): Promise<void> {
-    throwFirstError(withPartitionContext(await alterGroupOffsets(this.#client, groupId, offsets), groupId))
+    const results = await alterGroupOffsets(this.#client, groupId, offsets)
+    throwFirstError(results, ({ topic, partition }) => ({ topic, partition, group: groupId }))
   }
 
   async deleteConsumerGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
-    throwFirstError(withPartitionContext(await deleteGroupOffsets(this.#client, groupId, partitions), groupId))
+    const results = await deleteGroupOffsets(this.#client, groupId, partitions)
+    throwFirstError(results, ({ topic, partition }) => ({ topic, partition, group: groupId }))
   }
 
   /** Returns the sorted ids of the share groups. */
@@ -161,10 +185,12 @@ export class KafkaAdmin {
     // DeleteGroups deletes a group of any type, so first check that each id belongs to a share group.
     const checks = await Promise.allSettled(groupIds.map(groupId => this.describeShareGroup(groupId)))
     const shareGroupIds = checks.filter(it => it.status === 'fulfilled').map(it => it.value.groupId)
+    // `deleteConsumerGroups` just sends DeleteGroups. The share groups are deleted even if the check of another id has failed.
     await this.deleteConsumerGroups(shareGroupIds)
     for (const check of checks) if (check.status === 'rejected') throw check.reason
   }
 
+  /** A start offset or lag is null if the broker does not know it. */
   async listShareGroupOffsets(groupId: string): Promise<readonly SharePartitionOffset[]> {
     return (await shareOffsets(this.#client, groupId)).map(({ topic, partition, startOffset, lag }) => ({
       topic,
@@ -181,8 +207,8 @@ export class KafkaAdmin {
 
   /** Makes a share group without members forget these topics. */
   async deleteShareGroupOffsets(groupId: string, topics: readonly string[]): Promise<void> {
-    const outcomes = await deleteShareOffsets(this.#client, groupId, topics)
-    throwFirstError(outcomes.map(it => ({ ...it, context: { topic: it.topic, group: groupId } })))
+    const results = await deleteShareOffsets(this.#client, groupId, topics)
+    throwFirstError(results, ({ topic }) => ({ topic, group: groupId }))
   }
 
   /** Returns each partition's start or end offset, or the offset of its first record at or after a timestamp. */
@@ -197,34 +223,14 @@ export class KafkaAdmin {
   /** Deletes all records before these offsets. -1 deletes all records. */
   async deleteRecords(before: readonly PartitionOffset[]): Promise<void> {
     const requested = before.map(({ topic, partition, offset }) => ({ topic, partition, beforeOffset: offset }))
-    throwFirstError(withPartitionContext(await deleteRecords(this.#client, requested)))
+    const results = await deleteRecords(this.#client, requested)
+    throwFirstError(results, ({ topic, partition }) => ({ topic, partition }))
   }
 
   close(): Promise<void> {
     return this.#client.close()
   }
 }
-
-interface ItemResult {
-  readonly error: ClientErrorCode
-  readonly message: string
-  readonly context: ErrorContext
-}
-
-function throwFirstError(outcomes: readonly ItemResult[]): void {
-  const failed = outcomes.find(it => it.error !== 'NONE')
-  if (failed !== undefined) throw new KafkaClientError(failed.error, failed.context, failed.message)
-}
-
-const withPartitionContext = <T extends TopicPartition & Omit<ItemResult, 'context'>>(
-  outcomes: readonly T[],
-  group?: string,
-): readonly ItemResult[] =>
-  outcomes.map(({ topic, partition, error, message }) => ({
-    error,
-    message,
-    context: { topic, partition, ...(group === undefined ? {} : { group }) },
-  }))
 
 function toErrorContext({ type, name }: ConfigResource): ErrorContext {
   if (type === 'topic') return { topic: name }

@@ -10,12 +10,12 @@ import { consumerGroupDescribe } from '../../kafka/protocol/messages/69-consumer
 import { shareGroupDescribe } from '../../kafka/protocol/messages/77-share-group-describe.ts'
 import { listInputTopics } from '../../kafka/protocol/streams-group-parts.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
-import { KafkaClientError, throwOnError } from '../client-error.ts'
+import { type ErrorContext, KafkaClientError, throwOnError } from '../client-error.ts'
 import type { Destination, KafkaClient, RetryOptions } from '../kafka-client.ts'
-import type { ClusterMetadata } from '../metadata/cluster-metadata.ts'
 import { signalOf } from './controller-call.ts'
 import type { GroupType, ListedGroup } from './groups.ts'
-import { findRestoringTasks, partitionsOfTasks, streamsGroupOf } from './streams-group.ts'
+import { streamsGroupOf } from './streams-group.ts'
+import { findStreamsMemberPartitions, listTopicsToCount, readKnownPartitionCounts } from './streams-partitions.ts'
 
 export interface DescribedGroupMember {
   readonly memberId: string
@@ -27,7 +27,7 @@ export interface DescribedGroupMember {
   readonly subscribedTopics: readonly string[]
   readonly subscribedPattern: string | null
   readonly assignment: readonly TopicPartition[]
-  /** The assignment that the member will have after the rebalance. Null for classic groups. */
+  /** The assignment that the member will have after the rebalance. Null for classic and share groups. */
   readonly targetAssignment: readonly TopicPartition[] | null
   /** -1 in classic groups. */
   readonly memberEpoch: number
@@ -49,6 +49,11 @@ export interface GroupDescription {
   readonly coordinatorId: number
 }
 
+type KnownGroupType = Exclude<GroupType, 'unknown'>
+
+/** Each function makes one attempt to describe a group with the API for its type. */
+const describersByType = { consumer: describeConsumer, classic: describeClassic, share: describeShare, streams: describeStreams }
+
 /** The errors with which a broker rejects a request for a group of another type, or for a type that it does not support. */
 const wrongTypeErrors: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION', 'INVALID_REQUEST'])
 
@@ -61,34 +66,25 @@ export async function describeGroup(
   groupId: string,
   options: RetryOptions & { readonly type?: GroupType } = {},
 ): Promise<GroupDescription> {
-  let failure: unknown
-  for (const describe of listDescribers(options.type)) {
+  const typeErrors: KafkaClientError[] = []
+  for (const type of orderTypesToTry(options.type)) {
     try {
-      return await client.retry(() => describe(client, groupId, options), options)
+      return await client.retry(() => describersByType[type](client, groupId, options), options)
     } catch (error) {
       if (!(error instanceof KafkaClientError) || !wrongTypeErrors.has(error.code)) throw error
-      // If every type fails, GROUP_ID_NOT_FOUND is thrown in preference to other errors. It gets a new message, because the broker's says
-      // only that the group is not of this type, which would mislead someone who has misspelled its name.
-      if (error.code === 'GROUP_ID_NOT_FOUND')
-        failure = new KafkaClientError(error.code, { group: groupId }, `Group ${groupId} not found.`)
-      else failure ??= error
+      typeErrors.push(error)
     }
   }
-  throw failure
+  // The broker's message says only that the group is not of the requested type, which would mislead someone who has misspelled its name.
+  if (typeErrors.some(it => it.code === 'GROUP_ID_NOT_FOUND'))
+    throw new KafkaClientError('GROUP_ID_NOT_FOUND', { group: groupId }, `Group ${groupId} not found.`)
+  throw typeErrors[0]
 }
 
-/** Returns the function for each group type, starting with the expected type. */
-function listDescribers(expectedType: GroupType = 'unknown'): readonly Describe[] {
-  const describersByType = {
-    consumer: describeConsumer,
-    classic: describeClassic,
-    share: describeShare,
-    streams: describeStreams,
-  }
-  const describers = Object.values(describersByType)
-  if (expectedType === 'unknown') return describers
-  const expectedDescriber = describersByType[expectedType]
-  return [expectedDescriber, ...describers.filter(it => it !== expectedDescriber)]
+/** Returns all types, starting with the expected one. */
+function orderTypesToTry(expectedType: GroupType = 'unknown'): readonly KnownGroupType[] {
+  const types: readonly KnownGroupType[] = ['consumer', 'classic', 'share', 'streams']
+  return expectedType === 'unknown' ? types : [expectedType, ...types.filter(it => it !== expectedType)]
 }
 
 /**
@@ -99,90 +95,56 @@ export async function describeListedGroups(
   client: KafkaClient,
   groups: readonly ListedGroup[],
 ): Promise<ReadonlyMap<string, GroupDescription>> {
-  const describeAt = async (nodeId: number, type: GroupType, ids: readonly string[]): Promise<GroupDescription[]> => {
-    const destination = { to: 'broker', nodeId } as const
-    if (type === 'consumer') {
-      const reply = await client.send(consumerGroupDescribe, { groupIds: ids, includeAuthorizedOperations: false }, destination)
-      return reply.groups.filter(it => it.errorCode === 0).map(it => toGroupDescription(type, it, nodeId))
-    }
-    if (type !== 'classic') return []
-    const reply = await client.send(describeGroups, { groups: ids, includeAuthorizedOperations: false }, destination)
-    // Older brokers also call a group `Dead` if it has changed its type since the listing.
-    return reply.groups.filter(it => it.errorCode === 0 && it.groupState !== 'Dead').map(it => toClassicDescription(it, nodeId))
-  }
-  const batches = [...groupedBy(groups, it => `${it.coordinatorId} ${it.type}`).values()].map(async batch => {
-    const { coordinatorId, type } = batch[0] as ListedGroup
-    const ids = batch.map(it => it.groupId)
-    return await describeAt(coordinatorId, type, ids).catch(() => [])
-  })
-  const described = (await Promise.all(batches)).flat()
+  const batches = groupedBy(groups, it => `${it.coordinatorId} ${it.type}`)
+  const requests = [...batches.values()].map(async batch => await describeBatch(client, batch).catch(() => []))
+  const described = (await Promise.all(requests)).flat()
   return new Map(described.map(group => [group.groupId, group]))
 }
+
+/** All groups of the batch have the same coordinator and type. */
+async function describeBatch(client: KafkaClient, batch: readonly ListedGroup[]): Promise<GroupDescription[]> {
+  const { coordinatorId, type } = batch[0] as ListedGroup
+  const groupIds = batch.map(it => it.groupId)
+  const destination = { to: 'broker', nodeId: coordinatorId } as const
+  if (type === 'consumer') {
+    const reply = await client.send(consumerGroupDescribe, { groupIds, includeAuthorizedOperations: false }, destination)
+    return reply.groups.filter(it => it.errorCode === 0).map(it => toGroupDescription(type, it, coordinatorId))
+  }
+  if (type !== 'classic') return []
+  const reply = await client.send(describeGroups, { groups: groupIds, includeAuthorizedOperations: false }, destination)
+  // `Dead` groups are left out, because older brokers also report that state for a group whose type has changed since it was listed.
+  return reply.groups
+    .filter(it => it.errorCode === 0 && it.groupState !== 'Dead')
+    .map(it => toClassicDescription(it, coordinatorId))
+}
+
+export const coordinatorOf = (groupId: string): Destination => ({ to: 'coordinator', of: 'group', key: groupId })
 
 /** The error code for a response that lacks the requested group. */
 const unknownServerError = -1
 
-type Describe = (client: KafkaClient, groupId: string, options: RetryOptions) => Promise<GroupDescription>
+/** Returns the only group of a response, or throws its error. */
+function requireGroup<Group extends { readonly errorCode: number; readonly errorMessage: string | null }>(
+  groups: readonly Group[],
+  context: ErrorContext,
+): Group {
+  const group = groups[0]
+  throwOnError(group?.errorCode ?? unknownServerError, context, group?.errorMessage)
+  return group as Group
+}
 
-export const coordinatorOf = (groupId: string): Destination => ({ to: 'coordinator', of: 'group', key: groupId })
-
-const describeConsumer: Describe = async (client, groupId, options) => {
+async function describeConsumer(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(consumerGroupDescribe, body, coordinatorOf(groupId), signalOf(options))
-  const group = reply.groups[0]
-  throwOnError(group?.errorCode ?? unknownServerError, { api: consumerGroupDescribe.name, group: groupId }, group?.errorMessage)
-  return toGroupDescription('consumer', group as NonNullable<typeof group>, await client.coordinator('group', groupId))
+  const group = requireGroup(reply.groups, { api: consumerGroupDescribe.name, group: groupId })
+  return toGroupDescription('consumer', group, await client.coordinator('group', groupId))
 }
 
-const describeShare: Describe = async (client, groupId, options) => {
+async function describeShare(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(shareGroupDescribe, body, coordinatorOf(groupId), signalOf(options))
-  const group = reply.groups[0]
-  throwOnError(group?.errorCode ?? unknownServerError, { api: shareGroupDescribe.name, group: groupId }, group?.errorMessage)
-  return toGroupDescription('share', group as NonNullable<typeof group>, await client.coordinator('group', groupId))
-}
-
-const describeStreams: Describe = async (client, groupId, options) => {
-  const group = await streamsGroupOf(client, groupId, options)
-  const { groupState: state, groupEpoch, assignmentEpoch } = group
-  const inputsBySubtopology = (group.topology?.subtopologies ?? []).map(listInputTopics)
-  const subscribedTopics = [...new Set(inputsBySubtopology.flat())]
-  // A subtopology has as many tasks as its largest input topic has partitions. With inputs of 6 and 3 partitions, task 5 reads
-  // only the first topic. So if a subtopology has several inputs, their metadata is needed to leave out nonexistent partitions.
-  const topicsInMultiInputTasks = new Set(inputsBySubtopology.filter(it => it.length > 1).flat())
-  const needsMetadata = topicsInMultiInputTasks.size > 0 && group.members.length > 0
-  const cluster = needsMetadata ? await client.refresh([...topicsInMultiInputTasks], options) : undefined
-  const exists = (it: TopicPartition) => !topicsInMultiInputTasks.has(it.topic) || mayExist(it, cluster)
-  const members = group.members.map(({ memberId, instanceId, clientId, rackId, memberEpoch, ...member }) => ({
-    memberId,
-    instanceId,
-    clientId,
-    host: member.clientHost,
-    rackId,
-    memberEpoch,
-    subscribedTopics,
-    subscribedPattern: null,
-    assignment: partitionsOfTasks(group, member.assignment).filter(exists),
-    targetAssignment: partitionsOfTasks(group, member.targetAssignment).filter(exists),
-    restoring: partitionsOfTasks(group, findRestoringTasks(member)).filter(exists),
-  }))
-  return {
-    groupId,
-    type: 'streams',
-    protocolType: 'streams',
-    assignor: group.assignorName ?? '',
-    state,
-    groupEpoch,
-    assignmentEpoch,
-    members,
-    coordinatorId: await client.coordinator('group', groupId),
-  }
-}
-
-/** False only if the topic's partition count is known, and too low for this partition. */
-function mayExist({ topic, partition }: TopicPartition, cluster: ClusterMetadata | undefined): boolean {
-  const knownPartitions = cluster?.topics.get(topic)?.partitions ?? []
-  return knownPartitions.length === 0 || partition < knownPartitions.length
+  const group = requireGroup(reply.groups, { api: shareGroupDescribe.name, group: groupId })
+  return toGroupDescription('share', group, await client.coordinator('group', groupId))
 }
 
 type ConsumerOrShareGroup =
@@ -190,6 +152,7 @@ type ConsumerOrShareGroup =
   | ResponseOf<typeof shareGroupDescribe>['groups'][number]
 type MemberAssignment = ConsumerOrShareGroup['members'][number]['assignment']
 
+/** Members of share groups have no instance id, subscribed pattern or target assignment. Those fields become null. */
 function toGroupDescription(type: 'consumer' | 'share', group: ConsumerOrShareGroup, coordinatorId: number): GroupDescription {
   return {
     groupId: group.groupId,
@@ -220,12 +183,44 @@ const listAssignedPartitions = (assignment: MemberAssignment): readonly TopicPar
     partitions.map(partition => ({ topic: topicName, partition })),
   )
 
-const describeClassic: Describe = async (client, groupId, options) => {
+async function describeStreams(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
+  const group = await streamsGroupOf(client, groupId, options)
+  const subscribedTopics = [...new Set((group.topology?.subtopologies ?? []).flatMap(listInputTopics))]
+  // Members are assigned tasks, not partitions. Converting tasks to partitions can require the partition counts of some input topics.
+  const topicsToCount = listTopicsToCount(group)
+  const partitionCounts =
+    topicsToCount.length === 0
+      ? new Map<string, number>()
+      : readKnownPartitionCounts(topicsToCount, await client.refresh(topicsToCount, options))
+  const members = group.members.map(member => ({
+    memberId: member.memberId,
+    instanceId: member.instanceId,
+    clientId: member.clientId,
+    host: member.clientHost,
+    rackId: member.rackId,
+    memberEpoch: member.memberEpoch,
+    subscribedTopics,
+    subscribedPattern: null,
+    ...findStreamsMemberPartitions(group, member, partitionCounts),
+  }))
+  return {
+    groupId,
+    type: 'streams',
+    protocolType: 'streams',
+    assignor: group.assignorName ?? '',
+    state: group.groupState,
+    groupEpoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
+    members,
+    coordinatorId: await client.coordinator('group', groupId),
+  }
+}
+
+async function describeClassic(client: KafkaClient, groupId: string, options: RetryOptions): Promise<GroupDescription> {
   const body = { groups: [groupId], includeAuthorizedOperations: false }
   const reply = await client.send(describeGroups, body, coordinatorOf(groupId), signalOf(options))
-  const group = reply.groups[0]
-  throwOnError(group?.errorCode ?? unknownServerError, { api: describeGroups.name, group: groupId }, group?.errorMessage)
-  return toClassicDescription(group as NonNullable<typeof group>, await client.coordinator('group', groupId))
+  const group = requireGroup(reply.groups, { api: describeGroups.name, group: groupId })
+  return toClassicDescription(group, await client.coordinator('group', groupId))
 }
 
 type ClassicGroup = ResponseOf<typeof describeGroups>['groups'][number]
@@ -236,6 +231,7 @@ function toClassicDescription(group: ClassicGroup, coordinatorId: number): Group
     type: 'classic',
     state: group.groupState,
     protocolType: group.protocolType,
+    // Despite its name, this field has the name of the group's protocol, which for consumers is the assignor.
     assignor: group.protocolData,
     groupEpoch: -1,
     assignmentEpoch: -1,
@@ -270,6 +266,7 @@ function readSubscription(bytes: Uint8Array, protocolType: string) {
     : undefined
 }
 
+/** Decodes a classic member's assignment. It counts as empty if it is unreadable, or if the protocol type is not `consumer`. */
 export function readAssignment(bytes: Uint8Array, protocolType: string): readonly TopicPartition[] {
   if (protocolType !== 'consumer' || bytes.length === 0) return []
   const assignment = tryDecode(() => decodeVersioned(consumerProtocolAssignment, bytes))

@@ -11,6 +11,7 @@ import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
 import { groupByTopic } from './group-by-topic.ts'
 import { throwIfCoordinatorMoved } from './groups.ts'
+import { buildMultiGroupFetch, buildSingleGroupFetch, offsetFetchVersions } from './offset-fetch-request.ts'
 
 export interface CommittedOffset extends TopicPartition {
   /** The offset of the next record to read; -1 if nothing is committed. */
@@ -27,13 +28,6 @@ export interface OffsetFetchOptions extends RetryOptions {
 
 /** Later versions of OffsetFetch and OffsetCommit use topic ids. They are avoided, because a deleted topic would have no name. */
 const lastVersionWithNames = 9
-/** The first version of OffsetFetch that can request all offsets of a group. */
-const firstVersionWithAllTopics = 2
-const firstVersionWithRequireStable = 7
-/** The first version that supports several groups in one request. */
-const firstVersionWithGroups = 8
-/** The fields of an OffsetFetch request that does not come from a member of the group. */
-const asNonMember = { memberId: null, memberEpoch: -1 } as const
 
 /** Reads the committed offsets of a group, for the given partitions or for all that have one. Changes nothing. */
 export async function committedOffsets(
@@ -44,10 +38,10 @@ export async function committedOffsets(
   const context = { api: offsetFetch.name, group: groupId }
   return client.retry(async () => {
     const destination = { to: 'coordinator', of: 'group', key: groupId } as const
-    const sendOptions = { versionMin: firstVersionWithAllTopics, versionMax: lastVersionWithNames, ...signalOf(options) }
+    const sendOptions = { versionMin: offsetFetchVersions.allTopics, versionMax: lastVersionWithNames, ...signalOf(options) }
     const reply = await client.send(
       offsetFetch,
-      version => buildFetchRequest(groupId, options, version),
+      version => buildSingleGroupFetch(groupId, options, version),
       destination,
       sendOptions,
     )
@@ -82,46 +76,27 @@ export async function requestOffsetsAt(
   options: OffsetFetchOptions,
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[] | KafkaClientError>> {
   const sendOptions = {
-    versionMin: firstVersionWithGroups,
+    versionMin: offsetFetchVersions.severalGroups,
     versionMax: lastVersionWithNames,
     ...signalOf(options),
     ...(options.timeoutMs === undefined ? {} : { timeoutMs: options.timeoutMs }),
   }
-  const topics = toRequestedTopics(options.partitions)
-  const groups = groupIds.map(groupId => ({ groupId, ...asNonMember, topics }))
-  const body = { ...offsetFetch.request.zero, groups }
+  const body = buildMultiGroupFetch(groupIds, options)
   const reply = await client.send(offsetFetch, body, { to: 'broker', nodeId: coordinatorId }, sendOptions)
-  const toResult = ({ groupId: group, errorCode, topics }: FetchReply['groups'][number]) =>
-    errorCode === 0 ? toCommittedOffsets(topics) : new KafkaClientError(errorName(errorCode), { api: offsetFetch.name, group })
-  return new Map(reply.groups.map(group => [group.groupId, toResult(group)]))
-}
-
-/** Returns the `topics` field of OffsetFetch, in which null requests all committed offsets. */
-function toRequestedTopics(partitions: readonly TopicPartition[] | undefined) {
-  if (partitions === undefined) return null
-  return groupByTopic(partitions).map(([name, topicPartitions]) => ({
-    name,
-    topicId: zeroUuid,
-    partitionIndexes: topicPartitions.map(it => it.partition),
-  }))
-}
-
-function buildFetchRequest(
-  groupId: string,
-  options: { readonly partitions?: readonly TopicPartition[]; readonly requireStable?: boolean },
-  version: number,
-) {
-  const topics = toRequestedTopics(options.partitions)
-  const body = {
-    ...offsetFetch.request.zero,
-    requireStable: version >= firstVersionWithRequireStable && (options.requireStable ?? false),
-  }
-  if (version < firstVersionWithGroups) return { ...body, groupId, topics }
-  return { ...body, groups: [{ groupId, ...asNonMember, topics }] }
+  return new Map(reply.groups.map(group => [group.groupId, toOffsetsOrError(group)]))
 }
 
 type FetchReply = ResponseOf<typeof offsetFetch>
 type FetchedTopics = FetchReply['topics'] | FetchReply['groups'][number]['topics']
+
+function toOffsetsOrError({
+  groupId,
+  errorCode,
+  topics,
+}: FetchReply['groups'][number]): readonly CommittedOffset[] | KafkaClientError {
+  if (errorCode !== 0) return new KafkaClientError(errorName(errorCode), { api: offsetFetch.name, group: groupId })
+  return toCommittedOffsets(topics)
+}
 
 function toCommittedOffsets(topics: FetchedTopics): readonly CommittedOffset[] {
   return topics.flatMap(({ name, partitions }) =>
@@ -151,43 +126,50 @@ interface CommittingMember {
 
 type CommitOptions = RetryOptions & { readonly member?: CommittingMember }
 
-/** The coordinator writes a request as one batch, and rejects it beyond `message.max.bytes`. */
+type PartitionOutcome = TopicPartition & Outcome
+
+/** The coordinator writes all offsets of a request as one record batch, and rejects the request if that exceeds `message.max.bytes`. */
 const offsetsPerCommit = 2_000
 
 /**
- * Sets committed offsets, and returns one result per partition. Without a member, many offsets are split into several requests.
- * If the first request fails, its error is thrown. If a later one fails, the remaining partitions get an error as their result,
- * so that the caller learns which offsets have been changed.
+ * Sets committed offsets, and returns one result per partition. A member's commit is always one request. Otherwise, a large number of
+ * offsets is split into several requests. If the first request fails, its error is thrown. If a later one fails, the remaining partitions
+ * get an error as their result, so that the caller learns which offsets have been changed.
  */
 export async function alterGroupOffsets(
   client: KafkaClient,
   groupId: string,
   offsets: readonly OffsetToStore[],
   options: CommitOptions = {},
-): Promise<readonly (TopicPartition & Outcome)[]> {
+): Promise<readonly PartitionOutcome[]> {
   const needsSplitting = options.member === undefined && offsets.length > offsetsPerCommit
   if (!needsSplitting) return commitOffsets(client, groupId, offsets, options)
-  const outcomes: (readonly (TopicPartition & Outcome)[])[] = []
+  const outcomes: PartitionOutcome[] = []
   for (let start = 0; start < offsets.length; start += offsetsPerCommit) {
     try {
-      outcomes.push(await commitOffsets(client, groupId, offsets.slice(start, start + offsetsPerCommit), options))
+      const chunk = offsets.slice(start, start + offsetsPerCommit)
+      const chunkOutcomes = await commitOffsets(client, groupId, chunk, options)
+      outcomes.push(...chunkOutcomes)
     } catch (error) {
       const isFirstRequest = start === 0
       if (isFirstRequest || !(error instanceof KafkaClientError)) throw error
-      const failure = { error: 'UNKNOWN_SERVER_ERROR', message: error.message } as const
-      outcomes.push(offsets.slice(start).map(({ topic, partition }) => ({ topic, partition, ...failure })))
-      break
+      return [...outcomes, ...markAsFailed(offsets.slice(start), error)]
     }
   }
-  return outcomes.flat()
+  return outcomes
 }
 
+function markAsFailed(partitions: readonly TopicPartition[], { message }: KafkaClientError): readonly PartitionOutcome[] {
+  return partitions.map(({ topic, partition }) => ({ topic, partition, error: 'UNKNOWN_SERVER_ERROR', message }))
+}
+
+/** Sends one OffsetCommit request, with retries. */
 function commitOffsets(
   client: KafkaClient,
   groupId: string,
   offsets: readonly OffsetToStore[],
   options: CommitOptions,
-): Promise<readonly (TopicPartition & Outcome)[]> {
+): Promise<readonly PartitionOutcome[]> {
   const { member } = options
   const body = {
     ...offsetCommit.request.zero,
@@ -219,7 +201,7 @@ export async function deleteGroupOffsets(
   groupId: string,
   partitions: readonly TopicPartition[],
   options: RetryOptions = {},
-): Promise<readonly (TopicPartition & Outcome)[]> {
+): Promise<readonly PartitionOutcome[]> {
   const topics = groupByTopic(partitions).map(([name, topicPartitions]) => ({
     name,
     partitions: topicPartitions.map(it => ({ partitionIndex: it.partition })),
@@ -237,8 +219,11 @@ type TopicResults = readonly {
   readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[]
 }[]
 
-/** If the coordinator has moved or is still loading, it may report that for only some partitions. The whole request is then sent again. */
-function toOutcomes(topics: TopicResults, groupId: string): readonly (TopicPartition & Outcome)[] {
+/**
+ * Returns the result of each partition. If any partition's error says that the coordinator has moved or is still loading, this throws
+ * instead, so that the caller's `retry` sends the whole request again.
+ */
+function toOutcomes(topics: TopicResults, groupId: string): readonly PartitionOutcome[] {
   for (const { partitions } of topics) for (const { errorCode } of partitions) throwIfCoordinatorMoved(errorCode, groupId)
   return topics.flatMap(({ name, partitions }) =>
     partitions.map(it => ({ topic: name, partition: it.partitionIndex, ...outcomeOf(it.errorCode) })),

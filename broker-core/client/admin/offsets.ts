@@ -2,14 +2,14 @@
 // requested again until the timeout. Example: of 100 partitions, one has no leader. The first attempt gets 99 offsets, and the retries
 // request only the last one, whose result is LEADER_NOT_AVAILABLE if the time runs out.
 import { errorName } from '../../kafka/model/kafka-errors.ts'
-import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
-import type { ResponseOf } from '../../kafka/protocol/api.ts'
+import type { TopicPartition } from '../../kafka/model/ids.ts'
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { listOffsets as listOffsetsApi } from '../../kafka/protocol/messages/02-list-offsets.ts'
 import { type ClientErrorCode, KafkaClientError, ofLeader as toLeaderError } from '../client-error.ts'
 import type { KafkaClient, TopicOptions } from '../kafka-client.ts'
-import type { PartitionMetadata } from '../metadata/cluster-metadata.ts'
 import { groupByTopic } from './group-by-topic.ts'
 import { signalOf } from './controller-call.ts'
+import { lookUpQueriedTopics, planLeaderRequests, type QueryWithEpoch, type RequestToLeader } from './leader-requests.ts'
 
 export type IsolationLevel = 'read_uncommitted' | 'read_committed'
 export const isolationCodes: Readonly<Record<IsolationLevel, number>> = { read_uncommitted: 0, read_committed: 1 }
@@ -32,6 +32,7 @@ export interface OffsetAnswer extends OffsetQuery {
 
 /** ListOffsets uses negative timestamps to request these offsets. */
 const specialTimes = { latest: -1, earliest: -2, maxTimestamp: -3, earliestLocal: -4 } as const
+/** These have no name in `OffsetSpec`, but a caller can pass their values as `timestampMs`. */
 const tieredStorageTimes = { latestTiered: -5, earliestPendingUpload: -6 } as const
 
 /** The first ListOffsets version for each special timestamp. Older brokers would treat it as a time before 1970. */
@@ -44,6 +45,15 @@ const versionsBySpecialTime: Readonly<Record<number, number>> = {
 
 const toTimestamp = (at: OffsetSpec): number => (typeof at === 'string' ? specialTimes[at] : at.timestampMs)
 
+/** The version of ListOffsets that introduced this kind of query. */
+export const versionForOffsetSpec = (at: OffsetSpec): number => versionsBySpecialTime[toTimestamp(at)] ?? 1
+
+export type ListOffsetsOptions = TopicOptions & {
+  readonly isolation?: IsolationLevel
+  /** Makes `latest` the end of the leader's log instead of the high watermark. */
+  readonly includesUnreplicated?: boolean
+}
+
 /**
  * Looks up offsets at the leaders of the partitions, at all brokers at the same time. The answers are in the order of the
  * queries, and each contains the error of its partition. Throws only errors that affect all of them: CANCELLED, CLOSED, no
@@ -54,6 +64,7 @@ export async function listOffsets(
   queries: readonly OffsetQuery[],
   options: ListOffsetsOptions = {},
 ): Promise<readonly OffsetAnswer[]> {
+  // Collects the final `answers` over all attempts, and the `retriableFailures` of the current attempt.
   const outcomes = new QueryOutcomes(client)
   const attempt = async (): Promise<void> => {
     outcomes.retriableFailures.clear()
@@ -64,7 +75,7 @@ export async function listOffsets(
     if (failure !== undefined) throw failure
   }
   await client.retry(attempt, options).catch((error: unknown) => {
-    // When the retries are used up, the failures of single partitions become their results.
+    // When the retries are used up, `retry` throws. If single partitions were still failing, their errors become their results instead.
     const isPartitionFailure =
       error instanceof KafkaClientError && error.code !== 'INCONSISTENT_CLUSTER_ID' && outcomes.retriableFailures.size > 0
     if (!isPartitionFailure) throw error
@@ -72,16 +83,34 @@ export async function listOffsets(
   return queries.map(query => outcomes.toResult(query))
 }
 
-export type ListOffsetsOptions = TopicOptions & {
-  readonly isolation?: IsolationLevel
-  /** Makes `latest` the end of the leader's log instead of the high watermark. */
-  readonly includesUnreplicated?: boolean
+export interface PartitionRange extends TopicPartition {
+  readonly startOffset: number
+  /** The high watermark, or the last stable offset. */
+  readonly endOffset: number
 }
 
+/** Returns the start and end offsets of partitions. Throws the error of the first partition without an answer. */
+export async function offsetRanges(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  options: ListOffsetsOptions = {},
+): Promise<readonly PartitionRange[]> {
+  const offsetsAt = (at: OffsetSpec) =>
+    listOffsets(
+      client,
+      partitions.map(({ topic, partition }) => ({ topic, partition, at })),
+      options,
+    )
+  const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
+  return starts.map((start, index) => {
+    const end = ends[index] as OffsetAnswer
+    for (const result of [start, end]) if (result.error !== 'NONE') throw new KafkaClientError(result.error, result)
+    return { topic: start.topic, partition: start.partition, startOffset: start.offset, endOffset: end.offset }
+  })
+}
+
+/** The error code for a response that lacks a requested partition. */
 const unknownServerErrorCode = -1
-const consumerReplicaId = -1
-/** Kafka's replica id for debugging tools, which may see records above the high watermark. */
-const debuggingReplicaId = -2
 
 const toErrorAnswer = ({ topic, partition, at }: OffsetQuery, error: ClientErrorCode): OffsetAnswer => ({
   topic,
@@ -122,7 +151,7 @@ class QueryOutcomes {
     }
   }
 
-  /** Adds an error for queries of one topic. They share one Error object, because creating 100,000 of them takes seconds. */
+  /** Adds an error for one or more queries of the same topic. They share one Error object, because creating 100,000 takes seconds. */
   addError(queries: readonly OffsetQuery[], code: ClientErrorCode): void {
     const [{ topic, partition }] = queries as [OffsetQuery]
     const failure = new KafkaClientError(code, { topic, partition })
@@ -145,12 +174,6 @@ class QueryOutcomes {
   }
 }
 
-/** Contains the leader's epoch, so that a broker that is no longer the leader returns an error instead of old offsets. */
-interface QueryWithEpoch extends TopicPartition {
-  readonly query: OffsetQuery
-  readonly currentLeaderEpoch: number
-}
-
 /** Makes one attempt: sends each query to the leader of its partition, and adds the results to `outcomes`. */
 async function queryLeaders(
   client: KafkaClient,
@@ -158,92 +181,22 @@ async function queryLeaders(
   outcomes: QueryOutcomes,
   options: ListOffsetsOptions,
 ): Promise<void> {
-  const lookups = groupByTopic(queries).map(async ([topic, topicQueries]) => ({
-    topicQueries,
-    metadata: await lookUpTopic(client, topic, options),
-  }))
-  const byLeader = new Map<number, QueryWithEpoch[]>()
-  for (const { topicQueries, metadata } of await Promise.all(lookups)) {
-    for (const query of topicQueries) {
-      if ('topicError' in metadata) {
-        outcomes.addPermanentError(query, metadata.topicError)
-        continue
-      }
-      const partition = metadata.partitions[query.partition]
-      if (partition === undefined || partition.leaderId < 0) {
-        outcomes.addError([query], explainMissingLeader(partition))
-        continue
-      }
-      const leaderQueries = byLeader.get(partition.leaderId) ?? []
-      leaderQueries.push({ topic: query.topic, partition: query.partition, query, currentLeaderEpoch: partition.leaderEpoch })
-      byLeader.set(partition.leaderId, leaderQueries)
-    }
-  }
-  const requests = [...byLeader].flatMap(([nodeId, leaderQueries]) =>
-    splitRepeatedPartitions(leaderQueries).map(batch => ({ nodeId, batch })),
-  )
-  await Promise.all(requests.map(({ nodeId, batch }) => queryLeader(client, nodeId, batch, outcomes, options)))
-}
-
-function explainMissingLeader(partition: PartitionMetadata | undefined): ClientErrorCode {
-  if (partition === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION'
-  return partition.error === 'NONE' ? 'LEADER_NOT_AVAILABLE' : partition.error
-}
-
-/**
- * A request may contain each partition only once. Several queries for a partition, as for a histogram, are spread over several requests.
- */
-function splitRepeatedPartitions(queries: readonly QueryWithEpoch[]): readonly (readonly QueryWithEpoch[])[] {
-  const batches: QueryWithEpoch[][] = []
-  const timesSeen = new Map<string, number>()
-  for (const query of queries) {
-    const name = partitionName(query.topic, query.partition)
-    const index = timesSeen.get(name) ?? 0
-    timesSeen.set(name, index + 1)
-    batches[index] ??= []
-    batches[index].push(query)
-  }
-  return batches
-}
-
-/** Returns the topic's partitions with their leaders, or the topic's error if retries did not help. */
-async function lookUpTopic(
-  client: KafkaClient,
-  topic: string,
-  options: TopicOptions,
-): Promise<{ readonly partitions: readonly PartitionMetadata[] } | { readonly topicError: ClientErrorCode }> {
-  try {
-    const topicMetadata = await client.topic(topic, options)
-    return { partitions: topicMetadata.partitions }
-  } catch (error) {
-    if (error instanceof KafkaClientError && error.context.topic === topic) return { topicError: error.code }
-    throw error
-  }
+  const topics = await lookUpQueriedTopics(client, queries, options)
+  const { requests, withTopicError, leaderless } = planLeaderRequests(topics)
+  // The lookup of a topic has had its own retries, so its error is final.
+  for (const { query, error } of withTopicError) outcomes.addPermanentError(query, error)
+  for (const { query, error } of leaderless) outcomes.addError([query], error)
+  await Promise.all(requests.map(request => queryLeader(client, request, outcomes, options)))
 }
 
 async function queryLeader(
   client: KafkaClient,
-  nodeId: number,
-  leaderQueries: readonly QueryWithEpoch[],
+  { nodeId, entries }: RequestToLeader<OffsetQuery>,
   outcomes: QueryOutcomes,
   options: ListOffsetsOptions,
 ): Promise<void> {
-  const queries = leaderQueries.map(it => it.query)
-  const { zero: defaultFields } = listOffsetsApi.request
-  const body = {
-    ...defaultFields,
-    replicaId: options.includesUnreplicated === true ? debuggingReplicaId : consumerReplicaId,
-    isolationLevel: isolationCodes[options.isolation ?? 'read_uncommitted'],
-    timeoutMs: client.settings.requestTimeoutMs,
-    topics: groupByTopic(leaderQueries).map(([name, topicQueries]) => ({
-      name,
-      partitions: topicQueries.map(({ partition, currentLeaderEpoch, query }) => ({
-        partitionIndex: partition,
-        currentLeaderEpoch,
-        timestamp: toTimestamp(query.at),
-      })),
-    })),
-  }
+  const queries = entries.map(it => it.query)
+  const body = buildRequest(entries, options, client.settings.requestTimeoutMs)
   try {
     const sendOptions = { versionMin: findVersionNeeded(queries), ...signalOf(options) }
     const response = await client.send(listOffsetsApi, body, { to: 'broker', nodeId }, sendOptions)
@@ -255,37 +208,34 @@ async function queryLeader(
   }
 }
 
+const consumerReplicaId = -1
+/** Kafka's replica id for debugging tools, which may see records above the high watermark. */
+const debuggingReplicaId = -2
+
+function buildRequest(
+  entries: readonly QueryWithEpoch<OffsetQuery>[],
+  options: ListOffsetsOptions,
+  timeoutMs: number,
+): RequestOf<typeof listOffsetsApi> {
+  const { zero: defaultFields } = listOffsetsApi.request
+  return {
+    ...defaultFields,
+    replicaId: options.includesUnreplicated === true ? debuggingReplicaId : consumerReplicaId,
+    isolationLevel: isolationCodes[options.isolation ?? 'read_uncommitted'],
+    timeoutMs,
+    topics: groupByTopic(entries).map(([name, topicEntries]) => ({
+      name,
+      partitions: topicEntries.map(({ partition, currentLeaderEpoch, query }) => ({
+        partitionIndex: partition,
+        currentLeaderEpoch,
+        timestamp: toTimestamp(query.at),
+      })),
+    })),
+  }
+}
+
 const affectsAllQueries = ({ code }: KafkaClientError): boolean =>
   ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(code)
 
-/** The version of ListOffsets that introduced this kind of query. */
-export const versionForOffsetSpec = (at: OffsetSpec): number => versionsBySpecialTime[toTimestamp(at)] ?? 1
-
 const findVersionNeeded = (queries: readonly OffsetQuery[]): number =>
   queries.reduce((version, { at }) => Math.max(version, versionForOffsetSpec(at)), 1)
-
-export interface PartitionRange extends TopicPartition {
-  readonly startOffset: number
-  /** The high watermark, or the last stable offset. */
-  readonly endOffset: number
-}
-
-/** Returns the start and end offsets of partitions. Throws the error of the first partition without an answer. */
-export async function offsetRanges(
-  client: KafkaClient,
-  partitions: readonly TopicPartition[],
-  options: ListOffsetsOptions = {},
-): Promise<readonly PartitionRange[]> {
-  const offsetsAt = (at: OffsetSpec) =>
-    listOffsets(
-      client,
-      partitions.map(({ topic, partition }) => ({ topic, partition, at })),
-      options,
-    )
-  const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
-  return starts.map((start, index) => {
-    const end = ends[index] as OffsetAnswer
-    for (const result of [start, end]) if (result.error !== 'NONE') throw new KafkaClientError(result.error, result)
-    return { topic: start.topic, partition: start.partition, startOffset: start.offset, endOffset: end.offset }
-  })
-}

@@ -17,6 +17,7 @@ import { groupByTopic } from './group-by-topic.ts'
 const unknownServerError = -1
 /** Turns off the duration filter of ListTransactions. */
 const anyDuration = -1
+const firstVersionWithDurationFilter = 1
 
 export interface ListedTransaction {
   readonly transactionalId: string
@@ -40,31 +41,27 @@ export async function listTransactions(
 ): Promise<readonly ListedTransaction[]> {
   // Refreshing the metadata of no topics returns just the brokers.
   const { brokers } = await client.refresh([], options)
+  const requests = [...brokers.keys()].map(nodeId => client.retry(() => listTransactionsAt(client, nodeId, options), options))
+  const transactions = (await Promise.all(requests)).flat()
+  return transactions.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+}
+
+/** Makes one attempt to list the transactional ids that one broker coordinates. */
+async function listTransactionsAt(
+  client: KafkaClient,
+  coordinatorId: number,
+  options: RetryOptions & TransactionFilter,
+): Promise<readonly ListedTransaction[]> {
   const buildBody = (version: number) => ({
     // `zero` has the default value of every field.
     ...listTransactionsApi.request.zero,
     stateFilters: options.states ?? [],
     producerIdFilters: options.producerIds ?? [],
-    durationFilter: version >= 1 ? (options.openMs ?? anyDuration) : anyDuration,
+    durationFilter: version >= firstVersionWithDurationFilter ? (options.openMs ?? anyDuration) : anyDuration,
   })
-  const requests = [...brokers.keys()].map(coordinatorId =>
-    client.retry(async () => {
-      const response = await client.send(
-        listTransactionsApi,
-        buildBody,
-        { to: 'broker', nodeId: coordinatorId },
-        signalOf(options),
-      )
-      throwOnError(response.errorCode, { api: listTransactionsApi.name, broker: `broker ${coordinatorId}` })
-      return response.transactionStates.map(({ transactionState, ...ids }) => ({
-        ...ids,
-        state: transactionState,
-        coordinatorId,
-      }))
-    }, options),
-  )
-  const transactions = (await Promise.all(requests)).flat()
-  return transactions.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+  const response = await client.send(listTransactionsApi, buildBody, { to: 'broker', nodeId: coordinatorId }, signalOf(options))
+  throwOnError(response.errorCode, { api: listTransactionsApi.name, broker: `broker ${coordinatorId}` })
+  return response.transactionStates.map(({ transactionState, ...ids }) => ({ ...ids, state: transactionState, coordinatorId }))
 }
 
 export interface TransactionDescription {
@@ -102,15 +99,15 @@ export async function describeTransaction(
 const idsPerRequest = 500
 
 /**
- * Describes many listed ids with few requests, since each coordinator answers for all of its ids. Ids that have expired or moved to
- * another coordinator since they were listed are missing.
+ * Describes the ids that `listTransactions` has returned, with batched requests to each coordinator. The result leaves out ids that have
+ * expired or moved to another coordinator since they were listed.
  */
 export async function describeListedTransactions(
   client: KafkaClient,
   listed: readonly ListedTransaction[],
   options: RetryOptions = {},
 ): Promise<ReadonlyMap<string, TransactionDescription>> {
-  const byCoordinator = groupValues(
+  const idsByCoordinator = groupValues(
     listed,
     it => it.coordinatorId,
     it => it.transactionalId,
@@ -125,7 +122,7 @@ export async function describeListedTransactions(
         if (state.errorCode === 0) descriptions.set(state.transactionalId, toDescription(state))
     }
   }
-  await Promise.all([...byCoordinator].map(([nodeId, ids]) => describeAt(nodeId, ids)))
+  await Promise.all([...idsByCoordinator].map(([nodeId, ids]) => describeAt(nodeId, ids)))
   return descriptions
 }
 
@@ -188,8 +185,8 @@ export async function describeProducers(
 }
 
 /**
- * The active producers of many partitions that one broker leads, with a single request.
- * Partitions that it no longer leads are missing.
+ * Returns the active producers of many partitions that one broker leads, with a single request. The result leaves out partitions with an
+ * error, such as those that the broker no longer leads.
  */
 export async function describeProducersOn(
   client: KafkaClient,
@@ -225,7 +222,10 @@ const toActiveProducer = (producer: DescribedProducer): ActiveProducer => ({
   transactionStartOffset: producer.currentTxnStartOffset,
 })
 
-/** Aborts a hanging transaction in one partition by writing an ABORT marker (KIP-664), because its coordinator no longer knows it. */
+/**
+ * A transaction is hanging if it is open in a partition, but its coordinator no longer knows it and will never end it. This aborts it by
+ * sending an ABORT marker straight to the partition's leader (KIP-664).
+ */
 export async function abortHangingTransaction(
   client: KafkaClient,
   { topic, partition }: TopicPartition,
@@ -240,7 +240,7 @@ export async function abortHangingTransaction(
     topics: [{ name: topic, partitionIndexes: [partition] }],
     // The reported epoch is -1 if no coordinator has written a marker for this producer yet. Use 0 in that case.
     coordinatorEpoch: Math.max(producer.coordinatorEpoch, 0),
-    // The marker follows the original transaction protocol, in which it need not have a higher epoch than the producer (KIP-1228).
+    // From transaction version 2 on, a marker must have a higher epoch than the producer (KIP-1228). Version 0 accepts the same epoch.
     transactionVersion: 0,
   }
   await client.retry(async () => {
@@ -251,7 +251,7 @@ export async function abortHangingTransaction(
       signalOf(options),
     )
     const code = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? unknownServerError
-    // The message of UNKNOWN_SERVER_ERROR is just its name. Other errors get Kafka's standard text.
+    // UNKNOWN_SERVER_ERROR is reported by its name. For other errors, an undefined message selects Kafka's standard text.
     const message = code === unknownServerError ? errorName(code) : undefined
     throwOnError(code, { api: writeTxnMarkers.name, topic, partition }, message)
   }, options)

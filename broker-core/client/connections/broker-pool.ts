@@ -7,10 +7,12 @@ import type { OutboundConnection } from '../../kafka/wire/outbound-connection.ts
 import { pause } from '../cancel.ts'
 import { type ErrorContext, KafkaClientError } from '../client-error.ts'
 import type { ClientEnv, ClientSettings, ClusterIdentity } from '../client-options.ts'
+import { BrokerHealth } from './broker-health.ts'
 import { brokerOpener } from './broker-opener.ts'
 import { asClientError } from './as-client-error.ts'
 import { addressOf, ClusterGuard, type ClusterGuardPorts, isOtherCluster } from './cluster-guard.ts'
 
+/** The name of the connection that all ordinary requests to a broker share. */
 export const sharedConnection = 'general'
 
 /**
@@ -18,11 +20,6 @@ export const sharedConnection = 'general'
  * poll delays the others.
  */
 const connectionsMax = 256
-
-/** How long other brokers are preferred after a failed attempt to connect. */
-const avoidFailedMs = 5_000
-/** How long other brokers are preferred to one that has left a metadata request unanswered. */
-const avoidUnresponsiveMs = 30_000
 
 /** The longest throttle time that is respected. */
 const throttleMaxMs = 60_000
@@ -46,19 +43,15 @@ export class BrokerPool {
   readonly #settings: ClientSettings
   readonly #env: ClientEnv
   readonly #clusterGuard: ClusterGuard
+  readonly #health: BrokerHealth
   readonly #entries = new Map<string, PoolEntry>()
-  /** The time of the last failed attempt to connect, by address. */
-  readonly #failedAtMs = new Map<string, number>()
-  /** When a broker was found to be unresponsive, by address. Its next response removes the entry. */
-  readonly #unresponsiveAtMs = new Map<string, number>()
-  /** The requests that are waiting for a shared connection or for a response on it, by address. */
-  readonly #pendingCounts = new Map<string, number>()
   #isClosed = false
   #cancelIdleCheck: CancelTimer | undefined
 
   constructor(settings: ClientSettings, env: ClientEnv, cluster: Pick<ClusterGuardPorts, 'onReplaced'>) {
     this.#settings = settings
     this.#env = env
+    this.#health = new BrokerHealth(env.clock)
     const { tls, sasl, clientId, connectTimeoutMs } = settings
     const options = { clientId, requestTimeoutMs: connectTimeoutMs, tls, sasl }
     // The guard opens all connections, and checks that each leads to the same cluster id. `onReplaced` is called if the client switches to
@@ -77,7 +70,35 @@ export class BrokerPool {
     return this.#clusterGuard.identity()
   }
 
-  /** Rejects with INCONSISTENT_CLUSTER_ID if one of these addresses led to another cluster before, and still does. */
+  /** Returns an open connection. Rejects with KafkaClientError. A failed attempt is not kept, so the next call tries again. */
+  async connection(endpoint: Endpoint, name: string, context: ErrorContext): Promise<OutboundConnection> {
+    if (this.#isClosed) throw new KafkaClientError('CLOSED')
+    // At the limit of connections, the shared connection is used instead of the named one.
+    const resolvedName = this.#resolveName(endpoint, name)
+    const entry = this.#findOrOpen(endpoint, resolvedName)
+    entry.usedAtMs = this.#env.clock.monotonicMs()
+    try {
+      const connection = await entry.opening
+      this.#health.noteConnected(endpoint)
+      await this.#waitForThrottle(entry)
+      // The pool may have been closed during the wait. No connection may be opened after that, because nothing would close it.
+      if (this.#isClosed) throw new KafkaClientError('CLOSED')
+      if (connection.isOpen()) return connection
+      // The connection broke while it was idle. Replacing it is safe, because nothing was sent yet. If another call is already opening
+      // the replacement, that one is used.
+      this.#removeEntry(entry)
+      return await this.#findOrOpen(endpoint, resolvedName).opening
+    } catch (error) {
+      if (this.#isClosed) throw new KafkaClientError('CLOSED')
+      this.#health.noteUnreachable(endpoint)
+      throw asClientError(error, context)
+    }
+  }
+
+  /**
+   * Connects again to those of these addresses that have led to another cluster before. Rejects with INCONSISTENT_CLUSTER_ID if one still
+   * does. Other connection errors are ignored.
+   */
   async recheckWrongClusterAddresses(brokers: readonly Endpoint[]): Promise<void> {
     for (const broker of brokers.filter(it => this.#clusterGuard.ledToOtherCluster(it))) {
       await this.connection(broker, sharedConnection, {}).catch((error: unknown) => {
@@ -86,60 +107,24 @@ export class BrokerPool {
     }
   }
 
-  /** Returns an open connection. Rejects with KafkaClientError. A failed attempt is not kept, so the next call tries again. */
-  async connection(endpoint: Endpoint, name: string, context: ErrorContext): Promise<OutboundConnection> {
-    if (this.#isClosed) throw new KafkaClientError('CLOSED')
-    const grantedName = this.#grantName(endpoint, name)
-    const entry = this.#findOrOpen(endpoint, grantedName)
-    entry.usedAtMs = this.#env.clock.monotonicMs()
-    try {
-      const connection = await entry.opening
-      this.#failedAtMs.delete(addressOf(endpoint))
-      await this.#waitForThrottle(entry)
-      // A connection that was opened after `close` would never be closed.
-      if (this.#isClosed) throw new KafkaClientError('CLOSED')
-      if (connection.isOpen()) return connection
-      this.#removeEntry(entry)
-      // The connection broke while it was idle. Opening a new one is not a retry, because nothing was sent yet. Another call may
-      // have started that already.
-      return await this.#findOrOpen(endpoint, grantedName).opening
-    } catch (error) {
-      if (this.#isClosed) throw new KafkaClientError('CLOSED')
-      this.#failedAtMs.set(addressOf(endpoint), this.#env.clock.monotonicMs())
-      throw asClientError(error, context)
-    }
-  }
-
   /** True for some seconds after a broker was unreachable or unresponsive, so that other brokers are tried first. */
   failedRecently(endpoint: Endpoint): boolean {
-    const isWithin = (periodMs: number, atMs: number | undefined) =>
-      atMs !== undefined && this.#env.clock.monotonicMs() - atMs < periodMs
-    const address = addressOf(endpoint)
-    return (
-      isWithin(avoidFailedMs, this.#failedAtMs.get(address)) || isWithin(avoidUnresponsiveMs, this.#unresponsiveAtMs.get(address))
-    )
+    return this.#health.failedRecently(endpoint)
   }
 
+  /** Returns the number of requests that are waiting for the broker's shared connection, or for a response on it. */
   countPending(endpoint: Endpoint): number {
-    return this.#pendingCounts.get(addressOf(endpoint)) ?? 0
+    return this.#health.countPending(endpoint)
   }
 
   /** Counts a request on the broker's shared connection until it settles. */
-  async trackPending<T>(endpoint: Endpoint, request: Promise<T>): Promise<T> {
-    const address = addressOf(endpoint)
-    this.#pendingCounts.set(address, this.countPending(endpoint) + 1)
-    try {
-      return await request
-    } finally {
-      const remainingCount = this.countPending(endpoint) - 1
-      if (remainingCount > 0) this.#pendingCounts.set(address, remainingCount)
-      else this.#pendingCounts.delete(address)
-    }
+  trackPending<T>(endpoint: Endpoint, request: Promise<T>): Promise<T> {
+    return this.#health.trackPending(endpoint, request)
   }
 
-  /** Called for a broker that has not responded to a metadata request, although another broker that was asked later has. */
+  /** Called for a broker that has not responded to a metadata request, although another broker has responded to a later one. */
   noteUnresponsive(endpoint: Endpoint): void {
-    this.#unresponsiveAtMs.set(addressOf(endpoint), this.#env.clock.monotonicMs())
+    this.#health.noteUnresponsive(endpoint)
   }
 
   /**
@@ -147,8 +132,8 @@ export class BrokerPool {
    * throttles this client, nothing is sent for that time (KIP-219).
    */
   noteResponse(endpoint: Endpoint, name: string, throttleTimeMs: number): void {
-    if (this.#unresponsiveAtMs.size > 0) this.#unresponsiveAtMs.delete(addressOf(endpoint))
-    const entry = this.#entries.get(toEntryKey(endpoint, this.#grantName(endpoint, name)))
+    this.#health.noteResponse(endpoint)
+    const entry = this.#entries.get(toEntryKey(endpoint, this.#resolveName(endpoint, name)))
     if (entry === undefined) return
     entry.usedAtMs = this.#env.clock.monotonicMs()
     if (throttleTimeMs <= 0) return
@@ -176,12 +161,14 @@ export class BrokerPool {
     this.#cancelIdleCheck?.()
     const entries = [...this.#entries.values()]
     for (const entry of entries) this.#closeEntry(entry)
+    // Waits until each connection has closed, or has failed to open.
     await Promise.all(entries.map(entry => entry.opening.then(it => it.closed).catch(() => undefined)))
   }
 
   /** Returns the requested name, or that of the shared connection if the limit allows no further connection. */
-  #grantName(endpoint: Endpoint, name: string): string {
-    return this.#entries.size < connectionsMax || this.#entries.has(toEntryKey(endpoint, name)) ? name : sharedConnection
+  #resolveName(endpoint: Endpoint, name: string): string {
+    const isAvailable = this.#entries.size < connectionsMax || this.#entries.has(toEntryKey(endpoint, name))
+    return isAvailable ? name : sharedConnection
   }
 
   #findOrOpen(endpoint: Endpoint, name: string): PoolEntry {
@@ -189,6 +176,7 @@ export class BrokerPool {
     return this.#entries.get(key) ?? this.#open(key, endpoint, name)
   }
 
+  /** Adds an entry, which removes itself when its connection closes or fails to open. */
   #open(key: string, endpoint: Endpoint, name: string): PoolEntry {
     const opening = this.#clusterGuard.connect(endpoint)
     const entry: PoolEntry = { key, name, opening, usedAtMs: this.#env.clock.monotonicMs(), sendAfterMs: 0 }
@@ -204,6 +192,7 @@ export class BrokerPool {
     return entry
   }
 
+  /** Does nothing if a newer connection has already replaced this entry. */
   #removeEntry(entry: PoolEntry): void {
     if (this.#entries.get(entry.key) === entry) this.#entries.delete(entry.key)
   }
@@ -213,6 +202,7 @@ export class BrokerPool {
     entry.opening.then(connection => connection.close()).catch(() => undefined)
   }
 
+  /** Starts the timer that closes idle connections, unless it is already running. */
   #scheduleIdleCheck(): void {
     this.#cancelIdleCheck ??= this.#env.timers.after(this.#settings.idleConnectionMs / 2, () => {
       this.#cancelIdleCheck = undefined

@@ -1,6 +1,7 @@
 // The partition assignors of the classic group protocol: range, roundrobin, sticky and cooperative-sticky. The group's leader runs one of
 // them during each rebalance.
 import type { TopicPartition } from '../../kafka/model/ids.ts'
+import { fillStickyAssignment, withholdMovingPartitions } from './sticky-assignment.ts'
 
 /** What a member of a classic group tells the others about itself. */
 export interface MemberSubscription {
@@ -13,6 +14,7 @@ export interface MemberSubscription {
   readonly generation: number
 }
 
+/** The partitions by member id. */
 export type Assignment = ReadonlyMap<string, readonly TopicPartition[]>
 
 /**
@@ -45,6 +47,17 @@ function compareIds(a: MemberSubscription, b: MemberSubscription): number {
   return idOfA < idOfB ? -1 : 1
 }
 
+function emptyAssignment(members: readonly MemberSubscription[]): Map<string, TopicPartition[]> {
+  return new Map(members.map(it => [it.memberId, []]))
+}
+
+function* allPartitions(partitionCounts: ReadonlyMap<string, number>): Generator<TopicPartition> {
+  for (const topic of [...partitionCounts.keys()].sort()) {
+    for (let partition = 0; partition < (partitionCounts.get(topic) ?? 0); partition++) yield { topic, partition }
+  }
+}
+
+/** Gives each subscriber a consecutive range of every topic's partitions. With 5 partitions, two members get 0 to 2, and 3 and 4. */
 const range: Assignor = {
   name: 'range',
   isCooperative: false,
@@ -65,6 +78,7 @@ const range: Assignor = {
   },
 }
 
+/** Deals out the partitions of all topics to the members in turn. A member is skipped if it does not subscribe to the topic. */
 const roundrobin: Assignor = {
   name: 'roundrobin',
   isCooperative: false,
@@ -84,107 +98,14 @@ const roundrobin: Assignor = {
   },
 }
 
-function emptyAssignment(members: readonly MemberSubscription[]): Map<string, TopicPartition[]> {
-  return new Map(members.map(it => [it.memberId, []]))
-}
-
-function* allPartitions(partitionCounts: ReadonlyMap<string, number>): Generator<TopicPartition> {
-  for (const topic of [...partitionCounts.keys()].sort()) {
-    for (let partition = 0; partition < (partitionCounts.get(topic) ?? 0); partition++) yield { topic, partition }
-  }
-}
-
-const toPartitionKey = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`
-
-/**
- * Decides which member keeps a partition that it claims to own. The claim from the newest generation wins. If two members claim it in that
- * generation, neither keeps it. Returns the member id for each partition key.
- */
-function resolveOwners(
-  members: readonly MemberSubscription[],
-  partitionCounts: ReadonlyMap<string, number>,
-): Map<string, string> {
-  const claims = new Map<string, { readonly memberId: string; readonly generation: number }>()
-  const contested = new Set<string>()
-  for (const member of members) {
-    for (const topicPartition of member.owned) {
-      const { topic, partition } = topicPartition
-      const exists = partition < (partitionCounts.get(topic) ?? 0)
-      if (!exists || !member.topics.includes(topic)) continue
-      const key = toPartitionKey(topicPartition)
-      const rivalClaim = claims.get(key)
-      if (rivalClaim !== undefined && rivalClaim.generation === member.generation) contested.add(key)
-      if (rivalClaim === undefined || rivalClaim.generation < member.generation) {
-        contested.delete(key)
-        claims.set(key, member)
-      }
-    }
-  }
-  for (const key of contested) claims.delete(key)
-  return new Map([...claims].map(([key, { memberId }]) => [key, memberId]))
-}
-
 /** Assigns the partitions as evenly as the subscriptions allow, and moves as few as possible for that. */
 function assignSticky(
   members: readonly MemberSubscription[],
   partitionCounts: ReadonlyMap<string, number>,
 ): Map<string, TopicPartition[]> {
   const assignment = emptyAssignment(members)
-  const ownersByKey = resolveOwners(members, partitionCounts)
-  const unowned: TopicPartition[] = []
-  for (const topicPartition of allPartitions(partitionCounts)) {
-    const owner = ownersByKey.get(toPartitionKey(topicPartition))
-    if (owner === undefined) unowned.push(topicPartition)
-    else assignment.get(owner)?.push(topicPartition)
-  }
-  const sortedMembers = sortMembers(members)
-  for (const topicPartition of unowned) {
-    const member = findLeastLoadedSubscriber(sortedMembers, assignment, topicPartition.topic)
-    if (member !== undefined) assignment.get(member.memberId)?.push(topicPartition)
-  }
-  balance(sortedMembers, assignment)
+  fillStickyAssignment(assignment, sortMembers(members), allPartitions(partitionCounts))
   return assignment
-}
-
-function findLeastLoadedSubscriber(
-  sortedMembers: readonly MemberSubscription[],
-  assignment: ReadonlyMap<string, readonly TopicPartition[]>,
-  topic: string,
-): MemberSubscription | undefined {
-  let best: MemberSubscription | undefined
-  for (const member of sortedMembers) {
-    if (!member.topics.includes(topic)) continue
-    if (best === undefined || countAssigned(assignment, member) < countAssigned(assignment, best)) best = member
-  }
-  return best
-}
-
-const countAssigned = (assignment: ReadonlyMap<string, readonly TopicPartition[]>, member: MemberSubscription): number =>
-  assignment.get(member.memberId)?.length ?? 0
-
-/** Moves single partitions from members with more to members with at least two fewer, until there is no such pair. */
-function balance(sortedMembers: readonly MemberSubscription[], assignment: Map<string, TopicPartition[]>): void {
-  for (;;) {
-    const move = findMove(sortedMembers, assignment)
-    if (move === undefined) return
-    const source = assignment.get(move.from) ?? []
-    source.splice(source.indexOf(move.topicPartition), 1)
-    assignment.get(move.to)?.push(move.topicPartition)
-  }
-}
-
-/** Finds a partition to move, preferably from the most loaded member to the least loaded one. Undefined if the load is balanced. */
-function findMove(sortedMembers: readonly MemberSubscription[], assignment: Assignment) {
-  const mostLoadedFirst = [...sortedMembers].sort((a, b) => countAssigned(assignment, b) - countAssigned(assignment, a))
-  const leastLoadedFirst = [...mostLoadedFirst].reverse()
-  for (const from of mostLoadedFirst) {
-    for (const to of leastLoadedFirst) {
-      if (countAssigned(assignment, from) - countAssigned(assignment, to) < 2) break
-      const topicPartition = assignment.get(from.memberId)?.findLast(it => to.topics.includes(it.topic))
-      if (topicPartition !== undefined) return { from: from.memberId, to: to.memberId, topicPartition }
-    }
-  }
-  return undefined
 }
 
 const sticky: Assignor = { name: 'sticky', isCooperative: false, assign: assignSticky }
@@ -194,17 +115,8 @@ const cooperativeSticky: Assignor = {
   isCooperative: true,
   assign(members, partitionCounts) {
     const assignment = assignSticky(members, partitionCounts)
-    const owners = new Map(
-      members.flatMap(member => member.owned.map(topicPartition => [toPartitionKey(topicPartition), member.memberId] as const)),
-    )
-    for (const [memberId, partitions] of assignment) {
-      // Partitions that another member still owns are assigned in the next rebalance, after it has given them up.
-      const assignable = partitions.filter(topicPartition => {
-        const owner = owners.get(toPartitionKey(topicPartition))
-        return owner === undefined || owner === memberId
-      })
-      assignment.set(memberId, assignable)
-    }
+    // Partitions that another member still owns are assigned in the next rebalance, after it has given them up.
+    withholdMovingPartitions(assignment, members)
     return assignment
   },
 }

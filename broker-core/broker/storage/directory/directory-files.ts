@@ -1,5 +1,11 @@
-import { type Disk, type DiskFile, DiskError, isDiskFull, type LockWait, withLockWait } from '../../../kafka/env/disk.ts'
-import { StorageFailure } from '../partition-log.ts'
+// All disk access of one log directory. Callers name files by path, and never hold a file handle, so they may rename or remove a file at
+// any time. A disk error takes the whole directory offline, and from then on every call throws StorageFailure (DISK-38 in docs/rules).
+// Work that can be repeated later may tolerate a locked file or a full disk instead: see `toleratingLocks` and `toleratingFullDisk`.
+
+import { type Disk, DiskError, type LockWait, withLockWait } from '../../../kafka/env/disk.ts'
+import type { StorageFailure } from '../partition-log.ts'
+import { DiskErrorPolicy } from './disk-error-policy.ts'
+import { OpenFileCache } from './open-file-cache.ts'
 
 const utf8Encoder = new TextEncoder()
 const utf8Decoder = new TextDecoder('utf-8')
@@ -9,74 +15,72 @@ const openFilesMax = 2000
 /** Each background sync holds a file descriptor, and Node's thread pool has only four threads anyway. */
 const backgroundSyncsMax = 4
 const noWait: LockWait = { timeoutMs: 0 }
-/** Scratch files are written by compaction and by periodic checkpoints. Nothing depends on them until they are renamed. */
-const scratchFilePattern = /\.(cleaned|next\.tmp)$/
 
-/**
- * All disk access of one log directory. It keeps a limited number of files open, so callers name files by path and may rename or
- * remove them at any time. The first disk error takes the whole directory offline, and from then on every call throws
- * StorageFailure (DISK-38 in docs/rules). There are two exceptions, which throw DiskError and leave the directory online:
- * - A file that another program has locked (`busy`), as virus scanners do on Windows, inside `toleratingLocks`.
- * - A full disk (`no-space`), inside `toleratingFullDisk` or while a scratch file is written.
- */
 export class DirectoryFiles {
   readonly root: string
   /** Called whenever work has to be tried again because of a locked file. */
   onLocked: ((path: string) => void) | undefined
   readonly #disk: Disk
-  readonly #onFailure: (failure: StorageFailure) => void
-  /** By path. The first entry is closed when the limit is reached. */
-  readonly #openFiles = new Map<string, DiskFile>()
-  readonly #openFilesMax: number
+  /** Its `guard` runs a disk operation, and takes the directory offline if that fails. Writes also pass it the path of their file. */
+  readonly #errors: DiskErrorPolicy
+  readonly #openFiles: OpenFileCache
   /** The number of background syncs that are running or waiting. */
   #syncCount = 0
-  /** The background syncs that are waiting for their turn: at most one for each log and checkpoint. */
+  /** Each function starts a background sync that is waiting for its turn. There is at most one for each log and checkpoint. */
   readonly #waitingSyncs: (() => void)[] = []
-  #toleratesLocks = false
-  #toleratesFullDisk = false
   #isClosed = false
-  #failure: StorageFailure | undefined
 
   constructor(disk: Disk, root: string, onFailure: (failure: StorageFailure) => void, openMax = openFilesMax) {
     this.#disk = disk
     this.root = root
-    this.#onFailure = onFailure
-    this.#openFilesMax = openMax
+    this.#errors = new DiskErrorPolicy(root, { onFailure, onLocked: path => this.onLocked?.(path) })
+    this.#openFiles = new OpenFileCache(disk, openMax)
   }
 
   get failure(): StorageFailure | undefined {
-    return this.#failure
+    return this.#errors.failure
   }
 
-  /** Runs a disk operation, and handles its error. Only writes pass `writtenPath`, because only they may tolerate a full disk. */
-  #guard<T>(work: () => T, writtenPath?: string): T {
-    if (this.#failure !== undefined) throw this.#failure
-    try {
-      return work()
-    } catch (error) {
-      throw this.#handleError(error, this.#toleratesLocks, writtenPath)
-    }
+  /** Takes the directory offline for a problem that was found elsewhere, such as a corrupt checkpoint. */
+  fail(reason: string | DiskError): StorageFailure {
+    return this.#errors.goOffline(typeof reason === 'string' ? new Error(reason) : reason)
+  }
+
+  /**
+   * DISK-39: runs work that the caller will repeat later if another program has locked one of its files. The work then throws DiskError
+   * `busy` at once, without waiting for the lock, and the directory stays online.
+   */
+  toleratingLocks<T>(work: () => T): T {
+    return this.#errors.toleratingLocks(() => withLockWait(this.#disk, noWait, work))
+  }
+
+  /**
+   * DISK-38: runs work that the caller will repeat later if the disk is full. Its writes then throw DiskError `no-space`, and the
+   * directory stays online. A failed rename, or a failed `sync`, still takes the directory offline.
+   */
+  toleratingFullDisk(work: () => void): void {
+    this.#errors.toleratingFullDisk(work)
   }
 
   read(path: string, into: Uint8Array, position: number): number {
-    return this.#guard(() => this.#getOpenFile(path).readAt(into, position))
+    return this.#errors.guard(() => this.#openFiles.open(path).readAt(into, position))
   }
 
   write(path: string, chunks: readonly Uint8Array[], position: number): void {
-    this.#guard(() => this.#getOpenFile(path).writeAt(chunks, position), path)
+    this.#errors.guard(() => this.#openFiles.open(path).writeAt(chunks, position), path)
   }
 
   /** Creates the file unless it exists. */
   create(path: string): void {
-    this.#guard(() => this.#getOpenFile(path), path)
+    this.#errors.guard(() => this.#openFiles.open(path), path)
   }
 
   resize(path: string, sizeBytes: number): void {
-    this.#guard(() => this.#getOpenFile(path).resize(sizeBytes), path)
+    this.#errors.guard(() => this.#openFiles.open(path).resize(sizeBytes), path)
   }
 
   sync(path: string): void {
-    this.#guard(() => this.#getOpenFile(path).sync())
+    this.#errors.guard(() => this.#openFiles.open(path).sync())
   }
 
   /**
@@ -89,21 +93,23 @@ export class DirectoryFiles {
     try {
       if (mustWait) {
         await new Promise<void>(resolve => this.#waitingSyncs.push(resolve))
+        // The file may have been removed during the wait.
         if (this.#isClosed || !this.exists(path)) return
       }
       await this.#syncWithOwnHandle(path, toleratesLocks)
     } finally {
       this.#syncCount--
-      this.#waitingSyncs.shift()?.()
+      const startNextSync = this.#waitingSyncs.shift()
+      startNextSync?.()
     }
   }
 
   async #syncWithOwnHandle(path: string, toleratesLocks: boolean): Promise<void> {
-    const file = this.#guard(() => this.#disk.open(path, 'write'))
+    const file = this.#errors.guard(() => this.#disk.open(path, 'write'))
     try {
       await (toleratesLocks ? this.toleratingLocks(() => file.syncInBackground()) : file.syncInBackground())
     } catch (error) {
-      throw this.#handleError(error, toleratesLocks, path)
+      throw this.#errors.handleError(error, { toleratesLocks, writtenPath: path })
     } finally {
       file.close()
     }
@@ -111,68 +117,69 @@ export class DirectoryFiles {
 
   /** 0 when the file does not exist. */
   sizeOf(path: string): number {
-    return this.#guard(() => {
-      const openFile = this.#openFiles.get(path)
+    return this.#errors.guard(() => {
+      const openFile = this.#openFiles.peek(path)
       if (openFile !== undefined) return openFile.size()
       return this.#disk.exists(path) ? this.#disk.sizeOf(path) : 0
     })
   }
 
   modifiedMs(path: string): number {
-    return this.#guard(() => this.#disk.modifiedMs(path))
+    return this.#errors.guard(() => this.#disk.modifiedMs(path))
   }
   setModifiedMs(path: string, modifiedMs: number): void {
-    this.#guard(() => this.#disk.setModifiedMs(path, modifiedMs))
+    this.#errors.guard(() => this.#disk.setModifiedMs(path, modifiedMs))
   }
 
   exists(path: string): boolean {
-    return this.#guard(() => this.#disk.exists(path))
+    return this.#errors.guard(() => this.#disk.exists(path))
   }
   /** Whether the file has another hard link, for example in a snapshot of the local cluster. */
   isShared(path: string): boolean {
-    return this.#guard(() => this.#disk.isShared(path))
+    return this.#errors.guard(() => this.#disk.isShared(path))
   }
   isDirectory(path: string): boolean {
-    return this.#guard(() => this.#disk.isDirectory(path))
+    return this.#errors.guard(() => this.#disk.isDirectory(path))
   }
   list(path: string): string[] {
-    return this.#guard(() => this.#disk.list(path)).sort()
+    return this.#errors.guard(() => this.#disk.list(path)).sort()
   }
   makeDirectory(path: string): void {
-    this.#guard(() => this.#disk.makeDirectory(path))
+    this.#errors.guard(() => this.#disk.makeDirectory(path))
   }
   syncDirectory(path: string): void {
-    this.#guard(() => this.#disk.syncDirectory(path))
+    this.#errors.guard(() => this.#disk.syncDirectory(path))
   }
 
   rename(from: string, to: string): void {
     this.close(from)
     this.close(to)
-    this.#guard(() => this.#disk.rename(from, to))
+    this.#errors.guard(() => this.#disk.rename(from, to))
   }
 
   renameDirectory(from: string, to: string): void {
     this.closeUnder(from)
-    this.#guard(() => this.#disk.rename(from, to))
+    this.#errors.guard(() => this.#disk.rename(from, to))
   }
 
   remove(path: string): void {
     this.close(path)
-    this.#guard(() => this.#disk.remove(path))
+    this.#errors.guard(() => this.#disk.remove(path))
   }
 
   /** Removes a file or directory that is not open, such as one that was just renamed. A failure takes the directory offline. */
   removeInBackground(path: string): void {
-    this.#guard(() => this.#disk.removeInBackground(path)).catch((error: unknown) => {
+    const removal = this.#errors.guard(() => this.#disk.removeInBackground(path))
+    removal.catch((error: unknown) => {
       if (!(error instanceof DiskError)) throw error
-      if (!this.#isClosed) this.#goOffline(error)
+      if (!this.#isClosed) this.#errors.goOffline(error)
     })
   }
 
   /** The whole file; undefined when it does not exist. */
   readAll(path: string): Uint8Array | undefined {
     if (!this.exists(path)) return undefined
-    return this.#guard(() => {
+    return this.#errors.guard(() => {
       const file = this.#disk.open(path, 'read')
       try {
         const bytes = new Uint8Array(file.size())
@@ -194,7 +201,7 @@ export class DirectoryFiles {
     this.syncDirectory(path.slice(0, path.lastIndexOf('/')))
   }
 
-  /** Like `replaceText`, but durable only after the caller has synced the directory. */
+  /** Like `replaceText`, but does not sync the directory. The caller must do that to make the change durable. */
   replaceTextIn(path: string, content: string): void {
     const temporary = `${path}.tmp`
     this.writeWhole(temporary, utf8Encoder.encode(content), { isDurable: true })
@@ -203,7 +210,8 @@ export class DirectoryFiles {
 
   /**
    * Like `replaceText`, but in the background, for files that are rewritten often. After a crash the old file may come back, but
-   * never a torn one. `isStillWanted` is called before the rename. Rejects with StorageFailure, or DiskError `no-space`.
+   * never a partly written one. The file is left unchanged if `isStillWanted` returns false once the new content is on disk.
+   * Rejects with StorageFailure, or with DiskError `no-space`, which leaves the directory online.
    */
   async replaceTextInBackground(path: string, content: string, isStillWanted: () => boolean): Promise<void> {
     const temporary = `${path}.next.tmp`
@@ -215,7 +223,7 @@ export class DirectoryFiles {
   /** Overwrites the file in place. With `isDurable`, it also syncs the file. */
   writeWhole(path: string, content: Uint8Array, { isDurable }: { readonly isDurable: boolean }): void {
     this.close(path)
-    this.#guard(() => {
+    this.#errors.guard(() => {
       const file = this.#disk.open(path, 'create')
       try {
         file.resize(content.length)
@@ -228,53 +236,18 @@ export class DirectoryFiles {
   }
 
   close(path: string): void {
-    const file = this.#openFiles.get(path)
-    if (file === undefined) return
-    this.#openFiles.delete(path)
-    file.close()
+    this.#openFiles.close(path)
   }
 
   /** Closes all open files below `directory`. */
   closeUnder(directory: string): void {
-    for (const path of [...this.#openFiles.keys()]) if (path.startsWith(`${directory}/`)) this.close(path)
+    this.#openFiles.closeUnder(directory)
   }
 
   /** Closes all files for good. Background syncs that are still waiting are skipped, and failed background removals are ignored. */
   closeAll(): void {
     this.#isClosed = true
-    for (const path of [...this.#openFiles.keys()]) this.close(path)
-  }
-
-  /** Takes the directory offline for a problem that was found elsewhere, such as a corrupt checkpoint. */
-  fail(reason: string | DiskError): StorageFailure {
-    return this.#goOffline(typeof reason === 'string' ? new Error(reason) : reason)
-  }
-
-  /**
-   * DISK-39: runs work that the caller will repeat later if another program has locked one of its files. The work then throws DiskError
-   * `busy` at once, without waiting for the lock, and the directory stays online.
-   */
-  toleratingLocks<T>(work: () => T): T {
-    const previousSetting = this.#toleratesLocks
-    this.#toleratesLocks = true
-    try {
-      return withLockWait(this.#disk, noWait, work)
-    } finally {
-      this.#toleratesLocks = previousSetting
-    }
-  }
-
-  /**
-   * DISK-38: runs work that the caller will repeat later if the disk is full. Its writes then throw DiskError `no-space`, and the
-   * directory stays online. A failed rename, or a failed `sync`, still takes the directory offline.
-   */
-  toleratingFullDisk(work: () => void): void {
-    this.#toleratesFullDisk = true
-    try {
-      work()
-    } finally {
-      this.#toleratesFullDisk = false
-    }
+    this.#openFiles.closeAll()
   }
 
   /**
@@ -283,52 +256,7 @@ export class DirectoryFiles {
    */
   openAll(paths: readonly string[]): void {
     this.toleratingLocks(() => {
-      for (const path of paths) if (this.exists(path)) this.#guard(() => this.#getOpenFile(path).size())
+      for (const path of paths) if (this.exists(path)) this.#errors.guard(() => this.#openFiles.open(path).size())
     })
-  }
-
-  #getOpenFile(path: string): DiskFile {
-    const openFile = this.#openFiles.get(path)
-    if (openFile !== undefined) {
-      // Moves the file to the end of the map, so that it is closed last. Below the limit, no file is closed, so this work is skipped.
-      if (this.#openFiles.size >= this.#openFilesMax) {
-        this.#openFiles.delete(path)
-        this.#openFiles.set(path, openFile)
-      }
-      return openFile
-    }
-    if (this.#openFiles.size >= this.#openFilesMax) this.#closeLeastRecentlyUsed()
-    const file = this.#disk.open(path, 'create')
-    this.#openFiles.set(path, file)
-    return file
-  }
-
-  #closeLeastRecentlyUsed(): void {
-    const [oldest] = this.#openFiles.keys()
-    if (oldest !== undefined) this.close(oldest)
-  }
-
-  /** Takes the directory offline unless the error is tolerated. Returns the error to throw. */
-  #handleError(error: unknown, toleratesLocks: boolean, writtenPath: string | undefined): unknown {
-    if (!(error instanceof DiskError)) return error
-    if (this.#mayFailOnFullDisk(writtenPath) && isDiskFull(error)) return error
-    if (toleratesLocks && error.kind === 'busy') {
-      this.onLocked?.(error.path)
-      return error
-    }
-    return this.#goOffline(error)
-  }
-
-  #mayFailOnFullDisk(writtenPath: string | undefined): boolean {
-    if (writtenPath === undefined) return false
-    return this.#toleratesFullDisk || scratchFilePattern.test(writtenPath)
-  }
-
-  #goOffline(cause: unknown): StorageFailure {
-    if (this.#failure !== undefined) return this.#failure
-    const detail = cause instanceof Error ? cause.message : String(cause)
-    this.#failure = new StorageFailure(this.root, detail, { cause })
-    this.#onFailure(this.#failure)
-    return this.#failure
   }
 }

@@ -1,18 +1,14 @@
-// The steps of opening one log directory at startup: lock it, check `meta.properties`, consume the clean-shutdown marker, and
-// load its logs. Loading also detects lost partitions. For example, a checkpoint has offset 500 for `orders-0`, but that directory is
-// gone. Offsets 0 to 499 are then recorded as missing, so that the new, empty replica is not mistaken for a complete one.
-// Such offsets are known from the checkpoint files and from the journal, a file that gets a line whenever a log starts a new segment.
+// The steps of opening one log directory at startup, in their order: lock it, check its `meta.properties`, remove the clean-shutdown
+// marker, and load its logs. Each log is a subdirectory:
+// - `orders-0` is the partition's current log.
+// - `orders-0.<id>-future` is a future log: the copy that is built while a replica moves here from another log directory.
+// - `orders-0.<id>-delete` is a deleted log whose files have not been removed yet. `orders-0.<id>-stray` is a log that was set aside.
 
 import { uuidFromRandom, zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { type Disk, DiskError, type DiskLock, type ReadableDisk } from '../../../kafka/env/disk.ts'
 import { readSettledView } from '../../../kafka/env/postponed/settled-view.ts'
 import { readWhole } from '../../../kafka/env/whole-file.ts'
-import {
-  baseOffsetsIn,
-  type DirectorySuffix,
-  parsePartitionDirectoryName,
-  partitionDirectoryName,
-} from '../../../kafka/model/file-names.ts'
+import { baseOffsetsIn, parsePartitionDirectoryName, partitionDirectoryName } from '../../../kafka/model/file-names.ts'
 import { CorruptCheckpoint } from './checkpoints.ts'
 import { DirectoryFiles } from './directory-files.ts'
 import type { LogContext } from '../log-context.ts'
@@ -26,23 +22,37 @@ import {
   parsePartitionMetadata,
   partitionMetadataName,
 } from './meta-properties.ts'
-import { DirectoryCheckpoints } from './offset-checkpoints.ts'
 import { StorageFailure } from '../partition-log.ts'
 import { RecoveryReport, type PartitionToScan } from '../recovery/recovery-report.ts'
+import { type DirectoryAtStartup, findExpectedEnd, noteVanishedPartitions } from './vanished-partitions.ts'
 
 export const metadataDirectoryName = '__cluster_metadata-0'
 export const cleanShutdownName = '.kafka_cleanshutdown'
 const noDelayMs = 0
 
+/** Creates the directory if necessary, and locks it against other processes. Throws LogDirectoryRefused or StorageFailure. */
+export function lockDirectory(path: string, env: StorageEnv): DiskLock {
+  let lock: DiskLock | undefined
+  try {
+    claimDirectory(path, env.disk)
+    lock = env.disk.lock(`${path}/.lock`)
+  } catch (error) {
+    if (error instanceof DiskError) throw new StorageFailure(path, error.message, { cause: error })
+    throw error
+  }
+  if (lock === undefined) throw new LogDirectoryRefused(`${path} is in use by another process`)
+  return lock
+}
+
 /**
- * Creates a log directory if it is missing. Formatting and opening both begin here, before they write anything. Throws
- * LogDirectoryRefused for an unformatted directory with entries that a broker would adopt, rename or delete.
+ * Creates a log directory if it is missing, and checks that a broker may use it. Call this before anything is written there. Throws
+ * LogDirectoryRefused if the directory is not formatted, but has entries that a broker would adopt, rename or delete.
  */
 export function claimDirectory(path: string, disk: Disk): void {
   disk.makeDirectory(path, { isPrivate: true })
-  // If another program had a file open, the broker may have postponed renaming or removing it. `readSettledView` returns a view of the disk in
-  // which those changes have already happened.
-  if (isFormatted(path, readSettledView(path, disk))) return
+  // The broker postpones renaming or removing a file while another program has it open, so an earlier run may have left changes undone.
+  const diskAfterPostponedChanges = readSettledView(path, disk)
+  if (isFormatted(path, diskAfterPostponedChanges)) return
   const reservedEntry = disk.list(path).find(name => isReservedEntry(path, name, disk))
   if (reservedEntry !== undefined)
     throw new LogDirectoryRefused(
@@ -61,25 +71,12 @@ function isFormatted(path: string, disk: ReadableDisk): boolean {
 function isReservedEntry(path: string, name: string, disk: Disk): boolean {
   const entry = `${path}/${name}`
   if (!disk.isDirectory(entry)) return name === 'meta.properties'
-  // An interrupted format leaves this directory behind, but without a segment.
+  // A metadata directory without a segment is harmless: it is what an interrupted format leaves behind.
   if (name === metadataDirectoryName) return baseOffsetsIn(disk.list(entry), '.log').length > 0
   return parsePartitionDirectoryName(name) !== undefined
 }
 
-export function lockDirectory(path: string, env: StorageEnv): DiskLock {
-  let lock: DiskLock | undefined
-  try {
-    claimDirectory(path, env.disk)
-    lock = env.disk.lock(`${path}/.lock`)
-  } catch (error) {
-    if (error instanceof DiskError) throw new StorageFailure(path, error.message, { cause: error })
-    throw error
-  }
-  if (lock === undefined) throw new LogDirectoryRefused(`${path} is in use by another process`)
-  return lock
-}
-
-/** Reads or creates `meta.properties`; returns the directory id. */
+/** Checks that `meta.properties` names this cluster and node, and writes it if it is missing or incomplete. Returns the directory id. */
 export function identifyDirectory(files: DirectoryFiles, options: LogDirectoryOptions, env: StorageEnv): string {
   const path = `${options.path}/meta.properties`
   const text = files.readText(path)
@@ -112,19 +109,11 @@ interface FoundPartition {
   readonly name: string
   readonly topic: string
   readonly partition: number
-  /** A future log is the copy that is built while a replica moves here from another log directory. */
   readonly isFuture: boolean
 }
 
-interface DirectoryBeingOpened {
+interface DirectoryBeingOpened extends DirectoryAtStartup {
   readonly options: LogDirectoryOptions
-  /** What all logs of the directory share, such as its `files`, its `journal`, and the record of missing offsets. */
-  readonly context: LogContext
-  readonly checkpoints: DirectoryCheckpoints
-  /** Whether the last shutdown was clean. */
-  readonly wasClean: boolean
-  /** Whether the file system is case-insensitive. */
-  readonly ignoresCase: boolean
 }
 
 /**
@@ -133,8 +122,8 @@ interface DirectoryBeingOpened {
  */
 export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, foundPartition: FoundPartition) => void): void {
   const { options, context } = opening
-  noteMissingDirectories(opening)
-  const partitions = findPartitions(context)
+  noteVanishedPartitions(opening)
+  const partitions = sortOutDirectories(context)
   // The report tracks the progress of recovery, so it needs to know in advance how many bytes each log has to scan.
   const jobs = partitions.map(foundPartition => ({
     foundPartition,
@@ -152,74 +141,19 @@ export function loadLogs(opening: DirectoryBeingOpened, onLoaded: (log: Log, fou
   }
 }
 
-/**
- * DISK-42: returns the highest offset that the log is known to have reached; 0 if nothing is known. The journal has offsets that logs
- * reached after the checkpoints were last written.
- */
-function findExpectedEnd({ checkpoints, context }: DirectoryBeingOpened, name: string): number {
-  const { recoveryPoint = 0, highWatermark = 0 } = checkpoints.offsetsAtStartup(name)
-  return Math.max(recoveryPoint, highWatermark, context.journal.offsetsAtStartup.get(name) ?? 0)
-}
-
-/**
- * DISK-42: records all offsets as missing for each partition whose directory has disappeared. The metadata decides later whether the
- * partition still belongs to this broker.
- */
-function noteMissingDirectories(opening: DirectoryBeingOpened): void {
-  const { checkpoints, context, wasClean } = opening
-  for (const name of listVanishedPartitions(opening)) {
-    const partition = parsePartitionDirectoryName(name)
-    const expectedEnd = findExpectedEnd(opening, name)
-    const isKnownToHaveHadRecords = expectedEnd !== 0
-    if (partition === undefined || !isKnownToHaveHadRecords) continue
-    // The range has at least one offset, so that the loss is recorded even if all records had been deleted.
-    const expectedStart = Math.min(checkpoints.offsetsAtStartup(name).logStartOffset ?? 0, expectedEnd - 1)
-    // Both kinds mean that the end of the log is missing. `open-end` adds that the log may have been even longer, as it can after a crash.
-    const kind = wasClean ? 'end' : 'open-end'
-    context.missingRecords.set(partition, [{ kind, from: expectedStart, to: expectedEnd }])
-  }
-}
-
-/** Returns the partitions that the checkpoints or the journal list, but that have no directory, although the broker did not remove it. */
-function listVanishedPartitions(opening: DirectoryBeingOpened): string[] {
-  const { checkpoints, context, ignoresCase } = opening
-  const journalOffsets = context.journal.offsetsAtStartup
-  const namesOnDisk = listPartitionsOnDisk(opening)
-  const collidingNames = checkpoints.findCaseCollisions()
-  const knownNames = new Set([...checkpoints.partitionsAtStartup(), ...journalOffsets.keys()])
-  return [...knownNames].filter(name => {
-    // The journal records a log that the broker has removed as offset 0.
-    const wasRemoved = journalOffsets.get(name) === 0
-    // On a case-insensitive file system, `orders-0` and `Orders-0` may have shared one directory. An earlier step of the startup has then
-    // renamed it to `…-stray`, so it has not vanished (DISK-41).
-    const wasRenamedAfterCollision = ignoresCase && collidingNames.has(name.toLowerCase())
-    return !namesOnDisk.has(name) && !wasRemoved && !wasRenamedAfterCollision
-  })
-}
-
-/**
- * Returns `<topic>-<partition>` for each current or future log. After a crash, `-delete` directories count too, because the checkpoints
- * may not have been rewritten since the deletion.
- */
-function listPartitionsOnDisk({ context: { files }, wasClean }: DirectoryBeingOpened): Set<string> {
-  const ignoredSuffixes: readonly (DirectorySuffix | undefined)[] = wasClean ? ['-stray', '-delete'] : ['-stray']
-  const directories = files.list(files.root).flatMap(name => parsePartitionDirectoryName(name) ?? [])
-  const countedDirectories = directories.filter(({ suffix }) => !ignoredSuffixes.includes(suffix))
-  return new Set(countedDirectories.map(({ topic, partition }) => partitionDirectoryName(topic, partition)))
-}
-
-/** Lists the current and future logs in the directory. Also schedules the removal of leftover `-delete` directories. */
-function findPartitions(context: LogContext): FoundPartition[] {
+/** Returns the current and future logs to load. Schedules the removal of deleted logs and of redundant future logs. */
+function sortOutDirectories(context: LogContext): FoundPartition[] {
   const { files } = context
-  const partitions = files.list(files.root).flatMap(name => {
+  const partitions: FoundPartition[] = []
+  for (const name of files.list(files.root)) {
+    const path = `${files.root}/${name}`
     const parsed = name === metadataDirectoryName ? undefined : parsePartitionDirectoryName(name)
-    if (parsed === undefined || !files.isDirectory(`${files.root}/${name}`)) return []
-    if (parsed.suffix === '-delete') context.removeLater(`${files.root}/${name}`, noDelayMs)
+    if (parsed === undefined || !files.isDirectory(path)) continue
     const { topic, partition, suffix } = parsed
-    const isFuture = suffix === '-future'
-    const isCurrent = suffix === undefined
-    return isCurrent || isFuture ? [{ name, topic, partition, isFuture }] : []
-  })
+    if (suffix === undefined) partitions.push({ name, topic, partition, isFuture: false })
+    if (suffix === '-future') partitions.push({ name, topic, partition, isFuture: true })
+    if (suffix === '-delete') context.removeLater(path, noDelayMs)
+  }
   const redundantFutureLogs = partitions.filter(candidate => candidate.isFuture && isRedundantFutureLog(candidate, partitions))
   for (const { name } of redundantFutureLogs) context.removeLater(`${files.root}/${name}`, noDelayMs)
   return partitions.filter(candidate => !redundantFutureLogs.includes(candidate))
@@ -260,7 +194,7 @@ function loadPartition(
   const metadata = files.readText(`${directory}/${partitionMetadataName}`)
   const topicId = (metadata === undefined ? undefined : parsePartitionMetadata(metadata)) ?? zeroUuid
   const spec = { topic, partition, topicId, config: options.configOf(topic), directory, ...checkpoints.offsetsAtStartup(name) }
-  // A future log is not checked for losses, because it can copy missing records from the current log.
+  // With an expected end, `loadLog` checks whether records were lost. A future log needs no check: it can copy them from the current log.
   const expectedEndOffset = foundPartition.isFuture ? undefined : findExpectedEnd(opening, name)
   const startedMs = env.clock.monotonicMs()
   const onProgress = (doneBytes: number, totalBytes: number) => {

@@ -3,16 +3,11 @@
 // them and writes the clean-shutdown marker. log-directory-port.ts documents the public methods.
 
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
-import { groupedBy } from '../../../kafka/base/grouped-by.ts'
 import { type DiskLock, DiskError } from '../../../kafka/env/disk.ts'
 import { ignoresCase } from '../../../kafka/env/ignores-case.ts'
 import { PostponingDisk } from '../../../kafka/env/postponed/postponing-disk.ts'
-import {
-  parsePartitionDirectoryName,
-  partitionDirectoryName,
-  suffixedDirectoryName,
-  type DirectorySuffix,
-} from '../../../kafka/model/file-names.ts'
+import { partitionDirectoryName, type DirectorySuffix } from '../../../kafka/model/file-names.ts'
+import { renameSharedDirectoriesToStray } from './case-collisions.ts'
 import { Cleaner } from '../compaction/cleaner.ts'
 import { DelayedRemoval } from './delayed-removal.ts'
 import { DirectoryFiles } from './directory-files.ts'
@@ -24,11 +19,10 @@ import {
   metadataDirectoryName,
   takeCleanShutdownMarker,
 } from './directory-opening.ts'
-import { FutureLogs, type PartitionIdentity } from './future-logs.ts'
+import { FutureLogs } from './future-logs.ts'
 import { createLockWarnings } from './lock-warnings.ts'
 import type { LogContext } from '../log-context.ts'
 import {
-  DirectoryTaken,
   type LogDirectory,
   type LogDirectoryOptions,
   type MaintenanceIntervals,
@@ -41,24 +35,41 @@ import { LogEndJournal } from '../recovery/log-end-journal.ts'
 import { loadLog } from '../recovery/log-loading.ts'
 import type { Log } from '../log.ts'
 import { startMaintenance } from './maintenance.ts'
-import { formatCleanShutdown, formatPartitionMetadata, partitionMetadataName } from './meta-properties.ts'
+import { formatCleanShutdown } from './meta-properties.ts'
 import { MissingRecords } from '../recovery/missing-records.ts'
 import { DirectoryCheckpoints } from './offset-checkpoints.ts'
+import { PartitionDirectories } from './partition-directories.ts'
 import { StorageFailure, type LogConfigInput, type PartitionLog } from '../partition-log.ts'
 import { maintainNow } from './requested-maintenance.ts'
 import { deleteExpired } from '../retention-run.ts'
 import { TailBudget } from '../tail-cache.ts'
 import { runInSteps } from '../work-in-steps.ts'
 import { prepareLogsForSnapshot } from './snapshot-preparation.ts'
-import type { TopicPartition } from '../../../kafka/model/ids.ts'
 
 /** The cache of recent batches can be small, because followers and live consumers are only moments behind. */
 const tailBytesMaxDefault = 2 * 1024 * 1024
 /** The log cleaner's offset map holds about four million keys. It exists only during a pass, and is no larger than that pass needs. */
 const cleanerMapBytesMaxDefault = 128 * 1024 * 1024
 const producerIdExpirationMsDefault = 86_400_000
-/** How long a shutdown waits for the file changes that `PostponingDisk` has postponed. The whole shutdown must take less than 5 s. */
+/** How long a shutdown waits to change files that another program still has open. The whole shutdown must take less than 5 s. */
 const pendingChangesWaitMs = 1_000
+const noDelayMs = 0
+/** What `loadLog` is told about a log that has just been created. */
+const emptyLogState = {
+  recoveryPoint: 0,
+  logStartOffset: 0,
+  highWatermark: 0,
+  firstDirtyOffset: undefined,
+  wasClean: false,
+  isNew: true,
+}
+
+interface LogToCreate {
+  readonly topic: string
+  readonly partition: number
+  readonly topicId: string
+  readonly config: LogConfigInput
+}
 
 /** Opens one `log.dirs` entry and all logs in it. Throws LogDirectoryRefused or StorageFailure. */
 export function openLogDirectory(options: LogDirectoryOptions, env: StorageEnv): LogDirectory {
@@ -66,7 +77,7 @@ export function openLogDirectory(options: LogDirectoryOptions, env: StorageEnv):
   let disk: PostponingDisk | undefined
   try {
     // While another program, such as a virus scanner, has a file open, this disk postpones changes to that file instead of failing.
-    // The callback reports a postponed change that fails later, when `directory` has been created.
+    // If a postponed change fails, the callback takes the directory offline. That happens later, when `directory` has been created.
     disk = new PostponingDisk(options.path, env, error => directory.fail(error))
     const directory: OpenLogDirectory = new OpenLogDirectory(options, env, disk, lock)
     return directory
@@ -80,6 +91,7 @@ export function openLogDirectory(options: LogDirectoryOptions, env: StorageEnv):
 class OpenLogDirectory implements LogDirectory {
   readonly path: string
   readonly directoryId: string
+  /** The broker epoch of the last clean shutdown. If it is undefined, the controller assumes that this broker may have lost records. */
   readonly previousBrokerEpoch: number | undefined
   readonly ignoresCase: boolean
   readonly metadataLogPath: string
@@ -91,14 +103,13 @@ class OpenLogDirectory implements LogDirectory {
   readonly #env: StorageEnv
   readonly #lock: DiskLock
   readonly #files: DirectoryFiles
+  readonly #directories: PartitionDirectories
   readonly #removal: DelayedRemoval
   readonly #context: LogContext
   readonly #cleaner: Cleaner
   readonly #logs = new Map<string, Log>()
   readonly #futures: FutureLogs
   #stopMaintenance: (() => void) | undefined
-  /** Whether partition directories were created since the last sync of this directory. An earlier run may have left some. */
-  #hasUnsyncedDirectories = true
   #isClosed = false
 
   constructor(options: LogDirectoryOptions, env: StorageEnv, disk: PostponingDisk, lock: DiskLock) {
@@ -110,33 +121,28 @@ class OpenLogDirectory implements LogDirectory {
     this.#files = new DirectoryFiles(disk, options.path, failure => this.#reportFailure(failure))
     this.#files.onLocked = createLockWarnings(env)
     this.#removal = new DelayedRemoval(this.#files, env.clock, env.timers)
+
     this.directoryId = identifyDirectory(this.#files, options, env)
     this.ignoresCase = ignoresCase(options.path, this.#files)
     const cleanShutdownEpoch = takeCleanShutdownMarker(this.#files)
     const wasClean = cleanShutdownEpoch !== undefined
+
     this.checkpoints = new DirectoryCheckpoints(this.#files, () => this.#logsAndFutures())
+    this.#directories = new PartitionDirectories(this.#files, this.checkpoints, env, options.nodeId)
     this.missingRecords = new MissingRecords(this.#files, env.timers)
     // The journal records how far logs have grown since the checkpoints were last written, so that lost records can be detected.
     const journal = new LogEndJournal(this.#files, wasClean, () => this.checkpoints.writeAll())
     this.#context = this.#createContext(journal)
     this.#cleaner = new Cleaner(this, this.#context, options.cleanerMapBytesMax ?? cleanerMapBytesMaxDefault)
-    this.#futures = new FutureLogs({
-      path: this.path,
-      files: this.#files,
-      context: this.#context,
-      uniqueHex: () => this.#createRandomHex(),
-      makePartitionDirectory: (directory, identity) => this.#makePartitionDirectory(directory, identity),
-      writeCheckpoints: () => this.checkpoints.writeAll(),
-      // A discarded future log is removed with a delay of 0 ms.
-      discard: log => this.#removal.add(this.#closeAndRename(log, '-delete'), 0),
-    })
+    this.#futures = this.#createFutureLogs()
+
     this.metadataLogPath = `${this.path}/${metadataDirectoryName}`
     this.#files.makeDirectory(this.metadataLogPath)
-    if (this.ignoresCase) this.#renameSharedDirectoriesToStray()
+    if (this.ignoresCase) renameSharedDirectoriesToStray(this.#context, this.checkpoints, options.nodeId)
     this.#loadLogs(wasClean)
-    // A loss cannot be ruled out if the checkpoints with the earlier log ends are missing.
+    this.#storeLoadedLogEnds(wasClean)
+    // Losses are found by comparing the logs with their checkpoints. So if the checkpoint files are gone, a loss cannot be ruled out.
     const isKnownToBeIntact = !this.#hasUnreportedLosses() && this.checkpoints.hadLogEndFilesAtStartup
-    // Without a previous epoch, the controller treats the start as unclean, which is right if records may be missing.
     this.previousBrokerEpoch = isKnownToBeIntact ? cleanShutdownEpoch : undefined
   }
 
@@ -149,10 +155,10 @@ class OpenLogDirectory implements LogDirectory {
       tailBudget: new TailBudget(options.tailBytesMax ?? tailBytesMaxDefault),
       journal,
       missingRecords: this.missingRecords,
-      newStrayPath: log => this.#createUniquePath(log, '-stray'),
+      newStrayPath: log => this.#directories.createUniquePath(log, '-stray'),
       producerIdExpirationMs: () => options.producerIdExpirationMs?.() ?? producerIdExpirationMsDefault,
       removeLater: (path, delayMs) => this.#removal.add(path, delayMs),
-      makeNamesDurable: () => this.#makeNamesDurable(),
+      makeNamesDurable: () => this.#directories.makeNamesDurable(),
       writeRecoveryPoints: () => this.checkpoints.writeRecoveryPoints(),
       writeHighWatermarks: () => this.checkpoints.writeHighWatermarks(),
       writeCleanerOffsets: () => this.checkpoints.writeCleanerOffsets(),
@@ -161,6 +167,21 @@ class OpenLogDirectory implements LogDirectory {
       noteLogStartMoved: () => this.checkpoints.noteLogStartMoved(),
       flushLogStartOffsets: () => this.checkpoints.flushLogStartOffsets(),
     }
+  }
+
+  #createFutureLogs(): FutureLogs {
+    return new FutureLogs({
+      path: this.path,
+      files: this.#files,
+      context: this.#context,
+      uniqueHex: () => this.#directories.createRandomHex(),
+      makePartitionDirectory: (directory, identity) => this.#directories.create(directory, identity),
+      writeCheckpoints: () => this.checkpoints.writeAll(),
+      discard: log => {
+        const deletedPath = this.#closeAndRename(log, '-delete')
+        this.#removal.add(deletedPath, noDelayMs)
+      },
+    })
   }
 
   #loadLogs(wasClean: boolean): void {
@@ -173,16 +194,22 @@ class OpenLogDirectory implements LogDirectory {
       })
       missingRecords.flush()
     } finally {
-      // Cancels any scheduled write, because the directory is unlocked if loading has failed.
+      // Recording a loss schedules a write. If loading has failed, that write must not happen, because the directory is then unlocked.
       missingRecords.stop()
     }
+  }
+
+  /** Updates the checkpoints and the journal to where the logs end after loading. */
+  #storeLoadedLogEnds(wasClean: boolean): void {
+    const { checkpoints } = this
     if (!wasClean || this.#hasUnreportedLosses()) {
       // A log may now end below its checkpointed offsets. Lower those, or the next records would count as already flushed and committed.
       checkpoints.writeRecoveryPoints()
       if (checkpoints.hadHighWatermarksAtStartup) checkpoints.writeHighWatermarks()
     }
     // After a clean shutdown, the checkpoints already have the exact log ends. Otherwise the journal starts with the recovered ones.
-    this.#context.journal.reset(wasClean ? [] : [...this.#logs].map(([name, log]) => [name, log.logEndOffset]))
+    if (wasClean) this.#context.journal.reset([])
+    else this.#context.journal.reset([...this.#logs].map(([name, log]) => [name, log.logEndOffset]))
   }
 
   /** A `reported-gap` is an old loss that no replica could repair, so it does not count again. */
@@ -202,7 +229,7 @@ class OpenLogDirectory implements LogDirectory {
     return this.#logs.get(partitionDirectoryName(topic, partition))
   }
 
-  createLog(spec: { topic: string; partition: number; topicId: string; config: LogConfigInput }): PartitionLog {
+  createLog(spec: LogToCreate): PartitionLog {
     const existingLog = this.log(spec.topic, spec.partition)
     if (existingLog?.topicId === spec.topicId) {
       existingLog.reconfigure(spec.config)
@@ -210,26 +237,22 @@ class OpenLogDirectory implements LogDirectory {
     }
     // A log that has lost its `partition.metadata` has no topic id, and is assumed to belong to this topic.
     if (existingLog?.topicId === zeroUuid) {
-      this.#writePartitionMetadata(existingLog.directory, spec.topicId)
+      this.#directories.writeTopicId(existingLog.directory, spec.topicId)
       existingLog.adoptTopicId(spec.topicId)
       existingLog.reconfigure(spec.config)
       return existingLog
     }
     // Any other existing log belongs to an earlier topic with the same name.
     if (existingLog !== undefined) this.renameToStray(spec.topic, spec.partition)
-    this.#requireFreeName(spec)
+    return this.#createEmptyLog(spec)
+  }
+
+  #createEmptyLog(spec: LogToCreate): Log {
+    this.#directories.requireFreeName(spec)
     const name = partitionDirectoryName(spec.topic, spec.partition)
     const directory = `${this.path}/${name}`
-    this.#makePartitionDirectory(directory, spec)
-    const newLogState = {
-      recoveryPoint: 0,
-      logStartOffset: 0,
-      highWatermark: 0,
-      firstDirtyOffset: undefined,
-      wasClean: false,
-      isNew: true,
-    }
-    const log = loadLog({ ...spec, directory, ...newLogState }, this.#context)
+    this.#directories.create(directory, spec)
+    const log = loadLog({ ...spec, directory, ...emptyLogState }, this.#context)
     this.#logs.set(name, log)
     return log
   }
@@ -253,7 +276,7 @@ class OpenLogDirectory implements LogDirectory {
     return this.#futures.get(topic, partition)
   }
   openFuture(current: PartitionLog, config: LogConfigInput): PartitionLog {
-    this.#requireFreeName(current)
+    this.#directories.requireFreeName(current)
     return this.#futures.open(current, config)
   }
   copyToFuture(current: PartitionLog, maxBytes: number): number {
@@ -263,7 +286,7 @@ class OpenLogDirectory implements LogDirectory {
     this.#futures.flushAhead(topic, partition)
   }
   promoteFuture(spec: { topic: string; partition: number; config: LogConfigInput; current?: PartitionLog }): PartitionLog {
-    this.#requireFreeName(spec)
+    this.#directories.requireFreeName(spec)
     const log = this.#futures.promote(spec)
     this.#logs.set(partitionDirectoryName(spec.topic, spec.partition), log)
     return log
@@ -287,7 +310,7 @@ class OpenLogDirectory implements LogDirectory {
   }
 
   runCompaction(): void {
-    // The cleaner works in steps. With 'now', it syncs files at once instead of in the background.
+    // The cleaner is a generator, and each iteration does one step of its work. With 'now', it syncs files at once, not in the background.
     for (const step of this.#cleaner.cleanAll('now')) {
       const isAnotherPassRunning = step === 'wait'
       if (this.#isClosed || isAnotherPassRunning) return
@@ -335,13 +358,6 @@ class OpenLogDirectory implements LogDirectory {
     if (this.#isClosed) return
     this.#stopBackgroundWork()
     this.#release()
-  }
-
-  /** Syncs this directory, so that new partition directories survive a power failure. */
-  #makeNamesDurable(): void {
-    if (!this.#hasUnsyncedDirectories) return
-    this.#files.syncDirectory(this.path)
-    this.#hasUnsyncedDirectories = false
   }
 
   #stopBackgroundWork(): void {
@@ -392,82 +408,9 @@ class OpenLogDirectory implements LogDirectory {
   #closeAndRename(log: Log, suffix: DirectorySuffix): string {
     const { topic, partition } = log
     log.abandon()
+    // Without this entry in the journal, the next startup could report the log's records as lost.
     if (log.logEndOffset > 0) this.#context.journal.noteRemoved(partitionDirectoryName(topic, partition))
-    const path = this.#createUniquePath(log, suffix)
-    this.#files.renameDirectory(log.directory, path)
-    this.#files.syncDirectory(this.path)
-    return path
-  }
-
-  /** For example, `orders-0.<32 hex digits>-delete`. */
-  #createUniquePath({ topic, partition }: TopicPartition, suffix: DirectorySuffix): string {
-    return `${this.path}/${suffixedDirectoryName(topic, partition, this.#createRandomHex(), suffix)}`
-  }
-
-  #createRandomHex(): string {
-    return [...this.#env.random.bytes(16)].map(byte => byte.toString(16).padStart(2, '0')).join('')
-  }
-
-  /**
-   * DISK-41: on a case-insensitive file system, partitions such as `orders-0` and `Orders-0` may both have written to one directory.
-   * Their batches overlap, so recovery would truncate everything after the first overlap. Such directories are renamed to `-stray`.
-   */
-  #renameSharedDirectoriesToStray(): void {
-    const strayPaths = this.#listSharedDirectories().map(({ topic, partition }) => {
-      const strayPath = this.#createUniquePath({ topic, partition }, '-stray')
-      this.#files.renameDirectory(`${this.path}/${partitionDirectoryName(topic, partition)}`, strayPath)
-      return strayPath
-    })
-    if (strayPaths.length === 0) return
-    this.#files.syncDirectory(this.path)
-    this.#env.logger.write('warn', 'log.set-aside', {
-      broker: this.#options.nodeId,
-      directory: strayPaths[0],
-      count: strayPaths.length,
-    })
-  }
-
-  /** Finds the partitions that the checkpoints list in several spellings, but that have only one directory. */
-  #listSharedDirectories(): TopicPartition[] {
-    const collidingNames = this.checkpoints.findCaseCollisions()
-    if (collidingNames.size === 0) return []
-    const allDirectories = this.#files.list(this.path).flatMap(name => parsePartitionDirectoryName(name) ?? [])
-    const logDirectories = allDirectories.filter(({ suffix }) => suffix === undefined || suffix === '-future')
-    const byLowerCaseName = groupedBy(logDirectories, ({ topic, partition }) =>
-      partitionDirectoryName(topic, partition).toLowerCase(),
-    )
-    return [...collidingNames].flatMap(name => {
-      const directories = byLowerCaseName.get(name) ?? []
-      // The directory of a future log has a unique name, so it is never shared.
-      const isShared = directories.length === 1 && directories[0]?.suffix !== '-future'
-      return isShared ? directories : []
-    })
-  }
-
-  /**
-   * DISK-40: throws DirectoryTaken if the partition's directory exists, perhaps in another letter case. The file system is asked,
-   * because only it knows which names it treats as equal.
-   */
-  #requireFreeName({ topic, partition }: Omit<PartitionIdentity, 'topicId'>): void {
-    const name = partitionDirectoryName(topic, partition)
-    if (!this.#files.exists(`${this.path}/${name}`)) return
-    const existingName = this.#files.list(this.path).find(entry => entry.toLowerCase() === name.toLowerCase()) ?? name
-    const directory = `${this.path}/${existingName}`
-    this.#env.logger.write('error', 'log.directory-taken', { broker: this.#options.nodeId, partition: name, directory })
-    throw new DirectoryTaken(`${directory} does not belong to ${name}`)
-  }
-
-  #makePartitionDirectory(directory: string, { topic, partition, topicId }: PartitionIdentity): void {
-    // The checkpoints may still list a deleted partition of this name. After a crash, its offsets would be applied to the new log.
-    if (this.checkpoints.hasEntry(topic, partition)) this.checkpoints.writeAll()
-    this.#files.makeDirectory(directory)
-    this.#hasUnsyncedDirectories = true
-    this.#writePartitionMetadata(directory, topicId)
-  }
-
-  #writePartitionMetadata(directory: string, topicId: string): void {
-    const bytes = new TextEncoder().encode(formatPartitionMetadata(topicId))
-    this.#files.writeWhole(`${directory}/${partitionMetadataName}`, bytes, { isDurable: false })
+    return this.#directories.renameWithSuffix(log, suffix)
   }
 
   *#logsAndFutures(): Generator<Log> {

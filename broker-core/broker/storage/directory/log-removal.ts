@@ -1,22 +1,23 @@
 // Everything that removes records from a log: truncation, retention, and the replacement of segments after compaction. If a truncation
 // removes committed records, they are backed up in a `-stray` directory. For example, a follower with high watermark 120 must truncate
 // to 100. Offsets 100 to 119 were committed, so the removed records are backed up, and an error is logged.
-// Removing records also updates the state that goes with them in `LogState`:
-// - `epochs` is the leader epoch cache, and `tail` is an in-memory cache of the newest batches.
-// - `producers` is the producer state, which is rebuilt from the producer `snapshots` and the segments.
-// - `durability` tracks the recovery point, and `copying` tracks a move of the log to another log directory.
-// - `generation` is a counter. Incrementing it tells long-running work, such as compaction, that the segments have changed.
+//
+// Removing records also updates the log's leader epoch cache (`epochs`), its in-memory cache of the newest batches (`tail`), and its
+// producer state, which is rebuilt from the producer `snapshots` and the segments. Incrementing `generation` tells long-running work, such
+// as compaction, that the segments have changed.
 
 import { isDiskFull } from '../../../kafka/env/disk.ts'
-import { cleanedSuffix, deletedSuffix, swapSuffix } from '../../../kafka/model/file-names.ts'
 import { TruncationBackup } from '../recovery/truncation-backup.ts'
-import type { LogContext } from '../log-context.ts'
 import { advanceLogStartOffset, assertOpen, type LogState } from '../log-state.ts'
 import { roll } from '../log-writing.ts'
 import { describeRanges } from '../recovery/missing-ranges.ts'
 import { countToDelete } from '../retention.ts'
 import { deleteSegmentFiles, loadSegment, startSegment } from '../segments/segment-files.ts'
 import type { Segment } from '../segments/segment.ts'
+import { swapSegmentFiles } from './segment-swap.ts'
+
+/** Segments are removed in this order, so that a crash leaves no gap in the middle of the log. */
+const orderNewestFirst = (segments: readonly Segment[]): Segment[] => [...segments].reverse()
 
 /**
  * Removes the records from `offset` on. Committed records are backed up and reported (DISK-44 in docs/rules), unless the user has accepted
@@ -29,11 +30,13 @@ export function truncateTo(log: LogState, offset: number): void {
   const isFutureLog = log.directory.endsWith('-future')
   const needsBackup = removesCommittedRecords && !log.config.allowsUncleanElection && !isFutureLog
   if (!needsBackup) return removeFrom(log, offset)
-  const directory = truncateWithBackup(log, offset)
-  if (directory === undefined) return
+  const backupDirectory = truncateWithBackup(log, offset)
+  if (backupDirectory !== undefined) reportRemovedRecords(log, committedRange, backupDirectory)
+}
+
+function reportRemovedRecords(log: LogState, range: { readonly from: number; readonly to: number }, directory: string): void {
   const { topic, partition } = log
-  const lostEndOfLog = { kind: 'end', ...committedRange } as const
-  const offsets = describeRanges([lostEndOfLog])
+  const offsets = describeRanges([{ kind: 'end', ...range }])
   log.context.env.logger.write('error', 'log.committed-records-removed', { topic, partition, offsets, directory })
 }
 
@@ -42,21 +45,22 @@ export function truncateWithBackup(log: LogState, offset: number): string | unde
   assertOpen(log)
   openFilesForReload(log, offset)
   const backup = new TruncationBackup(log.context, log)
-  const { first: firstSegment } = log.segments
-  const containingSegment = log.segments.from(offset)[0] ?? firstSegment
-  const isWholeLog = offset <= firstSegment.baseOffset
-  // A segment that is removed only in part has that part copied to the backup. Segments that are removed entirely are moved there.
-  const firstRemovedBatch = isWholeLog ? undefined : containingSegment.locate(offset)
-  if (firstRemovedBatch !== undefined)
-    backup.copyTail(containingSegment, firstRemovedBatch.position, firstRemovedBatch.baseOffset)
-  const removedSegments = log.segments.all.filter(segment => isWholeLog || segment.baseOffset > offset)
-  backup.moveSegments(orderNewestFirst(removedSegments))
+  const removesAllSegments = offset <= log.segments.first.baseOffset
+  if (removesAllSegments) backup.moveSegments(orderNewestFirst(log.segments.all))
+  else backUpEndOfLog(log, offset, backup)
   removeFrom(log, offset)
   return backup.directory
 }
 
-/** Segments are removed in this order, so that a crash leaves no gap in the middle of the log. */
-const orderNewestFirst = (segments: readonly Segment[]): Segment[] => [...segments].reverse()
+/** Copies the end of the segment that contains `offset` to the backup, and moves all later segments there. */
+function backUpEndOfLog({ segments }: LogState, offset: number, backup: TruncationBackup): void {
+  const containingSegment = segments.from(offset)[0] ?? segments.first
+  const firstRemovedBatch = containingSegment.locate(offset)
+  if (firstRemovedBatch !== undefined)
+    backup.copyTail(containingSegment, firstRemovedBatch.position, firstRemovedBatch.baseOffset)
+  const laterSegments = segments.all.filter(segment => segment.baseOffset > offset)
+  backup.moveSegments(orderNewestFirst(laterSegments))
+}
 
 /** Opens the files from which the producer state is rebuilt after a truncation, so that a locked file fails before any change. */
 function openFilesForReload(log: LogState, offset: number): void {
@@ -76,13 +80,19 @@ function removeFrom(log: LogState, offset: number): void {
     truncateFullyAndStartAt(log, offset)
     return
   }
+  truncateInsideLog(log, offset)
+}
+
+/** Handles the usual case of `removeFrom`: `offset` is after the start of the first segment, and before the log end. */
+function truncateInsideLog(log: LogState, offset: number): void {
   openFilesForReload(log, offset)
   log.generation++
   truncateSegments(log, offset)
   log.tail.truncateTo(offset)
   // The log ends after its last batch, as it would after a restart. That can be below `offset` if compaction has left a gap.
   log.logEndOffset = log.segments.active.nextOffset()
-  // Such a gap can even put the log end below the log start offset. The log then starts again, empty, at its start offset.
+  // Example: the log starts at 50, and compaction has removed 40 to 69. After a truncation to 60, the last batch ends at 40, below the
+  // log start. The log then starts again, empty, at 50.
   const hasOnlyDeletedRecordsLeft = log.logEndOffset < log.logStartOffset && offset >= log.logStartOffset
   if (hasOnlyDeletedRecordsLeft) {
     truncateFullyAndStartAt(log, log.logStartOffset)
@@ -115,11 +125,40 @@ export function truncateFullyAndStartAt(log: LogState, offset: number): void {
   log.logStartOffset = offset
   log.logEndOffset = offset
   log.highWatermark = offset
-  // If the log is being moved to another directory, its copy must start over. A truncation to offset 0 discards all of it.
+  // If the log is being copied to another log directory, the copy must start over. Reporting a truncation to offset 0 achieves that.
   log.copying.truncated(0)
   log.snapshots.removeAll()
   log.producers.clear()
   rewriteEpochCheckpoint(log)
+}
+
+/** Makes a truncation durable. Otherwise removed records could reappear among newer ones after a power failure. */
+function syncTruncation(log: LogState): void {
+  log.context.files.sync(log.segments.active.logPath)
+  log.context.files.syncDirectory(log.directory)
+}
+
+/** Lowers every offset and checkpoint of the log that lies above `offset`. */
+function lowerOffsetsTo(log: LogState, offset: number): void {
+  // If the log is being copied to another log directory, the copy must repeat this truncation.
+  log.copying.truncated(offset)
+  log.epochs.truncateFromEnd(offset)
+  // The journal stores each log's end offset. If it kept the higher one, this truncation would look like data loss after a restart.
+  log.context.journal.noteTruncated(log.name, offset)
+  if (log.highWatermark > offset) {
+    log.highWatermark = offset
+    log.context.writeHighWatermarks()
+  }
+  if (log.logStartOffset > offset) {
+    log.logStartOffset = offset
+    log.context.writeLogStartOffsets()
+  }
+  if (log.firstDirtyOffset !== undefined && log.firstDirtyOffset > offset) {
+    log.firstDirtyOffset = offset
+    log.context.writeCleanerOffsets()
+  }
+  const wasRecoveryPointLowered = log.durability.lowerTo(offset)
+  if (wasRecoveryPointLowered) log.context.writeRecoveryPoints()
 }
 
 /**
@@ -166,75 +205,27 @@ function rewriteEpochCheckpoint({ context, durability, logEndOffset }: LogState)
  */
 export function replaceSegments(log: LogState, oldSegments: readonly Segment[], cleanedSegment: Segment): void {
   const lastOldSegment = oldSegments[oldSegments.length - 1]!
-  // Recovery treats a gap above the recovery point as lost records. Compaction creates gaps, so move the recovery point past them first.
+  // Compaction creates gaps, and recovery treats a gap above the recovery point as lost records. So the log is flushed first, which moves
+  // the recovery point past the compacted segments.
   const endOffset = log.segments.endOf(lastOldSegment, log.logEndOffset)
   if (log.durability.recoveryPoint < endOffset) log.durability.flush(log.logEndOffset)
   log.context.writeRecoveryPoints()
   for (const segment of [...oldSegments, cleanedSegment]) segment.close()
   log.context.files.setModifiedMs(cleanedSegment.logPath, lastOldSegment.lastModifiedMs)
-  replaceSegmentFiles(log.context, log.directory, oldSegments, cleanedSegment, log.config.fileDeleteDelayMs)
+  swapSegmentFiles(log.context, {
+    directory: log.directory,
+    oldSegments,
+    cleanedSegment,
+    deleteDelayMs: log.config.fileDeleteDelayMs,
+  })
   const replacement = loadSegment(log.context, log.directory, cleanedSegment.baseOffset, log.config)
   log.segments.replace(oldSegments, [replacement])
   log.tail.dropBelow(endOffset)
   log.snapshots.removeObsolete(log.segments.baseOffsets)
 }
 
-/** Makes a truncation durable. Otherwise removed records could reappear among newer ones after a power failure. */
-function syncTruncation(log: LogState): void {
-  log.context.files.sync(log.segments.active.logPath)
-  log.context.files.syncDirectory(log.directory)
-}
-
-/** Lowers every offset and checkpoint of the log that lies above `offset`. */
-function lowerOffsetsTo(log: LogState, offset: number): void {
-  log.copying.truncated(offset)
-  log.epochs.truncateFromEnd(offset)
-  // The journal stores each log's end offset. If it kept the higher one, this truncation would look like data loss after a restart.
-  log.context.journal.noteTruncated(log.name, offset)
-  if (log.highWatermark > offset) {
-    log.highWatermark = offset
-    log.context.writeHighWatermarks()
-  }
-  if (log.logStartOffset > offset) {
-    log.logStartOffset = offset
-    log.context.writeLogStartOffsets()
-  }
-  if (log.firstDirtyOffset !== undefined && log.firstDirtyOffset > offset) {
-    log.firstDirtyOffset = offset
-    log.context.writeCleanerOffsets()
-  }
-  const wasRecoveryPointLowered = log.durability.lowerTo(offset)
-  if (wasRecoveryPointLowered) log.context.writeRecoveryPoints()
-}
-
 function deleteSegments(log: LogState, segments: readonly Segment[]): void {
   log.generation++
   log.segments.remove(segments)
   for (const segment of segments) deleteSegmentFiles(log.context, segment, log.config.fileDeleteDelayMs)
-}
-
-/**
- * DISK-37: renames the new files from `.cleaned` to `.swap`, the old ones to `.deleted`, and then the new ones to their final
- * names. After a crash, loading the log finishes or undoes these steps, so that either the old or the new state is complete (DISK-30).
- */
-function replaceSegmentFiles(
-  context: LogContext,
-  directory: string,
-  oldSegments: readonly Segment[],
-  cleanedSegment: Segment,
-  deleteDelayMs: number,
-): void {
-  const { files } = context
-  const removeSuffix = (path: string, suffix: string) => path.slice(0, -suffix.length)
-  const cleanedPaths = cleanedSegment.filePaths.filter(path => files.exists(path))
-  const swapPaths = cleanedPaths.map(path => removeSuffix(path, cleanedSuffix) + swapSuffix)
-  for (const [index, path] of cleanedPaths.entries()) files.rename(path, swapPaths[index]!)
-  files.syncDirectory(directory)
-  for (const path of oldSegments.flatMap(segment => segment.filePaths)) {
-    if (!files.exists(path)) continue
-    files.rename(path, path + deletedSuffix)
-    context.removeLater(path + deletedSuffix, deleteDelayMs)
-  }
-  for (const path of swapPaths) files.rename(path, removeSuffix(path, swapSuffix))
-  files.syncDirectory(directory)
 }

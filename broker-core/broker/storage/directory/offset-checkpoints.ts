@@ -2,11 +2,10 @@
 // log start offset, the high watermark, or the offset up to which the log is compacted.
 
 import { groupedBy } from '../../../kafka/base/grouped-by.ts'
-import { isDiskFull } from '../../../kafka/env/disk.ts'
-import { CorruptCheckpoint, decodePartitionOffsets, encodePartitionOffsets, type CheckpointEntry } from './checkpoints.ts'
+import { encodePartitionOffsets, type CheckpointEntry } from './checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import type { Log } from '../log.ts'
-import { StorageFailure } from '../partition-log.ts'
+import { OffsetCheckpointFile } from './offset-checkpoint-file.ts'
 
 type OffsetCheckpointName =
   | 'recovery-point-offset-checkpoint'
@@ -23,24 +22,35 @@ export const restoredEpochsName = 'restored-epoch-checkpoint'
 /** `now`: durable when the call returns. `background`: the thread does not wait for the disk; used by periodic work. */
 export type CheckpointWrite = 'now' | 'background'
 
-/** The checkpoints of one log directory. The `write…` methods store the current offsets of all its logs, including future logs. */
+/** Returns the offset that a checkpoint stores for a log, or undefined if the log gets no entry. */
+type OffsetSelector = (log: Log) => number | undefined
+
+/** A log start offset is stored only if it is above the first segment's base offset. Otherwise the file name already gives it. */
+const findStartInsideSegment: OffsetSelector = log =>
+  log.logStartOffset > log.segments.first.baseOffset ? log.logStartOffset : undefined
+
+/**
+ * The checkpoints of one log directory. The `write…` methods store the current offsets of all its logs, including the copies of replicas
+ * that are moving here from another directory.
+ */
 export class DirectoryCheckpoints {
   readonly #logs: () => Iterable<Log>
-  readonly #recoveryPoints: OffsetCheckpoint
-  readonly #logStartOffsets: OffsetCheckpoint
-  readonly #highWatermarks: OffsetCheckpoint
-  readonly #cleanerOffsets: OffsetCheckpoint
-  readonly #restoredEpochs: OffsetCheckpoint
-  readonly #all: readonly OffsetCheckpoint[]
+  readonly #recoveryPoints: OffsetCheckpointFile
+  readonly #logStartOffsets: OffsetCheckpointFile
+  readonly #highWatermarks: OffsetCheckpointFile
+  readonly #cleanerOffsets: OffsetCheckpointFile
+  readonly #restoredEpochs: OffsetCheckpointFile
+  /** The four files that the broker writes. */
+  readonly #all: readonly OffsetCheckpointFile[]
   #hasLogStartMoved = false
 
   constructor(files: DirectoryFiles, logs: () => Iterable<Log>) {
     this.#logs = logs
-    this.#recoveryPoints = new OffsetCheckpoint(files, 'recovery-point-offset-checkpoint')
-    this.#logStartOffsets = new OffsetCheckpoint(files, 'log-start-offset-checkpoint')
-    this.#highWatermarks = new OffsetCheckpoint(files, 'replication-offset-checkpoint')
-    this.#cleanerOffsets = new OffsetCheckpoint(files, 'cleaner-offset-checkpoint')
-    this.#restoredEpochs = new OffsetCheckpoint(files, restoredEpochsName)
+    this.#recoveryPoints = new OffsetCheckpointFile(files, 'recovery-point-offset-checkpoint')
+    this.#logStartOffsets = new OffsetCheckpointFile(files, 'log-start-offset-checkpoint')
+    this.#highWatermarks = new OffsetCheckpointFile(files, 'replication-offset-checkpoint')
+    this.#cleanerOffsets = new OffsetCheckpointFile(files, 'cleaner-offset-checkpoint')
+    this.#restoredEpochs = new OffsetCheckpointFile(files, restoredEpochsName)
     this.#all = [this.#recoveryPoints, this.#logStartOffsets, this.#highWatermarks, this.#cleanerOffsets]
   }
 
@@ -72,10 +82,12 @@ export class DirectoryCheckpoints {
 
   /** Returns the lower-case names of partitions that one checkpoint lists in several spellings, such as `orders-0` and `Orders-0`. */
   findCaseCollisions(): Set<string> {
-    const groups = this.#all.flatMap(({ offsetsAtStartup }) => [
-      ...groupedBy(offsetsAtStartup.keys(), name => name.toLowerCase()),
-    ])
-    return new Set(groups.filter(([, spellings]) => spellings.length > 1).map(([name]) => name))
+    const collisions = new Set<string>()
+    for (const { offsetsAtStartup } of this.#all) {
+      const spellingsByName = groupedBy(offsetsAtStartup.keys(), name => name.toLowerCase())
+      for (const [lowerCaseName, spellings] of spellingsByName) if (spellings.length > 1) collisions.add(lowerCaseName)
+    }
+    return collisions
   }
 
   /** Whether any of the checkpoints has an entry for this partition. */
@@ -92,14 +104,19 @@ export class DirectoryCheckpoints {
 
   /** Below a log's recovery point, its segments, leader epochs and producer state are durable. */
   writeRecoveryPoints(mode: CheckpointWrite = 'now'): void {
-    this.#recoveryPoints.write(
-      this.#collectOffsets(log => log.recoveryPoint),
-      mode,
-    )
+    this.#write(this.#recoveryPoints, mode, log => log.recoveryPoint)
+  }
+
+  writeHighWatermarks(mode: CheckpointWrite = 'now'): void {
+    this.#write(this.#highWatermarks, mode, log => log.highWatermark)
+  }
+
+  writeCleanerOffsets(): void {
+    this.#write(this.#cleanerOffsets, 'now', log => log.firstDirtyOffset)
   }
 
   writeLogStartOffsets(mode: CheckpointWrite = 'now'): void {
-    this.#logStartOffsets.write(this.#collectOffsets(findStartInsideSegment), mode)
+    this.#write(this.#logStartOffsets, mode, findStartInsideSegment)
   }
 
   noteLogStartMoved(): void {
@@ -112,23 +129,9 @@ export class DirectoryCheckpoints {
     this.#hasLogStartMoved = false
   }
 
-  writeHighWatermarks(mode: CheckpointWrite = 'now'): void {
-    this.#highWatermarks.write(
-      this.#collectOffsets(log => log.highWatermark),
-      mode,
-    )
-  }
-
-  writeCleanerOffsets(): void {
-    this.#cleanerOffsets.write(
-      this.#collectOffsets(log => log.firstDirtyOffset),
-      'now',
-    )
-  }
-
-  /** Returns the content of each file as a clean shutdown would write it now. All records would be flushed then. */
+  /** Returns each file's content as a clean shutdown would write it now. All logs are flushed then, so recovery points are log ends. */
   encodeForCleanShutdown(): ReadonlyMap<OffsetCheckpointName, string> {
-    const encode = (readOffset: (log: Log) => number | undefined) => encodePartitionOffsets(this.#collectOffsets(readOffset))
+    const encode = (selectOffset: OffsetSelector) => encodePartitionOffsets(this.#collectOffsets(selectOffset))
     return new Map([
       ['recovery-point-offset-checkpoint', encode(log => log.logEndOffset)],
       ['log-start-offset-checkpoint', encode(findStartInsideSegment)],
@@ -142,103 +145,21 @@ export class DirectoryCheckpoints {
     return this.#restoredEpochs.offsetsAtStartup.get(`${topicId}-${partition}`)
   }
 
+  /** Cancels the background writes, because another process may own the directory from now on. */
   stop(): void {
-    for (const checkpoint of this.#all) checkpoint.stop()
+    for (const checkpoint of this.#all) checkpoint.cancelBackgroundWrite()
   }
 
-  #collectOffsets(readOffset: (log: Log) => number | undefined) {
+  #write(file: OffsetCheckpointFile, mode: CheckpointWrite, selectOffset: OffsetSelector): void {
+    const entries = this.#collectOffsets(selectOffset)
+    if (mode === 'now') file.writeNow(entries)
+    else file.writeInBackground(entries)
+  }
+
+  #collectOffsets(selectOffset: OffsetSelector): CheckpointEntry[] {
     return [...this.#logs()].flatMap(log => {
-      const offset = readOffset(log)
+      const offset = selectOffset(log)
       return offset === undefined ? [] : [{ topic: log.topic, partition: log.partition, offset }]
     })
   }
 }
-
-/** A log start offset is stored only if it is above the first segment's base offset. Otherwise the file name already gives it. */
-const findStartInsideSegment = (log: Log): number | undefined =>
-  log.logStartOffset > log.segments.first.baseOffset ? log.logStartOffset : undefined
-
-/** One checkpoint file. It is only rewritten if its content has changed. */
-class OffsetCheckpoint {
-  readonly #files: DirectoryFiles
-  readonly #path: string
-  /** The file's current content; undefined if it does not exist. */
-  #writtenText: string | undefined
-  /** The content of a background write that is in progress. Clearing it cancels that write. */
-  #pendingText: string | undefined
-  /** A cache of the partitions in `#writtenText`, with the text that it was built from. */
-  #listedCache: { readonly text: string | undefined; readonly names: ReadonlySet<string> } = { text: undefined, names: new Set() }
-  /** The offsets by `<topic>-<partition>`. Writes do not update them. */
-  readonly offsetsAtStartup: ReadonlyMap<string, number>
-  readonly existedAtStartup: boolean
-
-  /** A corrupt file takes the directory offline (docs/rules/files.md). */
-  constructor(files: DirectoryFiles, name: OffsetCheckpointName | typeof restoredEpochsName) {
-    this.#files = files
-    this.#path = `${files.root}/${name}`
-    this.#writtenText = files.readText(this.#path)
-    this.existedAtStartup = this.#writtenText !== undefined
-    this.offsetsAtStartup = this.#decode(this.#writtenText ?? '', name)
-  }
-
-  /** Whether the file, or the text being written to it, contains a partition of this name. */
-  hasEntry(topic: string, partition: number): boolean {
-    if (this.#pendingText?.includes(`\n${topic} ${partition} `) === true) return true
-    // This is called for each new partition, and thousands may be created at once, so the file is parsed only once per write.
-    if (this.#listedCache.text !== this.#writtenText)
-      this.#listedCache = { text: this.#writtenText, names: listPartitionsIn(this.#writtenText ?? '') }
-    return this.#listedCache.names.has(`${topic} ${partition}`)
-  }
-
-  write(entries: readonly CheckpointEntry[], mode: CheckpointWrite): void {
-    const text = encodePartitionOffsets(entries)
-    if (mode === 'now') this.#writeNow(text)
-    else this.#writeInBackground(text)
-  }
-
-  #writeNow(text: string): void {
-    if (text === this.#writtenText && this.#pendingText === undefined) return
-    this.#pendingText = undefined
-    this.#files.replaceText(this.#path, text)
-    this.#writtenText = text
-  }
-
-  /** One write at a time; later changes wait for the next round. */
-  #writeInBackground(text: string): void {
-    if (text === this.#writtenText || this.#pendingText !== undefined) return
-    this.#pendingText = text
-    // A synchronous write in the meantime has newer offsets, and supersedes this one.
-    const isStillWanted = () => this.#pendingText === text
-    this.#files
-      .replaceTextInBackground(this.#path, text, isStillWanted)
-      .then(() => {
-        if (!isStillWanted()) return
-        this.#writtenText = text
-        this.#pendingText = undefined
-      })
-      .catch((error: unknown) => {
-        // The next round tries again if the disk was full. Otherwise the directory is offline and has reported it.
-        if (!isDiskFull(error) && !(error instanceof StorageFailure)) throw error
-        if (isStillWanted()) this.#pendingText = undefined
-      })
-  }
-
-  /** A write in progress must not reach the disk: another process may own the directory from now on. */
-  stop(): void {
-    this.#pendingText = undefined
-  }
-
-  #decode(text: string, name: string): Map<string, number> {
-    try {
-      return new Map(decodePartitionOffsets(text).map(entry => [`${entry.topic}-${entry.partition}`, entry.offset]))
-    } catch (error) {
-      if (error instanceof CorruptCheckpoint)
-        throw this.#files.fail(`${name} is damaged (${error.message}). Delete it, and the broker rebuilds it`)
-      throw error
-    }
-  }
-}
-
-/** Removes the offset from each line: "orders 3 1500" becomes "orders 3". */
-const listPartitionsIn = (text: string): Set<string> =>
-  new Set(text.split('\n').map(line => line.slice(0, line.lastIndexOf(' '))))

@@ -1,5 +1,8 @@
 // Tracks the idempotent and transactional producers of one partition, like Kafka's ProducerStateManager: their epochs, their latest
-// sequence numbers and their open transactions.
+// sequence numbers and their open transactions. A leader calls `judgeSequence` before it appends a batch. Every replica updates its
+// `ProducerStates` after an append. Example: a producer's last batch had the sequence numbers 10 to 14. A batch that starts at 15 is
+// appended, a batch with 10 to 14 is a duplicate, and a batch that starts at 20 is rejected.
+// A batch is passed as `bytes` and its start position `at`.
 import {
   batchBaseOffset,
   batchBaseSequence,
@@ -55,16 +58,9 @@ type SequenceVerdict =
 
 const append: SequenceVerdict = { kind: 'append' }
 
-const computeFirstSequence = (batch: RememberedBatch): number => {
-  const first = batch.lastSequence - batch.offsetDelta
-  return first >= 0 ? first : first + sequenceMax + 1
-}
-
-const isInSequence = (last: number, next: number): boolean => next === last + 1 || (next === 0 && last === sequenceMax)
-
 /**
- * Decides whether a batch is appended, is a duplicate, or is rejected (IDEM-02 to IDEM-07). The batch starts at position `at` of `bytes`.
- * `entry` is undefined for an unknown producer, which may start with any sequence number unless `mustStartAtZero` is set.
+ * Decides whether a batch is appended, is a duplicate, or is rejected (IDEM-02 to IDEM-07). `entry` is undefined for an unknown producer,
+ * which may start with any sequence number unless `mustStartAtZero` is set.
  */
 export function judgeSequence(
   entry: ProducerEntry | undefined,
@@ -72,36 +68,54 @@ export function judgeSequence(
   at: number,
   mustStartAtZero: boolean,
 ): SequenceVerdict {
-  const epoch = batchProducerEpoch(bytes, at)
-  const firstSequence = batchBaseSequence(bytes, at)
   if (entry === undefined) {
-    return mustStartAtZero && firstSequence !== 0
-      ? rejectOutOfOrder(bytes, at, 'an unknown producer must begin with sequence 0')
-      : append
+    const isValidStart = !mustStartAtZero || batchBaseSequence(bytes, at) === 0
+    return isValidStart ? append : rejectOutOfOrder(bytes, at, 'an unknown producer must begin with sequence 0')
   }
-  if (epoch < entry.producerEpoch) {
-    return {
-      kind: 'refused',
-      error: 'INVALID_PRODUCER_EPOCH',
-      message: `Epoch ${epoch} of producer ${entry.producerId} is older than the last seen ${entry.producerEpoch}`,
-    }
-  }
-  if (epoch > entry.producerEpoch) {
-    const hasNoPreviousEpoch = entry.producerEpoch === -1
-    const isValidStart = firstSequence === 0 || hasNoPreviousEpoch
-    return isValidStart
-      ? checkOpenTransaction(entry, bytes, at)
-      : rejectOutOfOrder(bytes, at, `a new epoch must begin with sequence 0`)
-  }
+  const epoch = batchProducerEpoch(bytes, at)
+  if (epoch < entry.producerEpoch) return rejectOldEpoch(entry, epoch)
+  return epoch > entry.producerEpoch ? judgeInNewEpoch(entry, bytes, at) : judgeInSameEpoch(entry, bytes, at)
+}
+
+function judgeInNewEpoch(entry: ProducerEntry, bytes: Uint8Array, at: number): SequenceVerdict {
+  const hasNoPreviousEpoch = entry.producerEpoch === -1
+  const isValidStart = batchBaseSequence(bytes, at) === 0 || hasNoPreviousEpoch
+  if (!isValidStart) return rejectOutOfOrder(bytes, at, `a new epoch must begin with sequence 0`)
+  return checkOpenTransaction(entry, bytes, at)
+}
+
+function judgeInSameEpoch(entry: ProducerEntry, bytes: Uint8Array, at: number): SequenceVerdict {
+  const firstSequence = batchBaseSequence(bytes, at)
   const lastSequence = batchLastSequence(bytes, at)
   const duplicate = entry.batches.find(
     batch => batch.lastSequence === lastSequence && computeFirstSequence(batch) === firstSequence,
   )
   if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
-  const previousSequence = entry.batches[entry.batches.length - 1]?.lastSequence ?? -1
+  const previousSequence = findLastSequence(entry)
   if (!isInSequence(previousSequence, firstSequence))
     return rejectOutOfOrder(bytes, at, `the last sequence is ${previousSequence}`)
   return checkOpenTransaction(entry, bytes, at)
+}
+
+function computeFirstSequence(batch: RememberedBatch): number {
+  const first = batch.lastSequence - batch.offsetDelta
+  // The result is negative if the sequence numbers have wrapped around within the batch.
+  return first >= 0 ? first : first + sequenceMax + 1
+}
+
+/** Returns -1 if the producer has no batch in its current epoch, so that the next sequence number is 0. */
+const findLastSequence = ({ batches }: ProducerEntry): number => batches[batches.length - 1]?.lastSequence ?? -1
+
+const isInSequence = (last: number, next: number): boolean => next === last + 1 || (next === 0 && last === sequenceMax)
+
+const hasOpenTransaction = (entry: ProducerEntry): boolean => entry.currentTransactionFirstOffset >= 0
+
+function rejectOldEpoch(entry: ProducerEntry, epoch: number): SequenceVerdict {
+  return {
+    kind: 'refused',
+    error: 'INVALID_PRODUCER_EPOCH',
+    message: `Epoch ${epoch} of producer ${entry.producerId} is older than the last seen ${entry.producerEpoch}`,
+  }
 }
 
 function rejectOutOfOrder(bytes: Uint8Array, at: number, why: string): SequenceVerdict {
@@ -114,7 +128,7 @@ function rejectOutOfOrder(bytes: Uint8Array, at: number, why: string): SequenceV
 
 /** A producer with an open transaction may not write outside of it. */
 function checkOpenTransaction(entry: ProducerEntry, bytes: Uint8Array, at: number): SequenceVerdict {
-  if (entry.currentTransactionFirstOffset < 0 || batchIsTransactional(bytes, at)) return append
+  if (!hasOpenTransaction(entry) || batchIsTransactional(bytes, at)) return append
   return {
     kind: 'refused',
     error: 'INVALID_TXN_STATE',
@@ -122,7 +136,10 @@ function checkOpenTransaction(entry: ProducerEntry, bytes: Uint8Array, at: numbe
   }
 }
 
-/** The state of all producers of a partition, and its transactions that are open or not yet below the high watermark. */
+/**
+ * The state of all producers of a partition. A transaction holds back the last stable offset in two phases: it is *ongoing* from its first
+ * batch until its marker is appended, and then *unreplicated* until the high watermark has passed that marker.
+ */
 export class ProducerStates {
   readonly #producers = new Map<number, ProducerEntry>()
   /** Maps the first offset of each open transaction to its producer id. The entries are kept in ascending order of offset. */
@@ -149,7 +166,7 @@ export class ProducerStates {
   /** Restores an entry of a snapshot. */
   load(entry: ProducerEntry): void {
     this.#producers.set(entry.producerId, entry)
-    if (entry.currentTransactionFirstOffset < 0) return
+    if (!hasOpenTransaction(entry)) return
     this.#ongoing.set(entry.currentTransactionFirstOffset, entry.producerId)
     // A snapshot lists producers in any order, so the map must be sorted again.
     const ascending = [...this.#ongoing].sort(([one], [other]) => one - other)
@@ -160,7 +177,8 @@ export class ProducerStates {
   /** Updates the state for a data batch that has been appended. This validates nothing, because followers call it too (IDEM-09). */
   noteBatch(bytes: Uint8Array, at: number): void {
     const producerId = batchProducerId(bytes, at)
-    if (producerId < 0 || batchIsControl(bytes, at)) return
+    const isIdempotent = producerId >= 0
+    if (!isIdempotent || batchIsControl(bytes, at)) return
     const entry = this.#getOrCreateEntry(producerId, batchProducerEpoch(bytes, at))
     const offsetDelta = batchLastOffsetDelta(bytes, at)
     entry.batches.push({
@@ -171,13 +189,16 @@ export class ProducerStates {
     })
     if (entry.batches.length > rememberedBatchesMax) entry.batches.shift()
     entry.lastTimestampMs = batchMaxTimestamp(bytes, at)
-    if (batchIsTransactional(bytes, at) && entry.currentTransactionFirstOffset < 0) {
+    if (batchIsTransactional(bytes, at) && !hasOpenTransaction(entry)) {
       entry.currentTransactionFirstOffset = batchBaseOffset(bytes, at)
       this.#ongoing.set(entry.currentTransactionFirstOffset, producerId)
     }
   }
 
-  /** Updates the state for a transaction marker. Returns the transaction that it ends, if any, which must be passed to `completed`. */
+  /**
+   * Updates the producer's entry for a transaction marker, and returns the transaction that the marker ends, if there is one. As in Kafka,
+   * the caller then computes the entry for the transaction index with `lastStableOffsetAfter`, and finally calls `completed`.
+   */
   noteMarker(marker: {
     readonly producerId: number
     readonly producerEpoch: number
@@ -195,13 +216,16 @@ export class ProducerStates {
     return { producerId: marker.producerId, firstOffset, lastOffset: marker.offset, isAborted: marker.isAbort }
   }
 
-  /** The last stable offset after the end of `transaction`, as the transaction index stores it (docs/rules/files.md). */
+  /**
+   * Returns the last stable offset as the transaction index stores it (docs/rules/files.md): the start of the earliest other ongoing
+   * transaction, or else the offset after this transaction's marker.
+   */
   lastStableOffsetAfter(transaction: CompletedTransaction): number {
     for (const firstOffset of this.#ongoing.keys()) if (firstOffset !== transaction.firstOffset) return firstOffset
     return transaction.lastOffset + 1
   }
 
-  /** Closes a transaction. It still holds back the last stable offset until its marker is below the high watermark. */
+  /** Moves a transaction from the ongoing ones to the unreplicated ones. */
   completed(transaction: CompletedTransaction): void {
     this.#ongoing.delete(transaction.firstOffset)
     this.#unreplicated.push(transaction)
@@ -230,7 +254,7 @@ export class ProducerStates {
   expire(nowMs: number, expirationMs: number): number {
     let count = 0
     for (const entry of this.#producers.values()) {
-      if (entry.currentTransactionFirstOffset >= 0 || nowMs - entry.lastTimestampMs < expirationMs) continue
+      if (hasOpenTransaction(entry) || nowMs - entry.lastTimestampMs < expirationMs) continue
       this.#producers.delete(entry.producerId)
       count++
     }
@@ -241,7 +265,7 @@ export class ProducerStates {
     return [...this.#producers.values()].map(entry => ({
       producerId: entry.producerId,
       producerEpoch: entry.producerEpoch,
-      lastSequence: entry.batches[entry.batches.length - 1]?.lastSequence ?? -1,
+      lastSequence: findLastSequence(entry),
       lastTimestampMs: entry.lastTimestampMs,
       coordinatorEpoch: entry.coordinatorEpoch,
       currentTransactionStartOffset: entry.currentTransactionFirstOffset,

@@ -1,6 +1,7 @@
 // One segment of a partition's log: a `.log` file with its offset, time and transaction indexes, in Kafka's formats.
 // The indexes are sparse: they get an entry only every `index.interval.bytes`. A lookup finds the nearest entry before its target, and then
 // scans the batch headers from there. A *position* is a byte position in the `.log` file.
+// A segment is *active* while it takes appends, and its index files are then preallocated. *Sealing* it trims them to their used size.
 
 import { segmentFileName, type SegmentFileKind } from '../../../kafka/model/file-names.ts'
 import { batchBaseOffset, batchLastOffset, batchMaxTimestamp, batchSizeBytes } from '../../../kafka/records/batch-header.ts'
@@ -17,11 +18,29 @@ export const offsetRangeMax = 2147483647
 /** How many ends of recent reads are remembered: enough for the followers and a few consumers. */
 const readEndsMax = 8
 
+/** What a visitor of `scanHeaders` returns. If it returns nothing, the scan continues too. */
+const continueScan = true
+const stopScan = false
+
 interface SegmentLocation {
   readonly directory: string
   readonly baseOffset: number
   /** `.cleaned` while compaction writes the segment. */
   readonly suffix?: '.cleaned'
+}
+
+interface SegmentFileSizes {
+  readonly logBytes: number
+  readonly indexBytes: number
+  readonly timeIndexBytes: number
+  readonly transactionIndexBytes: number
+}
+
+interface SegmentTimes {
+  readonly nowMs: number
+  /** The modification time of the `.log` file, if that already exists. */
+  readonly modifiedMs?: number
+  readonly rollJitterMs: number
 }
 
 interface BatchLocation {
@@ -40,7 +59,7 @@ export class Segment {
   /** Time of the last append, which is the file's modification time. Used when records have no timestamps (RET-02). */
   lastModifiedMs: number
   readonly createdAtMs: number
-  /** PROD-12: `segment.ms` is shortened by this amount. */
+  /** PROD-12: this segment rolls that much earlier than `segment.ms`, so that not all partitions roll at once (`segment.jitter.ms`). */
   readonly rollJitterMs: number
   readonly #files: DirectoryFiles
   #sizeBytes: number
@@ -52,17 +71,7 @@ export class Segment {
   /** Where the most recent reads ended. A consumer's next fetch usually starts there, and then needs no index lookup. */
   #readEnds: { readonly offset: number; readonly position: number }[] = []
 
-  constructor(
-    files: DirectoryFiles,
-    location: SegmentLocation,
-    sizes: {
-      readonly logBytes: number
-      readonly indexBytes: number
-      readonly timeIndexBytes: number
-      readonly transactionIndexBytes: number
-    },
-    times: { readonly nowMs: number; readonly modifiedMs?: number; readonly rollJitterMs: number },
-  ) {
+  constructor(files: DirectoryFiles, location: SegmentLocation, sizes: SegmentFileSizes, times: SegmentTimes) {
     const path = (kind: SegmentFileKind) =>
       `${location.directory}/${segmentFileName(location.baseOffset, kind)}${location.suffix ?? ''}`
     this.#files = files
@@ -92,7 +101,7 @@ export class Segment {
   get sizeBytes(): number {
     return this.#sizeBytes
   }
-  /** True from `activate` until `seal`, while the index files are preallocated. A loaded segment is activated by its first append. */
+  /** True from `activate` until `seal`. The last segment of a log that was loaded from disk stays inactive until its first append. */
   get isActive(): boolean {
     return this.#isActive
   }
@@ -152,32 +161,32 @@ export class Segment {
     return this.offsetIndex.isFull(indexBytesMax) || this.timeIndex.isFull(indexBytesMax)
   }
 
-  /** Largest timestamp of the first batch; -1 without timestamps, undefined for an empty segment. */
-  firstBatchTimestampMs(): number | undefined {
-    if (this.#firstBatchTimestampMs === undefined && this.#sizeBytes > 0) {
-      this.scanHeaders(0, (bytes, batchStart) => {
-        this.#firstBatchTimestampMs = batchMaxTimestamp(bytes, batchStart)
-        return false
-      })
-    }
-    return this.#firstBatchTimestampMs
-  }
-
   /**
-   * Calls `visit` for each batch from the file position `from` on, until it returns false. The batch's header is in `bytes` at
+   * Calls `visit` for each batch from the file position `from` on, until it returns `stopScan`. The batch's header is in `bytes` at
    * `batchStart`, and in the file at `position`. Returns the file position at which the scan stopped.
    */
   scanHeaders(from: number, visit: (bytes: Uint8Array, batchStart: number, position: number) => boolean | void): number {
     return scanBatchHeaders(this.#files, this.logPath, from, this.#sizeBytes, visit)
   }
 
-  /** The first batch whose last offset is >= `offset`; undefined after the end. */
+  /** Largest timestamp of the first batch; -1 without timestamps, undefined for an empty segment. */
+  firstBatchTimestampMs(): number | undefined {
+    if (this.#firstBatchTimestampMs === undefined && this.#sizeBytes > 0) {
+      this.scanHeaders(0, (bytes, batchStart) => {
+        this.#firstBatchTimestampMs = batchMaxTimestamp(bytes, batchStart)
+        return stopScan
+      })
+    }
+    return this.#firstBatchTimestampMs
+  }
+
+  /** Finds the first batch that contains or follows `offset`. Returns undefined if the segment ends before that offset. */
   locate(offset: number): BatchLocation | undefined {
     let batchLocation: BatchLocation | undefined
     this.scanHeaders(this.offsetIndex.positionBefore(offset), (bytes, batchStart, position) => {
-      if (batchLastOffset(bytes, batchStart) < offset) return true
+      if (batchLastOffset(bytes, batchStart) < offset) return continueScan
       batchLocation = { position, sizeBytes: batchSizeBytes(bytes, batchStart), baseOffset: batchBaseOffset(bytes, batchStart) }
-      return false
+      return stopScan
     })
     return batchLocation
   }
@@ -186,7 +195,8 @@ export class Segment {
   readStart(offset: number): number | undefined {
     const readEnd = this.#readEnds.findLast(end => end.offset === offset)
     if (readEnd === undefined) return this.locate(offset)?.position
-    return readEnd.position < this.#sizeBytes ? readEnd.position : undefined
+    const hasMoreBatches = readEnd.position < this.#sizeBytes
+    return hasMoreBatches ? readEnd.position : undefined
   }
 
   /** Remembers where a read has ended: the next offset to read, and its file position. */
@@ -203,9 +213,10 @@ export class Segment {
     return readBytes === bytes.length ? bytes : bytes.subarray(0, readBytes)
   }
 
-  /** The offset after the last batch. */
+  /** Returns the offset after the last batch. The batches after the last index entry have to be scanned for it. */
   nextOffset(): number {
-    let endOffset = this.offsetIndex.file.count === 0 ? this.baseOffset : this.offsetIndex.lastOffset() + 1
+    const isIndexEmpty = this.offsetIndex.file.count === 0
+    let endOffset = isIndexEmpty ? this.baseOffset : this.offsetIndex.lastOffset() + 1
     this.scanHeaders(this.offsetIndex.lastPosition(), (bytes, batchStart) => {
       endOffset = batchLastOffset(bytes, batchStart) + 1
     })
@@ -233,7 +244,7 @@ export class Segment {
     this.reloadMaxTimestamp()
   }
 
-  /** Recomputes the largest timestamp. It is in the last time index entry, unless a later batch has a larger one, so those are scanned. */
+  /** Recomputes the largest timestamp. The last time index entry covers all earlier batches, so only the later ones are scanned. */
   reloadMaxTimestamp(): void {
     this.#maxTimestampMs = this.timeIndex.lastTimestampMs
     this.#offsetOfMaxTimestamp = this.timeIndex.lastOffset()
@@ -278,15 +289,16 @@ export class Segment {
     if (this.#maxTimestampMs >= 0) this.timeIndex.append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp)
     this.offsetIndex.file.seal()
     this.timeIndex.file.seal()
-    // This only frees the entries in memory. The file stays.
+    // `forget` frees the entries in memory, and keeps the file.
     this.transactionIndex.forget()
   }
 
+  /** New index entries are first collected in memory. */
   get hasUnwrittenIndexes(): boolean {
     return this.offsetIndex.file.hasUnwritten || this.timeIndex.file.hasUnwritten
   }
 
-  /** Index entries are collected in memory. Writes them to their files, where tools look for them. */
+  /** Writes the new index entries to their files, where tools such as kafka-dump-log look for them. */
   writeIndexes(): void {
     this.offsetIndex.file.writeUnlessLocked()
     this.timeIndex.file.writeUnlessLocked()
