@@ -1,13 +1,15 @@
-// Computes the PartitionChangeRecord for one partition, like Kafka's PartitionChangeBuilder. The ELR is the set of eligible
-// leader replicas (KIP-966): replicas that left the ISR when it fell below min.insync.replicas, and still have all committed records.
-// Example: leader 1, ISR [1, 2], min.insync.replicas 2. Broker 1 is fenced, so the caller requests the ISR [2]. The record then
-// has leader 2, ISR [2] and ELR [1].
+// Decides the next leader, ISR and replicas of one partition, like Kafka's PartitionChangeBuilder.
+// The ELR is the set of eligible leader replicas (KIP-966): replicas that left the ISR when it fell below min.insync.replicas, and still
+// have all committed records. In a cluster without that feature, the last replica stays in the ISR instead, even while it is offline.
+// Example: leader 1, ISR [1, 2], min.insync.replicas 2. Broker 1 is fenced, so the caller requests the ISR [2]. The resulting
+// PartitionChangeRecord has leader 2, ISR [2] and ELR [1].
 // If no replica is known to have all committed records, "unclean recovery" chooses the leader. It happens elsewhere: the controller waits
 // for the last leader, compares the replicas' logs, and passes the best replica to this file as `recoveredLeader`.
 
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import type { PartitionImage } from './image.ts'
-import { leaderUnchanged, noLeader, partitionChange, type PartitionChangeRecord } from './metadata-records.ts'
+import { noLeader, type PartitionChangeRecord } from './metadata-records.ts'
+import { buildPartitionChangeRecord } from './partition-diff.ts'
 
 /**
  * `preferred`: the first replica if possible. `online`: keep a working leader, otherwise any in-sync replica. `unclean`: if there
@@ -43,19 +45,17 @@ export interface WantedChange {
 
 /** The leader recovery state RECOVERING (KIP-704). RECOVERED is 0. */
 const recovering = 1
-/** The leader recovery state of a record that does not change it. */
-const recoveryStateUnchanged = -1
 
 /** The state that the partition is to have. The steps of `changeRecordFor` update it in place, one after the other. */
 interface TargetState {
   isr: readonly number[]
   replicas: readonly number[]
-  adding: readonly number[]
-  removing: readonly number[]
-  elr: readonly number[]
+  addingReplicas: readonly number[]
+  removingReplicas: readonly number[]
+  eligibleLeaderReplicas: readonly number[]
   /** Holds the last leader once the ISR has become empty, for unclean recovery. */
   lastKnownElr: readonly number[]
-  recoveryState: 0 | 1
+  leaderRecoveryState: 0 | 1
   leader: number
 }
 
@@ -66,28 +66,35 @@ interface TargetState {
 export function changeRecordFor(
   partition: PartitionImage,
   context: ChangeContext,
-  wanted: WantedChange = {},
+  requested: WantedChange = {},
 ): PartitionChangeRecord | undefined {
   const target: TargetState = {
-    isr: wanted.isr ?? partition.isr,
-    replicas: wanted.replicas ?? partition.replicas,
-    adding: wanted.addingReplicas ?? partition.addingReplicas,
-    removing: wanted.removingReplicas ?? partition.removingReplicas,
-    elr: partition.eligibleLeaderReplicas,
+    isr: requested.isr ?? partition.isr,
+    replicas: requested.replicas ?? partition.replicas,
+    addingReplicas: requested.addingReplicas ?? partition.addingReplicas,
+    removingReplicas: requested.removingReplicas ?? partition.removingReplicas,
+    eligibleLeaderReplicas: partition.eligibleLeaderReplicas,
     lastKnownElr: partition.lastKnownElr,
-    recoveryState: wanted.leaderRecoveryState ?? partition.leaderRecoveryState,
+    leaderRecoveryState: requested.leaderRecoveryState ?? partition.leaderRecoveryState,
     leader: partition.leader,
   }
+
   completeReassignment(target)
-  const uncleanShutdownReplicas = wanted.uncleanShutdownReplicas ?? []
+  const uncleanShutdownReplicas = requested.uncleanShutdownReplicas ?? []
   if (context.hasElr) updateElr(partition, context, target, uncleanShutdownReplicas)
   else markIfLastReplicaIsUnclean(partition, target, uncleanShutdownReplicas)
-  const electionResult = elect(partition, context, target, wanted.recoveredLeader)
+
+  const electionResult = elect(partition, context, target, requested.recoveredLeader)
   applyElection(partition, target, electionResult)
-  const isIsrEmptied = target.isr.length === 0 && partition.isr.length > 0
-  if (isIsrEmptied && context.hasElr) rememberLastLeader(partition, target)
-  if (isIsrEmptied && !context.hasElr) retainLastIsr(partition, target)
-  return buildRecord(partition, context, target, wanted)
+
+  const hasIsrBecomeEmpty = target.isr.length === 0 && partition.isr.length > 0
+  if (hasIsrBecomeEmpty) {
+    if (context.hasElr) rememberLastLeader(partition, target)
+    else retainLastIsr(partition, target)
+  }
+
+  const directories = listDirectories(target.replicas, partition, requested)
+  return buildPartitionChangeRecord(context.topicId, partition, { ...target, directories })
 }
 
 /** LEAD-07: the partition has no leader, and no replica is known to have all committed records. */
@@ -109,17 +116,17 @@ export function findLastLeader({ isr, lastKnownElr }: PartitionImage): number | 
 
 /** LEAD-09: completes a reassignment once the added replicas are in sync. If the replica set shrinks, all that remain must be in sync. */
 function completeReassignment(target: TargetState): void {
-  if (target.adding.length === 0 && target.removing.length === 0) return
-  const replicas = target.replicas.filter(replica => !target.removing.includes(replica))
-  const isr = target.isr.filter(replica => !target.removing.includes(replica))
-  const isShrinking = target.adding.length < target.removing.length
-  const mustBeInSync = isShrinking ? replicas : target.adding
+  if (target.addingReplicas.length === 0 && target.removingReplicas.length === 0) return
+  const replicas = target.replicas.filter(replica => !target.removingReplicas.includes(replica))
+  const isr = target.isr.filter(replica => !target.removingReplicas.includes(replica))
+  const isShrinking = target.addingReplicas.length < target.removingReplicas.length
+  const mustBeInSync = isShrinking ? replicas : target.addingReplicas
   const isComplete = replicas.length > 0 && isr.length > 0 && mustBeInSync.every(replica => isr.includes(replica))
   if (!isComplete) return
   target.replicas = replicas
   target.isr = isr
-  target.adding = []
-  target.removing = []
+  target.addingReplicas = []
+  target.removingReplicas = []
 }
 
 /** LEAD-04: while the ISR is below its minimum, replicas that leave it join the ELR, unless they shut down uncleanly. */
@@ -129,28 +136,29 @@ function updateElr(
   target: TargetState,
   uncleanShutdownReplicas: readonly number[],
 ): void {
-  if (target.isr.length >= Math.min(context.minInsyncReplicas, target.replicas.length)) {
-    target.elr = []
+  const minIsrSize = Math.min(context.minInsyncReplicas, target.replicas.length)
+  if (target.isr.length >= minIsrSize) {
+    target.eligibleLeaderReplicas = []
     target.lastKnownElr = []
     return
   }
   const candidates = new Set([...partition.eligibleLeaderReplicas, ...partition.isr])
-  target.elr = [...candidates].filter(
+  target.eligibleLeaderReplicas = [...candidates].filter(
     replica => !target.isr.includes(replica) && !uncleanShutdownReplicas.includes(replica) && target.replicas.includes(replica),
   )
 }
 
 /**
- * Without ELR, the last replica is put back into an emptied ISR (see `retainLastIsr`), even after an unclean shutdown. In that case, the
- * partition is marked as RECOVERING, to show that this replica's log may be incomplete.
+ * Without ELR, the last replica stays in the ISR even after an unclean shutdown. The partition is then marked as RECOVERING, to show
+ * that the replica's log may be incomplete.
  */
 function markIfLastReplicaIsUnclean(
   partition: PartitionImage,
   target: TargetState,
   uncleanShutdownReplicas: readonly number[],
 ): void {
-  if (target.isr.length === 0 && partition.isr.some(replica => uncleanShutdownReplicas.includes(replica)))
-    target.recoveryState = recovering
+  const hasUncleanIsrMember = partition.isr.some(replica => uncleanShutdownReplicas.includes(replica))
+  if (target.isr.length === 0 && hasUncleanIsrMember) target.leaderRecoveryState = recovering
 }
 
 interface ElectionResult {
@@ -177,7 +185,7 @@ function findCleanLeader(partition: PartitionImage, context: ChangeContext, targ
   const mustCompareLogsFirst = needsUncleanRecovery(partition) && target.replicas.length > 1
   if (mustCompareLogsFirst) return undefined
   // LEAD-05: the ELR is used only if the ISR is empty, because an ELR member might lack records that it had not flushed.
-  const candidates = context.hasElr && target.isr.length === 0 ? target.elr : target.isr
+  const candidates = context.hasElr && target.isr.length === 0 ? target.eligibleLeaderReplicas : target.isr
   const isAcceptable = (replica: number): boolean => context.isAcceptableLeader(replica, findDirectory(partition, replica))
   const canLead = (replica: number): boolean => candidates.includes(replica) && isAcceptable(replica)
   const [preferredReplica] = target.replicas
@@ -186,7 +194,7 @@ function findCleanLeader(partition: PartitionImage, context: ChangeContext, targ
   return target.replicas.find(canLead)
 }
 
-/** Tries the choice of unclean recovery first, and then any live replica (in an unclean election). */
+/** Tries the replica that unclean recovery has chosen, and then any live replica (in an unclean election). */
 function findUncleanLeader(
   partition: PartitionImage,
   context: ChangeContext,
@@ -213,17 +221,17 @@ function applyElection(partition: PartitionImage, target: TargetState, elected: 
     // LEAD-03: records that only other replicas have are lost. The partition is marked until the new leader has recovered.
     target.isr = [elected.leader]
     // The ELR is cleared, because its replicas will lack what the new leader writes.
-    target.elr = []
+    target.eligibleLeaderReplicas = []
     target.lastKnownElr = []
-    target.recoveryState = recovering
+    target.leaderRecoveryState = recovering
   } else if (elected.leader !== noLeader && !target.isr.includes(elected.leader)) {
     // LEAD-05: a leader from the ELR moves into the ISR.
     target.isr = [elected.leader]
-    target.elr = target.elr.filter(replica => replica !== elected.leader)
+    target.eligibleLeaderReplicas = target.eligibleLeaderReplicas.filter(replica => replica !== elected.leader)
   }
 }
 
-/** Unclean recovery needs to know the last leader (see `findLastLeader`). */
+/** Stores the last leader as the last known ELR, where unclean recovery finds it. */
 function rememberLastLeader(partition: PartitionImage, target: TargetState): void {
   if (target.replicas.includes(partition.leader)) target.lastKnownElr = [partition.leader]
 }
@@ -232,69 +240,17 @@ function rememberLastLeader(partition: PartitionImage, target: TargetState): voi
 function retainLastIsr(partition: PartitionImage, target: TargetState): void {
   target.isr = partition.isr.filter(replica => target.replicas.includes(replica))
   if (target.isr.length > 0) return
-  // LEAD-03: a cancelled reassignment has removed that replica. The first remaining one takes its place, but may lack records.
+  // LEAD-03: a cancelled reassignment has removed the last in-sync replica. Another replica takes its place, but may lack records.
   target.isr = target.replicas.slice(0, 1)
-  target.recoveryState = recovering
+  target.leaderRecoveryState = recovering
 }
 
-function buildRecord(
-  partition: PartitionImage,
-  context: ChangeContext,
-  target: TargetState,
-  wanted: WantedChange,
-): PartitionChangeRecord | undefined {
-  const removesReplica = partition.replicas.some(replica => !target.replicas.includes(replica))
-  const isLeaderChanging = target.leader !== partition.leader
-  const record: PartitionChangeRecord = {
-    ...partitionChange(context.topicId, partition.partition),
-    isr: listIfChanged(partition.isr, target.isr),
-    // REPL-10: naming the leader increases the leader epoch, even if it is the same leader. That fences a removed replica.
-    leader: isLeaderChanging || removesReplica ? target.leader : leaderUnchanged,
-    replicas: listIfChanged(partition.replicas, target.replicas),
-    addingReplicas: listIfChanged(partition.addingReplicas, target.adding),
-    removingReplicas: listIfChanged(partition.removingReplicas, target.removing),
-    eligibleLeaderReplicas: listIfChanged(partition.eligibleLeaderReplicas, target.elr),
-    lastKnownElr: listIfChanged(partition.lastKnownElr, target.lastKnownElr),
-    leaderRecoveryState: target.recoveryState === partition.leaderRecoveryState ? recoveryStateUnchanged : target.recoveryState,
-    directories: listDirectoriesIfChanged(partition, target.replicas, wanted),
-  }
-  return isNoChange(record) ? undefined : record
-}
-
-/** Each replica keeps its directory; a new one gets the directory from `wanted`. */
-function listDirectoriesIfChanged(
-  partition: PartitionImage,
-  replicas: readonly number[],
-  wanted: WantedChange,
-): readonly string[] | null {
-  return listIfChanged(
-    partition.directories,
-    replicas.map(replica => findDirectory(wanted, replica) ?? findDirectory(partition, replica) ?? zeroUuid),
-  )
+/** Returns the log directory of each of `replicas`: the requested one, or else the one that it already has. */
+function listDirectories(replicas: readonly number[], partition: PartitionImage, requested: WantedChange): readonly string[] {
+  return replicas.map(replica => findDirectory(requested, replica) ?? findDirectory(partition, replica) ?? zeroUuid)
 }
 
 const findDirectory = (
   { replicas = [], directories = [] }: Pick<WantedChange, 'replicas' | 'directories'>,
   replica: number,
 ): string | undefined => directories[replicas.indexOf(replica)]
-
-const isNoChange = (record: PartitionChangeRecord): boolean =>
-  record.leader === leaderUnchanged &&
-  record.leaderRecoveryState === recoveryStateUnchanged &&
-  [
-    record.isr,
-    record.replicas,
-    record.addingReplicas,
-    record.removingReplicas,
-    record.directories,
-    record.eligibleLeaderReplicas,
-    record.lastKnownElr,
-  ].every(list => list === null)
-
-/** Returns null for an unchanged list, as a PartitionChangeRecord has it. */
-function listIfChanged<T>(before: readonly T[], after: readonly T[]): readonly T[] | null {
-  return isSameList(before, after) ? null : after
-}
-
-const isSameList = <T>(a: readonly T[], b: readonly T[]): boolean =>
-  a.length === b.length && a.every((item, index) => item === b[index])

@@ -1,3 +1,7 @@
+// The KRaft metadata log (`__cluster_metadata-0`), whose segments and snapshots are in Kafka's format. All batches after the latest
+// snapshot also stay in memory, so that reads need no file. That memory is bounded, because a snapshot is taken after every 20 MB.
+// A snapshot is identified by its end offset and its epoch. The log starts at the end offset of the latest snapshot.
+
 import { assert } from '../../kafka/base/assert.ts'
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
@@ -18,9 +22,17 @@ import type {
   SnapshotReceiver,
 } from '../consensus/ports.ts'
 import type { MembershipChange } from '../consensus/voter-history.ts'
-import { batchesFrom, firstWhere, membershipFrom, openBatch, type RaftSegment, type StoredRaftBatch } from './raft-batches.ts'
+import {
+  batchesFrom,
+  firstWhere as findFirstIndex,
+  membershipFrom,
+  openBatch as decodeBatch,
+  type RaftSegment,
+  type StoredRaftBatch,
+} from './raft-batches.ts'
 import { encodeControl } from './raft-control-records.ts'
 import { readRepaired, withOneTime as repairTimestamps } from './raft-log-repair.ts'
+import { RaftSegmentFiles } from './raft-segment-files.ts'
 import { snapshotFiles, type SnapshotFiles } from './raft-snapshot-files.ts'
 
 interface RaftLogOptions {
@@ -35,11 +47,7 @@ interface RaftLogOptions {
 /** A segment ends when it exceeds this size. */
 const segmentBytesMax = 8 * 1024 * 1024
 
-/**
- * Opens the KRaft metadata log, whose segments and snapshots are in Kafka's format. All batches after the latest snapshot also stay
- * in memory, so that reads need no file. That memory is bounded, because a snapshot is taken after every 20 MB.
- * Opening validates every batch, and truncates the log at the first bad one. That batch was never flushed, so no node relied on it.
- */
+/** Validates every batch, and truncates the log at the first bad one. That batch was never flushed, so no node has relied on it. */
 export function openRaftLog(options: RaftLogOptions): RaftLog {
   options.disk.makeDirectory(options.directory)
   const log = new DiskRaftLog(options)
@@ -50,7 +58,8 @@ export function openRaftLog(options: RaftLogOptions): RaftLog {
 class DiskRaftLog implements RaftLog {
   readonly #options: RaftLogOptions
   readonly #snapshots: SnapshotFiles
-  #segments: RaftSegment[] = []
+  readonly #segments: RaftSegmentFiles
+  /** The batches from `startOffset` on. */
   #batches: StoredRaftBatch[] = []
   startOffset = 0
   endOffset = 0
@@ -60,6 +69,7 @@ class DiskRaftLog implements RaftLog {
   constructor(options: RaftLogOptions) {
     this.#options = options
     this.#snapshots = snapshotFiles(options.directory, options.disk, options.codecs)
+    this.#segments = new RaftSegmentFiles(options.directory, options.disk)
   }
 
   get lastEpoch(): number {
@@ -73,23 +83,46 @@ class DiskRaftLog implements RaftLog {
     this.startOffset = this.endOffset
     for (const baseOffset of baseOffsets) {
       // A segment that does not continue the previous one follows a gap or a truncated batch, and is removed.
-      if (baseOffset === this.endOffset || this.#segments.length === 0) this.#loadSegment(baseOffset)
-      else disk.remove(this.#toSegmentPath(baseOffset))
+      if (baseOffset === this.endOffset) this.#loadSegment(baseOffset)
+      else this.#segments.removeUnopened(baseOffset)
     }
     const snapshot = this.#snapshots.latest()
-    if (snapshot !== undefined) {
-      const isOutsideLog = snapshot.endOffset > this.endOffset || snapshot.endOffset < this.startOffset
-      // The leader's snapshot replaced a log that had diverged, and the process ended before the old log was removed.
-      const hasLogDiverged = snapshot.epoch > (this.#batches.at(-1)?.epoch ?? snapshot.epoch)
-      if (isOutsideLog || hasLogDiverged) this.#restartAt(snapshot.endOffset)
-      else this.#dropBelow(snapshot.endOffset)
-    }
-    if (this.#segments.length === 0) this.#openSegment(this.endOffset)
+    if (snapshot !== undefined) this.#alignWithSnapshot(snapshot)
+    if (this.#segments.isEmpty) this.#segments.open(this.endOffset)
     disk.syncDirectory(directory)
     this.flushedOffset = this.endOffset
     this.highWatermark = this.startOffset
   }
 
+  /** Reads a segment's batches into memory, and truncates its file at the first batch that is out of sequence or corrupt. */
+  #loadSegment(baseOffset: number): void {
+    const { directory, disk, codecs } = this.#options
+    const bytes = readRepaired(directory, segmentFileName(baseOffset, '.log'), disk, codecs)
+    const segment = this.#segments.open(baseOffset)
+    let position = 0
+    for (const batch of batchesIn(bytes)) {
+      if (batchBaseOffset(batch, 0) !== this.endOffset || !batchCrcIsValid(batch, 0, codecs.crc32c)) break
+      this.#cacheBatch(batch, segment, position)
+      position += batch.length
+    }
+    const isWholeFileValid = position === segment.sizeBytes
+    if (isWholeFileValid) return
+    this.#options.logger.write('warn', 'metadata-log.truncated', { file: segment.path, from: segment.sizeBytes, to: position })
+    segment.file.resize(position)
+    segment.sizeBytes = position
+  }
+
+  /** Keeps the batches after the snapshot if they continue it. Otherwise the log is discarded. */
+  #alignWithSnapshot(snapshot: OffsetAndEpoch): void {
+    const isOutsideLog = snapshot.endOffset > this.endOffset || snapshot.endOffset < this.startOffset
+    // The log has diverged if the process ended after it had received the leader's snapshot, but before it had removed its old log.
+    const lastBatch = this.#batches.at(-1)
+    const hasLogDiverged = lastBatch !== undefined && snapshot.epoch > lastBatch.epoch
+    if (isOutsideLog || hasLogDiverged) this.#restartAt(snapshot.endOffset)
+    else this.#dropBelow(snapshot.endOffset)
+  }
+
+  /** Appends one batch as the leader, and returns its last offset. */
   appendValues(values: readonly Uint8Array[], epoch: number): number {
     const timestampMs = this.#options.clock.nowMs()
     const records = values.map(value => ({ timestampMs, key: null, value }))
@@ -113,6 +146,7 @@ class DiskRaftLog implements RaftLog {
   /** Appends the batches that a follower has fetched. Skips those that it already has, and stops at a corrupt one. */
   appendRecords(records: RaftRecords): void {
     for (const batch of batchesIn(joinChunks(records))) {
+      // The 0 is the position of the batch's header in its bytes.
       if (batchLastOffset(batch, 0) < this.endOffset) continue
       const baseOffset = batchBaseOffset(batch, 0)
       assert(baseOffset === this.endOffset, `raft-log: batch at ${baseOffset}, log ends at ${this.endOffset}`)
@@ -129,31 +163,27 @@ class DiskRaftLog implements RaftLog {
   }
 
   readBatches(fromOffset: number, belowOffset: number, maxBytes: number): readonly RaftBatch[] {
-    return batchesFrom(this.#batches, fromOffset, belowOffset, maxBytes).map(batch => openBatch(batch, this.#options.codecs))
+    return batchesFrom(this.#batches, fromOffset, belowOffset, maxBytes).map(batch => decodeBatch(batch, this.#options.codecs))
   }
 
+  /** Returns the largest known epoch at or below `epoch`, with its end offset. Both are -1 if there is no such epoch. */
   endOffsetOfEpoch(epoch: number): OffsetAndEpoch {
     // Epochs only rise along the log, so the last batch at or below `epoch` marks its end.
-    const laterEpochIndex = firstWhere(this.#batches, batch => batch.epoch > epoch)
-    const last = this.#batches[laterEpochIndex - 1]
-    if (last !== undefined) return { epoch: last.epoch, endOffset: last.lastOffset + 1 }
+    const laterEpochIndex = findFirstIndex(this.#batches, batch => batch.epoch > epoch)
+    const lastBatch = this.#batches[laterEpochIndex - 1]
+    if (lastBatch !== undefined) return { epoch: lastBatch.epoch, endOffset: lastBatch.lastOffset + 1 }
     const snapshot = this.#snapshots.latest()
     if (snapshot !== undefined && snapshot.epoch <= epoch) return { epoch: snapshot.epoch, endOffset: this.startOffset }
     return { epoch: -1, endOffset: -1 }
   }
 
+  /** Removes the batch that contains `offset`, and all later ones. */
   truncateTo(offset: number): void {
-    const firstRemovedIndex = firstWhere(this.#batches, batch => batch.lastOffset >= offset)
+    const firstRemovedIndex = findFirstIndex(this.#batches, batch => batch.lastOffset >= offset)
     const firstRemovedBatch = this.#batches[firstRemovedIndex]
     if (firstRemovedBatch === undefined) return
     this.#batches = this.#batches.slice(0, firstRemovedIndex)
-    const removedSegments = this.#segments.filter(segment => segment.baseOffset > firstRemovedBatch.segment.baseOffset)
-    for (const segment of removedSegments) this.#removeSegment(segment)
-    // Without this sync, the removed segments could reappear after a power failure, following the records that replaced theirs.
-    if (removedSegments.length > 0) this.#options.disk.syncDirectory(this.#options.directory)
-    firstRemovedBatch.segment.file.resize(firstRemovedBatch.position)
-    firstRemovedBatch.segment.file.sync()
-    firstRemovedBatch.segment.sizeBytes = firstRemovedBatch.position
+    this.#segments.truncate(firstRemovedBatch.segment, firstRemovedBatch.position)
     this.endOffset = firstRemovedBatch.baseOffset
     this.flushedOffset = Math.min(this.flushedOffset, this.endOffset)
   }
@@ -164,7 +194,7 @@ class DiskRaftLog implements RaftLog {
 
   flush(): void {
     if (this.flushedOffset === this.endOffset) return
-    this.#getActiveSegment().file.sync()
+    this.#segments.active.file.sync()
     this.flushedOffset = this.endOffset
   }
 
@@ -174,7 +204,7 @@ class DiskRaftLog implements RaftLog {
 
   writeSnapshot(id: OffsetAndEpoch, content: SnapshotContent): void {
     this.#snapshots.write(id, content)
-    if (this.#getActiveSegment().sizeBytes > 0) this.#roll()
+    if (this.#segments.active.sizeBytes > 0) this.#segments.roll(this.endOffset)
     this.#dropBelow(id.endOffset)
     this.#snapshots.removeOld()
   }
@@ -195,61 +225,17 @@ class DiskRaftLog implements RaftLog {
     return this.#snapshots.readBytes(id, position, maxBytes)
   }
 
+  /** Starts to receive the leader's snapshot. Once that is complete, it replaces the whole log. */
   receiveSnapshot(id: OffsetAndEpoch): SnapshotReceiver {
-    return this.#snapshots.receive(id, () => {
+    const onComplete = (): void => {
       this.#restartAt(id.endOffset)
       this.#snapshots.removeOld()
-    })
+    }
+    return this.#snapshots.receive(id, onComplete)
   }
 
   close(): void {
-    for (const segment of this.#segments) segment.file.close()
-  }
-
-  #toSegmentPath(baseOffset: number): string {
-    return `${this.#options.directory}/${segmentFileName(baseOffset, '.log')}`
-  }
-
-  #getActiveSegment(): RaftSegment {
-    const segment = this.#segments.at(-1)
-    assert(segment !== undefined, 'raft-log: an open log has a segment')
-    return segment
-  }
-
-  #openSegment(baseOffset: number): RaftSegment {
-    const path = this.#toSegmentPath(baseOffset)
-    const file = this.#options.disk.open(path, 'create')
-    const segment: RaftSegment = { baseOffset, path, file, sizeBytes: file.size() }
-    this.#segments.push(segment)
-    return segment
-  }
-
-  #removeSegment(segment: RaftSegment): void {
-    segment.file.close()
-    this.#options.disk.remove(segment.path)
-    this.#segments = this.#segments.filter(other => other !== segment)
-  }
-
-  #roll(): void {
-    this.#getActiveSegment().file.sync()
-    this.#openSegment(this.endOffset)
-    this.#options.disk.syncDirectory(this.#options.directory)
-  }
-
-  #loadSegment(baseOffset: number): void {
-    const { directory, disk, codecs } = this.#options
-    const bytes = readRepaired(directory, segmentFileName(baseOffset, '.log'), disk, codecs)
-    const segment = this.#openSegment(baseOffset)
-    let position = 0
-    for (const batch of batchesIn(bytes)) {
-      if (batchBaseOffset(batch, 0) !== this.endOffset || !batchCrcIsValid(batch, 0, codecs.crc32c)) break
-      this.#cacheBatch(batch, segment, position)
-      position += batch.length
-    }
-    if (position === segment.sizeBytes) return
-    this.#options.logger.write('warn', 'metadata-log.truncated', { file: segment.path, from: segment.sizeBytes, to: position })
-    segment.file.resize(position)
-    segment.sizeBytes = position
+    this.#segments.close()
   }
 
   /** Adds a batch to those in memory, and advances the end offset. */
@@ -265,8 +251,8 @@ class DiskRaftLog implements RaftLog {
 
   /** Appends a batch to the active segment. `bytes` are also kept in memory without a copy, so the caller must not reuse them. */
   #appendBatch(bytes: Uint8Array): void {
-    if (this.#getActiveSegment().sizeBytes > segmentBytesMax) this.#roll()
-    const segment = this.#getActiveSegment()
+    if (this.#segments.active.sizeBytes > segmentBytesMax) this.#segments.roll(this.endOffset)
+    const segment = this.#segments.active
     segment.file.writeAt([bytes], segment.sizeBytes)
     this.#cacheBatch(bytes, segment, segment.sizeBytes)
     segment.sizeBytes += bytes.length
@@ -274,26 +260,23 @@ class DiskRaftLog implements RaftLog {
 
   /** Discards the whole log, and continues with an empty one at `offset`. */
   #restartAt(offset: number): void {
-    for (const segment of this.#segments) this.#removeSegment(segment)
+    this.#segments.removeAll()
     this.#batches = []
     this.startOffset = offset
     this.endOffset = offset
     this.flushedOffset = offset
-    this.#openSegment(offset)
-    this.#options.disk.syncDirectory(this.#options.directory)
+    this.#segments.createDurably(offset)
   }
 
-  /** Removes segments that end at or below `offset`; the segment that contains it stays whole. */
+  /** Makes the log start at `offset`, because a snapshot has everything below it. */
   #dropBelow(offset: number): void {
     this.startOffset = offset
     this.#batches = this.#batches.filter(batch => batch.lastOffset >= offset)
-    const segments = this.#segments
-    // A segment ends where the next one begins.
-    const isBelow = (index: number) => (segments[index + 1]?.baseOffset ?? Number.POSITIVE_INFINITY) <= offset
-    for (const segment of segments.filter((_, index) => isBelow(index))) this.#removeSegment(segment)
+    this.#segments.removeBelow(offset)
   }
 }
 
+/** Avoids a copy if there is only one chunk. */
 function joinChunks({ chunks }: RaftRecords): Uint8Array {
   const [firstChunk] = chunks
   return firstChunk !== undefined && chunks.length === 1 ? firstChunk : joinBytes(chunks)

@@ -3,17 +3,16 @@
 // requests a controlled shutdown. Heartbeats are periodic, but events that the controller should know of trigger one at once.
 
 import { resourceTypes } from '../../kafka/model/config-values.ts'
-import { assert } from '../../kafka/base/assert.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import { configKey, type MetadataDelta, type MetadataView } from '../controller/image.ts'
-import { registeredFeatures } from '../controller/feature-levels.ts'
 import { type LogEndReport, withLogEnds } from '../controller/log-end-reports.ts'
-import type { CancelTimer } from '../../kafka/env/clock.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
-import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { brokerRegistration } from '../../kafka/protocol/messages/62-broker-registration.ts'
 import { brokerHeartbeat } from '../../kafka/protocol/messages/63-broker-heartbeat.ts'
+import { type BrokerDescription, buildBrokerHeartbeatRequest, buildBrokerRegistrationRequest } from './broker-requests.ts'
+import { BrokerHeartbeatLoop } from './heartbeat-loop.ts'
 
 /** The state of a broker as the controller sees it (names of Kafka's BrokerState). */
 type BrokerState = 'starting' | 'recovery' | 'running' | 'pending-controlled-shutdown' | 'shutting-down'
@@ -28,44 +27,26 @@ export interface RunningRegistration {
   /** REPL-19: asks the controller to move leadership elsewhere. Resolves when the controller allows the stop, or after `timeoutMs`. */
   controlledShutdown(timeoutMs: number): Promise<'allowed' | 'timed-out'>
   /** Registers again with new listeners. The broker keeps its epoch and its partitions. Rejects if the controller returns an error. */
-  announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void>
+  announce(listeners: BrokerDescription['listeners']): Promise<void>
   /** Call this when there is a new active controller. It gets a heartbeat at once. */
   leaderChanged(): void
   /**
    * LEAD-07: if no replica of a partition is known to be complete, the controller compares the replicas' log ends to elect a leader.
-   * This adds them to every heartbeat from now on, and sends one at once.
+   * From now on, every heartbeat includes the result of `reports`. The first such heartbeat is sent at once.
    */
   reportLogEnds(reports: () => readonly LogEndReport[]): void
   /** Ends heartbeats; nothing is sent afterwards. */
   stop(): void
 }
 
-interface BrokerRegistrationOptions {
-  readonly nodeId: number
-  readonly clusterId: string
-  /** New at each start of the broker. */
-  readonly incarnationId: string
-  readonly rack: string | null
-  /** The advertised listeners, with the ports that were actually bound. `securityProtocol` is Kafka's id, such as 0 for PLAINTEXT. */
-  readonly listeners: readonly {
-    readonly name: string
-    readonly host: string
-    readonly port: number
-    readonly securityProtocol: number
-  }[]
-  readonly logDirectoryIds: readonly string[]
-  /** The directories that have failed so far (DISK-38). */
-  offlineLogDirectoryIds(): readonly string[]
-  /** The directories that take no new replicas (KIP-1066). */
-  cordonedLogDirectoryIds(): readonly string[]
-  /** The epoch that the broker had at its last clean shutdown (KIP-966). Undefined after an unclean one. */
-  readonly previousBrokerEpoch: number | undefined
+interface BrokerRegistrationOptions extends BrokerDescription {
   readonly channel: ControllerChannel
   /** The metadata that this broker has applied. Heartbeats report its offset, which tells the controller whether it has caught up. */
   readonly metadata: MetadataView
   readonly env: Pick<Env, 'clock' | 'timers' | 'logger'>
-  /** broker.heartbeat.interval.ms, broker.session.timeout.ms */
+  /** broker.heartbeat.interval.ms */
   readonly heartbeatIntervalMs: number
+  /** broker.session.timeout.ms */
   readonly sessionTimeoutMs: number
   /** initial.broker.registration.timeout.ms */
   readonly registrationTimeoutMs: number
@@ -91,24 +72,30 @@ export function registerBroker(options: BrokerRegistrationOptions): RunningRegis
 class Registration implements RunningRegistration {
   readonly ready: Promise<void>
   #options: BrokerRegistrationOptions
-  readonly #settleReady: { resolve(): void; reject(error: Error): void }
+  readonly #heartbeats: BrokerHeartbeatLoop<ResponseOf<typeof brokerHeartbeat>>
   #state: BrokerState = 'starting'
   #brokerEpoch = noBrokerEpoch
   #isFenced = true
   #isStopped = false
-  #isSending = false
-  #isAnotherHeartbeatDue = false
-  #cancelTimer: CancelTimer = () => {}
+  #resolveReady: () => void = () => {}
+  #rejectReady: (error: Error) => void = () => {}
   #unsubscribe: () => void = () => {}
   #onShutdownAllowed: () => void = () => {}
-  #logEnds: () => readonly LogEndReport[] = () => []
+  #readLogEnds: () => readonly LogEndReport[] = () => []
 
   constructor(options: BrokerRegistrationOptions) {
     this.#options = options
-    let settle: { resolve(): void; reject(error: Error): void } | undefined
-    this.ready = new Promise<void>((resolve, reject) => (settle = { resolve, reject }))
-    assert(settle !== undefined, 'registration: a promise runs its executor at once')
-    this.#settleReady = settle
+    this.#heartbeats = new BrokerHeartbeatLoop<ResponseOf<typeof brokerHeartbeat>>({
+      timers: options.env.timers,
+      isRegistered: () => this.#isRegistered(),
+      send: () => this.#sendHeartbeat(),
+      onResponse: response => this.#onHeartbeatResponse(response),
+      chooseIntervalMs: () => this.#chooseHeartbeatIntervalMs(),
+    })
+    this.ready = new Promise<void>((resolve, reject) => {
+      this.#resolveReady = resolve
+      this.#rejectReady = reject
+    })
     // Avoids an unhandled rejection if nobody awaits `ready`.
     this.ready.catch(() => undefined)
   }
@@ -135,69 +122,76 @@ class Registration implements RunningRegistration {
         cancel()
         resolve('allowed')
       }
-      void this.#sendHeartbeat()
+      this.#heartbeats.trigger()
     })
   }
 
-  async announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void> {
+  async announce(listeners: BrokerDescription['listeners']): Promise<void> {
     const { channel, logDirectoryIds, nodeId, sessionTimeoutMs: timeoutMs } = this.#options
     if (JSON.stringify(listeners) === JSON.stringify(this.#options.listeners)) return
     const offlineIds = this.#options.offlineLogDirectoryIds()
-    const nextOptions = { ...this.#options, listeners, logDirectoryIds: logDirectoryIds.filter(id => !offlineIds.includes(id)) }
-    const { errorCode } = await channel.send(brokerRegistration, registrationRequest(nextOptions), { timeoutMs })
+    const onlineIds = logDirectoryIds.filter(id => !offlineIds.includes(id))
+    const nextOptions = { ...this.#options, listeners, logDirectoryIds: onlineIds }
+    const { errorCode } = await channel.send(brokerRegistration, buildBrokerRegistrationRequest(nextOptions), { timeoutMs })
     if (errorCode !== 0) throw new Error(`broker ${nodeId} cannot register its listeners: ${errorName(errorCode)}`)
     this.#options = nextOptions
     // A registration does not list the cordoned directories, so a heartbeat must report them again.
-    void this.#sendHeartbeat()
+    this.#heartbeats.trigger()
   }
 
   leaderChanged(): void {
-    if (this.#state === 'running') void this.#sendHeartbeat()
+    if (this.#state === 'running') this.#heartbeats.trigger()
   }
 
   reportLogEnds(reports: () => readonly LogEndReport[]): void {
-    this.#logEnds = reports
-    if (this.#state !== 'starting') void this.#sendHeartbeat()
+    this.#readLogEnds = reports
+    if (this.#state !== 'starting') this.#heartbeats.trigger()
   }
 
   stop(): void {
     this.#isStopped = true
     this.#state = 'shutting-down'
-    this.#cancelTimer()
+    this.#heartbeats.stop()
     this.#unsubscribe()
-    this.#settleReady.reject(new Error(`broker ${this.#options.nodeId} stopped before it was ready`))
+    // This has no effect if `ready` has already resolved.
+    this.#rejectReady(new Error(`broker ${this.#options.nodeId} stopped before it was ready`))
   }
 
+  /** Sends registration requests until one is accepted. Rejects `ready` if an error is not retriable, or if the time is up. */
   async #register(): Promise<void> {
-    const { channel, env, metadata, nodeId, registrationTimeoutMs: timeoutMs } = this.#options
+    const { channel, env, nodeId, registrationTimeoutMs: timeoutMs } = this.#options
     const deadlineMs = env.clock.monotonicMs() + timeoutMs
     for (;;) {
-      const request = registrationRequest(this.#options)
+      const request = buildBrokerRegistrationRequest(this.#options)
       const response = await this.#trySend(() => channel.send(brokerRegistration, request, { timeoutMs }))
       if (this.#isStopped) return
-      if (response?.errorCode === 0) {
-        this.#brokerEpoch = response.brokerEpoch
-        this.#state = 'recovery'
-        env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: this.#brokerEpoch })
-        // The broker is unfenced only once it has applied its own registration record, whose offset is the broker epoch.
-        await metadata.whenAtLeast(this.#brokerEpoch + 1, timeoutMs)
-        return this.#sendHeartbeat()
-      }
+      if (response?.errorCode === 0) return this.#onRegistered(response.brokerEpoch)
+
       const errorText = response === undefined ? 'no controller' : errorName(response.errorCode)
       env.logger.write('warn', 'broker.registration-refused', { broker: nodeId, error: errorText })
       if (errorText === 'UNSUPPORTED_VERSION') await this.#waitForFeatureLevelError(timeoutMs)
       const isRetriable = response === undefined || retriableRegistrationErrors.includes(errorText)
-      if (!isRetriable || env.clock.monotonicMs() >= deadlineMs) {
-        return this.#settleReady.reject(new Error(`broker ${nodeId} cannot register: ${errorText}`))
-      }
+      const mayRetry = isRetriable && env.clock.monotonicMs() < deadlineMs
+      if (!mayRetry) return this.#rejectReady(new Error(`broker ${nodeId} cannot register: ${errorText}`))
       await new Promise<void>(resolve => env.timers.after(registrationRetryMs, resolve))
     }
   }
 
+  async #onRegistered(brokerEpoch: number): Promise<void> {
+    const { env, metadata, nodeId, registrationTimeoutMs } = this.#options
+    this.#brokerEpoch = brokerEpoch
+    this.#state = 'recovery'
+    env.logger.write('info', 'broker.registered', { broker: nodeId, epoch: brokerEpoch })
+    // The broker is unfenced only once it has applied its own registration record, whose offset is the broker epoch. So the first
+    // heartbeat waits for that record.
+    await metadata.whenAtLeast(brokerEpoch + 1, registrationTimeoutMs)
+    this.#heartbeats.trigger()
+  }
+
   /**
    * UNSUPPORTED_VERSION means that the cluster uses a feature level which this release does not support, but does not say which.
-   * The broker keeps fetching the metadata, and stops with a better error when it finds that level there. To leave it the time, this
-   * waits for a metadata offset that is never reached.
+   * The broker keeps fetching the metadata, and stops with a better error when it finds that level there. This function leaves it
+   * time for that, by waiting for a metadata offset that is never reached.
    */
   #waitForFeatureLevelError(timeoutMs: number): Promise<boolean> {
     const unreachableOffset = Number.POSITIVE_INFINITY
@@ -208,39 +202,16 @@ class Registration implements RunningRegistration {
     return this.#brokerEpoch >= 0
   }
 
-  /** Sends one heartbeat at a time. If another one becomes due meanwhile, it follows at once. */
-  async #sendHeartbeat(): Promise<void> {
-    if (this.#isStopped || !this.#isRegistered()) return
-    if (this.#isSending) {
-      this.#isAnotherHeartbeatDue = true
-      return
-    }
-    const { channel, env, sessionTimeoutMs } = this.#options
-    this.#isSending = true
-    this.#cancelTimer()
-    const response = await this.#trySend(() =>
-      channel.send(brokerHeartbeat, withLogEnds(this.#heartbeatRequest(), this.#logEnds()), { timeoutMs: sessionTimeoutMs / 2 }),
-    )
-    this.#isSending = false
-    if (this.#isStopped) return
-    if (response !== undefined) this.#onHeartbeatResponse(response)
-    const isAnotherHeartbeatDue = this.#isAnotherHeartbeatDue
-    this.#isAnotherHeartbeatDue = false
-    if (isAnotherHeartbeatDue) return this.#sendHeartbeat()
-    this.#cancelTimer = env.timers.after(this.#chooseHeartbeatIntervalMs(), () => void this.#sendHeartbeat())
-  }
-
-  #heartbeatRequest(): RequestOf<typeof brokerHeartbeat> {
-    return {
-      brokerId: this.#options.nodeId,
-      brokerEpoch: this.#brokerEpoch,
-      // The image's offset is exclusive, but the request needs the last applied offset.
-      currentMetadataOffset: this.#options.metadata.image().offset - 1,
-      wantFence: false,
-      wantShutDown: this.#state === 'pending-controlled-shutdown',
-      offlineLogDirs: this.#options.offlineLogDirectoryIds(),
-      cordonedLogDirs: this.#options.cordonedLogDirectoryIds(),
-    }
+  #sendHeartbeat(): Promise<ResponseOf<typeof brokerHeartbeat> | undefined> {
+    const { channel, metadata, sessionTimeoutMs } = this.#options
+    return this.#trySend(() => {
+      const request = buildBrokerHeartbeatRequest(this.#options, {
+        brokerEpoch: this.#brokerEpoch,
+        metadataEndOffset: metadata.image().offset,
+        wantShutDown: this.#state === 'pending-controlled-shutdown',
+      })
+      return channel.send(brokerHeartbeat, withLogEnds(request, this.#readLogEnds()), { timeoutMs: sessionTimeoutMs / 2 })
+    })
   }
 
   #onHeartbeatResponse(response: ResponseOf<typeof brokerHeartbeat>): void {
@@ -279,21 +250,28 @@ class Registration implements RunningRegistration {
    */
   #resolveReadyIfUnfencedInImage(): void {
     const { metadata, nodeId } = this.#options
-    if (this.#state === 'running' && metadata.image().brokers.get(nodeId)?.fenced === false) this.#settleReady.resolve()
+    if (this.#state === 'running' && metadata.image().brokers.get(nodeId)?.fenced === false) this.#resolveReady()
   }
 
   #onMetadataChange(delta: MetadataDelta): void {
     if (this.#isFenced) return
-    // KIP-1066: the controller must learn of cordoned directories before it places more replicas there.
+    // KIP-1066: a change of this broker's config may cordon a directory. The controller must know before it places more replicas there.
     const ownConfigKey = configKey(resourceTypes.broker, String(this.#options.nodeId))
-    if (delta.changedConfigKeys.has(ownConfigKey)) void this.#sendHeartbeat()
+    if (delta.changedConfigKeys.has(ownConfigKey)) this.#heartbeats.trigger()
     if (!delta.brokersChanged) return
     this.#resolveReadyIfUnfencedInImage()
-    // REPL-19: a broker in controlled shutdown may stop only when the other brokers have applied its leader changes. Report this
-    // broker's new metadata offset at once, so that the stopping broker does not wait for the next periodic heartbeat.
+    this.#acknowledgeControlledShutdowns(delta)
+  }
+
+  /**
+   * REPL-19: a broker in controlled shutdown may stop only when the other brokers have applied its leader changes. This broker reports its
+   * new metadata offset at once, so that the stopping broker does not have to wait for the next periodic heartbeat.
+   */
+  #acknowledgeControlledShutdowns(delta: MetadataDelta): void {
     for (const broker of delta.next.brokers.values()) {
       const previousBroker = delta.previous.brokers.get(broker.brokerId)
-      if (broker.inControlledShutdown && previousBroker?.inControlledShutdown === false) void this.#sendHeartbeat()
+      const hasBegunShutdown = previousBroker !== undefined && !previousBroker.inControlledShutdown && broker.inControlledShutdown
+      if (hasBegunShutdown) this.#heartbeats.trigger()
     }
   }
 
@@ -303,6 +281,7 @@ class Registration implements RunningRegistration {
     return this.#isFenced ? fencedHeartbeatIntervalMs : this.#options.heartbeatIntervalMs
   }
 
+  /** Resolves with undefined if no controller has responded. */
   async #trySend<T>(send: () => Promise<T>): Promise<T | undefined> {
     try {
       return await send()
@@ -311,20 +290,5 @@ class Registration implements RunningRegistration {
       if (!this.#isStopped) env.logger.write('warn', 'broker.controller-unavailable', { broker: nodeId, error: String(error) })
       return undefined
     }
-  }
-}
-
-function registrationRequest(options: BrokerRegistrationOptions): RequestOf<typeof brokerRegistration> {
-  return {
-    brokerId: options.nodeId,
-    clusterId: options.clusterId,
-    incarnationId: options.incarnationId,
-    listeners: options.listeners,
-    // A feature of which only level 0 is supported counts as unsupported, and is left out.
-    features: registeredFeatures.filter(feature => feature.maxSupportedVersion > 0),
-    rack: options.rack,
-    isMigratingZkBroker: false,
-    logDirs: options.logDirectoryIds,
-    previousBrokerEpoch: options.previousBrokerEpoch ?? noBrokerEpoch,
   }
 }

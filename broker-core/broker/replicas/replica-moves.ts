@@ -3,7 +3,7 @@
 // 2. When the future log has caught up, report the target directory to the controller (KIP-858).
 // 3. When the metadata names that directory, replace the current log with the future log.
 
-import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
+import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import { isBusy, unlessBusy } from '../../kafka/env/disk.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
@@ -17,6 +17,7 @@ import { StorageFailure, type LogConfigInput } from '../storage/partition-log.ts
 import type { DirectoryChoice } from './directory-choices.ts'
 import type { LogDirectories } from './log-directories.ts'
 import { decideMove, chooseMoveStep, type MoveDecision } from './replica-move-rules.ts'
+import { type JobStatus, RoundRobinScheduler } from './round-robin-scheduler.ts'
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 
 interface ReplicaMovesOptions {
@@ -39,11 +40,13 @@ interface ReplicaMovesOptions {
 interface Move {
   readonly replica: Partition
   readonly target: LogDirectory
-  /** False as long as another program has locked a file of an existing future log. Each step then tries to open it again. */
+  /** False as long as another program has locked a file of an existing future log. Each step then tries to open the log again. */
   isFutureLogOpen: boolean
-  /** When the directory was last reported to the controller; undefined: not yet. */
+  /** When the target was last reported to the controller. Undefined until the first report. */
   reportedMs: number | undefined
 }
+
+const isTargetReported = (move: Move): boolean => move.reportedMs !== undefined
 
 /** Copying runs for this long, and then pauses for as long, so that requests are served in between. */
 const timeSliceMs = 5
@@ -57,14 +60,21 @@ const requestedPathsMax = 10_000
 
 export class ReplicaMoves {
   readonly #options: ReplicaMovesOptions
-  readonly #moves = new Map<Partition, Move>()
+  /** The ongoing moves, by replica. The scheduler keeps calling `#step` for each of them. */
+  readonly #moves: RoundRobinScheduler<Partition, Move>
   /** The directory that was requested for each replica that does not exist yet, by `topic-partition`. */
   readonly #requestedPaths = new Map<string, string>()
-  #cancelTimer: CancelTimer | undefined
-  #isStopped = false
 
   constructor(options: ReplicaMovesOptions) {
     this.#options = options
+    this.#moves = new RoundRobinScheduler<Partition, Move>({
+      clock: options.clock,
+      timers: options.timers,
+      timeSliceMs,
+      idleMs,
+      step: move => this.#step(move),
+      bug: error => options.bug(error),
+    })
   }
 
   /** Handles AlterReplicaLogDirs for one partition. */
@@ -76,10 +86,10 @@ export class ReplicaMoves {
     if (decision.action === 'remember') setNewest(this.#requestedPaths, `${topic}-${partition}`, path, requestedPathsMax)
     if (decision.action !== 'begin' || replica === undefined) return decision.error
     const target = this.#options.directories.online.find(directory => directory.path === path)
-    const hasBegun = target !== undefined && this.#begin(replica, target)
-    return hasBegun ? 'NONE' : 'KAFKA_STORAGE_ERROR'
+    return target === undefined ? 'KAFKA_STORAGE_ERROR' : this.#begin(replica, target)
   }
 
+  /** Applies Kafka's rules to the request. The result has the error code for the response, and what to do. */
   #decide(
     targetPath: string,
     { topic, partition, replica }: { topic: string; partition: number; replica: Partition | undefined },
@@ -117,9 +127,8 @@ export class ReplicaMoves {
   /** The directory that the metadata should name: the target of a move once it has been reported, and otherwise the current directory. */
   directoryIdOf(replica: Partition): string | undefined {
     const move = this.#moves.get(replica)
-    return move?.reportedMs === undefined
-      ? this.#options.directories.directoryIdOf(replica.topic, replica.partition)
-      : move.target.directoryId
+    if (move !== undefined && isTargetReported(move)) return move.target.directoryId
+    return this.#options.directories.directoryIdOf(replica.topic, replica.partition)
   }
 
   /** Ends the replica's move, if it has one, and deletes its future log. */
@@ -137,24 +146,23 @@ export class ReplicaMoves {
 
   /** The future logs stay on disk, so the moves continue after a restart. */
   stop(): void {
-    this.#isStopped = true
-    this.#cancelTimer?.()
+    this.#moves.stop()
   }
 
-  /** Returns false if the future log cannot be created. If a file is merely locked, a later step opens it. */
-  #begin(replica: Partition, target: LogDirectory): boolean {
+  /** Starts a move, or returns an error if the future log cannot be created. */
+  #begin(replica: Partition, target: LogDirectory): 'NONE' | 'KAFKA_STORAGE_ERROR' {
     const move: Move = { replica, target, isFutureLogOpen: false, reportedMs: undefined }
     try {
+      // `unlessBusy` ignores the error for a locked file. A later step then opens the future log.
       unlessBusy(() => this.#openFutureLog(move))
     } catch (error) {
       // The log directory has already logged either error.
-      if (error instanceof StorageFailure || error instanceof DirectoryTaken) return false
+      if (error instanceof StorageFailure || error instanceof DirectoryTaken) return 'KAFKA_STORAGE_ERROR'
       throw error
     }
-    this.#moves.set(replica, move)
     this.#logEvent('replica-move.begun', replica, target)
-    this.#schedule(0)
-    return true
+    this.#moves.add(replica, move)
+    return 'NONE'
   }
 
   #openFutureLog(move: Move): void {
@@ -168,7 +176,7 @@ export class ReplicaMoves {
     if (move === undefined) return
     this.cancel(replica)
     this.#logEvent('replica-move.given-up', replica, move.target)
-    if (move.reportedMs !== undefined) this.#withdrawReport(replica)
+    if (isTargetReported(move)) this.#withdrawReport(replica)
   }
 
   /** The controller was told the target of a move that will not finish, so report the replica's current directory again. */
@@ -177,56 +185,18 @@ export class ReplicaMoves {
     if (directoryId !== undefined) this.#options.directoryChosen({ topicId, partition, directoryId })
   }
 
-  #schedule(delayMs: number): void {
-    if (this.#isStopped || this.#cancelTimer !== undefined || this.#moves.size === 0) return
-    this.#cancelTimer = this.#options.timers.after(delayMs, () => {
-      this.#cancelTimer = undefined
-      try {
-        const hasMoreToCopy = this.#copyForTimeSlice()
-        this.#schedule(hasMoreToCopy ? timeSliceMs : idleMs)
-      } catch (error) {
-        this.stop()
-        this.#options.bug(error)
-      }
-    })
-  }
-
-  /** Advances the moves round-robin for one time slice. Returns true if there is more to copy right away. */
-  #copyForTimeSlice(): boolean {
-    const { clock } = this.#options
-    const untilMs = clock.monotonicMs() + timeSliceMs
-    let hasMore = true
-    while (hasMore && clock.monotonicMs() < untilMs) {
-      hasMore = false
-      for (const move of [...this.#moves.values()]) {
-        if (this.#step(move)) hasMore = true
-        if (clock.monotonicMs() >= untilMs) {
-          this.#sendToBackOfQueue(move)
-          return true
-        }
-      }
-    }
-    return hasMore
-  }
-
-  /** Lets the other moves go first in the next time slice. A Map iterates in insertion order. */
-  #sendToBackOfQueue(move: Move): void {
-    const isOngoing = this.#moves.delete(move.replica)
-    if (isOngoing) this.#moves.set(move.replica, move)
-  }
-
-  /** Advances a move and handles its errors. Returns true if there is more to copy at once. */
-  #step(move: Move): boolean {
+  /** Advances a move and handles its errors. A move is `busy` if it has more to copy right away, and otherwise `idle`. */
+  #step(move: Move): JobStatus {
     const { replica, target } = move
     if (replica.isOffline || target.failure !== undefined) {
       this.#dropAfterDiskFailure(move)
-      return false
+      return 'idle'
     }
     try {
       return this.#advance(move)
     } catch (error) {
       this.#handleStepError(replica, error)
-      return false
+      return 'idle'
     }
   }
 
@@ -244,24 +214,24 @@ export class ReplicaMoves {
 
   /**
    * Copies as much as the throttle allows. Once the future log has caught up, this reports the target to the controller, and later swaps
-   * the logs. Returns true if there is more to copy right away.
+   * the logs.
    */
-  #advance(move: Move): boolean {
+  #advance(move: Move): JobStatus {
     const { throttle } = this.#options
     const allowedBytes = throttle.roomBytes()
-    if (allowedBytes <= 0) return false
+    if (allowedBytes <= 0) return 'idle'
     if (!move.isFutureLogOpen) this.#openFutureLog(move)
     const copiedBytes = move.target.copyToFuture(move.replica.log, Math.min(stepBytesMax, allowedBytes))
     throttle.took(copiedBytes)
     const next = chooseMoveStep({
       isCaughtUp: copiedBytes === 0,
-      isReported: move.reportedMs !== undefined,
+      isReported: isTargetReported(move),
       isInMetadata: this.#isTargetInMetadata(move),
     })
     if (next === 'swap') this.#swap(move)
     else if (next === 'ask-controller') this.#reportTarget(move)
     else if (next === 'wait' && this.#isReportOverdue(move)) this.#reportTarget(move)
-    return next === 'copy'
+    return next === 'copy' ? 'busy' : 'idle'
   }
 
   #isReportOverdue({ reportedMs }: Move): boolean {
@@ -275,7 +245,7 @@ export class ReplicaMoves {
   #reportTarget(move: Move): void {
     const { topic, topicId, partition } = move.replica
     // Start syncing the future log now, so that the swap has little to wait for.
-    if (move.reportedMs === undefined) move.target.flushFutureAhead(topic, partition)
+    if (!isTargetReported(move)) move.target.flushFutureAhead(topic, partition)
     move.reportedMs = this.#options.clock.monotonicMs()
     this.#options.directoryChosen({ topicId, partition, directoryId: move.target.directoryId })
   }
@@ -296,7 +266,7 @@ export class ReplicaMoves {
   #dropAfterDiskFailure(move: Move): void {
     this.#moves.delete(move.replica)
     this.#logEvent('replica-move.lost', move.replica, move.target)
-    if (!move.replica.isOffline && move.reportedMs !== undefined) this.#withdrawReport(move.replica)
+    if (!move.replica.isOffline && isTargetReported(move)) this.#withdrawReport(move.replica)
   }
 
   #logEvent(event: string, { topic, partition }: Partition, target: LogDirectory): void {

@@ -1,5 +1,6 @@
 // The second phase of ending a transaction. After the coordinator has logged PrepareCommit or PrepareAbort, a marker is sent to every
 // partition of the transaction with WriteTxnMarkers, and retried until it is written. Then the coordinator completes the transaction.
+// A *delivery* is this work for one transaction. It ends early if a newer producer or coordinator has fenced the markers.
 
 import type { Timers } from '../../../kafka/env/clock.ts'
 import type { Logger } from '../../../kafka/env/logger.ts'
@@ -7,6 +8,7 @@ import { errorName, type KafkaErrorName } from '../../../kafka/model/kafka-error
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { writeTxnMarkers } from '../../../kafka/protocol/messages/27-write-txn-markers.ts'
 import type { CoordinatorMetadata, MarkerSender } from '../ports.ts'
+import { PerBrokerQueues } from './per-broker-queues.ts'
 import type { Transaction } from './transaction.ts'
 
 type RequestMarker = RequestOf<typeof writeTxnMarkers>['markers'][number]
@@ -18,17 +20,17 @@ interface MarkerDeliveryPorts {
   readonly logger: Logger
 }
 
-/** The work of writing all markers of one prepared transaction. It is stopped if another broker becomes the coordinator. */
 interface Delivery {
   readonly transaction: Transaction
   readonly coordinatorEpoch: number
   /** The number of markers that are not confirmed yet. */
   outstanding: number
-  isStopped: boolean
+  /** True once the delivery is complete, or was given up. Its remaining markers are then dropped. */
+  hasEnded: boolean
   /** Makes the coordinator write CompleteCommit or CompleteAbort to its log. Resolves with false if that must be tried again later. */
   readonly complete: () => Promise<boolean>
-  /** Resolves the pending calls of `settled`. */
-  readonly onFinished: (() => void)[]
+  /** Called when the delivery ends. */
+  readonly onEnded: (() => void)[]
 }
 
 /** The marker of one transaction for one partition. */
@@ -50,20 +52,23 @@ const markersPerRequestMax = 5_000
 /** More than one, so that a partition with slow replication does not hold up the transactions on other partitions. */
 const requestsPerNodeMax = 5
 
-/**
- * TXN-10: queues the markers by the broker that leads their partition. Only a few requests per broker are in flight, and the next one
- * takes the markers that have been queued meanwhile. The queues are bounded, because each transactional id has one delivery at most.
- */
+/** Implements TXN-10 in docs/rules. Its memory is bounded, because each transactional id has one delivery at most. */
 export class MarkerDelivery {
   readonly #ports: MarkerDeliveryPorts
+  /** By transactional id. */
   readonly #deliveries = new Map<string, Delivery>()
-  readonly #queues = new Map<number, PartitionMarker[]>()
-  /** The number of requests in flight, by broker. */
-  readonly #requestsInFlight = new Map<number, number>()
+  readonly #queues: PerBrokerQueues<PartitionMarker, readonly WriteResult[]>
   #isClosed = false
 
   constructor(ports: MarkerDeliveryPorts) {
     this.#ports = ports
+    this.#queues = new PerBrokerQueues<PartitionMarker, readonly WriteResult[]>({
+      itemsPerRequestMax: markersPerRequestMax,
+      requestsInFlightMax: requestsPerNodeMax,
+      isObsolete: marker => marker.delivery.hasEnded,
+      send: (nodeId, markers) => writeMarkers(nodeId, markers, ports),
+      onResponse: (markers, results) => this.#handleResults(markers, results),
+    })
   }
 
   get size(): number {
@@ -73,14 +78,14 @@ export class MarkerDelivery {
   /** Starts writing the markers, and calls `complete` when all are written. This replaces an earlier delivery of the same id. */
   send(transaction: Transaction, coordinatorEpoch: number, complete: () => Promise<boolean>): void {
     const earlier = this.#deliveries.get(transaction.transactionalId)
-    if (earlier !== undefined) this.#finish(earlier)
+    if (earlier !== undefined) this.#end(earlier)
     const delivery: Delivery = {
       transaction,
       coordinatorEpoch,
       outstanding: 0,
-      isStopped: false,
+      hasEnded: false,
       complete,
-      onFinished: [],
+      onEnded: [],
     }
     this.#deliveries.set(transaction.transactionalId, delivery)
     const markers: PartitionMarker[] = []
@@ -98,30 +103,30 @@ export class MarkerDelivery {
     if (delivery === undefined) return Promise.resolve()
     return new Promise(resolve => {
       const cancel = this.#ports.timers.after(timeoutMs, resolve)
-      delivery.onFinished.push(() => {
+      delivery.onEnded.push(() => {
         cancel()
         resolve()
       })
     })
   }
 
-  /** Call this when another broker has become the coordinator of some transactional ids. That broker sends their markers (TXN-15). */
+  /** Ends the deliveries of the ids that have moved to another coordinator. The new coordinator sends their markers (TXN-15). */
   stop(isAffected: (transactionalId: string) => boolean): void {
-    for (const [transactionalId, delivery] of this.#deliveries) if (isAffected(transactionalId)) this.#finish(delivery)
+    for (const [transactionalId, delivery] of this.#deliveries) if (isAffected(transactionalId)) this.#end(delivery)
   }
 
   close(): void {
     this.#isClosed = true
     this.stop(() => true)
-    this.#queues.clear()
+    this.#queues.close()
   }
 
   /** Queues each marker for the leader of its partition, and sends the queues. */
   #dispatch(markers: readonly PartitionMarker[]): void {
     const toRetry: PartitionMarker[] = []
-    const nodes = new Set<number>()
+    const leaders = new Set<number>()
     for (const marker of markers) {
-      if (marker.delivery.isStopped) continue
+      if (marker.delivery.hasEnded) continue
       const leader = this.#ports.metadata.partitionLeader(marker.topic, marker.partition)
       if (leader === undefined) marker.lookupFailures += 1
       const isTopicDeleted = leader === undefined && marker.lookupFailures >= lookupFailuresMax
@@ -132,52 +137,29 @@ export class MarkerDelivery {
         // The partition is not in the metadata yet, or has no leader.
         toRetry.push(marker)
       } else {
-        getOrCreateQueue(this.#queues, leader).push(marker)
-        nodes.add(leader)
+        this.#queues.add(leader, marker)
+        leaders.add(leader)
       }
     }
-    this.#retry(toRetry)
-    for (const nodeId of nodes) this.#sendQueued(nodeId)
+    this.#dispatchLater(toRetry)
+    for (const leader of leaders) this.#queues.sendNext(leader)
   }
 
-  #sendQueued(nodeId: number): void {
-    const requestCount = this.#requestsInFlight.get(nodeId) ?? 0
-    if (requestCount >= requestsPerNodeMax || this.#isClosed) return
-    const queued = this.#queues.get(nodeId)?.splice(0, markersPerRequestMax) ?? []
-    const markers = queued.filter(marker => !marker.delivery.isStopped)
-    if (markers.length === 0) return
-    this.#requestsInFlight.set(nodeId, requestCount + 1)
-    void this.#writeMarkers(nodeId, markers).then(results => {
-      this.#requestsInFlight.set(nodeId, (this.#requestsInFlight.get(nodeId) ?? 1) - 1)
-      this.#handleResults(markers, results)
-      this.#sendQueued(nodeId)
-    })
-  }
-
-  async #writeMarkers(nodeId: number, markers: readonly PartitionMarker[]): Promise<readonly WriteResult[]> {
-    const { logger, markers: sender } = this.#ports
-    try {
-      const response = await sender.send(nodeId, { markers: buildRequestMarkers(markers) })
-      const errors = indexErrors(response)
-      return markers.map(({ delivery, topic, partition }) =>
-        classifyError(errors.get(toErrorKey(delivery.transaction.producerId, topic, partition))),
-      )
-    } catch (error) {
-      logger.write('debug', 'transaction.markers-send-failed', { broker: nodeId, count: markers.length, error: String(error) })
-      return markers.map(() => 'retry')
-    }
+  #dispatchLater(markers: readonly PartitionMarker[]): void {
+    if (markers.length === 0 || this.#isClosed) return
+    this.#ports.timers.after(retryMs, () => this.#dispatch(markers))
   }
 
   /** `results` has one entry for each marker, in the same order. */
   #handleResults(markers: readonly PartitionMarker[], results: readonly WriteResult[]): void {
     const toRetry: PartitionMarker[] = []
     for (const [index, marker] of markers.entries()) {
-      if (marker.delivery.isStopped) continue
+      if (marker.delivery.hasEnded) continue
       const result = results[index] ?? 'retry'
       if (result === 'retry') toRetry.push(marker)
       else this.#handleFinalResult(marker, result)
     }
-    this.#retry(toRetry)
+    this.#dispatchLater(toRetry)
   }
 
   /** Gives up the delivery if a newer producer or coordinator has fenced it. Otherwise completes the transaction after its last marker. */
@@ -191,65 +173,56 @@ export class MarkerDelivery {
         topic,
         partition,
       })
-      this.#finish(delivery)
+      this.#end(delivery)
     } else if (--delivery.outstanding === 0) {
       this.#completeTransaction(delivery)
     }
   }
 
+  /** Asks the coordinator to complete the transaction, and repeats that until it succeeds or the delivery ends. */
   #completeTransaction(delivery: Delivery): void {
-    void delivery.complete().then(isDone => {
-      if (delivery.isStopped) return
-      if (isDone) this.#finish(delivery)
-      else
-        this.#ports.timers.after(retryMs, () => {
-          if (!delivery.isStopped) this.#completeTransaction(delivery)
-        })
+    void delivery.complete().then(isCompleted => {
+      if (delivery.hasEnded) return
+      if (isCompleted) this.#end(delivery)
+      else this.#completeTransactionLater(delivery)
     })
   }
 
-  #finish(delivery: Delivery): void {
-    delivery.isStopped = true
+  #completeTransactionLater(delivery: Delivery): void {
+    this.#ports.timers.after(retryMs, () => {
+      if (!delivery.hasEnded) this.#completeTransaction(delivery)
+    })
+  }
+
+  #end(delivery: Delivery): void {
+    delivery.hasEnded = true
     if (this.#deliveries.get(delivery.transaction.transactionalId) === delivery) {
       this.#deliveries.delete(delivery.transaction.transactionalId)
     }
-    for (const resolve of delivery.onFinished.splice(0)) resolve()
-  }
-
-  #retry(markers: readonly PartitionMarker[]): void {
-    if (markers.length === 0 || this.#isClosed) return
-    this.#ports.timers.after(retryMs, () => this.#dispatch(markers))
+    for (const listener of delivery.onEnded.splice(0)) listener()
   }
 }
 
-const toErrorKey = (producerId: number, topic: string, partition: number): string => `${producerId}\0${topic}\0${partition}`
-
-function indexErrors(response: ResponseOf<typeof writeTxnMarkers>): Map<string, KafkaErrorName> {
-  const errors = new Map<string, KafkaErrorName>()
-  for (const { producerId, topics } of response.markers) {
-    for (const { name, partitions } of topics) {
-      for (const { partitionIndex, errorCode } of partitions)
-        errors.set(toErrorKey(producerId, name, partitionIndex), errorName(errorCode))
-    }
-  }
-  return errors
-}
-
-function classifyError(error: KafkaErrorName | undefined): WriteResult {
-  switch (error) {
-    case 'NONE':
-    // A partition with old record formats has no transactions.
-    case 'UNSUPPORTED_FOR_MESSAGE_FORMAT':
-      return 'written'
-    case 'INVALID_PRODUCER_EPOCH':
-    case 'PRODUCER_FENCED':
-    case 'TRANSACTION_COORDINATOR_FENCED':
-      return 'fenced'
-    default:
-      return 'retry'
+/** Sends one WriteTxnMarkers request, and returns one result for each marker, in the same order. It never rejects. */
+async function writeMarkers(
+  nodeId: number,
+  markers: readonly PartitionMarker[],
+  ports: MarkerDeliveryPorts,
+): Promise<readonly WriteResult[]> {
+  const { logger, markers: sender } = ports
+  try {
+    const response = await sender.send(nodeId, { markers: buildRequestMarkers(markers) })
+    const errors = indexErrors(response)
+    return markers.map(({ delivery, topic, partition }) =>
+      classifyError(errors.get(toErrorKey(delivery.transaction.producerId, topic, partition))),
+    )
+  } catch (error) {
+    logger.write('debug', 'transaction.markers-send-failed', { broker: nodeId, count: markers.length, error: String(error) })
+    return markers.map(() => 'retry')
   }
 }
 
+/** WriteTxnMarkers has one entry for each transaction, which lists its partitions by topic. */
 function buildRequestMarkers(markers: readonly PartitionMarker[]): RequestMarker[] {
   const byDelivery = new Map<Delivery, Map<string, number[]>>()
   for (const { delivery, topic, partition } of markers) {
@@ -267,11 +240,31 @@ function buildRequestMarkers(markers: readonly PartitionMarker[]): RequestMarker
   }))
 }
 
-function getOrCreateQueue(queues: Map<number, PartitionMarker[]>, nodeId: number): PartitionMarker[] {
-  let queue = queues.get(nodeId)
-  if (queue === undefined) {
-    queue = []
-    queues.set(nodeId, queue)
+const toErrorKey = (producerId: number, topic: string, partition: number): string => `${producerId}\0${topic}\0${partition}`
+
+function indexErrors(response: ResponseOf<typeof writeTxnMarkers>): Map<string, KafkaErrorName> {
+  const errors = new Map<string, KafkaErrorName>()
+  for (const { producerId, topics } of response.markers) {
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex, errorCode } of partitions)
+        errors.set(toErrorKey(producerId, name, partitionIndex), errorName(errorCode))
+    }
   }
-  return queue
+  return errors
+}
+
+/** `error` is undefined if the response does not mention the partition. */
+function classifyError(error: KafkaErrorName | undefined): WriteResult {
+  switch (error) {
+    case 'NONE':
+    // A partition with old record formats has no transactions.
+    case 'UNSUPPORTED_FOR_MESSAGE_FORMAT':
+      return 'written'
+    case 'INVALID_PRODUCER_EPOCH':
+    case 'PRODUCER_FENCED':
+    case 'TRANSACTION_COORDINATOR_FENCED':
+      return 'fenced'
+    default:
+      return 'retry'
+  }
 }

@@ -2,10 +2,12 @@
 // shard runs the transaction state machine. This file turns requests into commands for those shards.
 // `shards.ask(transactionalId, createCommand, toErrorResponse)` resolves with the response to a command, which is matched by the command's
 // `ticket`. If the shard cannot run it, for example with NOT_COORDINATOR, `toErrorResponse` builds the response from the error.
+
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import type { CoordinatorPorts, PartitionLeadership, ProducerIdBlocks } from '../ports.ts'
+import type { CoordinatorPorts, PartitionLeadership } from '../ports.ts'
 import type { Ticket } from '../runtime/machine.ts'
 import { partitionFor } from '../runtime/partitioner.ts'
+import type { Shard } from '../runtime/shard.ts'
 import { Shards } from '../runtime/shards.ts'
 import { watchedMachine } from '../runtime/watched-machine.ts'
 import type {
@@ -31,8 +33,10 @@ import { refusedEnd } from './end.ts'
 import { refusedInit } from './init-producer-id.ts'
 import { transactionMachine } from './machine.ts'
 import { MarkerDelivery } from './marker-delivery.ts'
+import { ProducerIdAllocator } from './producer-id-allocator.ts'
 import { defaultTransactionSettings, type TransactionSettings } from './settings.ts'
 import { transactionWatch } from './transaction-watch.ts'
+import type { Transaction } from './transaction.ts'
 
 interface InitProducerIdRequest {
   /** Null for an idempotent producer without transactions (IDEM-01). */
@@ -47,12 +51,17 @@ export interface ProducerIdReply extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName
 }
 
+interface TransactionListReply {
+  readonly error: KafkaErrorName
+  readonly transactions: readonly TransactionListing[]
+}
+
 /** The fields of a command that come from the client's request. */
 type RequestFields<Command> = Omit<Command, 'kind' | 'ticket' | 'freshProducerId'>
 
-/** The transactional ids whose partition of `__transaction_state` this broker leads. All others get NOT_COORDINATOR. */
+/** Coordinates the transactional ids whose partition of `__transaction_state` this broker leads. All others get NOT_COORDINATOR. */
 export interface TransactionCoordinator {
-  /** Is told when this broker gains or loses the leadership of such a partition. */
+  /** The broker reports here when it starts or stops leading a partition of `__transaction_state`. */
   readonly leadership: PartitionLeadership
   /** The partition of `__transaction_state` that stores this id (INT-02). Undefined while the topic does not exist. */
   partitionOf(transactionalId: string): number | undefined
@@ -63,17 +72,26 @@ export interface TransactionCoordinator {
   endTransaction(request: RequestFields<EndCommand>): Promise<ProducerIdReply>
   /** Undefined for an unknown transactional id. */
   describeTransaction(transactionalId: string): Promise<DescribedTransaction | KafkaErrorName | undefined>
-  /** Includes an error when a partition led here is still loading. */
-  listTransactions(
-    filters: TransactionFilters,
-  ): Promise<{ readonly error: KafkaErrorName; readonly transactions: readonly TransactionListing[] }>
+  /** Lists the transactions of all partitions that this broker leads. The response also has an error if a partition is still loading. */
+  listTransactions(filters: TransactionFilters): Promise<TransactionListReply>
   close(): void
 }
 
+type TransactionShard = Shard<TransactionsState, TransactionCommand, TransactionFact, SendMarkers>
 type TransactionShards = Shards<TransactionsState, TransactionCommand, TransactionFact, SendMarkers>
+
+interface Dependencies {
+  readonly shards: TransactionShards
+  readonly markerDelivery: MarkerDelivery
+  readonly producerIds: ProducerIdAllocator
+  readonly settings: TransactionSettings
+}
 
 /** How long a request waits for the markers of the previous transaction before the client is asked to try again (TXN-25). */
 const concurrentWaitMs = 500
+
+/** The `toErrorResponse` for a request whose response is just an error name. */
+const returnError = (error: KafkaErrorName): KafkaErrorName => error
 
 export function startTransactionCoordinator(
   ports: CoordinatorPorts,
@@ -90,27 +108,29 @@ export function startTransactionCoordinator(
     machine: () => machine,
     ports,
     partitionOf,
-    // Called once a PrepareCommit or PrepareAbort is replicated. Writes the markers to the partitions, and then completes the transaction.
+    // The state machine's only side effect. It runs once a PrepareCommit or PrepareAbort is replicated.
     perform({ transaction: prepared }, shard) {
-      markerDelivery.send(prepared, shard.leaderEpoch, async () => {
-        const error = await shard.ask<KafkaErrorName>(ticket => ({ kind: 'complete', ticket, prepared }), returnError)
-        // Returning false causes a retry. After NOT_COORDINATOR, the new coordinator completes the transaction.
-        return error === 'NONE' || error === 'NOT_COORDINATOR'
-      })
+      markerDelivery.send(prepared, shard.leaderEpoch, () => completeTransaction(shard, prepared))
     },
   })
+  const deps: Dependencies = { shards, markerDelivery, producerIds: new ProducerIdAllocator(ports.producerIds), settings }
   return {
     leadership: {
       elected: log => shards.elected(log),
       resigned(partition, leaderEpoch) {
         shards.resigned(partition, leaderEpoch)
-        if (shards.shard(partition) === undefined)
-          markerDelivery.stop(transactionalId => partitionOf(transactionalId) === partition)
+        // The shard stays if this call is about an earlier leader epoch.
+        const isShardClosed = shards.shard(partition) === undefined
+        if (isShardClosed) markerDelivery.stop(transactionalId => partitionOf(transactionalId) === partition)
       },
     },
     partitionOf,
-    ...createRequestHandlers(shards, markerDelivery, createProducerIds(ports.producerIds), settings),
-    ...createQueryHandlers(shards),
+    initProducerId: request => initProducerId(deps, request),
+    addPartitions: request => addPartitions(deps, request),
+    verifyPartitions: request => verifyPartitions(deps, request),
+    endTransaction: request => endTransaction(deps, request),
+    describeTransaction: transactionalId => describeTransaction(deps, transactionalId),
+    listTransactions: filters => listTransactions(deps, filters),
     close() {
       markerDelivery.close()
       shards.close()
@@ -118,111 +138,32 @@ export function startTransactionCoordinator(
   }
 }
 
-/** The `toErrorResponse` for a request whose response is just an error name. */
-const returnError = (error: KafkaErrorName): KafkaErrorName => error
+/** Runs after all markers of a transaction are written. Resolves with false if it must be tried again. */
+async function completeTransaction(shard: TransactionShard, prepared: Transaction): Promise<boolean> {
+  const error = await shard.ask<KafkaErrorName>(ticket => ({ kind: 'complete', ticket, prepared }), returnError)
+  // After NOT_COORDINATOR, the new coordinator completes the transaction.
+  return error === 'NONE' || error === 'NOT_COORDINATOR'
+}
 
-function createRequestHandlers(
-  shards: TransactionShards,
-  markerDelivery: MarkerDelivery,
-  ids: ProducerIds,
-  settings: TransactionSettings,
-) {
-  const init = (transactionalId: string, request: InitProducerIdRequest, freshProducerId?: number): Promise<InitReply> => {
-    const { producerId, producerEpoch, transactionTimeoutMs: timeoutMs } = request
-    const expected = producerId < 0 ? undefined : { producerId, producerEpoch }
-    return shards.ask(
+async function initProducerId(deps: Dependencies, request: InitProducerIdRequest): Promise<ProducerIdReply> {
+  const { shards, markerDelivery, producerIds, settings } = deps
+  const { transactionalId, producerId, producerEpoch, transactionTimeoutMs: timeoutMs } = request
+  const validationError = findInitError(request, settings)
+  if (validationError !== undefined) return refusedInit(validationError)
+  if (transactionalId === null) return initIdempotentProducer(producerIds)
+  // KIP-360: a producer that already has an id and an epoch expects the coordinator to have the same ones.
+  const expected = producerId < 0 ? undefined : { producerId, producerEpoch }
+  const runCommand = (freshProducerId?: number): Promise<InitReply> =>
+    shards.ask(
       transactionalId,
       (ticket: Ticket<InitReply>) => ({ kind: 'init', ticket, transactionalId, timeoutMs, expected, freshProducerId }),
       refusedInit,
     )
-  }
-  const end = (request: RequestFields<EndCommand>, freshProducerId?: number): Promise<EndReply> =>
-    shards.ask(
-      request.transactionalId,
-      (ticket: Ticket<EndReply>) => ({ ...request, kind: 'end', ticket, freshProducerId }),
-      refusedEnd,
-    )
-  const add = (request: RequestFields<AddPartitionsCommand>): Promise<KafkaErrorName> =>
-    shards.ask(
-      request.transactionalId,
-      (ticket: Ticket<KafkaErrorName>) => ({ ...request, kind: 'add-partitions', ticket }),
-      returnError,
-    )
-  return {
-    async initProducerId(request: InitProducerIdRequest): Promise<ProducerIdReply> {
-      const { transactionalId } = request
-      const validationError = findInitError(request, settings)
-      if (validationError !== undefined) return refusedInit(validationError)
-      if (transactionalId === null) return initIdempotentProducer(ids)
-      const reply = await withFreshId(ids, freshId => init(transactionalId, request, freshId))
-      if (reply.error !== 'CONCURRENT_TRANSACTIONS') return reply
-      await markerDelivery.settled(transactionalId, concurrentWaitMs)
-      return withFreshId(ids, freshId => init(transactionalId, request, freshId))
-    },
-    async addPartitions(request: RequestFields<AddPartitionsCommand>): Promise<KafkaErrorName> {
-      if (request.transactionalId === '') return 'INVALID_REQUEST'
-      const error = await add(request)
-      if (error !== 'CONCURRENT_TRANSACTIONS') return error
-      await markerDelivery.settled(request.transactionalId, concurrentWaitMs)
-      return add(request)
-    },
-    verifyPartitions: (request: RequestFields<VerifyCommand>): Promise<KafkaErrorName | readonly KafkaErrorName[]> =>
-      shards.ask(
-        request.transactionalId,
-        (ticket: Ticket<KafkaErrorName | readonly KafkaErrorName[]>) => ({ ...request, kind: 'verify', ticket }),
-        returnError,
-      ),
-    async endTransaction(request: RequestFields<EndCommand>): Promise<ProducerIdReply> {
-      if (request.transactionalId === '') return refusedEnd('INVALID_REQUEST')
-      return withFreshId(ids, freshId => end(request, freshId))
-    },
-  }
-}
-
-function createQueryHandlers(shards: TransactionShards) {
-  return {
-    describeTransaction: (transactionalId: string): Promise<DescribedTransaction | KafkaErrorName | undefined> =>
-      shards.query<DescribedTransaction | KafkaErrorName | undefined>(
-        transactionalId,
-        state => describeTransactionIn(state, transactionalId),
-        returnError,
-      ),
-    async listTransactions(filters: TransactionFilters) {
-      const lists = await Promise.all(
-        shards
-          .all()
-          .map(shard =>
-            shard.query<TransactionListing[] | KafkaErrorName>(
-              (state, nowMs) => listTransactionsIn(state, filters, nowMs),
-              returnError,
-            ),
-          ),
-      )
-      const isLoading = lists.includes('COORDINATOR_LOAD_IN_PROGRESS')
-      const error: KafkaErrorName = isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE'
-      return { error, transactions: lists.flatMap(list => (typeof list === 'string' ? [] : list)) }
-    },
-  }
-}
-
-/** The state machine cannot allocate producer ids. If it responds that it needs one, the command is run again with a new id. */
-async function withFreshId(
-  ids: ProducerIds,
-  runCommand: (freshProducerId?: number) => Promise<InitReply | EndReply>,
-): Promise<ProducerIdReply> {
-  let reply = await runCommand()
-  if (reply.needsProducerId === true) {
-    const freshId = await ids.next()
-    if (typeof freshId === 'string') return refusedInit(freshId)
-    reply = await runCommand(freshId)
-  }
-  const { error, producerId, producerEpoch } = reply
-  return { error, producerId, producerEpoch }
-}
-
-async function initIdempotentProducer(ids: ProducerIds): Promise<ProducerIdReply> {
-  const producerId = await ids.next()
-  return typeof producerId === 'string' ? refusedInit(producerId) : { error: 'NONE', producerId, producerEpoch: 0 }
+  const reply = await runWithNewIdIfNeeded(producerIds, runCommand)
+  if (reply.error !== 'CONCURRENT_TRANSACTIONS') return reply
+  // The previous transaction is still ending. Wait for its markers, and try once more.
+  await markerDelivery.settled(transactionalId, concurrentWaitMs)
+  return runWithNewIdIfNeeded(producerIds, runCommand)
 }
 
 /** Validates an InitProducerId request (TXN-01), and returns the error, if any. */
@@ -237,42 +178,83 @@ function findInitError(request: InitProducerIdRequest, settings: TransactionSett
   return undefined
 }
 
-interface ProducerIds {
-  /** Returns a producer id that was never used in the cluster (IDEM-01). After an error the client tries again. */
-  next(): Promise<number | KafkaErrorName>
+async function initIdempotentProducer(producerIds: ProducerIdAllocator): Promise<ProducerIdReply> {
+  const idOrError = await producerIds.next()
+  return typeof idOrError === 'string' ? refusedInit(idOrError) : { error: 'NONE', producerId: idOrError, producerEpoch: 0 }
 }
 
-/** Hands out ids from blocks that the controller allocates (IDEM-01). When a block is used up, all callers wait for one shared request. */
-function createProducerIds(blocks: ProducerIdBlocks): ProducerIds {
-  let nextId = 0
-  let remainingIds = 0
-  let pendingRefill: Promise<boolean> | undefined
-  const refill = async (): Promise<boolean> => {
-    try {
-      const block = await blocks.allocate()
-      nextId = block.firstProducerId
-      remainingIds = block.length
-      return true
-    } catch {
-      // The port logs the reason. Clients learn that the coordinator is loading, and try again.
-      return false
-    } finally {
-      pendingRefill = undefined
-    }
+/** The state machine cannot allocate producer ids. If it responds that it needs one, the command is run again with a new id. */
+async function runWithNewIdIfNeeded(
+  producerIds: ProducerIdAllocator,
+  runCommand: (freshProducerId?: number) => Promise<InitReply | EndReply>,
+): Promise<ProducerIdReply> {
+  let reply = await runCommand()
+  if (reply.needsProducerId === true) {
+    const idOrError = await producerIds.next()
+    if (typeof idOrError === 'string') return refusedInit(idOrError)
+    reply = await runCommand(idOrError)
   }
-  const take = (): number | undefined => {
-    if (remainingIds === 0) return undefined
-    remainingIds--
-    return nextId++
-  }
-  return {
-    async next() {
-      for (;;) {
-        const producerId = take()
-        if (producerId !== undefined) return producerId
-        pendingRefill ??= refill()
-        if (!(await pendingRefill)) return 'COORDINATOR_LOAD_IN_PROGRESS'
-      }
-    },
-  }
+  const { error, producerId, producerEpoch } = reply
+  return { error, producerId, producerEpoch }
+}
+
+async function addPartitions(
+  { shards, markerDelivery }: Dependencies,
+  request: RequestFields<AddPartitionsCommand>,
+): Promise<KafkaErrorName> {
+  const { transactionalId } = request
+  if (transactionalId === '') return 'INVALID_REQUEST'
+  const runCommand = (): Promise<KafkaErrorName> =>
+    shards.ask(transactionalId, (ticket: Ticket<KafkaErrorName>) => ({ ...request, kind: 'add-partitions', ticket }), returnError)
+  const error = await runCommand()
+  if (error !== 'CONCURRENT_TRANSACTIONS') return error
+  // The previous transaction is still ending. Wait for its markers, and try once more.
+  await markerDelivery.settled(transactionalId, concurrentWaitMs)
+  return runCommand()
+}
+
+function verifyPartitions(
+  { shards }: Dependencies,
+  request: RequestFields<VerifyCommand>,
+): Promise<KafkaErrorName | readonly KafkaErrorName[]> {
+  return shards.ask(
+    request.transactionalId,
+    (ticket: Ticket<KafkaErrorName | readonly KafkaErrorName[]>) => ({ ...request, kind: 'verify', ticket }),
+    returnError,
+  )
+}
+
+/** EndTxn needs a new producer id if the producer's epoch is exhausted (KIP-890). */
+async function endTransaction(
+  { shards, producerIds }: Dependencies,
+  request: RequestFields<EndCommand>,
+): Promise<ProducerIdReply> {
+  if (request.transactionalId === '') return refusedEnd('INVALID_REQUEST')
+  const runCommand = (freshProducerId?: number): Promise<EndReply> =>
+    shards.ask(
+      request.transactionalId,
+      (ticket: Ticket<EndReply>) => ({ ...request, kind: 'end', ticket, freshProducerId }),
+      refusedEnd,
+    )
+  return runWithNewIdIfNeeded(producerIds, runCommand)
+}
+
+function describeTransaction(
+  { shards }: Dependencies,
+  transactionalId: string,
+): Promise<DescribedTransaction | KafkaErrorName | undefined> {
+  return shards.query<DescribedTransaction | KafkaErrorName | undefined>(
+    transactionalId,
+    state => describeTransactionIn(state, transactionalId),
+    returnError,
+  )
+}
+
+async function listTransactions({ shards }: Dependencies, filters: TransactionFilters): Promise<TransactionListReply> {
+  const listShard = (shard: TransactionShard): Promise<TransactionListing[] | KafkaErrorName> =>
+    shard.query<TransactionListing[] | KafkaErrorName>((state, nowMs) => listTransactionsIn(state, filters, nowMs), returnError)
+  const listsOrErrors = await Promise.all(shards.all().map(listShard))
+  const transactions = listsOrErrors.flatMap(result => (typeof result === 'string' ? [] : result))
+  const isLoading = listsOrErrors.includes('COORDINATOR_LOAD_IN_PROGRESS')
+  return { error: isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', transactions }
 }

@@ -1,5 +1,7 @@
 // The state of a group that uses the classic rebalance protocol (JoinGroup and SyncGroup), and the rules that read it. In this
 // protocol, a "protocol" is an assignor, such as `range`, with the member's metadata for it.
+// A JoinGroup or SyncGroup request usually has to wait for the other members. A *ticket* is the id by which it later gets its response.
+
 import { assert } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import type { Ticket } from '../../runtime/machine.ts'
@@ -7,7 +9,7 @@ import type { Ticket } from '../../runtime/machine.ts'
 /** Kafka's names, as DescribeGroups and ListGroups show them. A group that does not exist is Dead. */
 export type ClassicState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
-/** The possible next states. A new group is Empty. */
+/** The states that may follow each state. */
 const allowedTransitions: Readonly<Record<ClassicState, readonly ClassicState[]>> = {
   Empty: ['PreparingRebalance', 'Dead'],
   PreparingRebalance: ['CompletingRebalance', 'Empty', 'Dead'],
@@ -71,8 +73,9 @@ export interface ClassicGroup {
   readonly groupId: string
   readonly state: ClassicState
   readonly stateSinceMs: number
-  /** Null until the first member joins: the group only stores offsets. */
+  /** For example `consumer` or `connect`. Null as long as no member has ever joined, and the group only stores offsets. */
   readonly protocolType: string | null
+  /** The protocol that was selected for the current generation. */
   readonly protocolName: string | null
   readonly generationId: number
   readonly leaderId: string | null
@@ -80,7 +83,7 @@ export interface ClassicGroup {
   readonly members: ReadonlyMap<string, ClassicMember>
   /** Instance id to member id (KIP-345). */
   readonly staticMembers: ReadonlyMap<string, string>
-  /** Member ids that were assigned but not used yet (GRP-02). */
+  /** The member ids that were sent with MEMBER_ID_REQUIRED, and with which no client has joined yet (GRP-02). */
   readonly pendingMembers: ReadonlySet<string>
   /** Members that have not sent SyncGroup in this generation (GRP-07). */
   readonly pendingSync: ReadonlySet<string>
@@ -88,7 +91,7 @@ export interface ClassicGroup {
   readonly isInitialRebalance: boolean
   /** True if a member has joined during the current delay of that first rebalance. The delay is then extended. */
   readonly memberJoinedWhileDelayed: boolean
-  /** Topics of all members in the selected protocol; undefined when they are unknown (not the consumer protocol). */
+  /** The topics that the members subscribe to. Undefined if they are unknown, for example because the members are not consumers. */
   readonly subscribedTopics: ReadonlySet<string> | undefined
 }
 
@@ -131,55 +134,53 @@ export function memberRefusal(
   return group.members.has(identity.memberId) ? undefined : 'UNKNOWN_MEMBER_ID'
 }
 
-/** Returns the names of the protocols that every member supports. */
-function findCommonProtocols(group: ClassicGroup): ReadonlySet<string> {
-  let common: Set<string> | undefined
-  for (const { protocols } of group.members.values()) {
-    const supported = new Set(protocols.map(protocol => protocol.name))
-    common = common === undefined ? supported : new Set([...common].filter(name => supported.has(name)))
-  }
-  return common ?? new Set()
-}
-
-/** GRP-05: whether a member with these protocols has one in common with all others. */
+/** GRP-05: whether a joining member has the group's protocol type, and offers a protocol that every current member supports. */
 export function supportsProtocols(group: ClassicGroup, protocolType: string, protocols: readonly ClassicProtocol[]): boolean {
   if (protocolType === '' || protocols.length === 0) return false
   if (group.members.size === 0) return true
   if (group.protocolType !== protocolType) return false
-  const members = [...group.members.values()]
-  return protocols.some(({ name }) => members.every(member => member.protocols.some(own => own.name === name)))
+  return protocols.some(({ name }) => isSupportedByAllMembers(group, name))
 }
 
-/**
- * GRP-04: the protocol with most votes among those that all members support. Each member votes for the one that it prefers most.
- */
+function isSupportedByAllMembers(group: ClassicGroup, protocolName: string): boolean {
+  return [...group.members.values()].every(member => member.protocols.some(({ name }) => name === protocolName))
+}
+
+/** GRP-04: each member votes for the first of its protocols that all members support. The protocol with the most votes is selected. */
 export function selectProtocol(group: ClassicGroup): string {
-  const common = findCommonProtocols(group)
+  const commonProtocols = findCommonProtocols(group)
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {
-    const vote = protocols.find(({ name }) => common.has(name))
+    const vote = protocols.find(({ name }) => commonProtocols.has(name))
     assert(vote !== undefined, 'members were only let in with a protocol in common')
     votes.set(vote.name, (votes.get(vote.name) ?? 0) + 1)
   }
-  let winner: string | undefined
-  for (const [name, count] of votes) if (winner === undefined || count > (votes.get(winner) ?? 0)) winner = name
+  const mostVotes = Math.max(...votes.values())
+  const winner = [...votes.keys()].find(name => votes.get(name) === mostVotes)
   assert(winner !== undefined, 'a protocol is selected among members')
   return winner
 }
 
-export const metadataFor = (member: ClassicMember, protocolName: string | null): Uint8Array =>
-  member.protocols.find(({ name }) => name === protocolName)?.metadata ?? noBytes
+/** Returns the names of the protocols that every member supports. */
+function findCommonProtocols(group: ClassicGroup): ReadonlySet<string> {
+  const namesPerMember = [...group.members.values()].map(member => new Set(member.protocols.map(({ name }) => name)))
+  const [namesOfFirstMember = new Set<string>()] = namesPerMember
+  return new Set([...namesOfFirstMember].filter(name => namesPerMember.every(names => names.has(name))))
+}
 
 export const noBytes = new Uint8Array(0)
 
-/** Whether protocols, order and metadata are unchanged. */
+/** Returns the metadata that the member has sent for one protocol. For a consumer, that is its encoded subscription. */
+export const metadataFor = (member: ClassicMember, protocolName: string | null): Uint8Array =>
+  member.protocols.find(({ name }) => name === protocolName)?.metadata ?? noBytes
+
+/** Whether the member already has exactly these protocols, in the same order and with the same metadata. */
 export function hasSameProtocols(member: ClassicMember, protocols: readonly ClassicProtocol[]): boolean {
-  return (
-    member.protocols.length === protocols.length &&
-    member.protocols.every(
-      (own, index) => own.name === protocols[index]?.name && haveSameBytes(own.metadata, protocols[index].metadata),
-    )
-  )
+  if (member.protocols.length !== protocols.length) return false
+  return member.protocols.every((stored, index) => {
+    const sent = protocols[index]
+    return sent !== undefined && stored.name === sent.name && haveSameBytes(stored.metadata, sent.metadata)
+  })
 }
 
 function haveSameBytes(left: Uint8Array, right: Uint8Array): boolean {
@@ -193,7 +194,7 @@ export function rebalanceTimeoutMs(group: ClassicGroup): number {
   return longest
 }
 
-/** Whether every member is waiting for a JoinGroup response, so that the join phase can end. */
+/** Whether the join phase can end: no pending member is still expected, and every member is waiting for a JoinGroup response. */
 export function hasAllMembersJoined(group: ClassicGroup): boolean {
   if (group.pendingMembers.size > 0) return false
   for (const member of group.members.values()) if (member.joinTicket === undefined) return false

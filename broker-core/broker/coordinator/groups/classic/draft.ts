@@ -1,5 +1,9 @@
-// The group coordinator never changes a group directly. Handling a request produces a *decision*: the changes to the group (*facts*),
-// the responses and the timers. A *ticket* identifies a request that is waiting for its response, such as a JoinGroup during a rebalance.
+// The group coordinator never changes a classic group directly. A request or a timer is handled on a *draft*, a working copy of the group.
+// The draft's `decision()` then lists what the coordinator has to do: store the new group, send responses, and set or cancel timers.
+// For example, LeaveGroup calls `draft.removeMember(memberId)` and `draft.reply(ticket, response)`, and returns `draft.decision()`.
+// A *ticket* identifies a request that is waiting for its response, such as a JoinGroup during a rebalance.
+// The functions after the class build the JoinGroup and SyncGroup responses.
+
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { type TicketReply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
 import type { GroupCommand } from '../commands.ts'
@@ -15,10 +19,6 @@ import {
   type SyncReply,
 } from './classic-group.ts'
 
-/**
- * Collects a decision on one classic group. Its methods change a working copy of the group, and `decision` returns that copy as a
- * single fact.
- */
 export class ClassicDraft {
   readonly nowMs: number
   /** Undefined for a new group, which therefore always counts as changed. */
@@ -29,6 +29,7 @@ export class ClassicDraft {
   readonly #replies: TicketReply[] = []
   readonly #timers: TimerChange<GroupCommand>[] = []
 
+  /** Pass `isNew` if the coordinator does not have this group yet. */
   constructor(group: ClassicGroup, nowMs: number, isNew = false) {
     this.#group = group
     this.#originalGroup = isNew ? undefined : group
@@ -47,27 +48,25 @@ export class ClassicDraft {
     this.#group = movedTo(this.#group, state, this.nowMs)
   }
 
-  /** Has the group written to the log. Otherwise the changes are only kept in memory. */
+  /** Makes the coordinator write the group to `__consumer_offsets`. Without this call, the changes are only kept in memory. */
   store(): void {
     this.#shouldWriteToLog = true
   }
 
-  /** Removes the group. If `isInLog` is true, a tombstone is written too. */
-  remove(isInLog: boolean): void {
+  /** Removes the group. Only a group that was ever written to the log needs a tombstone. */
+  remove(writesTombstone: boolean): void {
     this.#isRemoved = true
-    this.#shouldWriteToLog = isInLog
+    this.#shouldWriteToLog = writesTombstone
   }
 
   /** Adds or replaces a member. It becomes the leader if the group has none. */
   putMember(member: ClassicMember): void {
-    const members = new Map(this.#group.members)
-    members.set(member.memberId, member)
-    const changes: { -readonly [K in keyof ClassicGroup]?: ClassicGroup[K] } = { members }
-    if (member.groupInstanceId !== null && this.#group.staticMembers.get(member.groupInstanceId) !== member.memberId) {
-      changes.staticMembers = new Map(this.#group.staticMembers).set(member.groupInstanceId, member.memberId)
+    const { memberId, groupInstanceId } = member
+    const { members, staticMembers, leaderId } = this.#group
+    this.update({ members: new Map(members).set(memberId, member), leaderId: leaderId ?? memberId })
+    if (groupInstanceId !== null && staticMembers.get(groupInstanceId) !== memberId) {
+      this.update({ staticMembers: new Map(staticMembers).set(groupInstanceId, memberId) })
     }
-    changes.leaderId = this.#group.leaderId ?? member.memberId
-    this.update(changes)
   }
 
   /** Replaces each member with the result of `change`, which must keep the member's id. */
@@ -81,8 +80,7 @@ export class ClassicDraft {
   removeMember(memberId: string, error: KafkaErrorName = 'UNKNOWN_MEMBER_ID'): void {
     const member = this.#group.members.get(memberId)
     if (member === undefined) return
-    if (member.joinTicket !== undefined) this.reply(member.joinTicket, joinRefusal(error, ''))
-    if (member.syncTicket !== undefined) this.reply(member.syncTicket, syncRefusal(error))
+    this.#failWaitingRequests(member, error)
     const members = new Map(this.#group.members)
     members.delete(memberId)
     const { groupInstanceId } = member
@@ -90,9 +88,16 @@ export class ClassicDraft {
     if (groupInstanceId !== null && staticMembers.get(groupInstanceId) === memberId) staticMembers.delete(groupInstanceId)
     // If the leader is removed, the first remaining member takes over.
     const isLeader = this.#group.leaderId === memberId
-    const leaderId = isLeader ? (members.keys().next().value ?? null) : this.#group.leaderId
+    const [firstRemainingId = null] = members.keys()
+    const leaderId = isLeader ? firstRemainingId : this.#group.leaderId
     this.update({ members, staticMembers, leaderId, pendingSync: without(this.#group.pendingSync, memberId) })
     this.cancelSession(memberId)
+  }
+
+  #failWaitingRequests({ joinTicket, syncTicket }: ClassicMember, error: KafkaErrorName): void {
+    const noMemberId = ''
+    if (joinTicket !== undefined) this.reply(joinTicket, joinRefusal(error, noMemberId))
+    if (syncTicket !== undefined) this.reply(syncTicket, syncRefusal(error))
   }
 
   /** A pending member has been given its id with MEMBER_ID_REQUIRED, and has not yet joined with it. */
@@ -104,7 +109,7 @@ export class ClassicDraft {
     if (this.#group.pendingMembers.has(memberId)) this.update({ pendingMembers: without(this.#group.pendingMembers, memberId) })
   }
 
-  /** Notes that a member has sent SyncGroup, and cancels the sync timer once all members have. */
+  /** Notes that a member has sent SyncGroup. `pendingSync` has those that have not, and the sync timer is cancelled after the last one. */
   synced(memberId: string): void {
     if (!this.#group.pendingSync.has(memberId)) return
     this.update({ pendingSync: without(this.#group.pendingSync, memberId) })
@@ -115,6 +120,7 @@ export class ClassicDraft {
     this.#replies.push(replyTo(ticket, value))
   }
 
+  /** Starts or restarts the member's session timeout. */
   sessionTimer(memberId: string, delayMs: number): void {
     const { groupId } = this.#group
     this.#timers.push({ key: sessionKey(groupId, memberId), delayMs, command: { kind: 'session-expired', groupId, memberId } })
@@ -124,7 +130,7 @@ export class ClassicDraft {
     this.#timers.push({ key: sessionKey(this.#group.groupId, memberId), cancel: true })
   }
 
-  /** A group has one timer for the join phase and one for the sync phase. */
+  /** Sets the timer of one phase of the rebalance, and replaces that phase's earlier timer. It runs `command` when it expires. */
   timer(phase: 'join' | 'sync', delayMs: number, command: GroupCommand): void {
     this.#timers.push({ key: phaseKey(phase, this.#group.groupId), delayMs, command })
   }
@@ -133,6 +139,7 @@ export class ClassicDraft {
     this.#timers.push({ key: phaseKey(phase, this.#group.groupId), cancel: true })
   }
 
+  /** A *fact* is a change of the coordinator's state. A changed group is a single fact, which replaces the whole group. */
   decision(): GroupDecision {
     const { groupId } = this.#group
     const isChanged = this.#isRemoved || this.#shouldWriteToLog || this.#group !== this.#originalGroup
@@ -155,6 +162,7 @@ function without(set: ReadonlySet<string>, item: string): ReadonlySet<string> {
   return rest
 }
 
+/** Builds a JoinGroup response that has only an error and a member id. */
 export const joinRefusal = (error: KafkaErrorName, memberId: string): JoinReply => ({
   error,
   generationId: -1,
@@ -166,6 +174,7 @@ export const joinRefusal = (error: KafkaErrorName, memberId: string): JoinReply 
   members: [],
 })
 
+/** Builds a SyncGroup response that has only an error. */
 export const syncRefusal = (error: KafkaErrorName): SyncReply => ({
   error,
   protocolType: null,
@@ -173,7 +182,7 @@ export const syncRefusal = (error: KafkaErrorName): SyncReply => ({
   assignment: noBytes,
 })
 
-/** The JoinGroup response for a member of the current generation (GRP-04). */
+/** Builds the successful JoinGroup response for a member of the current generation (GRP-04). */
 export function joinedReply(group: ClassicGroup, memberId: string, overrides: Partial<JoinReply> = {}): JoinReply {
   const isLeader = group.leaderId === memberId
   return {
@@ -189,6 +198,7 @@ export function joinedReply(group: ClassicGroup, memberId: string, overrides: Pa
   }
 }
 
+/** Lists the members with their metadata, from which the group's leader computes the assignment. */
 export const memberList = (group: ClassicGroup): JoinReply['members'] =>
   [...group.members.values()].map(member => ({
     memberId: member.memberId,
@@ -196,6 +206,7 @@ export const memberList = (group: ClassicGroup): JoinReply['members'] =>
     metadata: metadataFor(member, group.protocolName),
   }))
 
+/** Builds the successful SyncGroup response. */
 export const syncedReply = (group: ClassicGroup, assignment: Uint8Array): SyncReply => ({
   error: 'NONE',
   protocolType: group.protocolType,
@@ -203,7 +214,7 @@ export const syncedReply = (group: ClassicGroup, assignment: Uint8Array): SyncRe
   assignment,
 })
 
-/** Returns the member without its waiting JoinGroup or without its waiting SyncGroup. The other ticket is kept. */
+/** Returns the member without the ticket of `phase`, for use once that request has its response. The other phase's ticket is kept. */
 export function withoutTickets(member: ClassicMember, phase: 'join' | 'sync'): ClassicMember {
   const { joinTicket, syncTicket, ...rest } = member
   if (phase === 'join') return syncTicket === undefined ? rest : { ...rest, syncTicket }

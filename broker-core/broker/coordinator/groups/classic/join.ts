@@ -7,115 +7,72 @@
 
 import { assert, unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer } from '../../runtime/machine.ts'
+import { answer as respondWithoutChange } from '../../runtime/machine.ts'
 import type { JoinCommand } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
-import { type GroupSettings, membersPerGroupMax, newMemberJoinTimeoutMs, protocolBytesMax } from '../settings.ts'
+import { type GroupSettings, newMemberJoinTimeoutMs } from '../settings.ts'
 import {
   type ClassicGroup,
   type ClassicMember,
   emptyClassicGroup,
   hasSameProtocols,
-  type JoinReply,
   memberRefusal,
   noBytes,
-  selectProtocol,
   supportsProtocols,
 } from './classic-group.ts'
-import { ClassicDraft, joinedReply, joinRefusal, memberList, withoutTickets } from './draft.ts'
+import { ClassicDraft, joinedReply, joinRefusal } from './draft.ts'
+import { hasRoomForMember, validateClassicJoin } from './join-checks.ts'
 import { completeJoinIfAllJoined, rebalanceOrCompleteJoin } from './rebalance.ts'
+import { replaceStaticMember } from './static-member.ts'
 
 /** The member id of a client that has not been given one yet. */
 const noMemberId = ''
 /** KIP-394: from this version on, a new dynamic member must join a second time, with the id that it was given. */
 const firstVersionRequiringMemberId = 4
-/** KIP-814: from this version on, a leader can be told to skip the assignment. */
-const firstVersionSkippingAssignment = 9
 
 /** JoinGroup: the table in docs/rules/groups.md, GRP-01 to GRP-06, GRP-10. */
 export function decideJoin(
-  group: ClassicGroup | undefined,
+  existingGroup: ClassicGroup | undefined,
   command: JoinCommand,
   nowMs: number,
   settings: GroupSettings,
 ): GroupDecision {
   const { memberId, ticket } = command
-  const error = validateJoin(group, command, settings)
-  if (error !== undefined) return answer(ticket, joinRefusal(error, memberId))
-  if (group !== undefined && !hasRoomFor(group, memberId, settings)) return rejectForSize(group, command, nowMs)
-  const currentGroup = group ?? emptyClassicGroup(command.groupId, nowMs)
-  const isNewGroup = group === undefined
-  const draft = new ClassicDraft(currentGroup, nowMs, isNewGroup)
-  if (!supportsProtocols(currentGroup, command.protocolType, command.protocols)) {
-    return answer(ticket, joinRefusal('INCONSISTENT_GROUP_PROTOCOL', memberId))
-  }
+  const reject = (error: KafkaErrorName): GroupDecision => respondWithoutChange(ticket, joinRefusal(error, memberId))
+  const validationError = validateClassicJoin(command, settings)
+  if (validationError !== undefined) return reject(validationError)
+  const isNewGroup = existingGroup === undefined
+  if (isNewGroup && memberId !== noMemberId) return reject('UNKNOWN_MEMBER_ID')
+  const group = existingGroup ?? emptyClassicGroup(command.groupId, nowMs)
+  if (!hasRoomForMember(group, memberId, settings)) return rejectForSize(group, command, nowMs)
+  if (!supportsProtocols(group, command.protocolType, command.protocols)) return reject('INCONSISTENT_GROUP_PROTOCOL')
+
+  const draft = new ClassicDraft(group, nowMs, isNewGroup)
   if (memberId === noMemberId) joinNewMember(draft, command, settings)
   else joinKnownMember(draft, command, settings)
   completeJoinIfAllJoined(draft)
   return draft.decision()
 }
 
-function validateJoin(
-  group: ClassicGroup | undefined,
-  command: JoinCommand,
-  settings: GroupSettings,
-): KafkaErrorName | undefined {
-  if (command.groupId === '') return 'INVALID_GROUP_ID'
-  const { sessionTimeoutMs } = command
-  const isInRange = sessionTimeoutMs >= settings.sessionTimeoutMsMin && sessionTimeoutMs <= settings.sessionTimeoutMsMax
-  if (!isInRange) return 'INVALID_SESSION_TIMEOUT'
-  const protocolBytes = command.protocols.reduce((sum, { metadata, name }) => sum + metadata.length + name.length, 0)
-  if (protocolBytes > protocolBytesMax) return 'INVALID_REQUEST'
-  return group === undefined && command.memberId !== noMemberId ? 'UNKNOWN_MEMBER_ID' : undefined
-}
-
-/**
- * GRP-05: checks both `group.max.size` and the fixed limit `membersPerGroupMax`. Pending members are those that have received their
- * id with MEMBER_ID_REQUIRED, but have not joined with it yet.
- */
-function hasRoomFor(group: ClassicGroup, memberId: string, settings: GroupSettings): boolean {
-  const { groupSizeMax } = settings
-  const isKnown = group.members.has(memberId) || group.pendingMembers.has(memberId)
-  if (!isKnown && group.members.size + group.pendingMembers.size >= membersPerGroupMax) return false
-  switch (group.state) {
-    case 'Empty':
-    case 'Dead':
-      return true
-    case 'PreparingRebalance':
-      return hasRoomDuringRebalance(group, memberId, groupSizeMax)
-    case 'CompletingRebalance':
-    case 'Stable':
-      return isKnown || group.members.size < groupSizeMax
-    default:
-      return unreachable(group.state)
-  }
-}
-
-/** During a rebalance only the members that have rejoined count, so the first ones to rejoin stay in the group. */
-function hasRoomDuringRebalance({ members, pendingMembers }: ClassicGroup, memberId: string, groupSizeMax: number): boolean {
-  const isAlreadyCounted = members.get(memberId)?.joinTicket !== undefined || pendingMembers.has(memberId)
-  if (isAlreadyCounted) return true
-  let rejoinedCount = 0
-  for (const member of members.values()) if (member.joinTicket !== undefined) rejoinedCount++
-  return rejoinedCount + pendingMembers.size < groupSizeMax
-}
-
+/** If the sender is already a member of the full group, it is removed. */
 function rejectForSize(group: ClassicGroup, command: JoinCommand, nowMs: number): GroupDecision {
   const draft = new ClassicDraft(group, nowMs)
   if (command.memberId !== noMemberId) draft.removeMember(command.memberId)
   draft.reply(command.ticket, joinRefusal('GROUP_MAX_SIZE_REACHED', noMemberId))
-  // GRP-03: the others may have been waiting only for this member.
+  // GRP-03: the other members may have been waiting only for the one that was removed.
   completeJoinIfAllJoined(draft)
   return draft.decision()
 }
 
+/** Handles a JoinGroup without a member id. The sender is new, or is a static member that has restarted. */
 function joinNewMember(draft: ClassicDraft, command: JoinCommand, settings: GroupSettings): void {
   const { groupInstanceId, caller, freshId: randomId } = command
   const memberId = `${groupInstanceId ?? caller.clientId}-${randomId}`
   const oldMemberId = groupInstanceId === null ? undefined : draft.group.staticMembers.get(groupInstanceId)
   if (oldMemberId !== undefined) {
-    replaceStaticMember(draft, { command, memberId, oldMemberId }, settings)
+    replaceStaticMember(draft, { command, newMember: createMember(memberId, command), oldMemberId }, settings)
   } else if (groupInstanceId === null && caller.apiVersion >= firstVersionRequiringMemberId) {
+    // The member is *pending* until it joins with this id. The id expires after the session timeout.
     draft.addPending(memberId)
     draft.sessionTimer(memberId, command.sessionTimeoutMs)
     draft.reply(command.ticket, joinRefusal('MEMBER_ID_REQUIRED', memberId))
@@ -124,6 +81,7 @@ function joinNewMember(draft: ClassicDraft, command: JoinCommand, settings: Grou
   }
 }
 
+/** Handles a JoinGroup with a member id. */
 function joinKnownMember(draft: ClassicDraft, command: JoinCommand, settings: GroupSettings): void {
   const { group } = draft
   const { memberId, ticket } = command
@@ -138,6 +96,13 @@ function joinKnownMember(draft: ClassicDraft, command: JoinCommand, settings: Gr
   }
   const member = group.members.get(memberId)
   assert(member !== undefined, 'the member was just found')
+  joinExistingMember(draft, member, command, settings)
+}
+
+/** Makes the member take part in a rebalance, or else responds at once with the current generation (`joinedReply`). */
+function joinExistingMember(draft: ClassicDraft, member: ClassicMember, command: JoinCommand, settings: GroupSettings): void {
+  const { group } = draft
+  const { memberId, ticket } = command
   const isUnchanged = hasSameProtocols(member, command.protocols)
   switch (group.state) {
     case 'PreparingRebalance':
@@ -187,9 +152,10 @@ function addMember(draft: ClassicDraft, memberId: string, command: JoinCommand, 
   rebalanceOrCompleteJoin(draft, settings)
 }
 
+/** Updates the member from its new JoinGroup, which then waits for the rebalance. */
 function rejoin(draft: ClassicDraft, member: ClassicMember, command: JoinCommand, settings: GroupSettings): void {
   if (member.joinTicket !== undefined && member.joinTicket !== command.ticket) {
-    // Answers an earlier JoinGroup of the same member, which its client has given up.
+    // An earlier JoinGroup of this member is still waiting. Its client has given up on it, but it needs a response.
     draft.reply(member.joinTicket, joinRefusal('REBALANCE_IN_PROGRESS', member.memberId))
   }
   draft.putMember({
@@ -204,58 +170,3 @@ function rejoin(draft: ClassicDraft, member: ClassicMember, command: JoinCommand
 /** Keeps the ticket of a SyncGroup that is still waiting. */
 const keepWaitingSync = (member: ClassicMember): Pick<ClassicMember, 'syncTicket'> =>
   member.syncTicket === undefined ? {} : { syncTicket: member.syncTicket }
-
-interface Replacement {
-  readonly command: JoinCommand
-  readonly memberId: string
-  readonly oldMemberId: string
-}
-
-/**
- * GRP-10: a static member has restarted. It takes over the assignment under a new member id, and the old id is fenced. A stable
- * group does not rebalance, unless the restart changes the group's protocol.
- */
-function replaceStaticMember(
-  draft: ClassicDraft,
-  { command, memberId, oldMemberId }: Replacement,
-  settings: GroupSettings,
-): void {
-  const oldMember = draft.group.members.get(oldMemberId)
-  assert(oldMember !== undefined, 'an instance id stands for a member')
-  const formerLeaderId = draft.group.leaderId
-  const wasLeader = formerLeaderId === oldMemberId
-  // `pendingSync` has the members whose SyncGroup the coordinator is still waiting for.
-  const wasPendingSync = draft.group.pendingSync.has(oldMemberId)
-  draft.removeMember(oldMemberId, 'FENCED_INSTANCE_ID')
-  const newMember = { ...createMember(memberId, command), assignment: oldMember.assignment, isNew: false }
-  draft.putMember(newMember)
-  if (wasLeader) draft.update({ leaderId: memberId })
-  if (wasPendingSync) draft.update({ pendingSync: new Set(draft.group.pendingSync).add(memberId) })
-  draft.sessionTimer(memberId, command.sessionTimeoutMs)
-  const { group } = draft
-  // A rebalance that is already collecting members will answer this JoinGroup when it completes.
-  if (group.state === 'PreparingRebalance') return
-  const canSkipRebalance = group.state === 'Stable' && selectProtocol(group) === group.protocolName
-  if (!canSkipRebalance) {
-    rebalanceOrCompleteJoin(draft, settings)
-    return
-  }
-  draft.reply(command.ticket, buildReplyWithoutRebalance(group, { command, memberId, oldMemberId }, formerLeaderId))
-  // The JoinGroup has been answered, so the member gives up its ticket. The group is written to the log with the new member id.
-  draft.putMember(withoutTickets(newMember, 'join'))
-  draft.store()
-}
-
-/** The group keeps its assignment, so the response must stop a restarted leader from computing a new one. */
-function buildReplyWithoutRebalance(
-  group: ClassicGroup,
-  { command, memberId, oldMemberId }: Replacement,
-  formerLeaderId: string | null,
-): JoinReply {
-  // Older clients cannot be told to skip the assignment, so their response names the leader from before the restart. A restarted
-  // leader does not recognize its old member id. It therefore acts as a follower, and computes no assignment.
-  if (command.caller.apiVersion < firstVersionSkippingAssignment)
-    return joinedReply(group, memberId, { leader: formerLeaderId ?? '', members: [] })
-  const isLeader = formerLeaderId === oldMemberId
-  return joinedReply(group, memberId, { skipAssignment: isLeader, members: isLeader ? memberList(group) : [] })
-}

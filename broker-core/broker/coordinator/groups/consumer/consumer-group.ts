@@ -1,5 +1,7 @@
 // The state of a consumer group (KIP-848), and `evolveConsumerGroup`, which applies one change to it. Changes are called facts, as in
 // event sourcing, and most of them correspond to one record in `__consumer_offsets`.
+// A rebalance has three stages. The group's *epoch* increases when its members or their topics change. A *target* assignment is then
+// computed for that epoch. Finally each member moves towards its target, and its *progress* is the epoch and the partitions it has so far.
 
 import { initialProgress, type MemberProgress, type TargetAssignment } from '../common/members.ts'
 import { withEntry } from '../common/with-entry.ts'
@@ -16,7 +18,7 @@ export interface MemberMetadata {
   /** Null or empty if the member subscribes to no regular expression. */
   readonly subscribedRegex: string | null
   readonly serverAssignor: string | null
-  /** For a member that uses the classic protocol (CG-11). */
+  /** Null unless the member still uses the classic protocol, as during a rolling migration (CG-11). */
   readonly classic: { readonly sessionTimeoutMs: number; readonly protocols: readonly ClassicProtocol[] } | null
 }
 
@@ -37,15 +39,15 @@ export interface ConsumerGroup {
   readonly type: 'consumer'
   readonly groupId: string
   readonly epoch: number
-  /** Hash of the subscribed topics' metadata for which the epoch was created. */
+  /** A hash of the subscribed topics' metadata when the epoch began. A different hash starts a new epoch. */
   readonly metadataHash: bigint
-  /** Not persisted: the metadata version against which `metadataHash` was last checked; -1 if it never was. */
+  /** Not persisted: the broker counts the changes of topics, and this is the count when the hash was last checked. -1 if it never was. */
   readonly checkedMetadataVersion: number
   /** The group epoch for which the target assignment was computed. */
   readonly targetEpoch: number
   /** When the target assignment was computed. For an empty group, when its last member left, which starts offset retention (OFF-05). */
   readonly targetSinceMs: number
-  /** Not persisted: classic members that were asked to join again, or have not synced yet. */
+  /** Not persisted: classic members that are removed unless they send their next JoinGroup or SyncGroup in time. */
   readonly membersWithRejoinTimer: ReadonlySet<string>
   /** Not persisted: members that have not yet reported their latest assignment as owned (CG-08). */
   readonly unconfirmedMembers: ReadonlySet<string>
@@ -55,6 +57,7 @@ export interface ConsumerGroup {
   readonly staticMembers: ReadonlyMap<string, string>
   /** The target assignment, by member id. */
   readonly targets: ReadonlyMap<string, TargetAssignment>
+  /** The matching topics of each subscribed regular expression. */
   readonly regexes: ReadonlyMap<string, ResolvedRegex>
 }
 
@@ -66,20 +69,19 @@ interface MemberKey extends GroupKey {
   readonly memberId: string
 }
 
-/** Changes of a consumer group, one kind for each of Kafka's record types. An undefined value is a tombstone. */
+/** The first six kinds are Kafka's record types, and an undefined value in one of them is a tombstone. */
 export type ConsumerFact =
   | (GroupKey & { readonly kind: 'consumer-epoch'; readonly epoch: number | undefined; readonly metadataHash: bigint })
   | (MemberKey & { readonly kind: 'consumer-member'; readonly member: MemberMetadata | undefined })
   | (GroupKey & { readonly kind: 'consumer-target-epoch'; readonly epoch: number | undefined; readonly timestampMs: number })
   | (MemberKey & { readonly kind: 'consumer-target'; readonly target: TargetAssignment | undefined })
-  /** `progress` is the member's current assignment and epoch, on its way to the target assignment. */
   | (MemberKey & { readonly kind: 'consumer-current'; readonly progress: MemberProgress | undefined })
   | (GroupKey & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
-  /** Not persisted: a classic member was asked to join again, and has limited time. */
+  /** Not persisted: adds the member to `membersWithRejoinTimer`, or removes it. */
   | (MemberKey & { readonly kind: 'consumer-rejoin-timer'; readonly isRunning: boolean })
-  /** Not persisted: a member was told of a change of its assignment, and has not reported it back yet. */
+  /** Not persisted: adds the member to `unconfirmedMembers`, or removes it. */
   | (MemberKey & { readonly kind: 'consumer-unconfirmed'; readonly isUnconfirmed: boolean })
-  /** Not persisted: `metadataHash` has been checked against this metadata version. */
+  /** Not persisted: sets `checkedMetadataVersion`. */
   | (GroupKey & { readonly kind: 'consumer-metadata-checked'; readonly version: number })
 
 export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
@@ -98,36 +100,6 @@ export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   regexes: new Map(),
 })
 
-/** Topics that members subscribe to by name, or through a resolved regular expression. */
-export function subscribedTopicsIn(group: ConsumerGroup): ReadonlySet<string> {
-  const topics = new Set<string>()
-  for (const member of group.members.values()) for (const topic of topicsOfMember(group, member)) topics.add(topic)
-  return topics
-}
-
-export function topicsOfMember(
-  group: ConsumerGroup,
-  member: Pick<MemberMetadata, 'subscribedTopics' | 'subscribedRegex'>,
-): ReadonlySet<string> {
-  const topics = new Set(member.subscribedTopics)
-  const resolved = member.subscribedRegex === null ? undefined : group.regexes.get(member.subscribedRegex)
-  for (const topic of resolved?.topics ?? []) topics.add(topic)
-  return topics
-}
-
-/** The placeholder for a member whose assignment record is loaded before its metadata record. */
-const unknownMetadata: MemberMetadata = {
-  instanceId: null,
-  rackId: null,
-  clientId: '',
-  clientHost: '',
-  rebalanceTimeoutMs: -1,
-  subscribedTopics: [],
-  subscribedRegex: null,
-  serverAssignor: null,
-  classic: null,
-}
-
 /**
  * Returns the group after a fact, or undefined if the group does not exist afterwards. It must never fail: after compaction, a
  * member's records may come in any order, and there may be tombstones for members or groups that do not exist.
@@ -140,15 +112,10 @@ export function evolveConsumerGroup(existingGroup: ConsumerGroup | undefined, fa
       return fact.epoch === undefined ? undefined : { ...group, epoch: fact.epoch, metadataHash: fact.metadataHash }
     case 'consumer-metadata-checked':
       return { ...group, checkedMetadataVersion: fact.version }
-    case 'consumer-rejoin-timer': {
-      if (group.membersWithRejoinTimer.has(fact.memberId) === fact.isRunning) return group
-      const update = fact.isRunning ? withId : withoutId
-      return { ...group, membersWithRejoinTimer: update(group.membersWithRejoinTimer, fact.memberId) }
-    }
-    case 'consumer-unconfirmed': {
-      const update = fact.isUnconfirmed ? withId : withoutId
-      return { ...group, unconfirmedMembers: update(group.unconfirmedMembers, fact.memberId) }
-    }
+    case 'consumer-rejoin-timer':
+      return withRejoinTimerFlag(group, fact.memberId, fact.isRunning)
+    case 'consumer-unconfirmed':
+      return withUnconfirmedFlag(group, fact.memberId, fact.isUnconfirmed)
     case 'consumer-target-epoch':
       return { ...group, targetEpoch: fact.epoch ?? 0, targetSinceMs: fact.timestampMs }
     case 'consumer-target':
@@ -157,16 +124,12 @@ export function evolveConsumerGroup(existingGroup: ConsumerGroup | undefined, fa
       return { ...group, regexes: withEntry(group.regexes, fact.regex, fact.resolved) }
     case 'consumer-member':
       return fact.member === undefined ? withoutMember(group, fact.memberId) : withMember(group, fact.memberId, fact.member)
-    case 'consumer-current': {
-      const member = group.members.get(fact.memberId)
-      if (fact.progress === undefined && member === undefined) return group
-      const progress = fact.progress ?? initialProgress
-      return withMember(group, fact.memberId, { ...unknownMetadata, ...member, ...progress })
-    }
+    case 'consumer-current':
+      return withProgress(group, fact.memberId, fact.progress)
   }
 }
 
-/** Any record with a value creates the group if it is missing. A tombstone does not, and neither does a flag of a member. */
+/** Any record with a value creates the group if it is missing. A tombstone does not, nor does a member's in-memory flag. */
 function createsGroup(fact: ConsumerFact): boolean {
   switch (fact.kind) {
     case 'consumer-epoch':
@@ -188,6 +151,39 @@ function createsGroup(fact: ConsumerFact): boolean {
   }
 }
 
+function withRejoinTimerFlag(group: ConsumerGroup, memberId: string, isRunning: boolean): ConsumerGroup {
+  const memberIds = group.membersWithRejoinTimer
+  const wasRunning = memberIds.has(memberId)
+  if (wasRunning === isRunning) return group
+  return { ...group, membersWithRejoinTimer: isRunning ? withId(memberIds, memberId) : withoutId(memberIds, memberId) }
+}
+
+function withUnconfirmedFlag(group: ConsumerGroup, memberId: string, isUnconfirmed: boolean): ConsumerGroup {
+  const memberIds = group.unconfirmedMembers
+  return { ...group, unconfirmedMembers: isUnconfirmed ? withId(memberIds, memberId) : withoutId(memberIds, memberId) }
+}
+
+/** The placeholder for a member whose assignment record is loaded before its metadata record. */
+const unknownMetadata: MemberMetadata = {
+  instanceId: null,
+  rackId: null,
+  clientId: '',
+  clientHost: '',
+  rebalanceTimeoutMs: -1,
+  subscribedTopics: [],
+  subscribedRegex: null,
+  serverAssignor: null,
+  classic: null,
+}
+
+/** A tombstone resets the progress of an existing member. Only the tombstone of its metadata removes the member. */
+function withProgress(group: ConsumerGroup, memberId: string, progress: MemberProgress | undefined): ConsumerGroup {
+  const member = group.members.get(memberId)
+  if (progress === undefined) return member === undefined ? group : withMember(group, memberId, { ...member, ...initialProgress })
+  return withMember(group, memberId, { ...(member ?? unknownMetadata), ...progress })
+}
+
+/** Adds or updates a member. If `memberFields` has no progress, the member keeps the progress that it has. */
 function withMember(
   group: ConsumerGroup,
   memberId: string,
@@ -195,13 +191,12 @@ function withMember(
 ): ConsumerGroup {
   const previousMember = group.members.get(memberId)
   const member: ConsumerMember = { ...initialProgress, ...previousMember, ...memberFields, memberId }
-  // CG-09: a member can rejoin with another instance id.
   const { instanceId } = member
-  let { staticMembers } = group
-  if (previousMember !== undefined && previousMember.instanceId !== instanceId)
-    staticMembers = withoutInstance(group, previousMember)
-  if (instanceId !== null && staticMembers.get(instanceId) !== memberId)
-    staticMembers = withEntry(staticMembers, instanceId, memberId)
+  // CG-09: a member can rejoin with another instance id, which releases its previous one.
+  const hasOtherInstanceId = previousMember !== undefined && previousMember.instanceId !== instanceId
+  let staticMembers = hasOtherInstanceId ? withoutInstance(group, previousMember) : group.staticMembers
+  const takesInstanceId = instanceId !== null && staticMembers.get(instanceId) !== memberId
+  if (takesInstanceId) staticMembers = withEntry(staticMembers, instanceId, memberId)
   return { ...group, members: new Map(group.members).set(memberId, member), staticMembers }
 }
 
@@ -234,8 +229,29 @@ function withoutId(ids: ReadonlySet<string>, id: string): ReadonlySet<string> {
   return remainingIds
 }
 
-/** Topic id → partition → member id. A group's map of members is immutable, so it can be the cache key. */
-const ownersCache = new WeakMap<ConsumerGroup['members'], ReadonlyMap<string, ReadonlyMap<number, string>>>()
+/** Returns the topics that any member subscribes to. */
+export function subscribedTopicsIn(group: ConsumerGroup): ReadonlySet<string> {
+  const topics = new Set<string>()
+  for (const member of group.members.values()) for (const topic of topicsOfMember(group, member)) topics.add(topic)
+  return topics
+}
+
+/** Returns the topics that the member subscribes to by name, or through a resolved regular expression. */
+export function topicsOfMember(
+  group: ConsumerGroup,
+  member: Pick<MemberMetadata, 'subscribedTopics' | 'subscribedRegex'>,
+): ReadonlySet<string> {
+  const topics = new Set(member.subscribedTopics)
+  const resolved = member.subscribedRegex === null ? undefined : group.regexes.get(member.subscribedRegex)
+  for (const topic of resolved?.topics ?? []) topics.add(topic)
+  return topics
+}
+
+/** Topic id → partition → member id. */
+type PartitionOwners = Map<string, Map<number, string>>
+
+/** A group's map of members is replaced whenever a member changes, so it can be the cache key. */
+const ownersCache = new WeakMap<ConsumerGroup['members'], PartitionOwners>()
 
 /** CG-05: the member that has a partition or still has to give it up; undefined when the partition is free. */
 export function findPartitionOwner(group: ConsumerGroup, topicId: string, partition: number): string | undefined {
@@ -247,18 +263,13 @@ export function findPartitionOwner(group: ConsumerGroup, topicId: string, partit
   return owners.get(topicId)?.get(partition)
 }
 
-function computeOwners(group: ConsumerGroup): ReadonlyMap<string, ReadonlyMap<number, string>> {
-  const owners = new Map<string, Map<number, string>>()
+function computeOwners(group: ConsumerGroup): PartitionOwners {
+  const owners: PartitionOwners = new Map()
   for (const { memberId, assigned, pendingRevocation } of group.members.values()) {
-    for (const owned of [assigned, pendingRevocation]) {
-      for (const [topicId, partitions] of owned) {
-        let byPartition = owners.get(topicId)
-        if (byPartition === undefined) {
-          byPartition = new Map()
-          owners.set(topicId, byPartition)
-        }
-        for (const partition of partitions.keys()) byPartition.set(partition, memberId)
-      }
+    for (const [topicId, partitions] of [...assigned, ...pendingRevocation]) {
+      const ownerByPartition = owners.get(topicId) ?? new Map<number, string>()
+      for (const partition of partitions.keys()) ownerByPartition.set(partition, memberId)
+      owners.set(topicId, ownerByPartition)
     }
   }
   return owners

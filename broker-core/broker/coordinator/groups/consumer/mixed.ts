@@ -2,26 +2,27 @@
 // happens during a rolling migration (CG-11). JoinGroup acts like a full ConsumerGroupHeartbeat, the generation id is the member epoch,
 // and the coordinator assigns the partitions instead of a group leader.
 //
-// The `decide…` functions don't change the group themselves. They change a *draft*, which is a working copy of the group. They then return
-// the draft's *decision*: the records to write, the timers to set, and the response. The coordinator carries out that decision.
+// The `decide…` functions don't change the group themselves. They change a *draft*, which is a working copy of the group. They then
+// return the draft's *decision*: the records to write, the timers to set, and the response. The coordinator carries out that decision.
 // A command's *ticket* identifies the request that is waiting for the response.
 
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { consumerProtocolType } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import { answer as respondOnly } from '../../runtime/machine.ts'
-import { joinRefusal as createJoinResponse, syncRefusal } from '../classic/draft.ts'
+import type { JoinReply } from '../classic/classic-group.ts'
+import { joinRefusal, syncRefusal } from '../classic/draft.ts'
 import { decodeClassicSubscription } from '../classic/subscribed-topics.ts'
 import type { HeartbeatCommand, JoinCommand, LeaveCommand, LeaveReply, MemberIdentity, SyncCommand } from '../commands.ts'
 import type { GroupContext } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
-import { joinEpoch, noTarget, nothingOwned } from '../common/members.ts'
-import { membersPerGroupMax } from '../settings.ts'
 import { reconcileMember, hasFreeTargetPartition } from './advance.ts'
-import type { ConsumerGroup, ConsumerMember, MemberMetadata } from './consumer-group.ts'
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { downgrade, mayDowngrade } from './downgrade.ts'
 import { ConsumerDraft } from './draft.ts'
 import { embeddedAssignment, withTopicIds } from './embedded-assignment.ts'
 import { fence as removeMemberAndRebalance } from './leave.ts'
+import { updateMemberFromJoinGroup } from './member-update.ts'
+import { validateMixedJoin } from './mixed-join-checks.ts'
 import { refreshEpoch, updateTarget } from './target.ts'
 
 /** From this version of JoinGroup on, a dynamic member first gets its id, and then joins again with it (KIP-394). */
@@ -35,33 +36,30 @@ const isWaitingForOthersToRevoke = (member: ConsumerMember): boolean => member.s
 /** JoinGroup: adds or updates the member, reconciles its assignment, and responds at once. */
 export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowMs: number, context: GroupContext): GroupDecision {
   const { caller, groupInstanceId, ticket } = command
+  const reject = (error: KafkaErrorName, memberId: string): GroupDecision => respondOnly(ticket, joinRefusal(error, memberId))
+  // Each protocol is an assignor that the client supports. Its metadata is the client's encoded subscription.
   const [preferredProtocol] = command.protocols
   const subscription = preferredProtocol && decodeClassicSubscription(preferredProtocol.metadata)
-  const error = validateJoin(group, command, context)
-  if (error !== undefined) return respondOnly(ticket, createJoinResponse(error, command.memberId))
-  if (subscription === undefined) return respondOnly(ticket, createJoinResponse('INCONSISTENT_GROUP_PROTOCOL', command.memberId))
+  const validationError = validateMixedJoin(group, command, context)
+  if (validationError !== undefined) return reject(validationError, command.memberId)
+  if (subscription === undefined) return reject('INCONSISTENT_GROUP_PROTOCOL', command.memberId)
   const needsMemberId = command.memberId === ''
   const memberId = needsMemberId ? `${groupInstanceId ?? caller.clientId}-${command.freshId}` : command.memberId
-  if (needsMemberId && groupInstanceId === null && caller.apiVersion >= memberIdRequiredSinceVersion) {
-    return respondOnly(ticket, createJoinResponse('MEMBER_ID_REQUIRED', memberId))
-  }
+  const mustJoinAgainWithId = needsMemberId && groupInstanceId === null && caller.apiVersion >= memberIdRequiredSinceVersion
+  if (mustJoinAgainWithId) return reject('MEMBER_ID_REQUIRED', memberId)
+
   const draft = new ConsumerDraft(group, command.groupId)
-  const replacedMember = replaceInstance(draft, memberId, groupInstanceId)
-  const hasNewSubscription = updateSubscription(draft, memberId, command, subscription)
+  const { hasNewSubscription, replacedMember } = updateMemberFromJoinGroup(draft, memberId, command, subscription)
   // As for a ConsumerGroupHeartbeat: bump the group epoch if necessary, compute the target assignment, and move the member towards it.
   refreshEpoch(draft, context, nowMs, { hasChangedMembers: hasNewSubscription })
   updateTarget(draft, context, nowMs)
   reconcileMember(draft, memberId, withTopicIds(subscription.ownedPartitions, context.metadata), hasNewSubscription)
+
   draft.sessionTimer(memberId, command.sessionTimeoutMs)
   // The member is removed unless it sends SyncGroup within its rebalance timeout.
   draft.rejoinTimer(memberId, command.rebalanceTimeoutMs)
-  draft.reply(ticket, {
-    // The response names no group leader, so that no member computes an assignment.
-    ...createJoinResponse('NONE', memberId),
-    generationId: draft.member(memberId).epoch,
-    protocolType: consumerProtocolType,
-    protocolName: preferredProtocol?.name ?? null,
-  })
+  draft.reply(ticket, buildJoinReply(draft.member(memberId), preferredProtocol?.name ?? null))
+
   // The group becomes classic if this member has replaced the last one that used the consumer protocol.
   const shouldDowngrade =
     replacedMember !== undefined && usesConsumerProtocol(replacedMember) && mayDowngrade(draft.group, context)
@@ -69,90 +67,33 @@ export function decideMixedJoin(group: ConsumerGroup, command: JoinCommand, nowM
   return draft.decision()
 }
 
-function validateJoin(group: ConsumerGroup, command: JoinCommand, { settings }: GroupContext): KafkaErrorName | undefined {
-  const { sessionTimeoutMs, groupInstanceId, memberId } = command
-  const isTimeoutInRange = sessionTimeoutMs >= settings.sessionTimeoutMsMin && sessionTimeoutMs <= settings.sessionTimeoutMsMax
-  if (!isTimeoutInRange) return 'INVALID_SESSION_TIMEOUT'
-  if (settings.consumerMigrationPolicy === 'disabled') return 'INCONSISTENT_GROUP_PROTOCOL'
-  // The holder is the member that currently has this instance id.
-  const holderId = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId)
-  const isNew = !group.members.has(memberId) && holderId === undefined
-  const sizeMax = Math.min(settings.consumerGroupSizeMax, membersPerGroupMax)
-  if (isNew && group.members.size >= sizeMax) return 'GROUP_MAX_SIZE_REACHED'
-  // GRP-12: a static member that sends a member id must be the current holder of its instance id.
-  const isStaticWithMemberId = memberId !== '' && groupInstanceId !== null
-  if (isStaticWithMemberId && holderId !== memberId) {
-    return holderId === undefined ? 'UNKNOWN_MEMBER_ID' : 'FENCED_INSTANCE_ID'
+/** The response names no group leader, so that no member computes an assignment. */
+function buildJoinReply({ memberId, epoch }: ConsumerMember, protocolName: string | null): JoinReply {
+  return {
+    error: 'NONE',
+    generationId: epoch,
+    protocolType: consumerProtocolType,
+    protocolName,
+    leader: '',
+    skipAssignment: false,
+    memberId,
+    members: [],
   }
-  if (command.protocolType !== consumerProtocolType) return 'INCONSISTENT_GROUP_PROTOCOL'
-  return hasCommonProtocol(group, command) ? undefined : 'INCONSISTENT_GROUP_PROTOCOL'
 }
 
-/** The classic members must have an assignor in common, because the group becomes classic if all other members leave. */
-function hasCommonProtocol(group: ConsumerGroup, command: JoinCommand): boolean {
-  const otherClassicMembers = [...group.members.values()].filter(
-    member => !usesConsumerProtocol(member) && member.memberId !== command.memberId,
-  )
-  const supports = ({ classic }: ConsumerMember, name: string) =>
-    classic?.protocols.some(protocol => protocol.name === name) === true
-  return command.protocols.some(({ name }) => otherClassicMembers.every(member => supports(member, name)))
-}
-
-/**
- * GRP-10: a static member with a new member id takes over the assignment of the member that held its instance id. Returns that
- * former member, or undefined if there is none.
- */
-function replaceInstance(draft: ConsumerDraft, memberId: string, instanceId: string | null): ConsumerMember | undefined {
-  const holderId = instanceId === null ? undefined : draft.group.staticMembers.get(instanceId)
-  if (holderId === undefined || holderId === memberId) return undefined
-  const { groupId } = draft.group
-  const formerMember = draft.member(holderId)
-  const target = draft.group.targets.get(holderId) ?? noTarget
-  draft.removeMember(holderId)
-  draft.putMember(memberId, formerMember)
-  draft.emit({ kind: 'consumer-target', groupId, memberId, target })
-  // The new member starts at the epoch of a joining member, but already owns the former one's partitions.
-  const progress = { epoch: joinEpoch, previousEpoch: joinEpoch, state: 'stable', pendingRevocation: nothingOwned } as const
-  draft.putProgress(memberId, { ...progress, assigned: formerMember.assigned })
-  return formerMember
-}
-
-/** Stores what the join says about its member. Returns true when the group needs a new assignment. */
-function updateSubscription(
-  draft: ConsumerDraft,
-  memberId: string,
-  command: JoinCommand,
-  subscription: NonNullable<ReturnType<typeof decodeClassicSubscription>>,
-): boolean {
-  const previousMember = draft.group.members.get(memberId)
-  const nextMetadata: MemberMetadata = {
-    instanceId: command.groupInstanceId,
-    rackId: subscription.rackId || null,
-    clientId: command.caller.clientId,
-    clientHost: command.caller.clientHost,
-    rebalanceTimeoutMs: command.rebalanceTimeoutMs,
-    subscribedTopics: [...new Set(subscription.topics)].toSorted(),
-    subscribedRegex: null,
-    serverAssignor: null,
-    classic: { sessionTimeoutMs: command.sessionTimeoutMs, protocols: command.protocols },
-  }
-  draft.putMember(memberId, nextMetadata)
-  if (previousMember === undefined) return true
-  const hasNewRack = previousMember.rackId !== nextMetadata.rackId
-  const hasLostRegex = previousMember.subscribedRegex !== null
-  const hasNewTopics = previousMember.subscribedTopics.join('\0') !== nextMetadata.subscribedTopics.join('\0')
-  return hasNewRack || hasLostRegex || hasNewTopics
-}
-
-/** The classic member that sent the request, or the error when there is none. */
-function findClassicMember(group: ConsumerGroup, identity: MemberIdentity): ConsumerMember | KafkaErrorName {
-  const { groupInstanceId, memberId } = identity
+/** Finds a dynamic member by its member id, and a static member by its instance id alone. */
+function findMember(group: ConsumerGroup, { groupInstanceId, memberId }: MemberIdentity): ConsumerMember | undefined {
   const currentMemberId = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
-  const member = currentMemberId === undefined ? undefined : group.members.get(currentMemberId)
+  return currentMemberId === undefined ? undefined : group.members.get(currentMemberId)
+}
+
+/** Returns the classic member that sent the request, or the name of the error if there is none. */
+function findClassicMember(group: ConsumerGroup, identity: MemberIdentity): ConsumerMember | KafkaErrorName {
+  const member = findMember(group, identity)
   if (member === undefined) return 'UNKNOWN_MEMBER_ID'
   // GRP-12: another member has taken over the instance id. The sender must be fenced even if that member is not a classic one, because
   // after UNKNOWN_MEMBER_ID it would rejoin and take the instance id back.
-  if (member.memberId !== memberId) return 'FENCED_INSTANCE_ID'
+  if (member.memberId !== identity.memberId) return 'FENCED_INSTANCE_ID'
   return usesConsumerProtocol(member) ? 'UNKNOWN_MEMBER_ID' : member
 }
 
@@ -201,8 +142,9 @@ export function decideMixedHeartbeat(
     draft.group.epoch > member.epoch ||
     mustRevokePartitions(member) ||
     (isWaitingForOthersToRevoke(member) && hasFreeTargetPartition(draft, member.memberId))
-  if (mustRejoin && !draft.group.membersWithRejoinTimer.has(member.memberId))
-    draft.rejoinTimer(member.memberId, member.rebalanceTimeoutMs)
+  // The member has its rebalance timeout to rejoin, counted from the first heartbeat that tells it to.
+  const isRejoinTimerRunning = draft.group.membersWithRejoinTimer.has(member.memberId)
+  if (mustRejoin && !isRejoinTimerRunning) draft.rejoinTimer(member.memberId, member.rebalanceTimeoutMs)
   draft.reply(command.ticket, mustRejoin ? 'REBALANCE_IN_PROGRESS' : 'NONE')
   return draft.decision()
 }
@@ -215,15 +157,16 @@ export function decideMixedLeave(
   context: GroupContext,
 ): GroupDecision {
   const leavingIds = new Set<string>()
-  const memberResults = command.members.map((identity): LeaveReply['members'][number] => {
-    const { groupInstanceId, memberId } = identity
-    const currentMemberId = groupInstanceId === null ? memberId : group.staticMembers.get(groupInstanceId)
-    if (currentMemberId === undefined || !group.members.has(currentMemberId)) return { ...identity, error: 'UNKNOWN_MEMBER_ID' }
-    // An administrator removes a static member by its instance id alone, with an empty member id.
-    if (memberId !== '' && currentMemberId !== memberId) return { ...identity, error: 'FENCED_INSTANCE_ID' }
-    leavingIds.add(currentMemberId)
-    return { ...identity, error: 'NONE' }
-  })
+  const memberResults: LeaveReply['members'][number][] = []
+  for (const identity of command.members) {
+    const member = findLeavingMember(group, identity)
+    if (typeof member === 'string') {
+      memberResults.push({ ...identity, error: member })
+    } else {
+      memberResults.push({ ...identity, error: 'NONE' })
+      leavingIds.add(member.memberId)
+    }
+  }
   const draft = new ConsumerDraft(group, command.groupId)
   // Only the last removal starts a rebalance, so that the group epoch is increased once.
   const lastLeavingId = [...leavingIds].at(-1)
@@ -233,4 +176,13 @@ export function decideMixedLeave(
   }
   draft.reply(command.ticket, { error: 'NONE', members: memberResults })
   return draft.decision()
+}
+
+/** Returns the member to remove, or the name of the error if there is none. */
+function findLeavingMember(group: ConsumerGroup, identity: MemberIdentity): ConsumerMember | KafkaErrorName {
+  const member = findMember(group, identity)
+  if (member === undefined) return 'UNKNOWN_MEMBER_ID'
+  // An administrator removes a static member by its instance id alone, with an empty member id.
+  const isFenced = identity.memberId !== '' && identity.memberId !== member.memberId
+  return isFenced ? 'FENCED_INSTANCE_ID' : member
 }
