@@ -1,8 +1,6 @@
-import type { CancelTimer } from '../../kafka/env/clock.ts'
 import type { PartitionLog } from '../storage/partition-log.ts'
-import { commitIsr, maximalIsr, propose, settle, type IsrState } from './isr-change.ts'
+import { IsrProposer } from './isr-proposer.ts'
 import type { PartitionAssignment, LeadershipPorts } from './partition-types.ts'
-import type { IsrChange } from './ports.ts'
 import {
   forgetCaughtUp,
   hasReached,
@@ -18,31 +16,24 @@ import {
   type ReplicaProgress,
 } from './replica-progress.ts'
 
-const retryDelayMs = 500
-
-/** The leader recovery state (KIP-704). A partition is `recovering` after an unclean election, until its leader reports otherwise. */
-const recovered = 0
+/** The leader recovery state (KIP-704) after an unclean election. It lasts until the leader's next AlterPartition request. */
 const recovering = 1
 
 /**
- * A broker's state while it leads a partition in one leader epoch: the progress of its followers, and the ISR. The leader does not change
- * the ISR itself. It *proposes* a change to the controller with AlterPartition, one at a time, and the controller *commits* it.
+ * A broker's state while it leads a partition in one leader epoch. It tracks the progress of the followers, advances the high watermark,
+ * and decides who should join or leave the ISR. Such a change is only *proposed*: it takes effect when the controller *commits* it.
  */
 export class Leadership {
   /** The log end offset when this leader epoch began. */
   readonly epochStartOffset: number
   #log: PartitionLog
   readonly #brokerId: number
-  readonly #topicId: string
-  readonly #leaderEpoch: number
   readonly #ports: LeadershipPorts
+  /** Returns the effective `min.insync.replicas`, which can change at any time. */
   readonly #minIsr: () => number
-  readonly #onWatermarkMoved: () => void
-  readonly #progressByFollower: Map<number, ReplicaProgress>
-  #isr: IsrState
-  #recoveryState: 0 | 1
-  #cancelRetry: CancelTimer | undefined
-  #hasEnded = false
+  readonly #wakeWaitingRequests: () => void
+  readonly #progressByFollower = new Map<number, ReplicaProgress>()
+  readonly #isr: IsrProposer
 
   constructor(
     log: PartitionLog,
@@ -50,22 +41,18 @@ export class Leadership {
     assignment: PartitionAssignment,
     ports: LeadershipPorts,
     minIsr: () => number,
-    onWatermarkMoved: () => void,
+    wakeWaitingRequests: () => void,
   ) {
     this.#log = log
     this.#brokerId = brokerId
-    this.#topicId = log.topicId
-    this.#leaderEpoch = assignment.leaderEpoch
     this.#ports = ports
     this.#minIsr = minIsr
-    this.#onWatermarkMoved = onWatermarkMoved
+    this.#wakeWaitingRequests = wakeWaitingRequests
     this.epochStartOffset = log.logEndOffset
-    this.#isr = { committed: assignment.isr, partitionEpoch: assignment.partitionEpoch, proposed: undefined }
-    this.#recoveryState = assignment.leaderRecoveryState
-    this.#progressByFollower = new Map()
+    this.#isr = new IsrProposer(log, assignment, ports, isCommitted => this.#handleProposalResponse(isCommitted))
     this.#trackReplicas(assignment)
     // Proposing the unchanged ISR tells the controller that the leader has recovered.
-    if (this.#recoveryState === recovering) this.#propose(assignment.isr)
+    if (assignment.leaderRecoveryState === recovering) this.#isr.propose(assignment.isr)
   }
 
   /** REPL-18: switches to the new log after the replica has moved to another log directory. */
@@ -82,37 +69,41 @@ export class Leadership {
     // This state may be known already, because the AlterPartition response arrives before the record in the metadata log.
     const isNewer = assignment.partitionEpoch > this.#isr.partitionEpoch
     if (isNewer) this.#resetRemovedFollowers(assignment.isr)
-    this.#isr = commitIsr(this.#isr, assignment.isr, assignment.partitionEpoch)
-    this.#recoveryState = assignment.leaderRecoveryState
+    this.#isr.applyMetadata(assignment)
     this.#trackReplicas(assignment)
   }
 
   /** Records a follower's fetch, unless it was sent before that broker restarted. Returns true if the high watermark has moved. */
   followerFetched(brokerId: number, fetch: FetchSeen): boolean {
     const progress = this.#progressByFollower.get(brokerId)
-    if (progress === undefined || isOfEarlierLife(progress, fetch)) return false
+    if (progress === undefined) return false
+    const isFromBeforeRestart = isOfEarlierLife(progress, fetch)
+    if (isFromBeforeRestart) return false
     noteFetch(progress, fetch)
     this.#expandIsr(progress)
     return this.advanceHighWatermark()
   }
 
-  /** A fast path for an in-sync follower that is still at the log end: it records only the time. Returns false for any other fetch. */
+  /**
+   * A fast path for the fetch of an in-sync follower that is still at the log end: it records only the time, and returns true. Any other
+   * fetch must be passed to `followerFetched`. `replicaEpoch` is the Fetch request's name for the follower's broker epoch.
+   */
   tryRecordIdleFetch(
     brokerId: number,
     position: { readonly fetchOffset: number; readonly logStartOffset: number },
     follower: { readonly replicaEpoch: number; readonly nowMs: number },
   ): boolean {
     const progress = this.#progressByFollower.get(brokerId)
-    const isIdleAtLogEnd =
-      progress !== undefined &&
+    if (progress === undefined) return false
+    const isSameAsLastFetch =
       progress.logEndOffset === position.fetchOffset &&
       progress.logStartOffset === position.logStartOffset &&
-      progress.brokerEpoch === follower.replicaEpoch &&
-      position.fetchOffset === this.#log.logEndOffset &&
-      this.#isr.proposed === undefined &&
-      this.#isr.committed.includes(brokerId)
-    if (isIdleAtLogEnd) noteStillThere(progress, follower.nowMs)
-    return isIdleAtLogEnd
+      progress.brokerEpoch === follower.replicaEpoch
+    const isAtLogEnd = position.fetchOffset === this.#log.logEndOffset
+    const isInStableIsr = !this.#isr.hasPendingProposal && this.#isr.committed.includes(brokerId)
+    if (!isSameAsLastFetch || !isAtLogEnd || !isInStableIsr) return false
+    noteStillThere(progress, follower.nowMs)
+    return true
   }
 
   /** The followers' progress in this epoch. */
@@ -121,8 +112,8 @@ export class Leadership {
   }
 
   /**
-   * REPL-07: moves the high watermark to the lowest log end among the committed ISR, the proposed ISR, and the followers that are about
-   * to join. Returns true if it has moved.
+   * REPL-07: moves the high watermark to the lowest log end among the *maximal* ISR (the committed and the proposed members), and
+   * the followers that are about to join it. Returns true if it has moved. It never moves while the ISR is below `min.insync.replicas`.
    */
   advanceHighWatermark(): boolean {
     if (this.#isr.committed.length < this.#minIsr()) return false
@@ -131,34 +122,34 @@ export class Leadership {
     const nowMs = this.#ports.clock.monotonicMs()
     const replicatedOffset = replicatedUpTo(
       logEndOffset,
-      maximalIsr(this.#isr),
+      this.#isr.maximal,
       this.#progressByFollower,
       progress => isCaughtUp(progress, logEndOffset, nowMs, this.#ports.replicaLagTimeMaxMs) && this.#isEligible(progress),
     )
-    return replicatedOffset > this.#log.highWatermark && this.#log.advanceHighWatermark(replicatedOffset)
+    if (replicatedOffset <= this.#log.highWatermark) return false
+    return this.#log.advanceHighWatermark(replicatedOffset)
   }
 
+  /** REPL-09: returns the smallest log start offset of all live replicas. */
   lowWatermark(): number {
     return lowWatermarkOf(this.#log.logStartOffset, this.#progressByFollower, brokerId => this.#ports.brokers.isAlive(brokerId))
   }
 
   /** REPL-03: proposes an ISR without the followers that have fallen behind. */
   shrink(): void {
-    if (this.#isr.proposed !== undefined) return
+    if (this.#isr.hasPendingProposal) return
     const laggingIds = outOfSync(this.#isr.committed, this.#progressByFollower, {
       brokerId: this.#brokerId,
       logEndOffset: this.#log.logEndOffset,
       nowMs: this.#ports.clock.monotonicMs(),
       lagMaxMs: this.#ports.replicaLagTimeMaxMs,
     })
-    if (laggingIds.length > 0) this.#propose(this.#isr.committed.filter(brokerId => !laggingIds.includes(brokerId)))
+    if (laggingIds.length > 0) this.#isr.propose(this.#isr.committed.filter(brokerId => !laggingIds.includes(brokerId)))
   }
 
   /** Ends the leadership. The response to a pending proposal, and any later ISR from the metadata log, is ignored. */
   end(): void {
-    this.#hasEnded = true
-    this.#cancelRetry?.()
-    this.#isr = { ...this.#isr, proposed: undefined, partitionEpoch: Number.MAX_SAFE_INTEGER }
+    this.#isr.end()
   }
 
   /** A follower that the controller has removed from the ISR no longer counts as caught up, so the high watermark won't wait for it. */
@@ -169,6 +160,7 @@ export class Leadership {
     }
   }
 
+  /** Starts to track the followers that the assignment adds, and drops those that it no longer has. */
   #trackReplicas(assignment: PartitionAssignment): void {
     const nowMs = this.#ports.clock.monotonicMs()
     for (const brokerId of assignment.replicas) {
@@ -180,11 +172,11 @@ export class Leadership {
     }
   }
 
-  /** REPL-04: proposes an ISR with this follower, if it has caught up. */
+  /** REPL-04: proposes an ISR with this follower, if its log reaches both the high watermark and the start of this leader epoch. */
   #expandIsr(progress: ReplicaProgress): void {
-    if (this.#isr.proposed !== undefined || this.#isr.committed.includes(progress.brokerId)) return
+    if (this.#isr.hasPendingProposal || this.#isr.committed.includes(progress.brokerId)) return
     if (!hasReached(progress, this.#log.highWatermark, this.epochStartOffset) || !this.#isEligible(progress)) return
-    this.#propose([...this.#isr.committed, progress.brokerId])
+    this.#isr.propose([...this.#isr.committed, progress.brokerId])
   }
 
   /**
@@ -196,42 +188,9 @@ export class Leadership {
     return activeEpoch >= 0 && (progress.brokerEpoch === -1 || progress.brokerEpoch === activeEpoch)
   }
 
-  /**
-   * KIP-903: a proposal includes the current epoch of each broker. The controller rejects it if one of them has restarted meanwhile,
-   * because that broker may have lost records.
-   */
-  #propose(isr: readonly number[]): void {
-    this.#isr = propose(this.#isr, isr)
-    this.#sendAlterPartition({
-      topicId: this.#topicId,
-      partition: this.#log.partition,
-      leaderEpoch: this.#leaderEpoch,
-      partitionEpoch: this.#isr.partitionEpoch,
-      newIsr: isr.map(brokerId => ({ brokerId, brokerEpoch: this.#ports.brokers.activeEpochOf(brokerId) })),
-      leaderRecoveryState: recovered,
-    })
-  }
-
-  #sendAlterPartition(change: IsrChange): void {
-    const { isrChannel, logger, timers } = this.#ports
-    const isr = change.newIsr.map(member => member.brokerId).join(',')
-    const fields = { topic: this.#log.topic, partition: this.#log.partition, isr }
-    void isrChannel
-      .alterIsr(change)
-      .catch((error: unknown) => ({ ok: false as const, error: String(error), retriable: true }))
-      .then(result => {
-        if (this.#hasEnded) return
-        const settled = settle(this.#isr, change.partitionEpoch, result)
-        this.#isr = settled.state
-        logger.write('info', 'isr.changed', { ...fields, result: result.ok ? 'committed' : result.error })
-        if (settled.retry) this.#cancelRetry = timers.after(retryDelayMs, () => this.#retryIfStillProposed(change))
-        else if (this.advanceHighWatermark()) this.#onWatermarkMoved()
-        // Waiting requests are also woken up if only the ISR has changed, because their outcome depends on its size.
-        else if (result.ok) this.#onWatermarkMoved()
-      })
-  }
-
-  #retryIfStillProposed(change: IsrChange): void {
-    if (this.#isr.proposed !== undefined && this.#isr.partitionEpoch === change.partitionEpoch) this.#sendAlterPartition(change)
+  #handleProposalResponse(isCommitted: boolean): void {
+    const hasHighWatermarkMoved = this.advanceHighWatermark()
+    // The outcome of a waiting acks=all request also depends on the size of the ISR.
+    if (hasHighWatermarkMoved || isCommitted) this.#wakeWaitingRequests()
   }
 }

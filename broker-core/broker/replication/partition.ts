@@ -18,6 +18,7 @@ import type { FetchSeen, ReplicaProgress } from './replica-progress.ts'
 /**
  * One replica of a partition on this broker: its log, its role, and the requests that wait for it. All calls are synchronous on
  * the broker's thread. While the replica is the leader, a `Leadership` tracks its followers, the ISR and the high watermark.
+ * A request that has to wait, such as a Produce with acks=all, joins a `WatchList`, which is a list of listeners.
  *
  * A disk operation can fail in two ways. If the disk has failed, the replica goes offline. If another program has locked a file, only that
  * operation fails, and it can be retried.
@@ -38,13 +39,16 @@ export class Partition {
   readonly #ports: PartitionPorts
   #assignment: PartitionAssignment
   #leadership: Leadership | undefined
-  /** The leader epoch in which this replica last became the leader. Its log has not been truncated since, even if the epoch has risen. */
+  /**
+   * While this replica leads: the first leader epoch of its unbroken leadership. The epoch can rise without a change of leader, for
+   * example when a replica is removed (REPL-10). The log has not been truncated since this epoch.
+   */
   #leadsSince = -1
   /** Set once the replica is offline. All requests then get this error. */
   #offlineError: KafkaErrorName | undefined
   #minInsyncReplicas = 1
   /** The log start offset on disk, which a crash would bring back. Only set while a higher one has not been flushed yet. */
-  #earlierLogStartOffset: number | undefined
+  #logStartOffsetOnDisk: number | undefined
 
   constructor(log: PartitionLog, brokerId: number, assignment: PartitionAssignment, ports: PartitionPorts) {
     this.topic = log.topic
@@ -84,16 +88,23 @@ export class Partition {
   get isUnderMinIsr(): boolean {
     return this.isr.length < this.#effectiveMinIsr()
   }
-  /** RET-08: the log start offset that would survive a crash. A follower reports this one, so that DeleteRecords waits for the flush. */
-  get storedLogStartOffset(): number {
-    return Math.min(this.#earlierLogStartOffset ?? Number.POSITIVE_INFINITY, this.#log.logStartOffset)
+
+  /** A partition with fewer replicas than `min.insync.replicas` needs only those that it has. */
+  #effectiveMinIsr(): number {
+    return Math.min(this.#minInsyncReplicas, this.#assignment.replicas.length)
   }
-  get isLogStartStored(): boolean {
-    return this.#earlierLogStartOffset === undefined
+
+  /** FETCH-09, LO-04: true while a new leader does not know yet up to which offset records are committed. */
+  get isCatchingUpHighWatermark(): boolean {
+    return this.#leadership !== undefined && this.#log.highWatermark < this.#leadership.epochStartOffset
   }
-  get lowWatermark(): number {
-    return this.#leadership?.lowWatermark() ?? this.#log.logStartOffset
+
+  /** Whether `brokerId` is a replica of this partition and may fetch as a follower. */
+  isReplica(brokerId: number): boolean {
+    return this.#assignment.replicas.includes(brokerId)
   }
+
+  // Changes of the role and the configuration
 
   /** Applies the metadata. Returns true when the leader or its epoch changed. */
   assign(assignment: PartitionAssignment): boolean {
@@ -102,7 +113,8 @@ export class Partition {
     if (!isNewer) return false
     this.#assignment = assignment
     if (isNewEpoch) {
-      if (!this.isLeader) this.#leadsSince = assignment.leaderEpoch
+      const wasLeader = this.isLeader
+      if (!wasLeader) this.#leadsSince = assignment.leaderEpoch
       this.#leadership?.end()
       this.#leadership = assignment.leader === this.#brokerId ? this.#lead(assignment) : undefined
     } else {
@@ -116,17 +128,58 @@ export class Partition {
     return isNewEpoch
   }
 
-  /** REPL-18: continues with the same records in another log directory. Role, waiting requests and ISR stay. */
+  #lead(assignment: PartitionAssignment): Leadership {
+    this.#guardDisk(() => this.#log.beginLeaderEpoch(assignment.leaderEpoch))
+    return new Leadership(
+      this.#log,
+      this.#brokerId,
+      assignment,
+      this.#ports,
+      () => this.#effectiveMinIsr(),
+      () => this.watermarkMoved.notify(),
+    )
+  }
+
+  setMinInsyncReplicas(count: number): void {
+    this.#minInsyncReplicas = count
+    // The high watermark is held while the ISR is below the minimum, so a lower minimum can let it advance.
+    const hasMoved = this.#leadership?.advanceHighWatermark() === true
+    if (hasMoved) this.watermarkMoved.notify()
+  }
+
+  /** REPL-18: switches to a copy of the log in another log directory. The role, the ISR and the waiting requests are not affected. */
   replaceLog(log: PartitionLog): void {
     assert(log.logEndOffset === this.#log.logEndOffset, 'a log is replaced by its copy')
     this.#log = log
     this.#leadership?.replaceLog(log)
   }
 
-  setMinInsyncReplicas(count: number): void {
-    this.#minInsyncReplicas = count
-    if (this.#leadership?.advanceHighWatermark() === true) this.watermarkMoved.notify()
+  // Disk failures
+
+  /** Runs a disk operation, and returns undefined if it failed. Unless a file was merely locked, the replica also goes offline. */
+  #guardDisk<T>(work: () => T): T | undefined {
+    try {
+      return work()
+    } catch (error) {
+      if (isBusy(error)) return undefined
+      if (!(error instanceof StorageFailure)) throw error
+      this.goOffline()
+      this.#ports.storageFailed(error)
+      return undefined
+    }
   }
+
+  /** The disk failed (DISK-38), or the partition is being removed. Waiting requests get `error`, and nothing is served any more. */
+  goOffline(error: KafkaErrorName = 'KAFKA_STORAGE_ERROR'): void {
+    this.#offlineError = error
+    this.#leadership?.end()
+    this.#leadership = undefined
+    this.watermarkMoved.notify()
+    this.logEndMoved.notify()
+    this.lowWatermarkMoved.notify()
+  }
+
+  // Producing, at the leader
 
   /** PROD-07..10: appends batches as the leader. Their offsets and the leader epoch are written into the given bytes. */
   append(batches: Uint8Array, options: AppendOptions): AppendOutcome {
@@ -153,18 +206,32 @@ export class Partition {
     }
   }
 
+  #findAppendError(options: AppendOptions): KafkaErrorName | undefined {
+    if (this.#offlineError !== undefined) return this.#offlineError
+    if (!this.isLeader) return 'NOT_LEADER_OR_FOLLOWER'
+    const isOtherEpoch = options.expectedLeaderEpoch !== undefined && options.expectedLeaderEpoch !== this.#assignment.leaderEpoch
+    if (isOtherEpoch) return 'NOT_LEADER_OR_FOLLOWER'
+    return options.requiresIsr && this.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS' : undefined
+  }
+
   /** For imports: appends batches at the offsets that they already have. The followers fetch them like any others. */
   place(importedBatches: PlacedBatches): KafkaErrorName {
     if (!this.isLeader) return this.#offlineError ?? 'NOT_LEADER_OR_FOLLOWER'
     const outcome = this.#guardDisk(() => appendAtOwnOffsets(this.#log, importedBatches, this.leaderEpoch))
+    if (outcome === undefined) return 'KAFKA_STORAGE_ERROR'
     if (outcome === 'NONE') this.#handleLogGrowth()
-    return outcome ?? 'KAFKA_STORAGE_ERROR'
+    return outcome
+  }
+
+  #handleLogGrowth(): void {
+    const hasMoved = this.#leadership?.advanceHighWatermark() === true
+    this.logEndMoved.notify()
+    if (hasMoved) this.watermarkMoved.notify()
   }
 
   /**
    * PROD-09: returns the result of an acks=all write that ends at `lastOffset`, or `waiting` until the high watermark has passed it.
-   * `leaderEpoch` is that of the write. An older epoch is fine if this replica has been the leader ever since. That happens because
-   * removing a replica raises the epoch without changing the leader (REPL-10).
+   * `leaderEpoch` is that of the write. An older epoch is fine if this replica has been the leader ever since.
    */
   acknowledgement(lastOffset: number, leaderEpoch: number): 'waiting' | KafkaErrorName {
     if (this.#offlineError !== undefined) return this.#offlineError
@@ -173,7 +240,12 @@ export class Partition {
     return this.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' : 'NONE'
   }
 
-  /** FETCH-06: returns the error if this replica may not serve a request. A `currentLeaderEpoch` of -1 skips the epoch check. */
+  // Fetching
+
+  /**
+   * FETCH-06: returns the error if this replica may not serve a request. A `currentLeaderEpoch` of -1 skips the epoch check.
+   * `mayBeFollower` is true for a request that a follower may serve as well (KIP-392).
+   */
   accessRefusal(currentLeaderEpoch: number, mayBeFollower: boolean): KafkaErrorName | undefined {
     if (this.#offlineError !== undefined) return this.#offlineError
     if (currentLeaderEpoch >= 0) {
@@ -193,15 +265,18 @@ export class Partition {
     return this.#guardDisk(() => this.#log.abortedTransactions(fromOffset, toOffset))
   }
 
+  // Tracking the followers, at the leader
+
   /** REPL-01: records a follower's fetch. `fetch.leaderLogEndOffset` is this log's end offset at the time of the read. */
   followerFetched(brokerId: number, fetch: FetchSeen): void {
     const leadership = this.#leadership
     if (leadership === undefined) return
-    // Computing the low watermark takes time, so it is skipped unless a request is waiting for it. The 0 is only a placeholder.
-    const previousLowWatermark = this.lowWatermarkMoved.size > 0 ? leadership.lowWatermark() : 0
+    // Computing the low watermark takes time, so it is skipped unless a DeleteRecords request is waiting for it.
+    const isLowWatermarkAwaited = this.lowWatermarkMoved.size > 0
+    const previousLowWatermark = isLowWatermarkAwaited ? leadership.lowWatermark() : undefined
     const hasHighWatermarkMoved = leadership.followerFetched(brokerId, fetch)
     if (hasHighWatermarkMoved) this.watermarkMoved.notify()
-    if (this.lowWatermarkMoved.size > 0 && leadership.lowWatermark() !== previousLowWatermark) this.lowWatermarkMoved.notify()
+    if (isLowWatermarkAwaited && leadership.lowWatermark() !== previousLowWatermark) this.lowWatermarkMoved.notify()
   }
 
   /**
@@ -210,10 +285,10 @@ export class Partition {
    */
   tryRecordIdleFetch(
     brokerId: number,
-    at: { readonly fetchOffset: number; readonly logStartOffset: number },
-    reader: { readonly replicaEpoch: number; readonly nowMs: number },
+    position: { readonly fetchOffset: number; readonly logStartOffset: number },
+    follower: { readonly replicaEpoch: number; readonly nowMs: number },
   ): boolean {
-    return this.#leadership?.tryRecordIdleFetch(brokerId, at, reader) === true
+    return this.#leadership?.tryRecordIdleFetch(brokerId, position, follower) === true
   }
 
   /** The followers' progress while this broker leads. */
@@ -221,20 +296,12 @@ export class Partition {
     return this.#leadership?.followers() ?? []
   }
 
-  /** Whether `brokerId` is a replica of this partition and may fetch as a follower. */
-  isReplica(brokerId: number): boolean {
-    return this.#assignment.replicas.includes(brokerId)
-  }
-
   /** REPL-03: proposes to remove lagging followers from the ISR. It is called every half of `replica.lag.time.max.ms`. */
   shrinkIsr(): void {
     this.#leadership?.shrink()
   }
 
-  /** FETCH-09, LO-04: true while a new leader does not know yet up to which offset records are committed. */
-  get isCatchingUpHighWatermark(): boolean {
-    return this.#leadership !== undefined && this.#log.highWatermark < this.#leadership.epochStartOffset
-  }
+  // Deleting records
 
   /** DeleteRecords at the leader; -1 means up to the high watermark. Returns the new log start or an error. */
   deleteRecordsBefore(offset: number): number | KafkaErrorName {
@@ -250,15 +317,37 @@ export class Partition {
     return target
   }
 
+  #advanceLogStartOffset(to: number): boolean {
+    const { logStartOffset } = this.#log
+    const hasMoved = this.#log.advanceLogStartOffset(to)
+    // If the offset moves several times before a flush, the disk still has the oldest one.
+    if (hasMoved) this.#logStartOffsetOnDisk ??= logStartOffset
+    return hasMoved
+  }
+
   /** RET-08: stores the log start offset, so that deleted records stay deleted after a crash. False if the disk operation failed. */
   flushLogStartOffset(): boolean {
     const isFlushed = this.#guardDisk(() => {
       this.#log.flushLogStartOffset()
-      this.#earlierLogStartOffset = undefined
+      this.#logStartOffsetOnDisk = undefined
       return true
     })
     return isFlushed === true
   }
+
+  /** RET-08: the log start offset that would survive a crash. A follower reports this one, so that DeleteRecords waits for the flush. */
+  get storedLogStartOffset(): number {
+    return Math.min(this.#logStartOffsetOnDisk ?? Number.POSITIVE_INFINITY, this.#log.logStartOffset)
+  }
+  get isLogStartStored(): boolean {
+    return this.#logStartOffsetOnDisk === undefined
+  }
+  /** At the leader, the smallest log start offset of all live replicas. At a follower, its own log start offset. */
+  get lowWatermark(): number {
+    return this.#leadership?.lowWatermark() ?? this.#log.logStartOffset
+  }
+
+  // Replicating, at a follower
 
   /** For followers: appends bytes from the leader (REPL-08, REPL-15). Returns false if the disk operation failed. */
   appendFromLeader(
@@ -305,65 +394,5 @@ export class Partition {
   restartAt(offset: number): void {
     assert(this.#leadership === undefined, 'a leader does not drop its log')
     this.#guardDisk(() => this.#log.truncateFullyAndStartAt(offset))
-  }
-
-  /** The disk failed (DISK-38), or the partition is being removed. Waiting requests get `error`, and nothing is served any more. */
-  goOffline(error: KafkaErrorName = 'KAFKA_STORAGE_ERROR'): void {
-    this.#offlineError = error
-    this.#leadership?.end()
-    this.#leadership = undefined
-    this.watermarkMoved.notify()
-    this.logEndMoved.notify()
-    this.lowWatermarkMoved.notify()
-  }
-
-  #advanceLogStartOffset(to: number): boolean {
-    const { logStartOffset } = this.#log
-    const hasMoved = this.#log.advanceLogStartOffset(to)
-    if (hasMoved) this.#earlierLogStartOffset ??= logStartOffset
-    return hasMoved
-  }
-
-  #lead(assignment: PartitionAssignment): Leadership {
-    this.#guardDisk(() => this.#log.beginLeaderEpoch(assignment.leaderEpoch))
-    return new Leadership(
-      this.#log,
-      this.#brokerId,
-      assignment,
-      this.#ports,
-      () => this.#effectiveMinIsr(),
-      () => this.watermarkMoved.notify(),
-    )
-  }
-
-  #findAppendError(options: AppendOptions): KafkaErrorName | undefined {
-    if (this.#offlineError !== undefined) return this.#offlineError
-    if (!this.isLeader) return 'NOT_LEADER_OR_FOLLOWER'
-    const isOtherEpoch = options.expectedLeaderEpoch !== undefined && options.expectedLeaderEpoch !== this.#assignment.leaderEpoch
-    if (isOtherEpoch) return 'NOT_LEADER_OR_FOLLOWER'
-    return options.requiresIsr && this.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS' : undefined
-  }
-
-  #handleLogGrowth(): void {
-    const hasMoved = this.#leadership?.advanceHighWatermark() === true
-    this.logEndMoved.notify()
-    if (hasMoved) this.watermarkMoved.notify()
-  }
-
-  #effectiveMinIsr(): number {
-    return Math.min(this.#minInsyncReplicas, this.#assignment.replicas.length)
-  }
-
-  /** Runs a disk operation, and returns undefined if it failed. Unless a file was merely locked, the replica also goes offline. */
-  #guardDisk<T>(work: () => T): T | undefined {
-    try {
-      return work()
-    } catch (error) {
-      if (isBusy(error)) return undefined
-      if (!(error instanceof StorageFailure)) throw error
-      this.goOffline()
-      this.#ports.storageFailed(error)
-      return undefined
-    }
   }
 }

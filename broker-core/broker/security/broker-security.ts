@@ -1,11 +1,12 @@
-// Ties together the security of one node: TLS and SASL on its listeners and on its connections to other nodes (peers), the authorizer,
-// and delegation tokens. "Stores" are key stores and trust stores, "sign-in" is SASL authentication, and a `Dispatch` handles the
-// requests of a listener. The `layers` are the sources of configs: the properties file, and the dynamic configs in the metadata image.
+// The entry point to the security of one node. It creates the following parts, and hands them to the rest of the broker:
+// - TLS and SASL for the node's listeners, and for its own connections to other nodes (*peers*).
+// - The *stores*, which are the key stores and trust stores. They can be replaced at run time, through dynamic configs.
+// - The authorizer, delegation tokens, and the log of security events.
 import type { Env } from '../../kafka/env/env.ts'
 import type { ListenerTls, Socket } from '../../kafka/env/network.ts'
 import type { ConnectionOptions } from '../../kafka/wire/outbound-connection.ts'
 import type { Traffic } from '../../traffic/traffic.ts'
-import { configNumber, type BrokerConfig } from '../config/broker-config.ts'
+import type { BrokerConfig } from '../config/broker-config.ts'
 import { ConfigError } from '../config/config-error.ts'
 import { hasSasl, hasTls } from '../config/listener-settings.ts'
 import { protocolOf, type SecurityProtocol } from '../config/security-protocol.ts'
@@ -17,11 +18,11 @@ import { serverIdentity, tlsRules } from './certificates.ts'
 import { delegationTokens, type Tokens } from './delegation-tokens.ts'
 import { DynamicConfigWarnings } from './dynamic-config-warnings.ts'
 import { ListenerStores, type ListenerUse } from './listener-stores.ts'
-import { mechanismsOf, peerCredentials } from './mechanisms.ts'
+import { peerCredentials } from './mechanisms.ts'
 import { principalMapping } from './principal-mapping.ts'
+import { requireSaslAuthentication } from './sasl-listener.ts'
 import { securityLog, type SecurityLog } from './security-events.ts'
 import { currentSettings, type DynamicConfigs, staticSettings } from './settings.ts'
-import { signedInDispatch } from './sign-in/signed-in-dispatch.ts'
 import type { PermissionReport, UsedPermission } from './usage.ts'
 
 /** How connections to other nodes are secured. */
@@ -38,7 +39,10 @@ export interface ListenerSecurity {
   refused(client: string, reason: string, isSilent: boolean): void
 }
 
-/** A security fault that is injected for a while, and never stored. With neither field, it means that the certificate is faulty. */
+/**
+ * A security fault that is injected for a while, and never stored. There are three kinds: a changed password, a removed permission, and
+ * a faulty certificate, which is the empty object `{}`.
+ */
 export interface BrokerFault {
   /** The password of this user counts as wrong. */
   readonly changedPassword?: string
@@ -51,18 +55,19 @@ export interface BrokerSecurity {
   /** Undefined if no authorizer is configured, so that everything is allowed. */
   readonly authorizer: Authorizer | undefined
   readonly tokens: Tokens
-  /** Reads the certificates of a listener. Rejects with ConfigError. */
+  /** Reads the certificates and the security configs of a listener. Rejects with ConfigError. */
   listener(name: string): Promise<ListenerSecurity>
-  /** On a SASL listener, wraps the dispatch so that clients must authenticate first. Otherwise returns it unchanged. */
+  /** `dispatch` handles a listener's requests. With SASL, this wraps it so that clients must authenticate first. */
   dispatch(name: string, dispatch: Dispatch): Dispatch
   readonly stores: Pick<ListenerStores, 'caughtUp' | 'onRenewal' | 'validate' | 'renew'>
+  /** Warns about dynamic security configs that have no effect on the running broker. */
   readonly configWarnings: Pick<DynamicConfigWarnings, 'report'>
   /** The TLS and SASL settings for connecting to other brokers. Call this for each new connection, because they can change. */
   toBrokers(): PeerSecurity
   toControllers(): PeerSecurity
   /**
-   * Like `toControllers`, but with the stores of the properties file. It is defined only while the node is starting with stores from
-   * dynamic configs. If those are outdated or wrong, the node could otherwise never fetch the metadata that corrects them.
+   * A starting node may have outdated stores in its dynamic configs, and needs a controller to learn the correct ones. So while it starts
+   * with such configs, this returns the settings of `toControllers` with the stores of the properties file. Otherwise it returns undefined.
    */
   toControllersFallback(): PeerSecurity | undefined
   /** Applies properties that have changed. This can switch an authorizer on, but never off. Rejects with ConfigError. */
@@ -76,11 +81,12 @@ export interface BrokerSecurity {
   permissions(unrestrictedUsers?: readonly string[]): PermissionReport | undefined
 }
 
-/** A client that has not signed in after so long is disconnected. */
+/** A client that has not authenticated within this time is disconnected. */
 const authenticationTimeoutMs = 30_000
 
 interface SecurityParts {
   readonly config: BrokerConfig
+  /** The sources of configs: the properties file, and the dynamic configs in the metadata image. */
   readonly layers: BrokerLayers
   readonly env: Env
   readonly traffic: Traffic
@@ -108,7 +114,7 @@ class NodeSecurity implements BrokerSecurity {
   /** How this node authenticates to other nodes, by listener. */
   readonly #credentials = new Map<string, Pick<PeerSecurity, 'sasl'>>()
   /** The user whose password counts as wrong, while that fault is injected. */
-  #changedPassword: string | undefined
+  #userWithChangedPassword: string | undefined
 
   constructor({ config, env, layers, readStoredConfigs, traffic }: SecurityParts) {
     this.#config = config
@@ -121,12 +127,32 @@ class NodeSecurity implements BrokerSecurity {
     this.tokens = delegationTokens(config, () => layers.image(), env)
   }
 
+  /** Whether this node accepts connections on the listener (`isServed`), and whether it connects to it on other nodes (`isDialed`). */
+  #describeListenerUse(listener: string): ListenerUse {
+    const isControllerListener = listener === this.#controllerListener
+    const isControllerNode = this.#config.controllerListener !== undefined
+    return {
+      isServed: !isControllerListener || isControllerNode,
+      isDialed: isControllerListener || listener === this.#config.listener.name,
+    }
+  }
+
   async reload(): Promise<void> {
-    const { given, listener } = this.#config
+    const { given: properties, listener: interBrokerListener } = this.#config
     const image = () => this.#layers.image()
-    this.authorizer ??= authorizerOf({ given, image, events: this.events, clock: this.#env.clock })
-    await this.#loadPeerSecurity(listener.name, 'sasl.mechanism.inter.broker.protocol')
+    this.authorizer ??= authorizerOf({ given: properties, image, events: this.events, clock: this.#env.clock })
+    await this.#loadPeerSecurity(interBrokerListener.name, 'sasl.mechanism.inter.broker.protocol')
     await this.#loadPeerSecurity(this.#controllerListener, 'sasl.mechanism.controller.protocol')
+  }
+
+  /** Opens the stores and reads the SASL credentials with which this node connects to the same listener on its peers. */
+  async #loadPeerSecurity(listener: string, mechanismProperty: string): Promise<void> {
+    const settings = currentSettings(this.#layers, listener)
+    const interBrokerSettings = currentSettings(this.#layers, this.#config.listener.name)
+    const mechanism = interBrokerSettings.value(mechanismProperty) ?? ''
+    if (hasTls(settings.protocol)) await withListenerInErrors(listener, () => this.stores.open(listener))
+    const credentials = hasSasl(settings.protocol) ? { sasl: peerCredentials(mechanism, settings, this.#env) } : {}
+    this.#credentials.set(listener, credentials)
   }
 
   toBrokers(): PeerSecurity {
@@ -139,25 +165,28 @@ class NodeSecurity implements BrokerSecurity {
 
   toControllersFallback(): PeerSecurity | undefined {
     const tls = this.stores.fallback(this.#controllerListener)
-    return tls && { ...this.toControllers(), tls }
+    return tls === undefined ? undefined : { ...this.toControllers(), tls }
+  }
+
+  #getPeerSecurity(listener: string): PeerSecurity {
+    const tls = this.stores.outgoing(listener)
+    return { ...this.#credentials.get(listener), ...(tls === undefined ? {} : { tls }) }
   }
 
   async listener(name: string): Promise<ListenerSecurity> {
-    const { protocol, value: setting } = staticSettings(this.#layers, name)
-    const refused: ListenerSecurity['refused'] = (client, reason, isSilent) => {
-      if (isSilent) this.events.stayedSilent(client, name)
-      else this.events.signInRefused({ client, clientId: '', listener: name, mechanism: '', user: '', reason })
-    }
+    const { protocol, value: readSetting } = staticSettings(this.#layers, name)
+    // The identity is the certificate and the private key that the listener presents to its clients.
     const identity = hasTls(protocol)
       ? await withListenerInErrors(name, async () => serverIdentity(await this.stores.open(name)))
       : undefined
     const mapSubjectToUser = await withListenerInErrors(name, () =>
-      principalMapping(setting('ssl.principal.mapping.rules') ?? 'DEFAULT'),
+      principalMapping(readSetting('ssl.principal.mapping.rules') ?? 'DEFAULT'),
     )
-    // A client certificate must map to a user, except on a SASL listener, where the user comes from SASL.
-    const admits = (subject: string) => hasSasl(protocol) || mapSubjectToUser(subject) !== undefined
+    // A client certificate is admitted only if its subject maps to a user, except on a SASL listener, where the user comes from SASL.
+    const admits = (subject: string): boolean => hasSasl(protocol) || mapSubjectToUser(subject) !== undefined
+    const refused = this.#createRejectionReporter(name)
     return {
-      tls: identity && { identity, ...tlsRules(setting), admits, refused },
+      tls: identity === undefined ? undefined : { identity, ...tlsRules(readSetting), admits, refused },
       refused,
       signInMs: () => (hasSasl(this.#findProtocol(name)) ? authenticationTimeoutMs : undefined),
       principalOf({ peerSubject }) {
@@ -167,70 +196,51 @@ class NodeSecurity implements BrokerSecurity {
     }
   }
 
+  #createRejectionReporter(listener: string): ListenerSecurity['refused'] {
+    return (client, reason, isSilent) => {
+      if (isSilent) this.events.stayedSilent(client, listener)
+      else this.events.signInRefused({ client, clientId: '', listener, mechanism: '', user: '', reason })
+    }
+  }
+
   dispatch(name: string, dispatch: Dispatch): Dispatch {
     if (!hasSasl(this.#findProtocol(name))) return dispatch
     const settings = currentSettings(this.#layers, name)
     if (name !== this.#controllerListener) this.configWarnings.saslListenerStarted(name)
-    const mechanisms = mechanismsOf(settings, {
-      env: this.#env,
-      image: () => this.#layers.image(),
-      tokenUser: this.tokens.userOf,
-      hasChangedPassword: user => user === this.#changedPassword,
-    })
-    return signedInDispatch(dispatch, {
-      mechanisms: () => [...mechanisms.keys()],
-      begin(mechanism) {
-        const begin = mechanisms.get(mechanism)
-        if (begin === undefined) throw new ConfigError(`${mechanism} is not enabled`)
-        return begin()
-      },
-      reauthMs: mechanism => Number(settings.value('connections.max.reauth.ms', mechanism)),
-      failureDelayMs: configNumber(this.#config, 'connection.failed.authentication.delay.ms'),
-      messageBytesMax: Number(settings.value('sasl.server.max.receive.size')),
+    return requireSaslAuthentication(dispatch, settings, {
+      config: this.#config,
       env: this.#env,
       events: this.events,
+      tokens: this.tokens,
+      image: () => this.#layers.image(),
+      hasChangedPassword: user => user === this.#userWithChangedPassword,
     })
   }
 
   injectFault(fault: BrokerFault | undefined): void {
-    this.events.hasFault = fault !== undefined
-    this.events.hasFaultyCertificate = fault !== undefined && (fault.changedPassword ?? fault.removedPermission) === undefined
-    this.#changedPassword = fault?.changedPassword
+    const hasFault = fault !== undefined
+    this.events.hasFault = hasFault
+    this.events.hasFaultyCertificate = hasFault && fault.changedPassword === undefined && fault.removedPermission === undefined
+    this.#userWithChangedPassword = fault?.changedPassword
     this.authorizer?.usage.withhold(fault?.removedPermission)
   }
 
   permissions(unrestrictedUsers?: readonly string[]): PermissionReport | undefined {
-    return this.authorizer && { ...this.authorizer.usage.report(unrestrictedUsers), ...this.events.clients.activity() }
+    if (this.authorizer === undefined) return undefined
+    return { ...this.authorizer.usage.report(unrestrictedUsers), ...this.events.clients.activity() }
   }
 
   #findProtocol(listener: string): SecurityProtocol {
     return protocolOf(this.#config.given, listener)
   }
-
-  /** Whether this node accepts connections on the listener (`isServed`), and whether it connects to it on other nodes (`isDialed`). */
-  #describeListenerUse(listener: string): ListenerUse {
-    const isController = listener === this.#controllerListener
-    return {
-      isServed: !isController || this.#config.controllerListener !== undefined,
-      isDialed: isController || listener === this.#config.listener.name,
-    }
-  }
-
-  async #loadPeerSecurity(listener: string, mechanismProperty: string): Promise<void> {
-    const settings = currentSettings(this.#layers, listener)
-    const mechanism = currentSettings(this.#layers, this.#config.listener.name).value(mechanismProperty) ?? ''
-    if (hasTls(settings.protocol)) await withListenerInErrors(listener, () => this.stores.open(listener))
-    this.#credentials.set(listener, hasSasl(settings.protocol) ? { sasl: peerCredentials(mechanism, settings, this.#env) } : {})
-  }
-
-  #getPeerSecurity(listener: string): PeerSecurity {
-    const tls = this.stores.outgoing(listener)
-    return { ...this.#credentials.get(listener), ...(tls === undefined ? {} : { tls }) }
-  }
 }
 
-export const controllerListenerName = ({ controllerListener, given }: BrokerConfig): string =>
-  controllerListener?.name ?? (given.get('controller.listener.names') ?? 'CONTROLLER').split(',')[0]?.trim() ?? ''
+/** Returns the name of the controllers' listener. A node that is not a controller takes the first of `controller.listener.names`. */
+export function controllerListenerName({ controllerListener, given: properties }: BrokerConfig): string {
+  if (controllerListener !== undefined) return controllerListener.name
+  const [firstName = ''] = (properties.get('controller.listener.names') ?? 'CONTROLLER').split(',')
+  return firstName.trim()
+}
 
 /** Runs `read`, and adds the listener's name to any ConfigError. */
 async function withListenerInErrors<T>(listener: string, read: () => T | Promise<T>): Promise<T> {

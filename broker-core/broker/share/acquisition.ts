@@ -12,6 +12,7 @@ import {
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { AbortedRange } from '../storage/partition-log.ts'
 import type { Ledger } from './ledger.ts'
+import { findIsolationEndOffset, isSuspectedPoison } from './poison-isolation.ts'
 import { type Lock, type OffsetRange, type Run, sizeOf } from './runs.ts'
 
 /** What one fetch may still take. */
@@ -51,6 +52,7 @@ export class Acquisition {
   readonly lock: Lock
   /** The batches that contain acquired records, as views of the offered bytes. */
   readonly chunks: Uint8Array[] = []
+  /** The response's `AcquiredRecords`. */
   readonly ranges: AcquiredRange[] = []
   sizeBytes = 0
   recordCount = 0
@@ -60,9 +62,12 @@ export class Acquisition {
   /** The offset after the last acquired record. */
   #cursor = 0
   #isFull = false
-  /** If this fetch redelivers records that keep failing, it ends before this offset (SH-18). */
-  #throttledEndOffset = Number.POSITIVE_INFINITY
-  /** The range to which further new records are added. An in-flight batch is a range of records that were first acquired together. */
+  /** To isolate a poison record, a fetch that redelivers records that keep failing ends before this offset (SH-18). Otherwise Infinity. */
+  #isolationEndOffset = Number.POSITIVE_INFINITY
+  /**
+   * An *in-flight batch* is a range of records that were first acquired together, and may span several batches of the log. This is the
+   * one to which further new records are added.
+   */
   #inFlightBatch: { readonly firstOffset: number; lastOffset: number } | undefined
 
   constructor(ledger: Ledger, limits: AcquisitionLimits, request: Wanted, memberId: string) {
@@ -77,7 +82,7 @@ export class Acquisition {
   get nextOffset(): number {
     if (this.#isFull) return Number.POSITIVE_INFINITY
     const offset = nextAcquirable(this.#ledger, this.#limits, this.#cursor)
-    return offset < this.#throttledEndOffset ? offset : Number.POSITIVE_INFINITY
+    return offset < this.#isolationEndOffset ? offset : Number.POSITIVE_INFINITY
   }
 
   /** How many records could be acquired from `nextOffset` on. The caller chooses the size of a read by it. */
@@ -87,81 +92,86 @@ export class Acquisition {
     return Math.min(recordsLeft, available === undefined ? this.#countFreeLocks() : sizeOf(available))
   }
 
+  #countFreeLocks(): number {
+    return this.#limits.recordLocksMax - (this.#ledger.endOffset - this.#ledger.startOffset)
+  }
+
   /** Acquires records from `chunk`, which consists of the next whole batches of the log. Only their headers are read. */
   offer(chunk: Uint8Array, aborted: readonly AbortedRange[]): void {
-    // Consecutive batches that are kept become one view, which begins at `keptStart`. `batchEnd` returns -1 if no whole batch is left.
-    let keptStart = 0
+    // Consecutive batches that have to be sent become one view of the chunk, from `viewStart` to `at`.
+    let viewStart = 0
     let at = 0
-    for (let end = batchEnd(chunk, 0); end !== -1 && !this.#isFull; end = batchEnd(chunk, at)) {
-      const isKept = this.#offerBatch(chunk, at, end - at, aborted)
-      if (isKept) this.sizeBytes += end - at
-      else {
-        if (keptStart < at) this.chunks.push(chunk.subarray(keptStart, at))
-        keptStart = end
+    while (!this.#isFull) {
+      const end = batchEnd(chunk, at)
+      const isChunkExhausted = end === -1
+      if (isChunkExhausted) break
+      const countBefore = this.recordCount
+      this.#archiveUndeliverable(chunk, at, aborted)
+      this.#acquireFromBatch(batchLastOffset(chunk, at), end - at)
+      const mustSendBatch = this.recordCount > countBefore
+      if (mustSendBatch) {
+        this.sizeBytes += end - at
+      } else {
+        if (viewStart < at) this.chunks.push(chunk.subarray(viewStart, at))
+        viewStart = end
       }
       at = end
     }
-    if (keptStart < at) this.chunks.push(chunk.subarray(keptStart, at))
+    if (viewStart < at) this.chunks.push(chunk.subarray(viewStart, at))
   }
 
-  /** Acquires records from the batch at position `at`. Returns whether it got any, in which case the batch has to be sent. */
-  #offerBatch(bytes: Uint8Array, at: number, sizeBytes: number, aborted: readonly AbortedRange[]): boolean {
-    const baseOffset = batchBaseOffset(bytes, at)
-    const lastOffset = batchLastOffset(bytes, at)
-    const hasNoDeliverableRecords = batchRecordCount(bytes, at) === 0 || isAborted(bytes, at, aborted)
-    // Archive the offsets that will never be delivered: any before the batch, which compaction has removed, and an empty or aborted batch.
-    const undeliverable = { firstOffset: this.nextOffset, lastOffset: hasNoDeliverableRecords ? lastOffset : baseOffset - 1 }
-    if (undeliverable.firstOffset <= undeliverable.lastOffset) this.#ledger.skip(undeliverable)
-    if (this.nextOffset > lastOffset) return false
+  /** Archives the offsets before the batch at `at`, which compaction has removed, and the batch itself if it is empty or aborted. */
+  #archiveUndeliverable(chunk: Uint8Array, at: number, aborted: readonly AbortedRange[]): void {
+    const isBatchUndeliverable = batchRecordCount(chunk, at) === 0 || isAborted(chunk, at, aborted)
+    const firstOffset = this.nextOffset
+    const lastOffset = isBatchUndeliverable ? batchLastOffset(chunk, at) : batchBaseOffset(chunk, at) - 1
+    if (firstOffset <= lastOffset) this.#ledger.skip({ firstOffset, lastOffset })
+  }
+
+  /** Acquires as many records as the request allows from the log's batch that ends at `lastOffsetInBatch`. */
+  #acquireFromBatch(lastOffsetInBatch: number, batchBytes: number): void {
+    if (this.nextOffset > lastOffsetInBatch) return
     const mayExceedBytes = this.sizeBytes === 0 && this.#request.atLeastOneBatch
-    this.#isFull = !mayExceedBytes && this.sizeBytes + sizeBytes > this.#request.bytes
-    const countBefore = this.recordCount
-    // Each call advances `nextOffset`, which is Infinity once the fetch is full.
-    for (let offset = this.nextOffset; offset <= lastOffset; offset = this.nextOffset)
-      this.#acquireRange(offset, { firstOffset: baseOffset, lastOffset })
-    this.#isFull ||= this.recordCount >= this.#request.records
-    return this.recordCount > countBefore
-  }
-
-  /** Acquires consecutive records of a batch: from an available run, or else new ones. Marks the fetch as full if it may take none. */
-  #acquireRange(firstOffset: number, batch: OffsetRange): void {
-    const run = firstOffset < this.#ledger.endOffset ? this.#ledger.availableFrom(firstOffset) : undefined
-    const count = run === undefined ? this.#countNewToAcquire() : this.#countToRedeliver(run, firstOffset)
-    if (count > 0) {
-      const lastOffset = Math.min(firstOffset + count - 1, batch.lastOffset, run?.lastOffset ?? batch.lastOffset)
-      if (run === undefined) this.#trackInFlightBatch(firstOffset, batch.lastOffset)
-      this.#addAcquiredRange({ firstOffset, lastOffset }, (run?.deliveryCount ?? 0) + 1)
-      this.#ledger.acquire({ firstOffset, lastOffset }, this.lock)
-    } else this.#isFull = true
-  }
-
-  /** Infinity stands for the whole rest of the batch. */
-  #countNewToAcquire(): number {
-    return this.#request.isStrict
-      ? Math.min(this.#request.records - this.recordCount, this.#countFreeLocks())
-      : Number.POSITIVE_INFINITY
-  }
-
-  /**
-   * Returns how many records of an available run may be delivered again. To isolate a poison record, a run that has used up half of its
-   * deliveries is "suspect", and gets a fetch of its own (SH-18). That fetch takes half of the run's in-flight batch, after the next
-   * failure a quarter, and so on. The last delivery has a single record. This sets `#throttledEndOffset` accordingly.
-   */
-  #countToRedeliver(run: Readonly<Run>, firstOffset: number): number {
-    const { deliveryCountLimit } = this.#limits
-    const recordsLeft = this.#request.isStrict ? this.#request.records - this.recordCount : Number.POSITIVE_INFINITY
-    const suspectDeliveryCount = Math.max(2, Math.ceil(deliveryCountLimit / 2))
-    const isSuspect = run.deliveryCount >= suspectDeliveryCount
-    const isAlreadyThrottled = this.#throttledEndOffset !== Number.POSITIVE_INFINITY
-    if (isSuspect && !isAlreadyThrottled) {
-      if (this.recordCount > 0) return 0
-      const batch = this.#ledger.findInFlightBatch(firstOffset) ?? run
-      const isLastDelivery = run.deliveryCount >= deliveryCountLimit - 1
-      const halvings = run.deliveryCount - suspectDeliveryCount + 1
-      const count = isLastDelivery ? 1 : Math.max(1, sizeOf(batch) >> halvings)
-      this.#throttledEndOffset = Math.min(firstOffset + count, run.lastOffset + 1, batch.lastOffset + 1)
+    this.#isFull = !mayExceedBytes && this.sizeBytes + batchBytes > this.#request.bytes
+    // Each step either advances `nextOffset`, or marks the fetch as full, which makes `nextOffset` Infinity.
+    for (let offset = this.nextOffset; offset <= lastOffsetInBatch; offset = this.nextOffset) {
+      const availableRun = offset < this.#ledger.endOffset ? this.#ledger.availableFrom(offset) : undefined
+      const hasAcquired =
+        availableRun === undefined
+          ? this.#tryAcquireNew(offset, lastOffsetInBatch)
+          : this.#tryRedeliver(availableRun, offset, lastOffsetInBatch)
+      if (!hasAcquired) this.#isFull = true
     }
-    return Math.min(recordsLeft, this.#throttledEndOffset - firstOffset)
+    if (this.recordCount >= this.#request.records) this.#isFull = true
+  }
+
+  /** Acquires new records: the whole rest of the batch, unless the request is strict. Returns false if it may take none. */
+  #tryAcquireNew(firstOffset: number, lastOffsetInBatch: number): boolean {
+    const { isStrict, records } = this.#request
+    const countMax = isStrict ? Math.min(records - this.recordCount, this.#countFreeLocks()) : Number.POSITIVE_INFINITY
+    if (countMax <= 0) return false
+    this.#trackInFlightBatch(firstOffset, lastOffsetInBatch)
+    const deliveryCount = 1
+    this.#lockRange({ firstOffset, lastOffset: Math.min(firstOffset + countMax - 1, lastOffsetInBatch) }, deliveryCount)
+    return true
+  }
+
+  /** Acquires records of a run that is available again. Returns false if it may take none. */
+  #tryRedeliver(run: Readonly<Run>, firstOffset: number, lastOffsetInBatch: number): boolean {
+    const { deliveryCountLimit } = this.#limits
+    const isIsolating = this.#isolationEndOffset !== Number.POSITIVE_INFINITY
+    if (!isIsolating && isSuspectedPoison(run, deliveryCountLimit)) {
+      // Records that keep failing get a fetch of their own, which takes only a part of their in-flight batch.
+      if (this.recordCount > 0) return false
+      const inFlightBatch = this.#ledger.findInFlightBatch(firstOffset) ?? run
+      this.#isolationEndOffset = findIsolationEndOffset(run, firstOffset, inFlightBatch, deliveryCountLimit)
+    }
+    const recordsLeft = this.#request.isStrict ? this.#request.records - this.recordCount : Number.POSITIVE_INFINITY
+    const countMax = Math.min(recordsLeft, this.#isolationEndOffset - firstOffset)
+    if (countMax <= 0) return false
+    const lastOffset = Math.min(firstOffset + countMax - 1, lastOffsetInBatch, run.lastOffset)
+    this.#lockRange({ firstOffset, lastOffset }, run.deliveryCount + 1)
+    return true
   }
 
   /** Extends the current in-flight batch, or starts one. It reaches to the end of the log's batch, even if only a part is acquired. */
@@ -173,15 +183,8 @@ export class Acquisition {
     }
   }
 
-  #mayExtend(range: OffsetRange): boolean {
-    return this.#request.isStrict || sizeOf(range) < this.#request.batchSize
-  }
-
-  #countFreeLocks(): number {
-    return this.#limits.recordLocksMax - (this.#ledger.endOffset - this.#ledger.startOffset)
-  }
-
-  #addAcquiredRange(range: OffsetRange, deliveryCount: number): void {
+  /** Adds the records to `ranges`, and locks them in the ledger. */
+  #lockRange(range: OffsetRange, deliveryCount: number): void {
     const { firstOffset, lastOffset } = range
     const last = this.ranges.at(-1)
     const isContinuation = last?.deliveryCount === deliveryCount && last.lastOffset + 1 === firstOffset
@@ -189,6 +192,11 @@ export class Acquisition {
     else this.ranges.push({ firstOffset, lastOffset, deliveryCount })
     this.recordCount += sizeOf(range)
     this.#cursor = lastOffset + 1
+    this.#ledger.acquire(range, this.lock)
+  }
+
+  #mayExtend(range: OffsetRange): boolean {
+    return this.#request.isStrict || sizeOf(range) < this.#request.batchSize
   }
 }
 

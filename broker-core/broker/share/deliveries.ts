@@ -7,52 +7,20 @@ import type { SharePartitionId, ShareStateStore, StoreAnswer } from '../coordina
 import type { WatchList } from '../replication/delayed/watch-list.ts'
 import type { Acknowledgement } from './acknowledgements.ts'
 import { Acquisition, nextAcquirable, type Wanted } from './acquisition.ts'
+import { DeadLetterArchiver } from './dead-letter-archiver.ts'
 import type { DeadLetters } from './dead-letter-port.ts'
 import type { ShareActivityLog, Worker } from './activity-log.ts'
 import type { DeliveryRules, Ledger, DeliveryOutcome } from './ledger.ts'
-import { type Lock, type OffsetRange, rangesFrom, rangesUpTo, type Run, sizeOf } from './runs.ts'
+import { LockTimer } from './lock-timer.ts'
+import { type Lock, sizeOf } from './runs.ts'
 import type { ShareSettings } from './settings.ts'
 import type { ShareLog } from './share-log.ts'
-
-/**
- * Writes the state of one share partition, one write at a time. All callers that arrive during a write share the next one, so sixteen
- * members need hardly more writes than one.
- */
-class StateWriter {
-  readonly #write: () => Promise<StoreAnswer>
-  #current: Promise<StoreAnswer> | undefined
-  #next: Promise<StoreAnswer> | undefined
-
-  /** `write` stores the state as it is when it is called. */
-  constructor(write: () => Promise<StoreAnswer>) {
-    this.#write = write
-  }
-
-  get isBusy(): boolean {
-    return this.#current !== undefined || this.#next !== undefined
-  }
-
-  /** Resolves with the result of a write that begins after this call, and after the caller's synchronous work. */
-  flush(): Promise<StoreAnswer> {
-    const begin = () => this.#begin()
-    this.#next ??= (this.#current ?? Promise.resolve()).then(begin, begin)
-    return this.#next
-  }
-
-  async #begin(): Promise<StoreAnswer> {
-    this.#next = undefined
-    this.#current = this.#write()
-    try {
-      return await this.#current
-    } finally {
-      this.#current = undefined
-    }
-  }
-}
+import { ShareStateWriter } from './share-state-writer.ts'
 
 export interface SharePorts {
   readonly clock: Clock
   readonly timers: Timers
+  /** The share coordinator. */
   readonly store: Pick<ShareStateStore, 'read' | 'write'>
   readonly deadLetters: DeadLetters
   settingsOf(groupId: string): ShareSettings
@@ -65,7 +33,9 @@ interface DeliveriesOptions {
   readonly partition: { readonly id: SharePartitionId; readonly leaderEpoch: number; readonly changed: WatchList }
   readonly log: ShareLog
   readonly ledger: Ledger
+  /** The version of the stored state. It changes when the group's offsets are reset, which fences writes with an older one. */
   readonly stateEpoch: number
+  /** The statistics that the app shows for this partition. */
   readonly history: ShareActivityLog
 }
 
@@ -76,7 +46,7 @@ export interface AcknowledgeResult {
 
 const retryMs = 1_000
 
-/** These errors mean that the stored state belongs to another leader, or was replaced or deleted. */
+/** After these errors the state is *fenced*: the stored state belongs to another leader, or was replaced or deleted. */
 const fencingErrors: readonly KafkaErrorName[] = [
   'FENCED_LEADER_EPOCH',
   'FENCED_STATE_EPOCH',
@@ -98,10 +68,11 @@ export class Deliveries {
   readonly #partition: DeliveriesOptions['partition']
   readonly #log: ShareLog
   readonly #ports: SharePorts
-  readonly #writer = new StateWriter(() => this.#write())
-  #lockTimer: { readonly atMs: number; readonly cancel: CancelTimer } | undefined
+  readonly #writer = new ShareStateWriter(() => this.#write())
+  readonly #lockTimer: LockTimer
+  readonly #archiver: DeadLetterArchiver
+  /** Set while a failed write is waiting to be retried. */
   #cancelRetry: CancelTimer | undefined
-  #isWritingDeadLetters = false
   #isEnded = false
 
   constructor({ history, ledger, log, partition, stateEpoch }: DeliveriesOptions, ports: SharePorts) {
@@ -111,6 +82,16 @@ export class Deliveries {
     this.#partition = partition
     this.#log = log
     this.#ports = ports
+    this.#lockTimer = new LockTimer(ports, () => this.#expireLocks())
+    this.#archiver = new DeadLetterArchiver({
+      partition,
+      ledger,
+      history,
+      ports,
+      onFinished: () => this.store(),
+      // Each successful write of the state starts the archiver again.
+      onFailed: () => this.#scheduleStoreRetry(),
+    })
   }
 
   get isEnded(): boolean {
@@ -132,7 +113,8 @@ export class Deliveries {
   /** Returns how many bytes a fetch could get now, counted up to `bytesMax`. If `bytesMax` is 1, the log need not be read. */
   bytesAvailable(bytesMax: number): number {
     const { settings } = this
-    const nextOffset = nextAcquirable(this.ledger, settings, 0)
+    const fromOffset = 0
+    const nextOffset = nextAcquirable(this.ledger, settings, fromOffset)
     if (nextOffset >= this.#log.readableEnd(settings)) return 0
     return bytesMax <= 1 ? 1 : this.#log.bytesFrom(Math.max(nextOffset, this.#log.startOffset), bytesMax, settings)
   }
@@ -144,6 +126,7 @@ export class Deliveries {
   acquire(memberId: string, wanted: Wanted): Acquisition {
     const { ledger, settings } = this
     const logStart = this.#log.startOffset
+    // A fetch begins with the first run that is available again, or else with the new records at the ledger's end.
     const firstAvailableOffset = Math.min(ledger.availableFrom(0)?.firstOffset ?? ledger.endOffset, ledger.endOffset)
     // Records that have been deleted from the log can no longer be delivered, so they are archived (SH-19).
     if (firstAvailableOffset < logStart) ledger.skip({ firstOffset: ledger.startOffset, lastOffset: logStart - 1 })
@@ -181,14 +164,15 @@ export class Deliveries {
       return { error: 'INVALID_RECORD_STATE', message: 'This group does not allow renewals (share.renew.acknowledge.enable).' }
     const rejection = this.ledger.refusalOf(member.memberId, acknowledgements)
     if (rejection !== undefined) {
-      const count = acknowledgements.reduce((sum, it) => sum + sizeOf(it), 0)
-      if (rejection.error === 'INVALID_RECORD_STATE') this.history.count(member, 'refused', count)
+      const recordCount = acknowledgements.reduce((sum, range) => sum + sizeOf(range), 0)
+      if (rejection.error === 'INVALID_RECORD_STATE') this.history.count(member, 'refused', recordCount)
       return rejection
     }
     // Renewed records get this new lock. `#startLockTimeout` fills in its times.
     const renewedLock: Lock = { memberId: member.memberId, sinceMs: 0, endMs: 0 }
     if (hasRenewal) this.#startLockTimeout(renewedLock)
-    this.#reportOutcomes(this.ledger.acknowledge(acknowledgements, this.#getDeliveryRules(), renewedLock))
+    const outcomes = this.ledger.acknowledge(acknowledgements, this.#getDeliveryRules(), renewedLock)
+    this.#reportOutcomes(outcomes)
     const answer = await this.#writer.flush()
     if (answer.error === 'NONE') return answer
     return { error: fencingErrors.includes(answer.error) ? 'NOT_LEADER_OR_FOLLOWER' : 'COORDINATOR_NOT_AVAILABLE' }
@@ -207,9 +191,11 @@ export class Deliveries {
     this.#writer.flush().catch(this.#ports.bug)
   }
 
+  /** Stops for good, because the state was fenced, or is going to be loaded again. */
   end(): void {
     this.#isEnded = true
-    this.#lockTimer?.cancel()
+    this.#lockTimer.stop()
+    this.#archiver.stop()
     this.#cancelRetry?.()
   }
 
@@ -227,42 +213,35 @@ export class Deliveries {
   #startLockTimeout(lock: Lock): void {
     lock.sinceMs = this.#ports.clock.monotonicMs()
     lock.endMs = lock.sinceMs + this.settings.lockDurationMs
-    this.#scheduleLockExpiry(lock.endMs)
-  }
-
-  /** One timer serves all locks, and is set for the earliest expiry. Acknowledgements do not cancel it, so it may find no expired lock. */
-  #scheduleLockExpiry(atMs: number): void {
-    if (this.#isEnded || atMs >= (this.#lockTimer?.atMs ?? Number.POSITIVE_INFINITY)) return
-    this.#lockTimer?.cancel()
-    const delayMs = Math.max(1, Math.ceil(atMs - this.#ports.clock.monotonicMs()))
-    this.#lockTimer = { atMs, cancel: this.#ports.timers.after(delayMs, () => this.#expireLocks()) }
+    this.#lockTimer.schedule(lock.endMs)
   }
 
   #expireLocks(): void {
-    this.#lockTimer = undefined
     const outcomes = this.ledger.expireLocks(this.#ports.clock.monotonicMs(), this.#getDeliveryRules())
-    this.#scheduleLockExpiry(this.ledger.firstLockEndMs())
+    this.#lockTimer.schedule(this.ledger.firstLockEndMs())
     if (outcomes.length === 0) return
     this.#reportOutcomes(outcomes)
     this.store()
   }
 
+  /** Writes the ledger's changes to the share coordinator. Only `#writer` calls this, so the writes never overlap. */
   async #write(): Promise<StoreAnswer> {
     if (this.#isEnded) return { error: 'FENCED_STATE_EPOCH' }
     const { id, leaderEpoch, changed } = this.#partition
-    const { keep: markUnstoredAgain, ...state } = this.ledger.takeUnstored()
+    const { keep: markUnstoredAgain, ...changes } = this.ledger.takeUnstored()
+    // The runs are copied, because the ledger can change during the write. Only those that this write stores may be archived afterwards.
     const archivingRuns = this.ledger.runs.filter(({ state }) => state === 'archiving').map(run => ({ ...run }))
-    const answer = await this.#ports.store.write(id, { ...state, stateEpoch: this.stateEpoch, leaderEpoch })
-    if (answer.error === 'NONE') {
-      if (archivingRuns.length > 0) this.#writeDeadLetters(archivingRuns).catch(this.#ports.bug)
-    } else if (fencingErrors.includes(answer.error)) {
+    const response = await this.#ports.store.write(id, { ...changes, stateEpoch: this.stateEpoch, leaderEpoch })
+    if (response.error === 'NONE') {
+      if (archivingRuns.length > 0) this.#archiver.archive(archivingRuns).catch(this.#ports.bug)
+    } else if (fencingErrors.includes(response.error)) {
       this.end()
       changed.notify()
     } else {
       markUnstoredAgain()
       this.#scheduleStoreRetry()
     }
-    return answer
+    return response
   }
 
   #scheduleStoreRetry(): void {
@@ -271,36 +250,5 @@ export class Deliveries {
       this.#cancelRetry = undefined
       this.store()
     })
-  }
-
-  /**
-   * Writes records to the dead-letter topic, and then archives them (SH-07). Their `archiving` state must already be stored, so that a new
-   * leader can finish the work.
-   */
-  async #writeDeadLetters(runs: readonly Readonly<Run>[]): Promise<void> {
-    if (this.#isWritingDeadLetters) return
-    this.#isWritingDeadLetters = true
-    let pending = runs.map(run => ({ ...run, cause: run.cause ?? 'unknown' }))
-    let hasFailed = false
-    while (!this.#isEnded && !hasFailed) {
-      pending = pending.filter(run => this.ledger.isArchiving(run))
-      if (pending.length === 0) break
-      const result = await this.#ports.deadLetters.write(this.#partition.id, pending)
-      // A write covers the records up to `lastOffset`. The status `later` means that it has failed and can be retried.
-      if (result.status === 'later') hasFailed = true
-      else {
-        for (const range of rangesUpTo(pending, result.lastOffset)) this.#markArchived(range, result.status)
-        pending = rangesFrom(pending, result.lastOffset + 1)
-      }
-    }
-    this.#isWritingDeadLetters = false
-    if (hasFailed) this.#scheduleStoreRetry()
-    else this.store()
-  }
-
-  #markArchived(range: OffsetRange, result: 'written' | 'lost'): void {
-    this.ledger.archive(range)
-    this.history.deadLettersEnded(range, result)
-    this.#partition.changed.notify()
   }
 }

@@ -1,16 +1,15 @@
 // Tracks the delivery of one share partition's in-flight records (KIP-932), as *runs*: ranges of offsets that have the same state.
-// A member acquires an available record under a lock. If the member accepts it, it is acknowledged. If the member releases it, or the lock
-// expires, it is available again. If it is rejected or has reached the delivery limit, it is archived, and before that it is 'archiving'
-// if it goes to a dead-letter topic. Acknowledged and archived records are *done*, and the start offset moves past them.
+//   available → acquired       A member fetches the record, and holds a lock on it.
+//   acquired  → acknowledged   The member accepts the record.
+//   acquired  → available      The member releases the record, or its lock expires.
+//   acquired  → archived       The member rejects the record, or it has reached the delivery limit. If the group has a dead-letter
+//                              topic, the record is first `archiving`, until it has been written there.
+// Acknowledged and archived records are *done*, and the start offset moves past them. Records from the end offset on are *new*.
 import type { RecordState } from '../../kafka/model/records-in-flight.ts'
-import {
-  deliveryStates,
-  type ShareStateChange,
-  type StateBatch,
-  type StoredShareState,
-} from '../coordinator/share-state/store.ts'
+import type { StoredShareState } from '../coordinator/share-state/store.ts'
 import type { Acknowledgement } from './acknowledgements.ts'
-import { isDone, type Lock, type OffsetRange, type Run, Runs, sizeOf } from './runs.ts'
+import { type Lock, type OffsetRange, type Run, Runs } from './runs.ts'
+import { buildStoredRunsChange, type StoredRunsChange, toRestoredState } from './stored-runs.ts'
 
 /** What a group does with records that are released or rejected, or whose lock expires. */
 export interface DeliveryRules {
@@ -32,33 +31,56 @@ export interface AcknowledgeRefusal {
   readonly message: string
 }
 
-type UnstoredChanges = Pick<ShareStateChange, 'startOffset' | 'stateBatches' | 'deliveryCompleteCount'>
+const outcomesByAcknowledgement = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
 
-const statesByStoredCode = new Map<number, RecordState>(
-  (['acknowledged', 'archiving', 'archived'] as const).map(state => [deliveryStates[state], state]),
-)
+const notHeldReasons: Readonly<Record<RecordState, string>> = {
+  available: 'it was released, or its lock has run out',
+  acquired: 'it has been handed out again',
+  acknowledged: 'it is already acknowledged',
+  archiving: 'it has been given up',
+  archived: 'it has been given up',
+}
+
+/** A lock's timeout starts only when its records are sent to the member. Until then, it ends at Infinity. */
+const hasTimeoutStarted = (lock: Lock): boolean => lock.endMs !== Number.POSITIVE_INFINITY
+
+/** A member holds records only once they have been sent to it. */
+const isHeldBy = (memberId: string, { lock }: Readonly<Run>): boolean => lock?.memberId === memberId && hasTimeoutStarted(lock)
+
+/** Whether the offsets were archived without a delivery, because they have no record to deliver. */
+const isGap = ({ state, deliveryCount }: Readonly<Run>): boolean => state === 'archived' && deliveryCount === 0
+
+/** SH-14: returns the state of records whose delivery has ended. */
+function stateAfter(how: DeliveryOutcome['how'], deliveryCount: number, rules: DeliveryRules): RecordState {
+  if (how === 'accepted') return 'acknowledged'
+  if (how !== 'rejected' && deliveryCount < rules.deliveryCountLimit) return 'available'
+  return rules.keepsDeadLetters ? 'archiving' : 'archived'
+}
 
 /** The state machine of the records (SH-02). The caller reads the log, runs the timers and stores the changes. */
 export class Ledger {
   readonly #runs: Runs
   /**
-   * The ranges in which records were first acquired, in offset order. After a leader change, these are the stored batches. Records that
-   * fail repeatedly are redelivered in ever smaller parts of their range, to isolate a poison record (SH-18).
+   * An *in-flight batch* is a range of records that were first acquired together. The caller uses it to redeliver records that keep
+   * failing in ever smaller parts (SH-18). The batches are in offset order.
    */
   readonly #inFlightBatches: OffsetRange[] = []
-  /** The offsets whose changes have not been written to the share coordinator yet. Without changes, the range is empty. */
+  /** The range of offsets whose changes have not been written to the share coordinator yet. Without changes, it is Infinity to -1. */
   #unstoredFrom = Number.POSITIVE_INFINITY
   #unstoredTo = -1
 
-  /** Restores the stored state. Offsets between the stored batches were in their first delivery, and are available again (SH-20). */
+  /** Restores the state that the share coordinator has stored. */
   constructor({ startOffset, stateBatches }: Pick<StoredShareState, 'startOffset' | 'stateBatches'>) {
     this.#runs = new Runs(startOffset)
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of stateBatches) {
-      if (firstOffset > this.endOffset) this.addInFlightBatch({ firstOffset: this.endOffset, lastOffset: firstOffset - 1 })
+      // Offsets between the stored batches were in their first delivery, and are available again (SH-20).
+      if (firstOffset > this.endOffset) {
+        this.addInFlightBatch({ firstOffset: this.endOffset, lastOffset: firstOffset - 1 })
+        // `append` adds the offsets from the end offset up to the given one, with a state and a delivery count.
+        this.#runs.append(firstOffset - 1, 'available', 0)
+      }
       this.addInFlightBatch({ firstOffset, lastOffset })
-      // `append` adds the offsets up to the given one, with a state and a delivery count. The first call fills the space before the batch.
-      this.#runs.append(firstOffset - 1, 'available', 0)
-      this.#runs.append(lastOffset, statesByStoredCode.get(deliveryState) ?? 'available', deliveryCount)
+      this.#runs.append(lastOffset, toRestoredState(deliveryState), deliveryCount)
     }
     this.#runs.dropDone()
   }
@@ -85,10 +107,11 @@ export class Ledger {
     return undefined
   }
 
-  /** Adds a batch, and drops those before the start offset. The caller may raise `batch.lastOffset` until the next one is added. */
+  /** Adds an in-flight batch, and drops those before the start offset. The caller may extend it until the next one is added. */
   addInFlightBatch(batch: OffsetRange): void {
-    while ((this.#inFlightBatches[0]?.lastOffset ?? Infinity) < this.startOffset) this.#inFlightBatches.shift()
-    this.#inFlightBatches.push(batch)
+    const batches = this.#inFlightBatches
+    while (batches.length > 0 && batches[0]!.lastOffset < this.startOffset) batches.shift()
+    batches.push(batch)
   }
 
   findInFlightBatch(offset: number): OffsetRange | undefined {
@@ -97,7 +120,8 @@ export class Ledger {
 
   /** Locks the records for a delivery. They must either be available, or be new and begin at the end offset. */
   acquire(range: OffsetRange, lock: Lock): void {
-    if (range.firstOffset >= this.endOffset) return this.#runs.append(range.lastOffset, 'acquired', 1, lock)
+    const areNew = range.firstOffset >= this.endOffset
+    if (areNew) return this.#runs.append(range.lastOffset, 'acquired', 1, lock)
     this.#runs.change(range, run => {
       run.state = 'acquired'
       run.deliveryCount++
@@ -122,6 +146,7 @@ export class Ledger {
     this.#runs.change(range, run => {
       if (run.state === 'available') run.state = 'archived'
     })
+    // This adds the part of the range that is beyond the end offset, if there is one.
     this.#runs.append(range.lastOffset, 'archived', 0)
     this.#markUnstored(range)
     this.#runs.dropDone()
@@ -132,6 +157,7 @@ export class Ledger {
     if (offset <= this.startOffset) return
     const range = { firstOffset: this.startOffset, lastOffset: offset - 1 }
     this.#runs.change(range, run => this.#unlock(run, 'archived'))
+    // `skip` covers the offsets beyond the end offset, and moves the start offset.
     this.skip(range)
   }
 
@@ -141,19 +167,25 @@ export class Ledger {
    */
   refusalOf(memberId: string, acknowledgements: readonly Acknowledgement[]): AcknowledgeRefusal | undefined {
     for (const range of acknowledgements) {
-      if (range.lastOffset >= this.endOffset) {
-        const error = this.runs.length === 0 ? 'INVALID_RECORD_STATE' : 'INVALID_REQUEST'
-        return { error, message: `Offset ${range.lastOffset} has not been handed out.` }
-      }
-      const foreignRun = this.#runs.overlapping(range).find(run => !isHeldBy(memberId, run) && !isGap(run))
-      if (foreignRun === undefined) continue
-      const offset = Math.max(foreignRun.firstOffset, range.firstOffset)
-      return {
-        error: 'INVALID_RECORD_STATE',
-        message: `This member does not hold offset ${offset}: ${notHeldReasons[foreignRun.state]}.`,
-      }
+      const error = this.#findAcknowledgementError(memberId, range)
+      if (error !== undefined) return error
     }
     return undefined
+  }
+
+  #findAcknowledgementError(memberId: string, range: OffsetRange): AcknowledgeRefusal | undefined {
+    if (range.lastOffset >= this.endOffset) {
+      const hasRecordsInFlight = this.runs.length > 0
+      const error = hasRecordsInFlight ? 'INVALID_REQUEST' : 'INVALID_RECORD_STATE'
+      return { error, message: `Offset ${range.lastOffset} has not been handed out.` }
+    }
+    const runNotHeld = this.#runs.overlapping(range).find(run => !isHeldBy(memberId, run) && !isGap(run))
+    if (runNotHeld === undefined) return undefined
+    const offset = Math.max(runNotHeld.firstOffset, range.firstOffset)
+    return {
+      error: 'INVALID_RECORD_STATE',
+      message: `This member does not hold offset ${offset}: ${notHeldReasons[runNotHeld.state]}.`,
+    }
   }
 
   /** Applies acknowledgements that `refusalOf` has validated. Renewed records get `renewedLock` (SH-17). */
@@ -164,6 +196,7 @@ export class Ledger {
       this.#runs.change(acknowledgement, run => {
         if (isGap(run)) return
         if (type === 'renew') run.lock = renewedLock
+        // With `gap`, the member reports offsets at which it has found no record.
         else if (type === 'gap') this.#unlock(run, 'archived')
         else outcomes.push(this.#endDelivery(run, outcomesByAcknowledgement[type], rules))
       })
@@ -184,9 +217,12 @@ export class Ledger {
 
   /** Returns when the next lock expires, or Infinity if none does. */
   firstLockEndMs(): number {
-    return this.runs.reduce((first, { lock }) => Math.min(first, lock?.endMs ?? first), Number.POSITIVE_INFINITY)
+    let firstEndMs = Number.POSITIVE_INFINITY
+    for (const { lock } of this.runs) if (lock !== undefined) firstEndMs = Math.min(firstEndMs, lock.endMs)
+    return firstEndMs
   }
 
+  /** Whether all records of the range are still waiting for the dead-letter topic. */
   isArchiving(range: OffsetRange): boolean {
     return range.firstOffset >= this.startOffset && this.#runs.overlapping(range).every(({ state }) => state === 'archiving')
   }
@@ -199,14 +235,13 @@ export class Ledger {
     this.#runs.dropDone()
   }
 
-  /** Returns the changes to write to the share coordinator, and marks them as stored. If the write fails, `keep` must undo that. */
-  takeUnstored(): UnstoredChanges & { keep(): void } {
+  /** Returns the changes to write to the share coordinator, and marks them as stored. If the write fails, call `keep` to undo that. */
+  takeUnstored(): StoredRunsChange & { keep(): void } {
     const range = { firstOffset: this.#unstoredFrom, lastOffset: this.#unstoredTo }
-    const stateBatches = this.hasUnstored ? this.#runs.overlapping(range).flatMap(toStateBatches) : []
-    const deliveryCompleteCount = this.runs.reduce((count, run) => (isDone(run) ? count + sizeOf(run) : count), 0)
+    const change = buildStoredRunsChange(this.#runs, this.hasUnstored ? range : undefined)
     this.#unstoredFrom = Number.POSITIVE_INFINITY
     this.#unstoredTo = -1
-    return { startOffset: this.startOffset, stateBatches, deliveryCompleteCount, keep: () => this.#markUnstored(range) }
+    return { ...change, keep: () => this.#markUnstored(range) }
   }
 
   #endDeliveries(shouldEnd: (lock: Lock) => boolean, how: DeliveryOutcome['how'], rules: DeliveryRules): DeliveryOutcome[] {
@@ -216,6 +251,7 @@ export class Ledger {
     return outcomes
   }
 
+  /** Applies `change` to each acquired run whose lock matches. */
   #changeLocked(matchesLock: (lock: Lock) => boolean, change: (run: Run) => void): void {
     this.#runs.change({ firstOffset: this.startOffset, lastOffset: this.endOffset - 1 }, run => {
       if (run.lock !== undefined && matchesLock(run.lock)) change(run)
@@ -231,6 +267,7 @@ export class Ledger {
     return { firstOffset, lastOffset, memberId, deliveryCount, how, state }
   }
 
+  /** Gives a run its new state, without a lock, and marks it to be stored. */
   #unlock(run: Run, state: RecordState): void {
     run.state = state
     run.lock = undefined
@@ -242,39 +279,4 @@ export class Ledger {
     this.#unstoredFrom = Math.min(this.#unstoredFrom, firstOffset)
     this.#unstoredTo = Math.max(this.#unstoredTo, lastOffset)
   }
-}
-
-const outcomesByAcknowledgement = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
-
-const notHeldReasons: Readonly<Record<RecordState, string>> = {
-  available: 'it was released, or its lock has run out',
-  acquired: 'it has been handed out again',
-  acknowledged: 'it is already acknowledged',
-  archiving: 'it has been given up',
-  archived: 'it has been given up',
-}
-
-/** A lock's timeout starts only when its records are sent to the member. */
-const hasTimeoutStarted = (lock: Lock): boolean => lock.endMs !== Number.POSITIVE_INFINITY
-
-const isHeldBy = (memberId: string, { lock }: Readonly<Run>): boolean => lock?.memberId === memberId && hasTimeoutStarted(lock)
-
-/** Whether the offsets were archived without a delivery, because they have no record to deliver. */
-const isGap = ({ state, deliveryCount }: Readonly<Run>): boolean => state === 'archived' && deliveryCount === 0
-
-/** SH-14: returns the state of records whose delivery has ended. */
-function stateAfter(how: DeliveryOutcome['how'], deliveryCount: number, rules: DeliveryRules): RecordState {
-  if (how === 'accepted') return 'acknowledged'
-  if (how !== 'rejected' && deliveryCount < rules.deliveryCountLimit) return 'available'
-  return rules.keepsDeadLetters ? 'archiving' : 'archived'
-}
-
-/** SH-20: an acquired record is stored as available, without its current delivery. With no finished delivery, it needs no entry. */
-function toStateBatches({ firstOffset, lastOffset, state, deliveryCount }: Readonly<Run>): StateBatch[] {
-  if (state !== 'acquired' && state !== 'available')
-    return [{ firstOffset, lastOffset, deliveryState: deliveryStates[state], deliveryCount }]
-  const finishedDeliveries = state === 'acquired' ? deliveryCount - 1 : deliveryCount
-  return finishedDeliveries === 0
-    ? []
-    : [{ firstOffset, lastOffset, deliveryState: deliveryStates.available, deliveryCount: finishedDeliveries }]
 }

@@ -1,20 +1,20 @@
 // Checks the ACLs for requests about topics. Each check passes the allowed topics to `next`, the API's handler, and adds authorization
-// errors for the others to the handler's response.
+// errors for the others to the handler's response. `access` checks the permissions of the request's principal, and records each denial.
+// `image` returns the current cluster metadata.
 
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
-import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
+import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { metadata } from '../../../kafka/protocol/messages/03-metadata.ts'
 import { createTopics } from '../../../kafka/protocol/messages/19-create-topics.ts'
-import { deleteTopics } from '../../../kafka/protocol/messages/20-delete-topics.ts'
 import { createPartitions } from '../../../kafka/protocol/messages/37-create-partitions.ts'
 import { describeTopicPartitions } from '../../../kafka/protocol/messages/75-describe-topic-partitions.ts'
-import type { MetadataImage } from '../../controller/image.ts'
 import type { Access } from '../../server/access.ts'
 import { operationsNotRequested } from '../../server/authorized-operations.ts'
 import { namedTopics } from '../../server/handlers/03-metadata.ts'
 import { namesFromCursor } from '../../server/handlers/75-describe-topic-partitions.ts'
+import { deleteTopicsCheck } from './delete-topics.ts'
 import {
   type CheckedRequest,
   errorFields,
@@ -28,7 +28,7 @@ import {
 
 const topicDeniedCode = errorCode(topicAuthorizationFailed)
 
-/** Like `access.may`, but a denial is not logged. For checks of something that the client has not explicitly requested. */
+/** Like `access.may`, but a denial is not recorded. For checks of something that the client has not explicitly requested. */
 function mayQuietly(access: Access, operation: number, resourceType: number, name: string): boolean {
   const isQuiet = true
   return access.may(operation, resourceType, name, isQuiet)
@@ -48,30 +48,57 @@ const withOperations = <T extends DescribedTopic>(access: Access, topic: T): T =
     ? topic
     : { ...topic, topicAuthorizedOperations: access.operations(aclResource.topic, topic.name) }
 
-/** The list of all topics leaves out those that the user may not see. Asking for one of them by name or id is refused. */
+/** As in Kafka, only a user who may describe the cluster learns their authorized operations on it. Others get 0, an empty bit set. */
+export function withClusterOperations<R extends { readonly clusterAuthorizedOperations: number }>(
+  access: Access,
+  response: R,
+): R {
+  if (response.clusterAuthorizedOperations === operationsNotRequested) return response
+  const mayDescribeCluster = mayQuietly(access, aclOperation.describe, aclResource.cluster, clusterName)
+  const allowed = mayDescribeCluster ? access.operations(aclResource.cluster, clusterName) : 0
+  return { ...response, clusterAuthorizedOperations: allowed }
+}
+
 const metadataCheck = permissionCheck(metadata, checked => {
-  const { access, context, next, request } = checked
+  const { context, request } = checked
   const requestsAllTopics = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
-  const { allowed, refused } = splitByPermission(namedTopics(request, context), topic => mayRequestMetadata(checked, topic))
-  const errors = refused.map(({ name, topicId }) => ({
-    errorCode: topicDeniedCode,
-    // From version 12, a topic that was requested by id gets no name.
-    name: topicId === zeroUuid || context.apiVersion < 12 ? (name ?? '') : null,
-    topicId,
-    partitions: [],
-    isInternal: false,
-    topicAuthorizedOperations: operationsNotRequested,
-  }))
-  const isVisible = ({ name }: DescribedTopic) => {
-    if (requestsAllTopics) return name !== null && mayDescribeQuietly(access, name)
-    // If every topic was denied, the handler gets an empty list. In version 0 that means all topics, and none of them may be returned.
-    return allowed.length > 0
-  }
-  return mapResponse(next(requestsAllTopics ? request : { ...request, topics: allowed }), response => ({
-    ...withClusterOperations(access, response),
-    topics: [...response.topics.filter(isVisible).map(topic => withOperations(access, topic)), ...errors],
-  }))
+  return requestsAllTopics ? checkMetadataOfAllTopics(checked) : checkMetadataOfNamedTopics(checked)
 })
+
+/** The topics that the user may not describe are left out, without an error. */
+function checkMetadataOfAllTopics({ access, next, request }: CheckedRequest<typeof metadata>) {
+  const isVisible = ({ name }: DescribedTopic): boolean => name !== null && mayDescribeQuietly(access, name)
+  return mapResponse(next(request), response => ({
+    ...withClusterOperations(access, response),
+    topics: response.topics.filter(isVisible).map(topic => withOperations(access, topic)),
+  }))
+}
+
+/** Each topic that the request lists, by name or by id, gets an error if the user may not have its metadata. */
+function checkMetadataOfNamedTopics(checked: CheckedRequest<typeof metadata>) {
+  const { access, context, next, request } = checked
+  const { allowed, refused } = splitByPermission(namedTopics(request, context), topic => mayRequestMetadata(checked, topic))
+  const errors = refused.map(({ name, topicId }) => {
+    // From version 12 on, the error for a topic that was requested by id has no name.
+    const isRequestedById = topicId !== zeroUuid && context.apiVersion >= 12
+    return {
+      errorCode: topicDeniedCode,
+      name: isRequestedById ? null : (name ?? ''),
+      topicId,
+      partitions: [],
+      isInternal: false,
+      topicAuthorizedOperations: operationsNotRequested,
+    }
+  })
+  return mapResponse(next({ ...request, topics: allowed }), response => {
+    // In version 0, the handler takes an empty list to mean all topics. So if no topic was allowed, its topics are discarded.
+    const describedTopics = allowed.length === 0 ? [] : response.topics
+    return {
+      ...withClusterOperations(access, response),
+      topics: [...describedTopics.map(topic => withOperations(access, topic)), ...errors],
+    }
+  })
+}
 
 /** The user needs DESCRIBE on the topic, and also CREATE if the request would auto-create it. */
 function mayRequestMetadata(
@@ -90,19 +117,9 @@ function mayRequestMetadata(
   )
 }
 
-/** As in Kafka, only a user who may describe the cluster learns their authorized operations on it. Others get 0, an empty bit set. */
-export function withClusterOperations<R extends { readonly clusterAuthorizedOperations: number }>(
-  access: Access,
-  response: R,
-): R {
-  if (response.clusterAuthorizedOperations === operationsNotRequested) return response
-  const mayDescribeCluster = mayQuietly(access, aclOperation.describe, aclResource.cluster, clusterName)
-  const allowed = mayDescribeCluster ? access.operations(aclResource.cluster, clusterName) : 0
-  return { ...response, clusterAuthorizedOperations: allowed }
-}
-
 /** The handler gets only the names that the user may see. So neither the size of a page nor its cursor reveals another topic. */
 const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({ access, image, next, request }) => {
+  // The response comes in pages. These are the names of the requested topics in order, from the request's cursor on.
   const names = namesFromCursor(request, image())
   // The handler rejects an invalid cursor without looking at any topic.
   const isCursorInvalid = names === undefined
@@ -111,7 +128,9 @@ const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({
   const { allowed, refused } = splitByPermission(names, name =>
     requestsAllTopics ? mayDescribeQuietly(access, name) : mayDescribe(access, name),
   )
-  const errors = (requestsAllTopics ? [] : refused).map(name => ({
+  // A list of all topics leaves out the denied ones, without an error.
+  const namesWithError = requestsAllTopics ? [] : refused
+  const errors = namesWithError.map(name => ({
     errorCode: topicDeniedCode,
     name,
     topicId: zeroUuid,
@@ -120,8 +139,9 @@ const describeTopicPartitionsCheck = permissionCheck(describeTopicPartitions, ({
     topicAuthorizedOperations: operationsNotRequested,
   }))
   if (allowed.length === 0) return { throttleTimeMs: 0, topics: errors, nextCursor: null }
-  // The cursor names the topic and partition at which the page starts. If that topic was denied, it starts with the first allowed one.
-  const cursor = request.cursor?.topicName === allowed[0] ? request.cursor : null
+  // The cursor names the topic and partition at which the page starts. Without one, the page starts with the first allowed topic.
+  const isCursorTopicAllowed = request.cursor !== null && request.cursor.topicName === allowed[0]
+  const cursor = isCursorTopicAllowed ? request.cursor : null
   return mapResponse(next({ ...request, topics: allowed.map(name => ({ name })), cursor }), response => ({
     ...response,
     topics: [...response.topics.map(topic => withOperations(access, topic)), ...errors],
@@ -156,53 +176,6 @@ const withoutConfigs = <T extends ResponseOf<typeof createTopics>['topics'][numb
   topic.errorCode === 0
     ? { ...topic, topicConfigErrorCode: topicDeniedCode, numPartitions: -1, replicationFactor: -1, configs: [] }
     : topic
-
-const deleteTopicsCheck = permissionCheck(deleteTopics, ({ access, image, next, request }) => {
-  if (mayQuietly(access, aclOperation.delete, aclResource.cluster, clusterName)) return next(request)
-  // From v6 on, the request has `topics`, each with a name or an id. Before, it has `topicNames`. The other list is empty.
-  const topicErrors = request.topics.map(topic => findDeletionError(access, image(), topic))
-  const nameErrors = request.topicNames.map(name => findDeletionError(access, image(), { name, topicId: zeroUuid }))
-  const topics = request.topics.filter((_, index) => topicErrors[index] === undefined)
-  const topicNames = request.topicNames.filter((_, index) => nameErrors[index] === undefined)
-  const errors = [...topicErrors, ...nameErrors].filter(error => error !== undefined)
-  if (topics.length + topicNames.length === 0) return { throttleTimeMs: 0, responses: errors }
-  return mapResponse(next({ ...request, topics, topicNames }), response => ({
-    ...response,
-    responses: [...response.responses, ...errors],
-  }))
-})
-
-type DeletionError = ResponseOf<typeof deleteTopics>['responses'][number]
-
-/** Returns undefined if the topic may be passed on to the controller. `image` is this broker's copy of the cluster metadata. */
-function findDeletionError(access: Access, image: MetadataImage, { name, topicId }: NamedTopic): DeletionError | undefined {
-  const hasId = topicId !== zeroUuid
-  if (name === null && hasId) return checkDeletionById(access, image, topicId)
-  if (name !== null && !hasId) return checkDeletionByName(access, image, name)
-  // The controller itself rejects a topic with both a name and an id, or with neither.
-  return undefined
-}
-
-function checkDeletionById(access: Access, image: MetadataImage, topicId: string): DeletionError | undefined {
-  const name = image.topicsById.get(topicId)?.name
-  // An unknown id is not passed on. The controller may already know the topic, and would delete it without a check.
-  if (name === undefined) return { name: null, topicId, ...errorFields('UNKNOWN_TOPIC_ID') }
-  if (access.may(aclOperation.delete, aclResource.topic, name)) return undefined
-  // SEC-14: a user who may not describe the topic does not learn its name.
-  return { name: mayDescribeQuietly(access, name) ? name : null, topicId, ...errorFields(topicAuthorizationFailed) }
-}
-
-function checkDeletionByName(access: Access, image: MetadataImage, name: string): DeletionError | undefined {
-  const toError = (error: KafkaErrorName) => ({ name, topicId: zeroUuid, ...errorFields(error) })
-  // If the topic does not exist, a user with DESCRIBE but without DELETE gets that error instead of an authorization error.
-  // The error cannot be left to the controller. Its metadata may be newer and have the topic, which it would then delete.
-  const isMissing = !image.topicsByName.has(name)
-  const mayOnlyDescribe = () =>
-    mayDescribeQuietly(access, name) && !mayQuietly(access, aclOperation.delete, aclResource.topic, name)
-  if (isMissing && mayOnlyDescribe()) return toError('UNKNOWN_TOPIC_OR_PARTITION')
-  const isAllowed = access.may(aclOperation.delete, aclResource.topic, name) && mayDescribe(access, name)
-  return isAllowed ? undefined : toError(topicAuthorizationFailed)
-}
 
 const createPartitionsCheck = permissionCheck(createPartitions, ({ access, next, request }) => {
   const { allowed, refused } = splitByPermission(request.topics, ({ name }) =>

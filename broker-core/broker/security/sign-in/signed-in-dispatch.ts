@@ -5,21 +5,25 @@
 //    without a request header.
 // 4. Its requests are handled until the session expires. To re-authenticate, it repeats steps 2 and 3 (KIP-368).
 
-import { getInt16, getInt32, setInt32 } from '../../../kafka/base/bytes/big-endian.ts'
-import { WireFormatError } from '../../../kafka/base/bytes/wire-format-error.ts'
 import type { Env } from '../../../kafka/env/env.ts'
-import { errorCode } from '../../../kafka/model/kafka-errors.ts'
-import type { Api, RequestOf } from '../../../kafka/protocol/api.ts'
-import { decodeRequest, encodeResponse } from '../../../kafka/protocol/frames.ts'
 import { saslHandshake } from '../../../kafka/protocol/messages/17-sasl-handshake.ts'
 import { apiVersions } from '../../../kafka/protocol/messages/18-api-versions.ts'
 import { saslAuthenticate } from '../../../kafka/protocol/messages/36-sasl-authenticate.ts'
+import { authenticationSkipped } from '../../../kafka/wire/connection-errors.ts'
 import type { InboundConnection } from '../../../kafka/wire/inbound-connection.ts'
 import { ConnectionMustClose } from '../../server/connection-must-close.ts'
 import type { RequestOrigin, Dispatch, Reply } from '../../server/dispatch.ts'
 import type { SecurityEvents } from '../security-events.ts'
 import { noChallenge, type ServerExchange, type SignedInUser, SignInRefused } from './exchange.ts'
-import { authenticationSkipped } from '../../../kafka/wire/connection-errors.ts'
+import {
+  type ClientSaslToken,
+  decodeBareSaslToken,
+  decodeSaslAuthenticate,
+  decodeSaslHandshake,
+  isSaslHandshakeFrame,
+  readFrameApiKey,
+  readFrameClientId,
+} from './sasl-frames.ts'
 
 /** A client's connection. `signedIn` sets its principal, and `finish` closes it after the pending responses. */
 type SaslConnection = RequestOrigin & Pick<InboundConnection, 'signedIn' | 'finish'>
@@ -51,18 +55,19 @@ interface Session {
   hasSentApiVersions: boolean
   /** Undefined until the first authentication has succeeded. */
   user: SignedInUser | undefined
+  /** On the monotonic clock. */
   signedInAtMs: number
   /** On the monotonic clock; Infinity if the session never expires. */
-  expiresAtMs: number
+  endsAtMs: number
 }
 
-const saslApisByKey: ReadonlyMap<number, Api> = new Map(
-  [saslHandshake, saslAuthenticate].map((api): [number, Api] => [api.key, api]),
-)
-/** The API key, the API version and the correlation id. */
-const fixedHeaderBytes = 8
-const apiKeyAt = 0
-const correlationIdAt = 4
+/** A failed authentication, as it is reported in the broker's security events. */
+interface Failure {
+  readonly mechanism?: string
+  readonly user?: string
+  readonly reason: string
+}
+
 /** A SaslHandshake within this time of the last authentication is passed on as an ordinary request, which the dispatcher rejects. */
 const reauthIntervalMsMin = 1_000
 
@@ -85,9 +90,9 @@ export function signedInDispatch(dispatch: Dispatch, settings: SaslSettings): Di
       const isAuthenticated = session.user !== undefined && session.exchange === undefined
       if (!isAuthenticated) return step.handleUnauthenticated(dispatch)
       const { clock } = settings.env
-      const isHandshake = getInt16(frame, apiKeyAt) === saslHandshake.key
-      if (isHandshake && clock.monotonicMs() >= session.signedInAtMs + reauthIntervalMsMin) return step.handleHandshake()
-      if (clock.monotonicMs() < session.expiresAtMs) return dispatch.handle(frame, caller)
+      const isReauthentication = isSaslHandshakeFrame(frame) && clock.monotonicMs() >= session.signedInAtMs + reauthIntervalMsMin
+      if (isReauthentication) return step.handleHandshake()
+      if (clock.monotonicMs() < session.endsAtMs) return dispatch.handle(frame, caller)
       throw new ConnectionMustClose('the session has expired, and the client has not signed in again')
     },
   }
@@ -101,17 +106,8 @@ const newSession = (): Session => ({
   hasSentApiVersions: false,
   user: undefined,
   signedInAtMs: 0,
-  expiresAtMs: Number.POSITIVE_INFINITY,
+  endsAtMs: Number.POSITIVE_INFINITY,
 })
-
-/** Encodes the replies to a token: either as SaslAuthenticate responses, or as bare tokens. */
-interface TokenReplies {
-  success(token: Uint8Array, sessionLifetimeMs: number): Reply
-  /** Undefined for bare tokens, which cannot carry an error. The connection is simply closed then. */
-  readonly failure: ((errorMessage: string) => Reply) | undefined
-}
-
-const bareTokenReplies: TokenReplies = { success: token => prependSize(token), failure: undefined }
 
 /** Handles one frame of a client that is authenticating. */
 class AuthenticationStep {
@@ -127,18 +123,19 @@ class AuthenticationStep {
     this.settings = settings
   }
 
+  /** Accepts only the frame that is next in the sequence of the authentication. Any other frame closes the connection. */
   handleUnauthenticated(dispatch: Dispatch): Reply | Promise<Reply> {
     const { caller, frame, settings, session } = this
     if (frame.length > settings.messageBytesMax)
       throw new ConnectionMustClose(
         `a message of ${frame.length} bytes before the sign-in; the limit is ${settings.messageBytesMax}`,
       )
-    if (session.expectsBareTokens) return this.#evaluateToken(frame, bareTokenReplies)
-    const apiKey = frame.length < fixedHeaderBytes ? undefined : getInt16(frame, apiKeyAt)
-    session.clientId = readClientId(frame)
+    if (session.expectsBareTokens) return this.#evaluateToken(decodeBareSaslToken(frame))
+    const apiKey = readFrameApiKey(frame)
+    session.clientId = readFrameClientId(frame)
     const hasCompletedHandshake = session.exchange !== undefined
     if (hasCompletedHandshake) {
-      if (apiKey === saslAuthenticate.key) return this.#handleSaslAuthenticate()
+      if (apiKey === saslAuthenticate.key) return this.#evaluateToken(decodeSaslAuthenticate(frame))
       throw this.#reportUnexpectedRequest('SaslAuthenticate')
     }
     if (apiKey === saslHandshake.key) return this.handleHandshake()
@@ -150,59 +147,53 @@ class AuthenticationStep {
   }
 
   /** SEC-02: checks the mechanism that the client has chosen, and starts its token exchange. */
-  handleHandshake(): Reply | Promise<Reply> {
-    const { settings, session } = this
-    const { body, correlationId, version } = this.#decode(saslHandshake)
-    const mechanisms = settings.mechanisms()
-    const encodeReply = (error: 'NONE' | 'UNSUPPORTED_SASL_MECHANISM') =>
-      encodeResponse(saslHandshake, version, correlationId, { errorCode: errorCode(error), mechanisms })
-    if (!mechanisms.includes(body.mechanism)) {
-      const reason = `the mechanism ${body.mechanism} is not enabled; this listener offers ${mechanisms.join(', ')}`
-      this.#reportFailure({ mechanism: body.mechanism, reason })
-      return this.#closeAfter(encodeReply('UNSUPPORTED_SASL_MECHANISM'))
+  handleHandshake(): Reply {
+    const { frame, settings, session } = this
+    const handshake = decodeSaslHandshake(frame)
+    const { mechanism } = handshake
+    const enabledMechanisms = settings.mechanisms()
+    const failure = this.#findMechanismFailure(mechanism, enabledMechanisms)
+    if (failure !== undefined) {
+      this.#reportFailure(failure)
+      return this.#closeAfter(handshake.encodeReply('UNSUPPORTED_SASL_MECHANISM', enabledMechanisms))
     }
-    // A re-authentication must use the same mechanism as the first authentication.
-    if (session.user !== undefined && session.mechanism !== body.mechanism) {
-      this.#reportFailure({
-        mechanism: body.mechanism,
-        user: session.user.name,
-        reason: 'another mechanism than at the first sign-in',
-      })
-      return this.#closeAfter(encodeReply('UNSUPPORTED_SASL_MECHANISM'))
-    }
-    session.mechanism = body.mechanism
-    session.exchange = settings.begin(body.mechanism)
-    session.expectsBareTokens = version === 0
-    return encodeReply('NONE')
+    session.mechanism = mechanism
+    session.exchange = settings.begin(mechanism)
+    session.expectsBareTokens = handshake.announcesBareTokens
+    return handshake.encodeReply('NONE', enabledMechanisms)
   }
 
-  #handleSaslAuthenticate(): Reply | Promise<Reply> {
-    const { body, correlationId, version } = this.#decode(saslAuthenticate)
-    const encodeReply = (fields: object): Reply =>
-      encodeResponse(saslAuthenticate, version, correlationId, { ...saslAuthenticate.response.zero, ...fields })
-    return this.#evaluateToken(body.authBytes, {
-      success: (authBytes, sessionLifetimeMs) => encodeReply({ authBytes, sessionLifetimeMs }),
-      failure: errorMessage => encodeReply({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage }),
-    })
+  /** The mechanism must be enabled, and a re-authentication must use the same one as the first authentication. */
+  #findMechanismFailure(mechanism: string, enabledMechanisms: readonly string[]): Failure | undefined {
+    if (!enabledMechanisms.includes(mechanism))
+      return {
+        mechanism,
+        reason: `the mechanism ${mechanism} is not enabled; this listener offers ${enabledMechanisms.join(', ')}`,
+      }
+    const { user, mechanism: firstMechanism } = this.session
+    if (user !== undefined && firstMechanism !== mechanism)
+      return { mechanism, user: user.name, reason: 'another mechanism than at the first sign-in' }
+    return undefined
   }
 
   /** Passes the client's token to the mechanism, which may respond synchronously or with a promise. */
-  #evaluateToken(token: Uint8Array, replies: TokenReplies): Reply | Promise<Reply> {
-    const handleSuccess = ({ answer: serverToken, user }: { answer: Uint8Array; user?: SignedInUser }) => {
-      // Only the last step of an exchange has a user.
-      const lifetimeMs = user === undefined ? 0 : this.#startSession(user)
-      return replies.success(serverToken, lifetimeMs)
-    }
-    const handleFailure = (error: unknown) => this.#rejectAfterDelay(error, replies)
+  #evaluateToken(token: ClientSaslToken): Reply | Promise<Reply> {
     try {
-      const result = this.session.exchange?.next(token) ?? { answer: noChallenge }
-      return result instanceof Promise ? result.then(handleSuccess).catch(handleFailure) : handleSuccess(result)
+      const result = this.session.exchange?.next(token.bytes) ?? { answer: noChallenge }
+      if (!(result instanceof Promise)) return this.#acceptToken(token, result)
+      return result.then(step => this.#acceptToken(token, step)).catch((error: unknown) => this.#rejectAfterDelay(token, error))
     } catch (error) {
-      return handleFailure(error)
+      return this.#rejectAfterDelay(token, error)
     }
   }
 
-  /** Returns the lifetime of the session, 0 for no limit (SEC-04). */
+  /** Replies with the mechanism's next token, `answer`. The last step of an exchange also has the `user`, and starts the session. */
+  #acceptToken(token: ClientSaslToken, { answer, user }: { readonly answer: Uint8Array; readonly user?: SignedInUser }): Reply {
+    const lifetimeMs = user === undefined ? 0 : this.#startSession(user)
+    return token.encodeSuccess(answer, lifetimeMs)
+  }
+
+  /** Marks the connection as authenticated. Returns the session lifetime to send to the client, where 0 means no limit (SEC-04). */
   #startSession(user: SignedInUser): number {
     const { caller, settings, session } = this
     const { clock } = settings.env
@@ -212,26 +203,34 @@ class AuthenticationStep {
         user.name,
         `another user than before, ${session.user.name}`,
       )
-    const credentialsLifetimeMs =
-      user.expiresAtMs === undefined ? Number.POSITIVE_INFINITY : Math.max(0, user.expiresAtMs - clock.nowMs())
-    const configuredLifetimeMs = settings.reauthMs(session.mechanism ?? '') || Number.POSITIVE_INFINITY
-    const lifetimeMs = Math.min(credentialsLifetimeMs, configuredLifetimeMs)
-    Object.assign(session, { user, exchange: undefined, expectsBareTokens: false })
+    const lifetimeMs = this.#computeLifetimeMs(user)
+    session.user = user
+    session.exchange = undefined
+    session.expectsBareTokens = false
     session.signedInAtMs = clock.monotonicMs()
-    session.expiresAtMs = session.signedInAtMs + lifetimeMs
+    session.endsAtMs = session.signedInAtMs + lifetimeMs
     caller.signedIn(`User:${user.name}`, user.isByToken === true)
     settings.events.signedIn(caller, session.clientId)
     return Number.isFinite(lifetimeMs) ? Math.round(lifetimeMs) : 0
   }
 
+  /** A session ends when the user's credentials expire, or after `connections.max.reauth.ms`. Returns Infinity if neither applies. */
+  #computeLifetimeMs({ expiresAtMs }: SignedInUser): number {
+    const { settings, session } = this
+    const credentialsLifetimeMs =
+      expiresAtMs === undefined ? Number.POSITIVE_INFINITY : Math.max(0, expiresAtMs - settings.env.clock.nowMs())
+    const configuredLifetimeMs = settings.reauthMs(session.mechanism ?? '') || Number.POSITIVE_INFINITY
+    return Math.min(credentialsLifetimeMs, configuredLifetimeMs)
+  }
+
   /** SEC-03: responds after a delay, so that passwords cannot be tried quickly. */
-  async #rejectAfterDelay(error: unknown, replies: TokenReplies): Promise<Reply> {
+  async #rejectAfterDelay(token: ClientSaslToken, error: unknown): Promise<Reply> {
     if (!(error instanceof SignInRefused)) throw error
     const { env, failureDelayMs } = this.settings
     this.#reportFailure({ mechanism: this.session.mechanism ?? '', user: error.user, reason: error.reason })
     await new Promise<void>(resolve => env.timers.after(failureDelayMs, resolve))
-    if (replies.failure === undefined) throw new ConnectionMustClose('the sign-in was refused')
-    return this.#closeAfter(replies.failure(error.message))
+    if (token.encodeFailure === undefined) throw new ConnectionMustClose('the sign-in was refused')
+    return this.#closeAfter(token.encodeFailure(error.message))
   }
 
   #closeAfter(reply: Reply): Reply {
@@ -239,12 +238,13 @@ class AuthenticationStep {
     return reply
   }
 
+  /** Returns the exception that closes the connection. */
   #reportUnexpectedRequest(expected: string): ConnectionMustClose {
     this.#reportFailure({ reason: authenticationSkipped })
     return new ConnectionMustClose(`${authenticationSkipped} (${expected} was expected)`)
   }
 
-  #reportFailure({ mechanism = '', user = '', reason }: { mechanism?: string; user?: string; reason: string }): void {
+  #reportFailure({ mechanism = '', user = '', reason }: Failure): void {
     const { listener, remoteAddress } = this.caller
     this.settings.events.signInRefused({
       client: remoteAddress,
@@ -255,32 +255,4 @@ class AuthenticationStep {
       reason,
     })
   }
-
-  #decode<A extends Api>(api: A): { body: RequestOf<A>; correlationId: number; version: number } {
-    try {
-      const decoded = decodeRequest(this.frame, saslApisByKey)
-      if (decoded.kind === 'request')
-        return {
-          body: decoded.body as RequestOf<A>,
-          correlationId: getInt32(this.frame, correlationIdAt),
-          version: decoded.header.apiVersion,
-        }
-    } catch (error) {
-      if (!(error instanceof WireFormatError)) throw error
-    }
-    throw new ConnectionMustClose(`malformed ${api.name}`)
-  }
-}
-
-/** WIRE-02: the client id follows key, version and correlation id, in every version. */
-function readClientId(frame: Uint8Array): string {
-  const textAt = fixedHeaderBytes + Int16Array.BYTES_PER_ELEMENT
-  const length = frame.length < textAt ? 0 : getInt16(frame, fixedHeaderBytes)
-  return length <= 0 ? '' : new TextDecoder().decode(frame.subarray(textAt, textAt + length))
-}
-
-function prependSize(token: Uint8Array): Reply {
-  const size = new Uint8Array(4)
-  setInt32(size, 0, token.length)
-  return [size, token]
 }

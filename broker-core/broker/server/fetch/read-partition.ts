@@ -1,32 +1,35 @@
-// Builds the Fetch response for one partition, for a consumer or a follower. `readForFetch` checks the permissions, the leadership
-// and the fetch offset, and then reads the records. A fetch that waits for `min_bytes` reads its partitions more than once.
-// Three parameters recur. `reader` is the consumer or follower that sent the request, and `replica` is this broker's copy of the partition.
-// `entry` is the partition in the fetch session: `entry.target` is what was requested, and its other fields are what was last returned.
+// Reads one partition for a Fetch request. `readForFetch` checks the fetch offset, and then reads the records. A fetch that waits for
+// `min_bytes` reads its partitions more than once. Three parameters recur:
+// - `reader` is the consumer or follower that sent the request.
+// - `replica` is this broker's copy of the partition.
+// - `entry` is the partition in the fetch session. `entry.target` is what was requested, and its other fields are what was last returned.
 
-import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
-import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import type { Records, ResponseOf } from '../../../kafka/protocol/api.ts'
+import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
+import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
 import { batchCompression } from '../../../kafka/records/batch-header.ts'
 import { batchStarts } from '../../../kafka/records/batch-iterator.ts'
 import { replyMemory } from '../../../kafka/wire/inbound-memory.ts'
 import type { Partition } from '../../replication/partition.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
-import type { Access } from '../access.ts'
-import { findReplica, leaderHint, noLeaderHint, type PartitionDirectory } from '../partition-access.ts'
+import type { PartitionDirectory } from '../partition-access.ts'
+import { buildFailedPartition, buildFetchedPartition } from './partition-response.ts'
+import {
+  type FetchSender,
+  findLeadershipError,
+  findPreferredReplica,
+  findServingReplica,
+  isSentByFollower,
+  mayFetchPartition,
+} from './serving-replica.ts'
 import type { FetchEntry, FetchTarget } from './session-partitions.ts'
-import { preferredReplica } from './preferred-replica.ts'
 
 export type FetchPartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number]
-type AbortedTransactions = FetchPartitionResponse['abortedTransactions']
 
-/** The consumer or follower that sent a Fetch, and the rules that apply to it. */
-export interface FetchReader {
+/** The consumer or follower that sent a Fetch, and the rules that apply to it. `FetchSender` has its `replicaId` and API `version`. */
+export interface FetchReader extends FetchSender {
   /** The request identifies topics by id instead of by name. */
   readonly byId: boolean
-  readonly version: number
-  /** The follower's broker id; negative for a consumer. */
-  readonly replicaId: number
   /** The follower's broker epoch (KIP-903); -1 if it is unknown. */
   readonly replicaEpoch: number
   /** The isolation level is read_committed (TXN-31). */
@@ -35,14 +38,10 @@ export interface FetchReader {
   isFirstRead: boolean
   /** Monotonic time of the fetch's arrival. */
   readonly nowMs: number
-  /** The consumer's rack. Empty when it names none, or when this broker has no rack-aware replica selector (FF-01). */
-  readonly rack: string
   /** FF-04: true for a follower that may serve consumers, and so must learn of a new high watermark at once (KAFKA-9731). */
   readonly wakesOnHighWatermark: boolean
   /** LEAD-12: the replication throttle for followers, if one is set. */
   readonly limit: CatchUpLimit | undefined
-  /** The client's permissions; undefined if the broker has no authorizer. */
-  readonly access: Access | undefined
 }
 
 /** What one partition may still add to a response. */
@@ -64,21 +63,9 @@ export interface PartitionRead {
   readonly endsAtSegment: boolean
 }
 
-const noRecords: Records = { chunks: [], sizeBytes: 0 }
-const noneAborted: AbortedTransactions = []
-const noDivergence = { epoch: -1, endOffset: -1 }
-const noSnapshot = { endOffset: -1, epoch: -1 }
-/** KIP-392: from this version on a consumer may read from a follower. */
-const followerReadSinceVersion = 11
-/** FETCH-08: from this version on, an error response names the current leader (KIP-951). */
-const leaderHintSinceVersion = 16
+const noneAborted: FetchPartitionResponse['abortedTransactions'] = []
 /** FETCH-11: clients that use an older Fetch version cannot decompress zstd (KIP-110). */
 const zstdSinceVersion = 10
-
-/** Any negative replica id means a consumer, including the -2 of Kafka's replica verification tool. */
-const isFollower = (reader: FetchReader): boolean => reader.replicaId >= 0
-
-const mayReadAtFollower = (reader: FetchReader): boolean => !isFollower(reader) && reader.version >= followerReadSinceVersion
 
 /** Validates the fetch of one partition (FETCH-01, FETCH-02, FETCH-06, FETCH-07), and reads as much as `budget` allows. */
 export function readForFetch(
@@ -88,40 +75,37 @@ export function readForFetch(
   budget: ReadBudget,
 ): PartitionRead {
   const { target } = entry
-  const replicaOrError = findReadableReplica(broker, reader, entry)
+  const replicaOrError = findServingReplica(broker, reader, entry)
   if (typeof replicaOrError === 'string') return buildErrorRead(broker, reader, entry, replicaOrError)
   const replica = replicaOrError
   const divergingEpoch = findDivergence(replica, target.fetchOffset, target.lastFetchedEpoch)
-  if (divergingEpoch !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), divergingEpoch })
+  if (divergingEpoch !== undefined) return withoutRecords(entry, { ...buildFetchedPartition(replica, target), divergingEpoch })
   const { logStartOffset, logEndOffset } = replica.log
   if (target.fetchOffset < logStartOffset || target.fetchOffset > logEndOffset) {
-    if (!isConsumerBehindReset(broker, replica, reader, target))
-      return buildErrorRead(broker, reader, entry, 'OFFSET_OUT_OF_RANGE')
+    const mayContinueAtLogStart = isConsumerBehindReset(broker, replica, reader, target)
+    if (!mayContinueAtLogStart) return buildErrorRead(broker, reader, entry, 'OFFSET_OUT_OF_RANGE')
     // Move the fetch session's offset to the new log start, and read again from there.
     entry.target = { ...target, fetchOffset: logStartOffset }
     return readForFetch(broker, reader, entry, budget)
   }
-  if (isFollower(reader) && reader.isFirstRead) recordFollowerFetch(replica, reader, target)
+  if (isSentByFollower(reader) && reader.isFirstRead) recordFollowerFetch(replica, reader, target)
   const preferredReadReplica = findPreferredReplica(broker, replica, reader, target)
-  if (preferredReadReplica !== undefined) return withoutRecords(entry, { ...buildResponse(replica, entry), preferredReadReplica })
+  if (preferredReadReplica !== undefined)
+    return withoutRecords(entry, { ...buildFetchedPartition(replica, target), preferredReadReplica })
   return readRecords(broker, replica, reader, entry, isThrottled(replica, reader) ? applyThrottle(budget) : budget)
 }
 
-/** Returns this broker's replica of the partition, or the error if the reader may not fetch from it. */
-function findReadableReplica(broker: PartitionDirectory, reader: FetchReader, entry: FetchEntry): Partition | KafkaErrorName {
-  const { target } = entry
-  if (!mayFetch(broker, reader, target)) return 'TOPIC_AUTHORIZATION_FAILED'
-  const replica = findReplica(broker, target)
-  if (typeof replica === 'string') return refineError(broker, entry, replica)
-  const leadershipError = findLeadershipError(replica, reader, target)
-  if (leadershipError !== undefined) return leadershipError
-  if (isFollower(reader) && !replica.isReplica(reader.replicaId)) return 'UNKNOWN_TOPIC_OR_PARTITION'
-  return replica
+/**
+ * FETCH-07: detects a follower that has records which this leader lacks. Returns the epoch and offset at which their common history ends,
+ * so that the follower can truncate its log. Undefined if it has not diverged, or if the request names no epoch (-1).
+ */
+function findDivergence({ log }: Partition, fetchOffset: number, lastFetchedEpoch: number) {
+  if (lastFetchedEpoch < 0) return undefined
+  const end = log.endOffsetOfEpoch(lastFetchedEpoch)
+  // The histories are the same if the leader knows the follower's last epoch, and that epoch reaches up to the fetch offset.
+  const hasSameHistory = end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset
+  return hasSameHistory ? undefined : end
 }
-
-/** Returns an error if the replica is offline, if the leader epoch is wrong, or if the request needs the leader and this is a follower. */
-const findLeadershipError = (replica: Partition, reader: FetchReader, target: FetchTarget): KafkaErrorName | undefined =>
-  replica.accessRefusal(target.currentLeaderEpoch, mayReadAtFollower(reader))
 
 /**
  * Whether a consumer's offset is below the log start only because a test cluster was reset, which deletes all records. Such a consumer
@@ -135,70 +119,18 @@ function isConsumerBehindReset(
 ): boolean {
   const { logStartOffset } = replica.log
   const isBelowStart = target.fetchOffset >= 0 && target.fetchOffset < logStartOffset
-  return !isFollower(reader) && isBelowStart && broker.replicas.continued.isStartCausedByReset(replica, logStartOffset)
+  return !isSentByFollower(reader) && isBelowStart && broker.replicas.continued.isStartCausedByReset(replica, logStartOffset)
 }
 
-/** FETCH-08: a session remembers the name behind a topic id, so it can tell a deleted topic from a recreated one. */
-function refineError(broker: PartitionDirectory, { topicName }: FetchEntry, error: KafkaErrorName): KafkaErrorName {
-  if (error !== 'UNKNOWN_TOPIC_ID' || topicName === undefined) return error
-  return broker.image().topicsByName.has(topicName) ? 'INCONSISTENT_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'
-}
-
-/** SEC-13: a follower needs CLUSTER_ACTION on the cluster, and a consumer needs READ on the topic. */
-function mayFetch(broker: PartitionDirectory, reader: FetchReader, target: FetchTarget): boolean {
-  const { access } = reader
-  if (access === undefined) return true
-  if (isFollower(reader)) return access.may(aclOperation.clusterAction, aclResource.cluster, clusterName)
-  // An unknown topic id has no name to check. It passes here, and is reported as unknown afterwards.
-  const topic = target.byId ? broker.image().topicsById.get(target.topicId)?.name : target.topic
-  return topic === undefined || access.may(aclOperation.read, aclResource.topic, topic)
-}
-
-/** FF-01: returns the follower in the consumer's rack that it should fetch from instead (KIP-392). Only the leader redirects. */
-function findPreferredReplica(
-  broker: PartitionDirectory,
-  replica: Partition,
-  reader: FetchReader,
-  target: FetchTarget,
-): number | undefined {
-  if (reader.rack === '' || !replica.isLeader) return undefined
-  const { brokers } = broker.image()
-  const findRack = (brokerId: number) => brokers.get(brokerId)?.rack ?? null
-  const followers = [...replica.followers()].map(({ brokerId, logStartOffset, logEndOffset }) => ({
-    brokerId,
-    rack: findRack(brokerId),
-    isInSync: replica.isr.includes(brokerId) && brokers.get(brokerId)?.fenced === false,
-    logStartOffset,
-    logEndOffset,
-  }))
-  const client = { rack: reader.rack, fetchOffset: target.fetchOffset }
-  return preferredReplica(client, { rack: findRack(replica.assignment.leader) }, followers)
-}
-
-/**
- * Whether an incremental fetch can skip this partition, because nothing has changed since the last response. If a follower's fetch is
- * skipped, this also records the time of that fetch.
- */
-export function hasNothingNew(broker: PartitionDirectory, replica: Partition, reader: FetchReader, entry: FetchEntry): boolean {
-  const { target } = entry
-  if (entry.hadError || !mayFetch(broker, reader, target)) return false
-  const { log } = replica
-  const isUnchanged =
-    target.fetchOffset === log.logEndOffset &&
-    entry.highWatermark === log.highWatermark &&
-    entry.logStartOffset === log.logStartOffset &&
-    entry.lastStableOffset === log.lastStableOffset
-  if (!isUnchanged || findLeadershipError(replica, reader, target) !== undefined) return false
-  if (isFollower(reader)) return trySkipFollowerFetch(replica, reader, target)
-  // FF-01: even without new records, a consumer must be told if it should fetch from another replica.
-  return findPreferredReplica(broker, replica, reader, target) === undefined
-}
-
-/** The leader must record each fetch of a follower once, to keep it in the ISR. Returns false if that takes a full read. */
-function trySkipFollowerFetch(replica: Partition, reader: FetchReader, target: FetchTarget): boolean {
-  const isAlreadyRecorded = !reader.isFirstRead
-  // Recording it without a read succeeds only for an in-sync follower that is still at the log end.
-  return isAlreadyRecorded || replica.tryRecordIdleFetch(reader.replicaId, target, reader)
+/** REPL-01: tells the leader how far the follower has replicated, which can advance the high watermark. */
+function recordFollowerFetch(replica: Partition, reader: FetchReader, target: FetchTarget): void {
+  replica.followerFetched(reader.replicaId, {
+    fetchOffset: target.fetchOffset,
+    logStartOffset: target.logStartOffset,
+    leaderLogEndOffset: replica.log.logEndOffset,
+    brokerEpoch: reader.replicaEpoch,
+    nowMs: reader.nowMs,
+  })
 }
 
 /** LEAD-12: the replication throttle applies to the configured partitions, and only to followers that are not in the ISR. */
@@ -215,18 +147,8 @@ const applyThrottle = ({ maxBytes, throttleBudgetBytes }: ReadBudget): ReadBudge
 
 /** The offset up to which `reader` may read this replica (FETCH-01). */
 export function readableEnd(replica: Partition, reader: FetchReader): number {
-  if (isFollower(reader)) return replica.log.logEndOffset
+  if (isSentByFollower(reader)) return replica.log.logEndOffset
   return reader.readCommitted ? replica.log.lastStableOffset : replica.log.highWatermark
-}
-
-function recordFollowerFetch(replica: Partition, reader: FetchReader, target: FetchTarget): void {
-  replica.followerFetched(reader.replicaId, {
-    fetchOffset: target.fetchOffset,
-    logStartOffset: target.logStartOffset,
-    leaderLogEndOffset: replica.log.logEndOffset,
-    brokerEpoch: reader.replicaEpoch,
-    nowMs: reader.nowMs,
-  })
 }
 
 function readRecords(
@@ -240,7 +162,7 @@ function readRecords(
   const belowOffset = readableEnd(replica, reader)
   const hasData = target.fetchOffset < belowOffset && (maxBytes > 0 || atLeastOneBatch)
   // The list of aborted transactions is null for read_uncommitted.
-  if (!hasData) return withoutRecords(entry, buildResponse(replica, entry, reader.readCommitted ? noneAborted : null))
+  if (!hasData) return withoutRecords(entry, buildFetchedPartition(replica, target, reader.readCommitted ? noneAborted : null))
   const limitBytes = Math.min(maxBytes, target.maxBytes)
   const read = replica.read({
     fromOffset: target.fetchOffset,
@@ -257,10 +179,11 @@ function readRecords(
   const abortedTransactions = reader.readCommitted ? replica.abortedTransactions(target.fetchOffset, read.nextOffset) : null
   if (abortedTransactions === undefined) return buildErrorRead(broker, reader, entry, 'KAFKA_STORAGE_ERROR')
   const records = { chunks: read.chunks, sizeBytes: read.sizeBytes }
+  // If more batches exist than fit, the partition's whole limit counts for `min_bytes`, because waiting would not add any.
   const hasUnreadBatches = read.nextOffset < belowOffset
   return {
     entry,
-    response: buildResponse(replica, entry, abortedTransactions, records),
+    response: buildFetchedPartition(replica, target, abortedTransactions, records),
     sizeBytes: read.sizeBytes,
     availableBytes: hasUnreadBatches ? Math.max(limitBytes, read.sizeBytes) : read.sizeBytes,
     endsAtSegment: read.endsAtSegment === true,
@@ -280,59 +203,37 @@ const withoutRecords = (entry: FetchEntry, response: FetchPartitionResponse): Pa
   endsAtSegment: false,
 })
 
-function buildResponse(
-  replica: Partition,
-  entry: FetchEntry,
-  abortedTransactions: AbortedTransactions = null,
-  records = noRecords,
-): FetchPartitionResponse {
-  const { highWatermark, lastStableOffset, logStartOffset } = replica.log
-  return {
-    partitionIndex: entry.target.partition,
-    errorCode: 0,
-    highWatermark,
-    lastStableOffset,
-    logStartOffset,
-    divergingEpoch: noDivergence,
-    currentLeader: noLeaderHint,
-    snapshotId: noSnapshot,
-    abortedTransactions,
-    preferredReadReplica: -1,
-    records,
-  }
-}
-
 function buildErrorRead(
   broker: PartitionDirectory,
   reader: FetchReader,
   entry: FetchEntry,
   error: KafkaErrorName,
 ): PartitionRead {
-  const namesLeader = error === 'NOT_LEADER_OR_FOLLOWER' || error === 'FENCED_LEADER_EPOCH'
-  const response = {
-    partitionIndex: entry.target.partition,
-    errorCode: errorCode(error),
-    highWatermark: -1,
-    lastStableOffset: -1,
-    logStartOffset: -1,
-    divergingEpoch: noDivergence,
-    currentLeader: namesLeader && reader.version >= leaderHintSinceVersion ? leaderHint(broker, entry.target) : noLeaderHint,
-    snapshotId: noSnapshot,
-    abortedTransactions: null,
-    preferredReadReplica: -1,
-    records: noRecords,
-  }
-  return withoutRecords(entry, response)
+  return withoutRecords(entry, buildFailedPartition(broker, reader.version, entry.target, error))
 }
 
 /**
- * FETCH-07: detects a follower that has records which this leader lacks. Returns the epoch and offset at which their common history ends,
- * so that the follower can truncate its log. Undefined if it has not diverged, or if the request names no epoch (-1).
+ * Whether an incremental fetch can skip this partition, because nothing has changed since the last response. If a follower's fetch is
+ * skipped, this also records the time of that fetch.
  */
-function findDivergence({ log }: Partition, fetchOffset: number, lastFetchedEpoch: number) {
-  if (lastFetchedEpoch < 0) return undefined
-  const end = log.endOffsetOfEpoch(lastFetchedEpoch)
-  // The histories are the same if the leader knows the follower's last epoch, and that epoch reaches up to the fetch offset.
-  const hasSameHistory = end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset
-  return hasSameHistory ? undefined : end
+export function hasNothingNew(broker: PartitionDirectory, replica: Partition, reader: FetchReader, entry: FetchEntry): boolean {
+  const { target } = entry
+  if (entry.hadError || !mayFetchPartition(broker, reader, target)) return false
+  const { log } = replica
+  const isUnchanged =
+    target.fetchOffset === log.logEndOffset &&
+    entry.highWatermark === log.highWatermark &&
+    entry.logStartOffset === log.logStartOffset &&
+    entry.lastStableOffset === log.lastStableOffset
+  if (!isUnchanged || findLeadershipError(replica, reader, target) !== undefined) return false
+  if (isSentByFollower(reader)) return trySkipFollowerFetch(replica, reader, target)
+  // FF-01: even without new records, a consumer must be told if it should fetch from another replica.
+  return findPreferredReplica(broker, replica, reader, target) === undefined
+}
+
+/** The leader must record each fetch of a follower once, to keep it in the ISR. Returns false if that takes a full read. */
+function trySkipFollowerFetch(replica: Partition, reader: FetchReader, target: FetchTarget): boolean {
+  const isAlreadyRecorded = !reader.isFirstRead
+  // Recording it without a read succeeds only for an in-sync follower that is still at the log end.
+  return isAlreadyRecorded || replica.tryRecordIdleFetch(reader.replicaId, target, reader)
 }

@@ -1,18 +1,21 @@
-// Handles DescribeConfigs. A config can have values from several sources, such as the topic, the broker's dynamic configuration and the
-// built-in default. Each of these values is a `ConfigLayer`. The first layer wins, and the response lists the layers as synonyms.
-// Example: a topic has `retention.ms=1000`, and the broker has `log.retention.ms=5000`. The value is 1000, and both are synonyms.
+// Handles DescribeConfigs: it validates each requested resource, and turns its configs into the response, with sensitive values hidden.
+// A config can have values from several sources, such as the topic, the broker and the built-in default. Each of them is a *layer*.
+// The first layer has the effective value, and the response can list the layers as synonyms.
 
+import type { ConfigLayer } from '../../../kafka/model/config-precedence.ts'
 import { configSource, resourceTypes } from '../../../kafka/model/config-values.ts'
-import { namedConfigs } from '../../controller/config-rules.ts'
-import { brokerConfigEntry, brokerConfigTable } from '../../../kafka/model/broker-config-table.ts'
 import { errorCode, errorMessage, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import { normalizeValue } from '../../../kafka/model/config-value.ts'
-import { listTopicConfigs } from '../../../kafka/model/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { describeConfigs } from '../../../kafka/protocol/messages/32-describe-configs.ts'
-import type { ConfigLayer } from '../../../kafka/model/config-precedence.ts'
-import { dynamicConfigs } from '../../controller/topic-settings.ts'
-import { brokerLayers, synonymsOf, topicLayers, type BrokerLayers } from '../config-layers.ts'
+import type { BrokerLayers } from '../config-layers.ts'
+import {
+  collectBrokerConfigs,
+  collectBrokerDefaults,
+  collectGroupConfigs,
+  collectSubscriptionConfigs,
+  collectTopicConfigs,
+  type DescribedConfig,
+} from '../described-configs.ts'
 import { handler, type Handler } from '../handler.ts'
 import { isTopicName } from '../topic-name.ts'
 
@@ -21,9 +24,7 @@ type Resource = Request['resources'][number]
 type Result = ResponseOf<typeof describeConfigs>['results'][number]
 type Entry = Result['configs'][number]
 
-/** The resource name of the dynamic defaults for all brokers. */
-const allBrokers = ''
-
+/** The protocol's code for each type of config. An unknown type is 0. */
 const configTypeIds: Readonly<Record<string, number>> = {
   boolean: 1,
   string: 2,
@@ -34,17 +35,6 @@ const configTypeIds: Readonly<Record<string, number>> = {
   list: 7,
   class: 8,
   password: 9,
-}
-
-interface DescribedConfig {
-  readonly name: string
-  readonly type: string
-  readonly doc: string | null
-  readonly readOnly: boolean
-  /** In order of precedence, so the first one has the effective value. */
-  readonly layers: readonly ConfigLayer[]
-  /** The layers that the response lists. As in Kafka, they can be fewer than `layers`. */
-  readonly synonyms: readonly ConfigLayer[]
 }
 
 /**
@@ -65,10 +55,8 @@ interface DescribeError {
   readonly error: KafkaErrorName
   readonly message?: string
 }
-const invalidRequest = (message?: string): DescribeError => ({
-  error: 'INVALID_REQUEST',
-  ...(message === undefined ? {} : { message }),
-})
+
+const invalidRequest = (message: string): DescribeError => ({ error: 'INVALID_REQUEST', message })
 
 function describe(broker: BrokerLayers, resource: Resource): readonly DescribedConfig[] | DescribeError {
   switch (resource.resourceType) {
@@ -78,148 +66,31 @@ function describe(broker: BrokerLayers, resource: Resource): readonly DescribedC
       return describeBroker(broker, resource.resourceName)
     case resourceTypes.group:
       if (resource.resourceName === '') return invalidRequest('Group name must not be empty')
-      return describeGroupOrSubscription(broker, resourceTypes.group, resource.resourceName, configSource.group)
+      return collectGroupConfigs(broker, resource.resourceName)
     case resourceTypes.clientMetrics:
       if (resource.resourceName === '') return invalidRequest('Client metrics subscription name must not be empty')
-      return describeGroupOrSubscription(broker, resourceTypes.clientMetrics, resource.resourceName, configSource.clientMetrics)
+      return collectSubscriptionConfigs(broker, resource.resourceName)
     default:
-      return invalidRequest()
+      return { error: 'INVALID_REQUEST' }
   }
 }
 
 function describeTopic(broker: BrokerLayers, topic: string): readonly DescribedConfig[] | DescribeError {
   if (!isTopicName(topic)) return { error: 'INVALID_TOPIC_EXCEPTION' }
   if (!broker.image().topicsByName.has(topic)) return { error: 'UNKNOWN_TOPIC_OR_PARTITION' }
-  return listTopicConfigs(dynamicConfigs(broker.image(), resourceTypes.topic, topic)).map(definition => {
-    const { name, type, doc, brokerProperty } = definition
-    const layers = normalizeLayers(definition, topicLayers(broker, topic, definition))
-    const topicLevelLayers = layers.filter(layer => layer.source === configSource.topic)
-    return {
-      name,
-      type,
-      doc,
-      readOnly: false,
-      layers,
-      synonyms: [...topicLevelLayers, ...listInheritedSynonyms(layers, brokerProperty)],
-    }
-  })
+  return collectTopicConfigs(broker, topic)
 }
 
-/**
- * Normalizes the effective value, as Kafka does: for example, `TRUE` becomes `true`. Among the synonyms, however, Kafka shows a broker
- * property as it was typed, so that text is kept in `asGiven`. Kafka's internal (hidden) configs are not normalized.
- */
-function normalizeLayers(
-  definition: Parameters<typeof normalizeValue>[0] & { readonly isHidden?: boolean },
-  layers: readonly ConfigLayer[],
-): readonly ConfigLayer[] {
-  const [effective, ...overriddenLayers] = layers
-  if (effective === undefined || definition.isHidden === true) return layers
-  const value = normalizeValue(definition, effective.value)
-  const asGiven = brokerSources.has(effective.source) ? (effective.asGiven ?? effective.value) : value
-  return [{ ...effective, value, asGiven }, ...overriddenLayers]
-}
-
-const brokerSources: ReadonlySet<number> = new Set([
-  configSource.dynamicBroker,
-  configSource.dynamicBrokerDefault,
-  configSource.staticBroker,
-  configSource.builtIn,
-])
-
-/**
- * Returns the broker-level synonyms of a topic config. If the topic inherits only a built-in default, Kafka lists just the synonyms of
- * the directly corresponding `brokerProperty`. For `retention.ms` that is `log.retention.ms`, so the default of `log.retention.hours`
- * is not listed.
- */
-function listInheritedSynonyms(layers: readonly ConfigLayer[], brokerProperty: string | null): readonly ConfigLayer[] {
-  if (brokerProperty === null) return []
-  const brokerLevelLayers = layers.filter(layer => layer.source !== configSource.topic)
-  const inheritsDefault = brokerLevelLayers[0]?.source === configSource.builtIn
-  return inheritsDefault ? synonymsOf(brokerLevelLayers, brokerProperty) : brokerLevelLayers
-}
-
-/** Describes this broker, or the dynamic defaults for all brokers. Of those defaults, only the ones that were set are listed. */
+/** A broker describes only itself, and the dynamic defaults for all brokers, whose resource name is empty. */
 function describeBroker(broker: BrokerLayers, name: string): readonly DescribedConfig[] | DescribeError {
-  if (name === allBrokers) return describeBrokerDefaults(broker)
-  if (name !== String(broker.nodeId)) {
-    return invalidRequest(
-      /^[+-]?\d+$/.test(name)
-        ? `Unexpected broker id, expected ${broker.nodeId} or empty string, but received ${name}`
-        : `Broker id must be an integer, but it is: ${name}`,
-    )
-  }
-  return [...listBrokerProperties(broker)].map(property => {
-    const synonyms = synonymsOf(brokerLayers(broker, property), property)
-    // A property with a listener prefix is not in the table, and Kafka does not normalize its value.
-    const definition = Object.hasOwn(brokerConfigTable, property) ? brokerConfigTable[property] : undefined
-    const layers = definition === undefined ? synonyms : normalizeLayers(definition, synonyms)
-    return { ...describeProperty(property), layers, synonyms }
-  })
-}
-
-/** Returns the names of all public broker properties, and of any others that were set. */
-function listBrokerProperties({ given: staticProperties, image, nodeId }: BrokerLayers): ReadonlySet<string> {
-  const visibleNames = Object.keys(brokerConfigTable).filter(name => brokerConfigTable[name]?.isHidden !== true)
-  const dynamicNames = [allBrokers, String(nodeId)].flatMap(resourceName => [
-    ...dynamicConfigs(image(), resourceTypes.broker, resourceName).keys(),
-  ])
-  const names = new Set([...visibleNames, ...staticProperties.keys(), ...dynamicNames])
-  // `cluster.id` can be among this broker's properties, but it is not a broker config in Kafka.
-  names.delete('cluster.id')
-  return names
-}
-
-/**
- * An unknown property gets the type `unknown`, whose value is hidden because it may be a secret. A property with a listener prefix, such as
- * `listener.name.internal.ssl.protocol`, has the type of the plain one, and is reported as read-only.
- */
-function describeProperty(property: string): Pick<DescribedConfig, 'name' | 'type' | 'doc' | 'readOnly'> {
-  const definition = brokerConfigEntry(property)
-  const isUnprefixed = Object.hasOwn(brokerConfigTable, property)
-  return {
-    name: property,
-    type: definition?.type ?? 'unknown',
-    doc: null,
-    readOnly: !isUnprefixed || definition?.readOnly === true,
-  }
-}
-
-function describeBrokerDefaults(broker: BrokerLayers): readonly DescribedConfig[] {
-  return [...dynamicConfigs(broker.image(), resourceTypes.broker, allBrokers)].map(([property, value]) => {
-    const layers = [{ name: property, value, source: configSource.dynamicBrokerDefault }]
-    return { ...describeProperty(property), layers, synonyms: layers }
-  })
-}
-
-/** Describes the configs of a group or a client metrics subscription, including those that were never set. */
-function describeGroupOrSubscription(
-  broker: BrokerLayers,
-  type: number,
-  name: string,
-  source: ConfigLayer['source'],
-): readonly DescribedConfig[] {
-  const configuredValues = dynamicConfigs(broker.image(), type, name)
-  const visibleDefinitions = Object.entries(namedConfigs(type) ?? {}).filter(
-    ([property, definition]) => definition.isHidden !== true || configuredValues.has(property),
+  if (name === '') return collectBrokerDefaults(broker)
+  if (name === String(broker.nodeId)) return collectBrokerConfigs(broker)
+  const isInteger = /^[+-]?\d+$/.test(name)
+  return invalidRequest(
+    isInteger
+      ? `Unexpected broker id, expected ${broker.nodeId} or empty string, but received ${name}`
+      : `Broker id must be an integer, but it is: ${name}`,
   )
-  return visibleDefinitions.map(([property, definition]) => {
-    const { type: valueType, fallback: defaultValue, brokerProperty } = definition
-    const value = configuredValues.get(property)
-    const ownLayers: ConfigLayer[] = value === undefined ? [] : [{ name: property, value, source }]
-    const inheritedLayers = brokerProperty === undefined ? [] : brokerLayers(broker, brokerProperty)
-    const layers = withBuiltInDefault([...ownLayers, ...inheritedLayers], brokerProperty ?? property, defaultValue)
-    const normalizedLayers = normalizeLayers(definition, layers)
-    // As in Kafka, a subscription has no synonyms but its own values.
-    const synonyms =
-      type === resourceTypes.clientMetrics ? normalizedLayers.filter(layer => layer.source === source) : normalizedLayers
-    return { name: property, type: valueType, doc: null, readOnly: false, layers: normalizedLayers, synonyms }
-  })
-}
-
-/** Appends the built-in default, unless the layers already end with one. */
-function withBuiltInDefault(layers: readonly ConfigLayer[], name: string, value: ConfigLayer['value']): readonly ConfigLayer[] {
-  return layers.at(-1)?.source === configSource.builtIn ? layers : [...layers, { name, value, source: configSource.builtIn }]
 }
 
 function toResult(request: Request, resource: Resource, configs: readonly DescribedConfig[]): Result {
@@ -236,6 +107,7 @@ function toResult(request: Request, resource: Resource, configs: readonly Descri
 }
 
 function toEntry(request: Request, config: DescribedConfig): Entry {
+  // A config that the broker does not know may be a secret too.
   const isSensitive = config.type === 'password' || config.type === 'unknown'
   const [effectiveLayer] = config.layers
   const readValue = (layer: ConfigLayer | undefined) => (isSensitive ? null : (layer?.value ?? null))
@@ -253,6 +125,7 @@ function toEntry(request: Request, config: DescribedConfig): Entry {
   }
 }
 
+/** A synonym shows a broker property as it was typed (`asGiven`), not normalized or converted to the topic's unit. */
 const withOriginalValue = (layer: ConfigLayer): ConfigLayer => ({ ...layer, value: layer.asGiven ?? layer.value })
 
 const toErrorResult = (resource: Resource, { error, message }: DescribeError): Result => ({

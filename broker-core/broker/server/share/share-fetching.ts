@@ -10,9 +10,9 @@ import type { shareFetch } from '../../../kafka/protocol/messages/78-share-fetch
 import { waitForPartitions } from '../../replication/delayed/wait-for.ts'
 import type { Acquisition } from '../../share/acquisition.ts'
 import type { Deliveries } from '../../share/deliveries.ts'
-import type { SharePartition } from '../../share/share-partition.ts'
 import type { SessionEntry, ShareSession } from '../../share/share-sessions.ts'
-import { findLeaderReplica, type PartitionId, type ShareCaller, type ShareDeps } from './share-requests.ts'
+import { ShareFetchPartitions } from './share-fetch-partitions.ts'
+import type { PartitionId, ShareCaller, ShareDeps } from './share-requests.ts'
 
 type Request = RequestOf<typeof shareFetch>
 
@@ -40,7 +40,8 @@ export const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
 
 /** Even a fetch with no wait time gives a share partition this long to load its state, so that a session's first fetch finds records. */
 const loadWaitMs = 500
-const emptyAcquisitionPauseMs = 5
+/** The pause before the next attempt, after an attempt that has only skipped undeliverable records. */
+const retryPauseMs = 5
 
 export class ShareFetching {
   readonly #deps: ShareDeps
@@ -48,15 +49,14 @@ export class ShareFetching {
   readonly #session: ShareSession
   readonly #request: Request
   /** The session's partitions. Their order rotates with each request, so that none is starved. */
-  readonly #entries: readonly SessionEntry[]
-  readonly #errors = new Map<SessionEntry, KafkaErrorName>()
+  readonly #partitions: ShareFetchPartitions
 
   constructor(deps: ShareDeps, caller: ShareCaller, session: ShareSession, request: Request) {
     this.#deps = deps
     this.#caller = caller
     this.#session = session
     this.#request = request
-    this.#entries = session.entriesInTurn()
+    this.#partitions = new ShareFetchPartitions(deps, caller, session.entriesInTurn())
   }
 
   /**
@@ -64,9 +64,10 @@ export class ShareFetching {
    * stored. The response has to wait for that, and the lock timeouts of the new records start only afterwards.
    */
   async run(acknowledged: Promise<unknown>): Promise<Fetched[]> {
-    for (const entry of this.#entries) this.#attachSharePartition(entry)
+    this.#partitions.attachAll()
     const acquired = await this.#acquireOrWait()
-    const [confirmations] = await Promise.all([Promise.all(acquired.map(({ isConfirmed }) => isConfirmed)), acknowledged])
+    const allConfirmations = Promise.all(acquired.map(({ isConfirmed }) => isConfirmed))
+    const [confirmations] = await Promise.all([allConfirmations, acknowledged])
     const results: Fetched[] = []
     for (const [index, { acquisition, deliveries, entry }] of acquired.entries()) {
       const canDeliver = confirmations[index] === true && !deliveries.isEnded && !this.#session.isEnded
@@ -78,60 +79,45 @@ export class ShareFetching {
         deliveries.takeBack(acquisition)
       }
     }
-    for (const [{ topicId, partition }, error] of this.#errors) results.push({ topicId, partition, error })
+    for (const [{ topicId, partition }, error] of this.#partitions.errors) results.push({ topicId, partition, error })
     return results
   }
 
-  /** Sets `entry.share` to the share partition and starts loading its state, or records why that is not possible. */
-  #attachSharePartition(entry: SessionEntry): void {
-    const replicaOrError = findLeaderReplica(this.#deps, this.#caller, entry)
-    // The share partition from an earlier request is outdated if it was closed, or if its replica can no longer be used.
-    if (entry.share !== undefined && (entry.share.isClosed || entry.share.replica !== replicaOrError)) {
-      entry.share.detach()
-      entry.share = undefined
-    }
-    if (typeof replicaOrError === 'string') {
-      this.#errors.set(entry, replicaOrError)
-      return
-    }
-    entry.share ??= this.#deps.shares.attach(this.#caller.groupId, replicaOrError)
-    if (entry.share === undefined) this.#errors.set(entry, 'NOT_LEADER_OR_FOLLOWER')
-    else entry.share.load()
-  }
-
+  /** Step 2. Returns as soon as it has acquired any records, and then also starts the writes of step 3. */
   async #acquireOrWait(): Promise<AcquiredWithConfirmation[]> {
-    const { clock, timers } = this.#deps
+    const { clock } = this.#deps
     const startMs = clock.monotonicMs()
     while (!this.#session.isEnded) {
-      this.#recordErrors()
-      const isLoading = this.#listUsableSharePartitions().some(share => share.isLoading)
+      this.#partitions.recordNewErrors()
+      const isLoading = this.#partitions.listUsable().some(share => share.isLoading)
       const waitMsMax = Math.max(this.#request.maxWaitMs, isLoading ? loadWaitMs : 0)
       const remainingMs = startMs + waitMsMax - clock.monotonicMs()
-      if (this.#mustRespondNow(remainingMs, isLoading)) return requestConfirmations(this.#acquire())
-      if (this.#hasMinBytes()) {
-        const acquired = this.#acquire()
-        if (acquired.length > 0) return requestConfirmations(acquired)
-        // The available bytes had no records to deliver, as with transaction markers, and `#acquire` has moved past them. If there are
-        // more bytes after them, let other work run and then retry.
-        if (this.#hasMinBytes()) {
-          await new Promise<void>(resolve => timers.after(emptyAcquisitionPauseMs, resolve))
-          continue
-        }
-      }
-      await this.#waitForChange(remainingMs, isLoading)
+      const mustRespondNow = this.#mustRespondNow(remainingMs, isLoading)
+      const shouldAcquire = mustRespondNow || this.#hasMinBytes()
+      const acquired = shouldAcquire ? this.#acquire() : []
+      if (mustRespondNow || acquired.length > 0) return requestConfirmations(acquired)
+      // Available bytes may have no records to deliver, as with aborted transactions. `#acquire` has then moved past some of them.
+      const hasMoreToTry = shouldAcquire && this.#hasMinBytes()
+      if (hasMoreToTry) await this.#letOtherWorkRun()
+      else await this.#waitForChange(remainingMs, isLoading)
     }
     return []
   }
 
+  #letOtherWorkRun(): Promise<void> {
+    return new Promise<void>(resolve => this.#deps.timers.after(retryPauseMs, resolve))
+  }
+
   /** An error is returned without waiting for records, unless another share partition is still loading its state. */
   #mustRespondNow(remainingMs: number, isLoading: boolean): boolean {
-    const hasErrorToReturn = this.#errors.size > 0 && !isLoading
-    return remainingMs <= 0 || this.#entries.length === 0 || hasErrorToReturn
+    const hasErrorToReturn = this.#partitions.errors.size > 0 && !isLoading
+    return remainingMs <= 0 || this.#partitions.entries.length === 0 || hasErrorToReturn
   }
 
   /** Waits until there are enough bytes, loading has finished, the session or a share partition has closed, or the time is up. */
   #waitForChange(timeoutMs: number, wasLoading: boolean): Promise<void> {
-    const shares = this.#listUsableSharePartitions()
+    // A partition with an error is left out, because it would end the wait at once and cause a busy loop.
+    const shares = this.#partitions.listUsable()
     const hasLoaded = () => wasLoading && !shares.some(({ isLoading }) => isLoading)
     const shouldWake = () =>
       this.#session.isEnded || hasLoaded() || shares.some(({ isClosed }) => isClosed) || this.#hasMinBytes()
@@ -139,46 +125,26 @@ export class ShareFetching {
     return waitForPartitions(shouldWake, wakeUpSources, Math.ceil(timeoutMs), this.#deps.timers)
   }
 
-  /** Checks the partitions again, because the broker can lose leadership, or the user a permission, while a fetch is waiting. */
-  #recordErrors(): void {
-    for (const entry of this.#entries) {
-      const { share } = entry
-      if (share === undefined) continue
-      const replicaOrError = findLeaderReplica(this.#deps, this.#caller, entry)
-      const shareError = share.isClosed ? 'NOT_LEADER_OR_FOLLOWER' : share.loadError
-      const error = typeof replicaOrError === 'string' ? replicaOrError : shareError
-      if (error !== undefined) this.#errors.set(entry, error)
-    }
-  }
-
-  /** Returns the share partitions that have no error. One with an error would wake the waiting fetch at once, and cause a busy loop. */
-  #listUsableSharePartitions(): SharePartition[] {
-    return this.#entries.flatMap(entry => (this.#errors.has(entry) ? [] : (entry.share ?? [])))
-  }
-
-  #findDeliveries(entry: SessionEntry): Deliveries | undefined {
-    return this.#errors.has(entry) ? undefined : entry.share?.deliveries
-  }
-
   /** Whether the partitions together have at least `min_bytes` available to acquire. */
   #hasMinBytes(): boolean {
     const { maxBytes, maxRecords, minBytes } = this.#request
     if (maxRecords <= 0 || maxBytes <= 0) return false
     let missingBytes = Math.max(1, Math.min(minBytes, maxBytes))
-    for (const entry of this.#entries) {
-      missingBytes -= this.#findDeliveries(entry)?.bytesAvailable(missingBytes) ?? 0
+    for (const entry of this.#partitions.entries) {
+      missingBytes -= this.#partitions.findDeliveries(entry)?.bytesAvailable(missingBytes) ?? 0
       if (missingBytes <= 0) return true
     }
     return false
   }
 
+  /** Acquires records from one partition after the other, until the request's `max_records` or `max_bytes` is reached. */
   #acquire(): Acquired[] {
     const { batchSize, maxBytes, maxRecords, shareAcquireMode } = this.#request
     const acquired: Acquired[] = []
     let remainingRecords = maxRecords
     let remainingBytes = Math.min(maxBytes, this.#deps.maxBytes)
-    for (const entry of this.#entries) {
-      const deliveries = this.#findDeliveries(entry)
+    for (const entry of this.#partitions.entries) {
+      const deliveries = this.#partitions.findDeliveries(entry)
       if (deliveries === undefined || remainingRecords <= 0 || remainingBytes <= 0) continue
       // In record-limit mode, `max_records` is a strict limit. Otherwise whole batches may exceed it.
       const isStrict = shareAcquireMode === acquireModes.recordLimit
@@ -203,4 +169,4 @@ export class ShareFetching {
  * request's acknowledgements.
  */
 const requestConfirmations = (acquired: readonly Acquired[]): AcquiredWithConfirmation[] =>
-  acquired.map(it => ({ ...it, isConfirmed: it.deliveries.confirm() }))
+  acquired.map(records => ({ ...records, isConfirmed: records.deliveries.confirm() }))
