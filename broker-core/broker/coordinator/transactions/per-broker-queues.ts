@@ -35,8 +35,7 @@ export class PerBrokerQueues<Item, Response> {
     const options = this.#options
     const requestCount = this.#requestsInFlight.get(nodeId) ?? 0
     if (requestCount >= options.requestsInFlightMax || this.#isClosed) return
-    const oldestItems = this.#queues.get(nodeId)?.splice(0, options.itemsPerRequestMax) ?? []
-    const items = oldestItems.filter(item => !options.isObsolete(item))
+    const items = this.#takeOldestItems(this.#queues.get(nodeId) ?? [])
     if (items.length === 0) return
     this.#requestsInFlight.set(nodeId, requestCount + 1)
     void options.send(nodeId, items).then(response => {
@@ -44,6 +43,15 @@ export class PerBrokerQueues<Item, Response> {
       options.onResponse(items, response)
       this.sendNext(nodeId)
     })
+  }
+
+  /** Takes the items for one request out of the queue, and drops obsolete ones. Returns none only if the queue is empty afterwards. */
+  #takeOldestItems(queue: Item[]): Item[] {
+    while (queue.length > 0) {
+      const items = queue.splice(0, this.#options.itemsPerRequestMax).filter(item => !this.#options.isObsolete(item))
+      if (items.length > 0) return items
+    }
+    return []
   }
 
   /** Drops all queued items. No further request is sent. */
