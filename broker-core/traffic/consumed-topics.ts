@@ -1,10 +1,9 @@
 // Observes the Fetch, ShareFetch and ListOffsets requests that a broker serves, to learn what each client consumes. It keeps one row for
 // each client and topic, with counters (tallies) and a position for each partition: the offset that the client last requested.
 // An exchange is one request, together with its client and connection.
-import { setNewest } from '../kafka/base/newest-entries.ts'
 import type { CompressionName } from '../kafka/env/codec.ts'
 import { errorCode } from '../kafka/model/kafka-errors.ts'
-import type { RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
+import type { Records, RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
 import { fetch } from '../kafka/protocol/messages/01-fetch.ts'
 import { listOffsets } from '../kafka/protocol/messages/02-list-offsets.ts'
 import { shareFetch } from '../kafka/protocol/messages/78-share-fetch.ts'
@@ -24,6 +23,7 @@ import {
 } from './positions.ts'
 import { type CodecBits, codecNames } from './delivered-batches.ts'
 import { type Connection, type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver } from './exchange.ts'
+import { OffsetLookups } from './offset-lookups.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
@@ -56,7 +56,7 @@ export interface ConsumedTopic {
   readonly codecsRead: readonly CompressionName[]
   readonly lastMs: number
   readonly counts: Counts<(typeof countNames)[number]>
-  /** For each partition, the position on the connection that fetched it last. A Fetch request identifies neither group nor member. */
+  /** One per partition. If several consumers have the same client id, it is the position of the one that fetched last. */
   readonly positions: readonly Position[]
 }
 
@@ -74,14 +74,14 @@ interface ConsumedRow {
 }
 
 type Request = RequestOf<typeof fetch>
+type FetchedPartitions = ResponseOf<typeof fetch>['responses'][number]['partitions']
 
 /** The capacity of the table, counted in positions. */
 const positionsMax = 50_000
 /** A row takes about as much memory as this many positions. */
 const rowWeight = 10
 const outOfRange = errorCode('OFFSET_OUT_OF_RANGE')
-const latestTimestamp = -1
-const listedEndsMax = 5_000
+const readCommitted = 1
 /** For looking up a topic by its name alone. */
 const noTopicId = ''
 
@@ -93,16 +93,19 @@ export class FetchTracker {
       answered: (...args) => this.#onFetchResponse(...args),
     }),
     observe(shareFetch, { answered: (...args) => this.#onShareFetchResponse(...args) }),
-    observe(listOffsets, { answered: (exchange, response) => this.#onListOffsetsResponse(exchange, response) }),
+    observe(listOffsets, { answered: (exchange, response) => this.#offsetLookups.record(exchange, response) }),
   ]
   readonly #findTopicName: TopicNames
-  /** The latest offsets that clients have looked up, by client, topic and partition. */
-  readonly #listedEnds = new Map<string, number>()
+  /** Remembers ListOffsets results, to recognize a consumer that starts at the end of a partition, or resets to it. */
+  readonly #offsetLookups: OffsetLookups = new OffsetLookups(
+    (client, topic) => this.#findRow(client, topic, noTopicId)?.positions,
+  )
 
   constructor(names: TopicNames) {
     this.#findTopicName = names
   }
 
+  /** Lists the rows. With the scope `recent`, a row that has not been used lately is included only if its consumer is still connected. */
   activity(scope: Scope, nowMs: number): ConsumedTopic[] {
     const isConnected = (row: ConsumedRow) => [...row.positions.values()].some(it => it.connection.closedMs === null)
     return this.table.rows(scope, nowMs, isConnected).map(({ client, tallies, positions, ...row }) => ({
@@ -124,10 +127,13 @@ export class FetchTracker {
    * topic's records were missing from the response.
    */
   retract(connection: Connection, topic: string | undefined): void {
-    for (const row of this.table.rows('all', 0)) {
-      if (row.client !== connection.client || row.topic !== (topic ?? row.topic)) continue
-      for (const position of row.positions.values())
-        if (position.connection === connection && position.deliveredMs === connection.lastFetchMs) retractDelivery(position)
+    for (const row of this.table.allRows()) {
+      const isAffected = row.client === connection.client && (topic === undefined || row.topic === topic)
+      if (!isAffected) continue
+      for (const position of row.positions.values()) {
+        const wasInLastResponse = position.connection === connection && position.deliveredMs === connection.lastFetchMs
+        if (wasInLastResponse) retractDelivery(position)
+      }
     }
   }
 
@@ -148,34 +154,34 @@ export class FetchTracker {
   }
 
   /**
-   * Records that a connection has requested this offset. Consumers with the same client id share a position, which holds the progress of
-   * the one that fetched last and saves that of the others.
+   * Records that a connection has requested this offset. Consumers with the same client id share a position, and are told apart by
+   * their connections. The position holds the progress of the consumer that fetched last, and saves the progress of the others.
    */
-  #updatePosition(
-    row: ConsumedRow,
-    partition: number,
-    offset: number,
-    { connection, request, startedMs }: Exchange<typeof fetch>,
-  ): void {
-    const isInSession = request.sessionEpoch >= 0
-    const knownPosition = row.positions.get(partition)
-    const position = knownPosition ?? newPosition(offset, isInSession, connection, startedMs)
-    const isNewConsumer = knownPosition?.connection !== connection && !hasSavedProgress(position, connection)
-    // Notice a consumer that starts at the end offset that it has just looked up.
-    if (isNewConsumer && this.#listedEnds.get(`${row.client.id} ${row.topic} ${partition}`) === offset)
+  #updatePosition(row: ConsumedRow, partition: number, offset: number, exchange: Exchange<typeof fetch>): void {
+    const { connection, request, startedMs } = exchange
+    const position = row.positions.get(partition)
+    if (position === undefined) return this.#addPosition(row, partition, offset, exchange)
+    const isNewConsumer = position.connection !== connection && !hasSavedProgress(position, connection)
+    if (isNewConsumer && this.#offsetLookups.isKnownEnd(row.client, row.topic, partition, offset))
       position.startAtEnd = { offset, atMs: startedMs }
-    if (knownPosition === undefined) {
-      row.positions.set(partition, position)
-      // The new position counts towards the table's capacity.
-      return this.table.grew(1)
-    }
     // A new connection that replaces a closed one is taken for the same consumer after a restart.
     const isRestart = isNewConsumer && position.connection.closedMs !== null
     if (position.connection !== connection && !isRestart) switchConsumer(position, connection)
     if (offset !== position.offset) movePosition(row, position, offset, connection, startedMs)
     position.requestedMs = startedMs
-    position.isInSession = isInSession
+    position.isInSession = usesFetchSession(request)
     position.connection = connection
+  }
+
+  /** Records the client's first request for a partition. */
+  #addPosition(row: ConsumedRow, partition: number, offset: number, exchange: Exchange<typeof fetch>): void {
+    const { connection, request, startedMs } = exchange
+    const position = newPosition(offset, usesFetchSession(request), connection, startedMs)
+    if (this.#offsetLookups.isKnownEnd(row.client, row.topic, partition, offset))
+      position.startAtEnd = { offset, atMs: startedMs }
+    row.positions.set(partition, position)
+    // The new position counts towards the table's capacity.
+    this.table.grew(1)
   }
 
   #onFetchResponse(
@@ -184,23 +190,16 @@ export class FetchTracker {
     nowMs: number,
   ): void {
     if (connection.closedMs !== null) return
-    let isEmpty = true
+    let responseBytes = 0
     for (const { topic, topicId, partitions } of response?.responses ?? []) {
+      const topicBytes = sumRecordBytes(partitions)
+      responseBytes += topicBytes
       const row = this.#findRow(client, topic, topicId)
-      let sizeBytes = 0
-      for (const { partitionIndex, errorCode: code, records } of partitions) {
-        if (code === outOfRange) markOutOfRange(row?.positions.get(partitionIndex))
-        if (records === null || records.sizeBytes === 0) continue
-        sizeBytes += records.sizeBytes
-        isEmpty = false
-        if (row !== undefined) recordDelivery(row, partitionIndex, records, connection, nowMs)
-      }
-      if (row === undefined || sizeBytes === 0) continue
-      row.lastMs = nowMs
-      row.tallies.deliveries.add(nowMs)
-      row.tallies.bytes.add(nowMs, sizeBytes)
+      if (row === undefined) continue
+      recordPartitionResults(row, partitions, connection, nowMs)
+      if (topicBytes > 0) countDelivery(row, topicBytes, nowMs)
     }
-    if (isEmpty) client.countEmptyFetch(connection, nowMs)
+    if (responseBytes === 0) client.countEmptyFetch(connection, nowMs)
     connection.lastFetchMs = nowMs
   }
 
@@ -216,36 +215,9 @@ export class FetchTracker {
       const shareGroup = truncateText(request.groupId ?? '')
       const key = `${client.id} ${topic} ${shareGroup}`
       const row = this.table.get(key) ?? this.table.add(key, { ...newRow(client, topic, nowMs), shareGroup })
-      row.lastMs = nowMs
-      row.tallies.deliveries.add(nowMs)
-      row.tallies.offsets.add(
-        nowMs,
-        ranges.reduce((sum, it) => sum + it.lastOffset - it.firstOffset + 1, 0),
-      )
-      row.tallies.bytes.add(
-        nowMs,
-        partitions.reduce((sum, it) => sum + (it.records?.sizeBytes ?? 0), 0),
-      )
-    }
-  }
-
-  /** Remembers the end offsets that a client has looked up. They reveal a consumer that starts at the end, or resets to it. */
-  #onListOffsetsResponse(
-    { client, request }: Exchange<typeof listOffsets>,
-    response: ResponseOf<typeof listOffsets> | undefined,
-  ): void {
-    for (const { name, partitions } of request.topics) {
-      const positions = this.#findRow(client, name, noTopicId)?.positions
-      const listedOffsets = new Map(
-        response?.topics.find(it => it.name === name)?.partitions.map(it => [it.partitionIndex, it.offset]),
-      )
-      for (const { partitionIndex, timestamp } of partitions) {
-        const endOffset = timestamp === latestTimestamp ? (listedOffsets.get(partitionIndex) ?? 0) : 0
-        if (endOffset > 0) setNewest(this.#listedEnds, `${client.id} ${name} ${partitionIndex}`, endOffset, listedEndsMax)
-        // A reset is pending between OFFSET_OUT_OF_RANGE and the consumer's next fetch at another offset.
-        const pendingReset = positions?.get(partitionIndex)?.pendingReset
-        if (pendingReset) pendingReset.isToEnd = timestamp === latestTimestamp
-      }
+      const acquiredCount = ranges.reduce((sum, it) => sum + it.lastOffset - it.firstOffset + 1, 0)
+      row.tallies.offsets.add(nowMs, acquiredCount)
+      countDelivery(row, sumRecordBytes(partitions), nowMs)
     }
   }
 
@@ -257,13 +229,36 @@ export class FetchTracker {
   #upsertRow(client: Client, topic: string, { isolationLevel, maxWaitMs, minBytes }: Request, nowMs: number): ConsumedRow {
     const key = `${client.id} ${topic}`
     const row = this.table.get(key) ?? this.table.add(key, newRow(client, topic, nowMs))
-    row.isReadCommitted = isolationLevel === 1
+    row.isReadCommitted = isolationLevel === readCommitted
     row.maxWaitMs = maxWaitMs
     row.minBytes = minBytes
     row.lastMs = nowMs
     return row
   }
 }
+
+/** Updates the position of each partition that has records or OFFSET_OUT_OF_RANGE in a Fetch response. */
+function recordPartitionResults(row: ConsumedRow, partitions: FetchedPartitions, connection: Connection, nowMs: number): void {
+  for (const { partitionIndex, errorCode: code, records } of partitions) {
+    if (code === outOfRange) markOutOfRange(row.positions.get(partitionIndex))
+    if (records !== null && records.sizeBytes > 0) recordDelivery(row, partitionIndex, records, connection, nowMs)
+  }
+}
+
+/** Counts a response that contains records of the row's topic. */
+function countDelivery(row: ConsumedRow, sizeBytes: number, nowMs: number): void {
+  row.lastMs = nowMs
+  row.tallies.deliveries.add(nowMs)
+  row.tallies.bytes.add(nowMs, sizeBytes)
+}
+
+function sumRecordBytes(partitions: readonly { readonly records: Records | null }[]): number {
+  let sizeBytes = 0
+  for (const { records } of partitions) sizeBytes += records?.sizeBytes ?? 0
+  return sizeBytes
+}
+
+const usesFetchSession = (request: Request): boolean => request.sessionEpoch >= 0
 
 const newRow = (client: Client, topic: string, lastMs: number): ConsumedRow => ({
   client,

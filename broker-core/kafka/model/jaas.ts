@@ -1,5 +1,6 @@
 // Parses and writes JAAS configurations, in two forms: the value of `sasl.jaas.config`, which is one login module, and a JAAS file, which
-// has named sections of login modules. Both use the same tokenizer, with slightly different syntax rules.
+// has named sections of login modules. This file has the grammar, and jaas-tokens.ts has the rules for words, quotes and comments.
+import { JaasTokens } from './jaas-tokens.ts'
 
 /** One entry of JAAS: `org.example.LoginModule required name="value" …;`. */
 export interface LoginModule {
@@ -10,7 +11,7 @@ export interface LoginModule {
 /** The login modules of each section of a JAAS file, such as `KafkaServer` and `KafkaClient`. */
 export type JaasSections = ReadonlyMap<string, readonly LoginModule[]>
 
-/** JAAS that cannot be read. The message says where and what is expected there; it never quotes the text, which has passwords. */
+/** JAAS that cannot be parsed. The message has the position and what was expected. It never quotes values, which may be passwords. */
 export class JaasError extends Error {
   override readonly name = 'JaasError'
 }
@@ -21,9 +22,9 @@ export class JaasError extends Error {
  */
 export function parseLoginModule(text: string): LoginModule {
   try {
-    return readOnlyOneModule(new Tokens(text, propertySyntax))
+    return readOnlyOneModule(new JaasTokens(text, 'property', JaasError))
   } catch (error) {
-    const lenientResult = tryParse(() => readOnlyOneModule(new Tokens(text, lenientSyntax)))
+    const lenientResult = tryParse(() => readOnlyOneModule(new JaasTokens(text, 'lenient', JaasError)))
     if (lenientResult === undefined) throw error
     return lenientResult
   }
@@ -38,14 +39,14 @@ export const parseJaas = (text: string): LoginModule | undefined =>
  * properties. Throws JaasError.
  */
 export function parseJaasFile(text: string, systemProperties: ReadonlyMap<string, string> = new Map()): JaasSections {
-  const tokens = new Tokens(text, { ...fileSyntax, expand: value => expandProperties(value, systemProperties) })
+  const tokens = new JaasTokens(text, 'file', JaasError)
   const sections = new Map<string, readonly LoginModule[]>()
   while (!tokens.isAtEnd()) {
     const name = tokens.text('the name of a section, such as KafkaServer')
     if (sections.has(name)) throw tokens.error(`the section ${name} is there twice: keep one`)
     tokens.expect('{', 'an opening brace after the name of the section')
     const modules: LoginModule[] = []
-    while (!tokens.skip('}')) modules.push(readModule(tokens))
+    while (!tokens.skipIfNext('}')) modules.push(readModule(tokens, () => readExpandedValue(tokens, systemProperties)))
     tokens.expect(';', 'a semicolon after the closing brace')
     sections.set(name, modules)
   }
@@ -79,144 +80,33 @@ function tryParse(parse: () => LoginModule): LoginModule | undefined {
   }
 }
 
-function readOnlyOneModule(tokens: Tokens): LoginModule {
-  const module = readModule(tokens)
+function readOnlyOneModule(tokens: JaasTokens): LoginModule {
+  const module = readModule(tokens, () => tokens.value())
   if (!tokens.isAtEnd()) throw tokens.expected('the end, since there can be only one login module')
   return module
 }
 
-function readModule(tokens: Tokens): LoginModule {
+/** Reads `<class> <flag> <name>=<value> … ;`. The flag is checked, but not kept. */
+function readModule(tokens: JaasTokens, readValue: () => string): LoginModule {
   const module = tokens.text('the class of a login module')
   const expectedFlag = 'required, requisite, sufficient or optional after the class'
-  if (!/^(required|requisite|sufficient|optional)$/i.test(tokens.text(expectedFlag)))
-    throw tokens.error(`expected ${expectedFlag}`)
+  const flag = tokens.text(expectedFlag)
+  if (!/^(required|requisite|sufficient|optional)$/i.test(flag)) throw tokens.expected(expectedFlag)
   const options = new Map<string, string>()
-  while (!tokens.skip(';')) {
+  while (!tokens.skipIfNext(';')) {
     const name = tokens.text('name="value", or a semicolon after the last option')
     tokens.expect('=', 'an equals sign after the name of the option')
-    options.set(name, tokens.value())
+    options.set(name, readValue())
   }
   return { module, options: Object.fromEntries(options) }
 }
 
-/** Kafka's parser of `sasl.jaas.config` and Java's parser of JAAS files accept different unquoted text. The patterns are sticky. */
-interface Syntax {
-  /** One run of white space, or one comment. */
-  readonly ignored: RegExp
-  readonly word: RegExp
-  /** A value without quotes. */
-  readonly bareValue: RegExp
-  /** The group `content` has the text between the quotes. */
-  readonly quoted: RegExp
-  /** Replaces the `${…}` references in a value. Returns undefined if one of them cannot be resolved. */
-  readonly expand?: (value: string) => string | undefined
+/** Reads the value of an option in a file, where it may refer to system properties. */
+function readExpandedValue(tokens: JaasTokens, systemProperties: ReadonlyMap<string, string>): string {
+  const value = expandProperties(tokens.value(), systemProperties)
+  if (value === undefined) throw tokens.error('a value has ${…} with a name that is not set: give it with -Dname=value')
+  return value
 }
-
-const whiteSpace = /[\0- ]+/
-const blockComment = /\/\*[\s\S]*?(?:\*\/|$)/
-/** As in Java's tokenizer, even a single slash begins a line comment. The character after it is skipped even if it is a line break. */
-const lineComment = /\/[\s\S]?[^\r\n]*/
-const ignored = new RegExp([whiteSpace, blockComment, lineComment].map(pattern => pattern.source).join('|'), 'y')
-/** A word is like a Java identifier that may also contain dots and hyphens. In a file, it may contain asterisks too. */
-const propertyWord = /[A-Za-z$_\xa0-\uffff][\w$.\xa0-\uffff-]*/y
-const fileWord = /[A-Za-z$_*\xa0-\uffff][\w$*.\xa0-\uffff-]*/y
-
-/**
- * For `sasl.jaas.config`. Accepts single and double quotes. As in Java, a quoted text without a closing quote ends at the end of its
- * line.
- */
-const propertySyntax: Syntax = {
-  ignored,
-  word: propertyWord,
-  bareValue: propertyWord,
-  // The content consists of backslash escapes, and of any characters but the opening quote (`\1`) and line breaks.
-  quoted: /(["'])(?<content>(?:\\[\s\S]|(?!\1)[^\\\r\n])*)\1?/y,
-}
-/** Accepts only double quotes. */
-const fileSyntax: Syntax = { ignored, word: fileWord, bareValue: fileWord, quoted: /(")(?<content>(?:\\[\s\S]|[^"\\\r\n])*)"?/y }
-/** Has no comments. An unquoted value runs up to white space or a semicolon, and a quoted one may span lines. */
-const lenientSyntax: Syntax = {
-  ignored: /\s+/y,
-  word: /[\w$.\xa0-\uffff-]+/y,
-  bareValue: /[^\s;"'][^\s;"]*/y,
-  quoted: /(["'])(?<content>(?:\\[\s\S]|(?!\1)[^\\])*)\1/y,
-}
-
-/** Reads tokens one by one. A `what` parameter describes the expected token for the error message. */
-class Tokens {
-  readonly #source: string
-  readonly #syntax: Syntax
-  #at = 0
-
-  constructor(source: string, syntax: Syntax) {
-    this.#source = source
-    this.#syntax = syntax
-  }
-
-  /** Skips white space and comments, and then returns whether the text has ended. */
-  isAtEnd(): boolean {
-    let skipped = this.#take(this.#syntax.ignored)
-    while (skipped !== undefined) skipped = this.#take(this.#syntax.ignored)
-    return this.#at >= this.#source.length
-  }
-
-  /** Skips the punctuation character if it comes next. */
-  skip(character: string): boolean {
-    const isNext = !this.isAtEnd() && this.#source[this.#at] === character
-    if (isNext) this.#at++
-    return isNext
-  }
-
-  expect(character: string, what: string): void {
-    if (!this.skip(character)) throw this.expected(what)
-  }
-
-  /** Reads a word, or a text in quotes. */
-  text(what: string, word: RegExp = this.#syntax.word): string {
-    if (this.isAtEnd()) throw this.expected(what)
-    const quoted = this.#take(this.#syntax.quoted)?.groups?.['content']
-    const text = quoted === undefined ? this.#take(word)?.[0] : resolveEscapes(quoted)
-    if (text === undefined) throw this.expected(what)
-    return text
-  }
-
-  /** Reads the value of an option. */
-  value(): string {
-    const { bareValue, expand } = this.#syntax
-    const rawValue = this.text('a value in double quotes', bareValue)
-    const value = expand === undefined ? rawValue : expand(rawValue)
-    if (value === undefined) throw this.error('a value has ${…} with a name that is not set: give it with -Dname=value')
-    return value
-  }
-
-  expected(what: string): JaasError {
-    return this.error(`expected ${what}`)
-  }
-
-  error(problem: string): JaasError {
-    const lines = this.#source.slice(0, this.#at).split(/\r\n?|\n/)
-    return new JaasError(`line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}: ${problem}`)
-  }
-
-  /** Moves past the pattern if it matches at the current position. */
-  #take(pattern: RegExp): RegExpExecArray | undefined {
-    pattern.lastIndex = this.#at
-    const match = pattern.exec(this.#source) ?? undefined
-    if (match !== undefined) this.#at = pattern.lastIndex
-    return match
-  }
-}
-
-const escapes: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
-
-/** A backslash, followed by either an octal number up to 377 or any one character. */
-const escapeSequence = /\\(?:(?<octal>[0-3]?[0-7]{1,2})|(?<character>[\s\S]))/g
-
-/** Resolves escapes in the same way as Java's StreamTokenizer. */
-const resolveEscapes = (text: string): string =>
-  text.replace(escapeSequence, (_all, octal: string | undefined, character: string) =>
-    octal === undefined ? (escapes[character] ?? character) : String.fromCharCode(Number.parseInt(octal, 8)),
-  )
 
 /** `${{…}}`, which runs to the end of the value if it is not closed. */
 const doubleBraces = /\$\{\{[\s\S]*?(?:\}\}|$)/

@@ -1,3 +1,4 @@
+// The table of Kafka's topic configs, followed by the functions that read one config of a topic as a text, number, boolean or list.
 import { listItemsOf } from './config-value.ts'
 import { localRetentionConfigs, remoteStorageConfigs } from './tiered-storage-configs.ts'
 

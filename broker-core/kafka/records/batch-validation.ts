@@ -1,5 +1,6 @@
 // Validates a record batch that a client has produced, as Kafka's LogValidator does. The `batch…` functions read a header field, and their
 // second argument is the batch's position within the bytes, which is always 0 here.
+// The `check…` functions of this file return the reason for rejecting the batch, or undefined if it passes.
 import { type Compression, type CompressionName, type Crc32c, CompressionError, DecompressionLimitError } from '../env/codec.ts'
 import { checkFraming } from '../env/compressed-frames.ts'
 import type { KafkaErrorName } from '../model/kafka-errors.ts'
@@ -34,10 +35,11 @@ interface RecordError {
   readonly message: string
 }
 
-/** What was found by reading the records of a valid batch. Its header may claim something else. */
+/** Facts about a valid batch that come from its records, and not from its header, which may be wrong about them. */
 export interface RecordsSummary {
   /** -1 if no record has a timestamp. */
   readonly maxTimestampMs: number
+  /** Whether the offset deltas of the records are 0, 1, 2 and so on. */
   readonly hasSequentialOffsets: boolean
 }
 
@@ -82,7 +84,7 @@ export function validateClientBatch(
     checkSingleBatch(bytes) ??
     sizeRejection(batchSizeBytes(bytes, 0), rules) ??
     checkCrc(bytes, context.crc32c) ??
-    checkHeader(bytes, context.produceVersion ?? zstdSinceProduceVersion) ??
+    checkHeader(bytes, context.produceVersion) ??
     validateRecords(bytes, rules, context)
   )
 }
@@ -102,10 +104,12 @@ function checkSingleBatch(bytes: Uint8Array): BatchRejection | undefined {
     return invalidRecord(`Record batches with magic ${batchMagic(bytes, 0)} are not accepted`)
   }
   const end = batchEnd(bytes, 0)
-  if (end === -1) return { error: 'CORRUPT_MESSAGE', message: 'Record batch is cut off or its length is wrong' }
+  const hasValidLength = end !== -1
+  if (!hasValidLength) return { error: 'CORRUPT_MESSAGE', message: 'Record batch is cut off or its length is wrong' }
   return end === bytes.length ? undefined : invalidRecord('Produce requests must have exactly one record batch per partition')
 }
 
+/** Checks the size of a batch against the topic's `max.message.bytes` and `segment.bytes`. */
 export function sizeRejection(size: number, rules: BatchRules): BatchRejection | undefined {
   if (size > rules.maxMessageBytes) {
     return {
@@ -126,10 +130,10 @@ const checkCrc = (bytes: Uint8Array, crc32c: Crc32c): BatchRejection | undefined
     : { error: 'CORRUPT_MESSAGE', message: 'Record batch is corrupt: its CRC does not match' }
 
 /** Checks the fields of the batch header (PROD-02), and whether the Produce version allows the codec. */
-function checkHeader(bytes: Uint8Array, produceVersion: number): BatchRejection | undefined {
+function checkHeader(bytes: Uint8Array, produceVersion: number | undefined): BatchRejection | undefined {
   const codec = batchCompression(bytes, 0)
   if (codec === undefined) return invalidRecord('Unknown compression type')
-  if (codec === 'zstd' && produceVersion < zstdSinceProduceVersion) {
+  if (codec === 'zstd' && produceVersion !== undefined && produceVersion < zstdSinceProduceVersion) {
     return { error: 'UNSUPPORTED_COMPRESSION_TYPE', message: `zstd needs Produce version ${zstdSinceProduceVersion}` }
   }
   if (batchBaseOffset(bytes, 0) !== 0)
@@ -146,11 +150,13 @@ function checkHeader(bytes: Uint8Array, produceVersion: number): BatchRejection 
   return undefined
 }
 
+/** Decompresses the batch if necessary, and checks its records. Turns the errors of the readers into rejections. */
 function validateRecords(bytes: Uint8Array, rules: BatchRules, context: ValidationContext): BatchRejection | RecordsSummary {
   try {
     const records = openRecords(bytes, 0, context.compression)
+    // `checkFraming` throws CompressionError for compressed data that our decoders accept, but Java's would reject.
     checkFraming(batchCompression(bytes, 0), bytes.subarray(batchHeaderBytes))
-    return checkRecords(records, bytes, rules, context.nowMs)
+    return scanRecords(records, bytes, rules, context.nowMs)
   } catch (error) {
     if (error instanceof CorruptRecords) return invalidRecord(`Malformed records: ${error.message}`)
     if (error instanceof DecompressionLimitError)
@@ -160,8 +166,11 @@ function validateRecords(bytes: Uint8Array, rules: BatchRules, context: Validati
   }
 }
 
-/** Checks each record's key (PROD-04), timestamp (PROD-05) and structure (PROD-14). Throws CorruptRecords. */
-function checkRecords(
+/**
+ * Checks each record's structure (PROD-14), size (PROD-03), key (PROD-04) and timestamp (PROD-05). A malformed record throws
+ * CorruptRecords, and an oversized one ends the scan. Missing keys and wrong timestamps are collected, because the response lists them.
+ */
+function scanRecords(
   records: RecordCursor,
   batch: Uint8Array,
   rules: BatchRules,
@@ -172,8 +181,8 @@ function checkRecords(
   // As in Kafka, the size of a single record is only limited in a compressed batch (PROD-03).
   const recordBytesMax = (isCompressed ? rules.decompressedRecordBytesMax : undefined) ?? Number.POSITIVE_INFINITY
   const usesCreateTime = rules.timestampType === 'CreateTime'
-  // A batch that already has the type LogAppendTime is rejected only on a LogAppendTime topic. Elsewhere, Kafka just clears the bit.
-  const claimsAppendTime = !usesCreateTime && batchIsLogAppendTime(batch, 0)
+  // Only brokers may mark a batch as LogAppendTime. Kafka rejects that mark on a LogAppendTime topic, and clears it on other topics.
+  const hasForbiddenTimestampType = !usesCreateTime && batchIsLogAppendTime(batch, 0)
   const earliest = Math.max(nowMs - rules.timestampBeforeMaxMs, Number.MIN_SAFE_INTEGER)
   const latest = Math.min(nowMs + rules.timestampAfterMaxMs, Number.MAX_SAFE_INTEGER)
   const errors: RecordError[] = []
@@ -191,9 +200,10 @@ function checkRecords(
     const timestamp = baseTimestamp + records.timestampDelta
     if (timestamp > maxTimestampMs) maxTimestampMs = timestamp
     if (timestamp < minTimestampMs) minTimestampMs = timestamp
-    if (rules.compacted && records.keyLength < 0) {
+    const hasKey = records.keyLength >= 0
+    if (rules.compacted && !hasKey) {
       addError(errors, index, 'Compacted topic cannot accept message without key')
-    } else if (claimsAppendTime) {
+    } else if (hasForbiddenTimestampType) {
       hasInvalidTimestamp = true
       addError(errors, index, 'Producers may not set the timestamp type LogAppendTime')
     } else if (usesCreateTime && timestamp !== noTimestamp && (timestamp < earliest || timestamp > latest)) {
@@ -202,14 +212,22 @@ function checkRecords(
     }
   }
   if (errors.length > 0) return rejectRecords(errors, hasInvalidTimestamp)
-  // Recompression renumbers the records, so wrong offset deltas only matter in a compressed batch that is stored as it is.
-  if (needsRecompression(batch, rules)) {
-    if (minTimestampMs < noTimestamp)
-      return unknownServerError(`A batch with the negative timestamp ${minTimestampMs} cannot be recompressed`)
-  } else if (isCompressed && !hasSequentialOffsets) {
-    return unknownServerError('The offset deltas of a compressed batch must be 0, 1, 2 and so on')
-  }
-  return { maxTimestampMs, hasSequentialOffsets }
+  const rejection = needsRecompression(batch, rules)
+    ? checkRecompressible(minTimestampMs)
+    : checkStorableAsIs(batch, hasSequentialOffsets)
+  return rejection ?? { maxTimestampMs, hasSequentialOffsets }
+}
+
+/** A batch cannot be recompressed if it has a negative timestamp other than -1. Its offset deltas don't matter: they are renumbered. */
+function checkRecompressible(minTimestampMs: number): BatchRejection | undefined {
+  if (minTimestampMs >= noTimestamp) return undefined
+  return unknownServerError(`A batch with the negative timestamp ${minTimestampMs} cannot be recompressed`)
+}
+
+/** A compressed batch that is stored without recompression must have sequential offset deltas. */
+function checkStorableAsIs(batch: Uint8Array, hasSequentialOffsets: boolean): BatchRejection | undefined {
+  if (hasSequentialOffsets || batchCompression(batch, 0) === 'none') return undefined
+  return unknownServerError('The offset deltas of a compressed batch must be 0, 1, 2 and so on')
 }
 
 function addError(errors: RecordError[], batchIndex: number, message: string): void {

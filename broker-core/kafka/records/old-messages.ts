@@ -7,7 +7,8 @@ import { getInt32, getInt64, getUint32 } from '../base/bytes/big-endian.ts'
 import { crc32, xxh32 } from '../base/bytes/hashes.ts'
 import { compressionNames, CompressionError, type CompressionName } from '../env/codec.ts'
 import { batchBaseOffset, batchMagic, batchSizeBytes, currentMagic } from './batch-header.ts'
-import { type BatchCodecs, encodeBatch } from './batch-writer.ts'
+import type { BatchCodecs } from './batch-writer.ts'
+import { type DamagedMessages, OldMessageBatcher } from './old-message-batcher.ts'
 import { CorruptRecords } from './record-varint.ts'
 
 // Byte positions within a message.
@@ -45,7 +46,8 @@ export function oldMessageHeader(bytes: Uint8Array, at: number): OldMessageHeade
   if (bytes.length - at < messageBytesMin || batchMagic(bytes, at) >= currentMagic) return undefined
   const magic = batchMagic(bytes, at) as 0 | 1
   const sizeBytes = batchSizeBytes(bytes, at)
-  if (sizeBytes < keyAtByMagic[magic] + 2 * lengthFieldBytes || batchBaseOffset(bytes, at) < 0) return undefined
+  const emptyMessageBytes = keyAtByMagic[magic] + 2 * lengthFieldBytes
+  if (sizeBytes < emptyMessageBytes || batchBaseOffset(bytes, at) < 0) return undefined
   const attributes = bytes[at + attributesAt]!
   return {
     offset: batchBaseOffset(bytes, at),
@@ -64,14 +66,6 @@ export interface OldMessage extends OldMessageHeader {
   readonly value: Uint8Array | null
 }
 
-/** Messages that cannot be read. */
-interface DamagedMessages {
-  readonly firstOffset: number
-  readonly lastOffset: number
-  readonly damage: string
-  readonly bytes: Uint8Array
-}
-
 interface ConvertedMessages {
   /** The position after the last whole message. */
   readonly end: number
@@ -79,43 +73,23 @@ interface ConvertedMessages {
   readonly batches: readonly (Uint8Array | DamagedMessages)[]
 }
 
-/** Converts the consecutive messages in old formats from `at` on to batches of the current format. Their offsets and times stay. */
+/** Converts the consecutive messages in old formats from `at` on to batches of the current format. Offsets and timestamps are kept. */
 export function convertOldMessages(bytes: Uint8Array, at: number, codecs: BatchCodecs): ConvertedMessages {
-  const batches: (Uint8Array | DamagedMessages)[] = []
-  // Uncompressed messages that will share the next batch.
-  let pendingMessages: OldMessage[] = []
+  const batcher = new OldMessageBatcher(codecs)
   let end = at
   let previousOffset: number | undefined
-  const flush = () => {
-    if (pendingMessages.length > 0) batches.push(toBatch(pendingMessages, codecs))
-    pendingMessages = []
-  }
-  for (let header = readHeaderIfComplete(bytes, end); header !== undefined; header = readHeaderIfComplete(bytes, end)) {
-    const messageBytes = bytes.subarray(end, end + header.sizeBytes)
+  for (const { header, messageBytes } of splitMessages(bytes, at)) {
     const result = readMessage(messageBytes, header, codecs)
-    switch (result.kind) {
-      case 'uncompressed':
-        if (!canShareBatch(pendingMessages[0], result.message)) flush()
-        pendingMessages.push(result.message)
-        break
-      case 'wrapper':
-        flush()
-        batches.push(toBatch(result.messages, codecs, header))
-        break
-      case 'damaged':
-        flush()
-        batches.push({
-          firstOffset: estimateFirstOffset(header, previousOffset),
-          lastOffset: header.offset,
-          damage: result.problem,
-          bytes: messageBytes,
-        })
+    if (result.kind === 'uncompressed') batcher.addUncompressed(result.message)
+    else if (result.kind === 'wrapper') batcher.addWrapper(header, result.messages)
+    else {
+      const firstOffset = estimateFirstOffset(header, previousOffset)
+      batcher.addDamaged({ firstOffset, lastOffset: header.offset, damage: result.problem, bytes: messageBytes })
     }
     previousOffset = header.offset
     end += header.sizeBytes
   }
-  flush()
-  return { end, batches }
+  return { end, batches: batcher.finish() }
 }
 
 /** A wrapper's header has only the last offset of its messages, so a damaged one is assumed to start after the previous message. */
@@ -130,15 +104,25 @@ export function openOldMessages(
   codecs: BatchCodecs,
 ): { readonly messages: readonly OldMessage[]; readonly problem: string | null } {
   const messages: OldMessage[] = []
-  let at = 0
-  for (let header = readHeaderIfComplete(bytes, at); header !== undefined; header = readHeaderIfComplete(bytes, at)) {
-    const result = readMessage(bytes.subarray(at, at + header.sizeBytes), header, codecs)
+  for (const { header, messageBytes } of splitMessages(bytes, 0)) {
+    const result = readMessage(messageBytes, header, codecs)
     if (result.kind === 'damaged') return { messages, problem: result.problem }
     if (result.kind === 'wrapper') messages.push(...result.messages)
     else messages.push(result.message)
-    at += header.sizeBytes
   }
   return { messages, problem: null }
+}
+
+/** Yields the consecutive messages from `start` on. It stops at one that is cut off, and at any bytes that are not in an old format. */
+function* splitMessages(
+  bytes: Uint8Array,
+  start: number,
+): Generator<{ readonly header: OldMessageHeader; readonly messageBytes: Uint8Array }> {
+  let at = start
+  for (let header = readHeaderIfComplete(bytes, at); header !== undefined; header = readHeaderIfComplete(bytes, at)) {
+    yield { header, messageBytes: bytes.subarray(at, at + header.sizeBytes) }
+    at += header.sizeBytes
+  }
 }
 
 function readHeaderIfComplete(bytes: Uint8Array, at: number): OldMessageHeader | undefined {
@@ -187,7 +171,8 @@ function unwrapMessages(wrapper: OldMessage, { compression }: BatchCodecs): OldM
   const { codec, value, magic } = wrapper
   if (codec === undefined) throw new CorruptRecords('unknown compression codec')
   if (value === null) throw new CorruptRecords('compressed message without content')
-  const compressed = codec === 'lz4' && magic === 0 ? withFrameChecksum(value) : value
+  const hasWrongLz4Checksum = codec === 'lz4' && magic === 0
+  const compressed = hasWrongLz4Checksum ? withFrameChecksum(value) : value
   const block = compression.decompress(codec, compressed, decompressedBytesMax)
   const inside: OldMessage[] = []
   let at = 0
@@ -204,25 +189,6 @@ function unwrapMessages(wrapper: OldMessage, { compression }: BatchCodecs): OldM
   // With log append time, the wrapper's timestamp applies to all messages.
   const time = wrapper.isAppendTime ? { timestampMs: wrapper.timestampMs, isAppendTime: true } : {}
   return inside.map(it => ({ ...it, ...time, offset: it.offset + shift }))
-}
-
-/** Whether two messages can share a batch. With log append time, all records of a batch have the same timestamp. */
-const canShareBatch = (first: OldMessage | undefined, next: OldMessage): boolean =>
-  first === undefined ||
-  (first.isAppendTime === next.isAppendTime && (!next.isAppendTime || first.timestampMs === next.timestampMs))
-
-function toBatch(messages: readonly OldMessage[], codecs: BatchCodecs, wrapper?: OldMessageHeader): Uint8Array {
-  const baseOffset = messages[0]!.offset
-  const { isAppendTime, timestampMs } = wrapper ?? messages[0]!
-  return encodeBatch(
-    {
-      baseOffset,
-      records: messages.map(it => ({ ...it, offsetDelta: it.offset - baseOffset })),
-      compression: wrapper?.codec ?? 'none',
-      ...(isAppendTime ? { logAppendTimeMs: timestampMs } : {}),
-    },
-    codecs,
-  )
 }
 
 /** An LZ4 frame starts with a magic number. Its descriptor follows: flags, block size, and optionally content size and dictionary id. */

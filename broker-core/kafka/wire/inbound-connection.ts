@@ -1,49 +1,11 @@
-// The server side of one client connection. Received bytes are split into frames, each of which is one request. Frames wait in a queue
-// until the response pipeline lets them start. The pipeline runs each request, and sends the responses in the order of the requests.
-import { Fifo } from '../base/fifo.ts'
+// The server side of one client connection. This file has the connection's identity and its lifetime: who the client is, and when and
+// why the connection ends. inbound-requests.ts reads the requests and sends the responses.
 import type { Env } from '../env/env.ts'
 import { type Socket, speaksHttp } from '../env/network.ts'
-import { createFrameSplitter, frameBytesMaxDefault, speaksTls } from './frame-splitter.ts'
-import { frameMemory, giveBackFrame as recycleFrame, giveBackReply as recycleReply, isProduce } from './inbound-memory.ts'
-import { createReplySlots, type ReplyChunks } from './reply-slots.ts'
-
-/** How long a peer may take to read its last responses after we decided to close. */
-const lingerMs = 10_000
-
-interface IdleWatch {
-  /** Restarts the idle time. */
-  active(): void
-  /** Replaces the idle timeout with `lingerMs`, once the broker has decided to close the connection. */
-  linger(): void
-  stop(): void
-}
-
-/** Calls `close` after `idleMs` without activity, unless a request is in progress. */
-function createIdleWatch(
-  idleMs: number,
-  env: Pick<Env, 'clock' | 'timers'>,
-  isIdle: () => boolean,
-  close: () => void,
-): IdleWatch {
-  let lastActiveMs = env.clock.monotonicMs()
-  let cancel = env.timers.after(idleMs, check)
-
-  function check(): void {
-    const leftMs = isIdle() ? lastActiveMs + idleMs - env.clock.monotonicMs() : idleMs
-    if (leftMs > 0) cancel = env.timers.after(leftMs, check)
-    else close()
-  }
-  return {
-    active() {
-      lastActiveMs = env.clock.monotonicMs()
-    },
-    linger() {
-      cancel()
-      cancel = env.timers.after(lingerMs, close)
-    },
-    stop: () => cancel(),
-  }
-}
+import { frameBytesMaxDefault, speaksTls } from './frame-splitter.ts'
+import { createIdleWatch, type IdleWatch } from './idle-watch.ts'
+import { InboundRequests } from './inbound-requests.ts'
+import type { ReplyChunks } from './reply-slots.ts'
 
 export interface InboundOptions {
   /** Name of the listener that accepted the connection. */
@@ -76,7 +38,7 @@ export interface InboundOptions {
   closed?(connection: InboundConnection): void
 }
 
-/** Who has ended a connection. `idle`: the broker, after `idleMs`. */
+/** Who has ended a connection. `idle` means that the broker has closed it after `idleMs`. */
 export type ConnectionEnd = { readonly by: 'client' | 'idle' } | { readonly by: 'broker'; readonly reason: string }
 
 export interface InboundConnection {
@@ -110,92 +72,49 @@ interface ConnectionCounts {
 }
 
 const idleMsDefault = 600_000
-/** When waiting requests exceed this size, reading pauses. */
-const readAheadBytesMax = 64 * 1024
+const inFlightMaxDefault = 64
 
 type InboundEnv = Pick<Env, 'clock' | 'timers' | 'logger'>
 
 /**
- * Serves one client.
- *
- * Responses leave in request order (WIRE-07). One request is in progress at a time, except that a Produce may start while earlier
- * ones wait for replication. Later requests wait.
- *
- * No request starts while the peer is not reading its responses, and reading pauses when about 64 KiB of requests are waiting. This
- * bounds the memory of a connection. Below that limit, reading continues, because a paused socket would not notice a disconnect.
- *
- * The connection ends after an invalid frame (WIRE-01), an error of `dispatch`, or `idleMs` without a complete request. Responses
- * to earlier requests are sent first.
+ * Serves one client. The connection ends after an invalid frame (WIRE-01), an error of `dispatch`, or `idleMs` without a complete
+ * request. Responses to earlier requests are sent first.
  */
 export function serveSocket(socket: Socket, options: InboundOptions, env: InboundEnv): InboundConnection {
-  const splitter = createFrameSplitter(options.frameBytesMax ?? frameBytesMaxDefault, frameMemory)
-  const counts = { requests: 0, bytesIn: 0, bytesOut: 0 }
-  const waiting = createWaitingFrames()
-  let isWritable = true
-
-  const reading = createReadControl(socket)
-  const pipeline = createReplySlots({
-    inFlightMax: options.inFlightMax ?? 64,
-    run: frame => options.dispatch(frame, connection),
-    answered: recycleFrame,
-    send(chunks) {
-      idle.active()
-      for (const chunk of chunks) counts.bytesOut += chunk.length
-      isWritable = socket.write(chunks, recycleReply)
+  const requests: InboundRequests = new InboundRequests(socket, {
+    frameBytesMax: options.frameBytesMax ?? frameBytesMaxDefault,
+    inFlightMax: options.inFlightMax ?? inFlightMaxDefault,
+    dispatch: frame => options.dispatch(frame, connection),
+    isClosed: () => connection.isClosed(),
+    onActivity: () => idleWatch.noteActivity(),
+    onFailure(error) {
+      const reason = toMessage(error)
+      reportClosing(reason, socket, options, env)
+      connection.closeAfterSending(reason)
+      idleWatch.startLinger()
     },
-    progressed: startWaitingFrames,
-    failed: closeAfterReplies,
   })
-  const idle = createIdleWatch(options.idleMs ?? idleMsDefault, env, pipeline.isIdle, () => connection.closeFor({ by: 'idle' }))
-  const cancelAuthTimeout = startAuthTimeout(socket, options, counts, env)
-  const finish = (reason: string) => pipeline.endAfterReplies(new Error(reason))
-  const connection = createConnection(socket, options, counts, { signedIn: cancelAuthTimeout, finish })
-
-  function receive(bytes: Uint8Array): void {
-    counts.bytesIn += bytes.length
-    if (pipeline.isEnding()) return
-    let invalidFrame: { readonly error: unknown } | undefined
-    try {
-      splitter.push(bytes, waiting.add)
-    } catch (error) {
-      invalidFrame = { error }
-    }
-    startWaitingFrames()
-    if (invalidFrame !== undefined) pipeline.endAfterReplies(invalidFrame.error)
-  }
-  function startWaitingFrames(): void {
-    // Responses between `hold` and `release` are sent in one write.
-    pipeline.hold()
-    for (let frame = waiting.first(); frame !== undefined; frame = waiting.first()) {
-      if (!isWritable || connection.isClosed() || !pipeline.mayStart(isProduce(frame))) break
-      waiting.dropFirst()
-      counts.requests++
-      idle.active()
-      pipeline.start(frame, isProduce(frame))
-    }
-    pipeline.release()
-    if (!connection.isClosed()) reading.keep(waiting.sizeBytes() <= readAheadBytesMax)
-  }
-  function closeAfterReplies(error: unknown): void {
-    if (connection.isClosed()) return
-    logClosing(toMessage(error), socket, options, env)
-    waiting.clear()
-    connection.endFor(toMessage(error))
-    idle.linger()
-  }
+  const idleWatch: IdleWatch = createIdleWatch(env, {
+    idleMs: options.idleMs ?? idleMsDefault,
+    isBusy: () => requests.hasRequestInProgress(),
+    close: () => connection.closeNow({ by: 'idle' }),
+  })
+  const cancelAuthTimeout = startAuthTimeout(socket, options, requests.counts, env)
+  const connection: ManagedConnection = createConnection(socket, options, requests.counts, {
+    signedIn: cancelAuthTimeout,
+    finish: reason => requests.failAfterResponses(new Error(reason)),
+  })
 
   socket.setHandlers({
+    // Received bytes are copied into frames at once, so the socket may reuse its read buffer.
     borrowsBytes: true,
-    data: receive,
-    drained() {
-      isWritable = true
-      startWaitingFrames()
-    },
+    data: bytes => requests.receive(bytes),
+    drained: () => requests.onSocketDrained(),
     closed() {
       connection.markClosed()
-      idle.stop()
+      idleWatch.stop()
       cancelAuthTimeout()
-      waiting.clear()
+      requests.dropWaiting()
       options.closed?.(connection)
     },
   })
@@ -208,59 +127,19 @@ function startAuthTimeout(socket: Socket, options: InboundOptions, counts: Conne
   if (signInMs === undefined) return () => {}
   return env.timers.after(signInMs, () => {
     const reason = `no sign-in within ${signInMs / 1000} s`
-    logClosing(reason, socket, options, env)
-    options.refused?.(reason, counts.bytesIn === 0)
+    reportClosing(reason, socket, options, env)
+    const isSilent = counts.bytesIn === 0
+    options.refused?.(reason, isSilent)
     socket.destroy()
   })
 }
 
-function logClosing(reason: string, socket: Socket, { listener, refused }: InboundOptions, env: InboundEnv): void {
-  if (reason === speaksTls || reason === speaksHttp) refused?.(reason, false)
+/** Logs why the broker is closing a connection. A client that uses the wrong protocol is also reported to `refused`. */
+function reportClosing(reason: string, socket: Socket, { listener, refused }: InboundOptions, env: InboundEnv): void {
+  const usesWrongProtocol = reason === speaksTls || reason === speaksHttp
+  const isSilent = false
+  if (usesWrongProtocol) refused?.(reason, isSilent)
   env.logger.write('info', 'connection.closing', { peer: socket.remoteAddress, listener, reason })
-}
-
-interface WaitingFrames {
-  add(frame: Uint8Array): void
-  first(): Uint8Array | undefined
-  dropFirst(): void
-  sizeBytes(): number
-  clear(): void
-}
-
-/** Counted for each frame in addition to its bytes, so that empty frames are limited too. */
-const frameOverheadBytes = 64
-
-function createWaitingFrames(): WaitingFrames {
-  const frames = new Fifo<Uint8Array>()
-  let sizeBytes = 0
-  return {
-    add(frame) {
-      frames.push(frame)
-      sizeBytes += frame.length + frameOverheadBytes
-    },
-    first: () => frames.first(),
-    dropFirst() {
-      sizeBytes -= (frames.shift()?.length ?? 0) + frameOverheadBytes
-    },
-    sizeBytes: () => sizeBytes,
-    clear() {
-      frames.clear()
-      sizeBytes = 0
-    },
-  }
-}
-
-/** `keep(true)` keeps reading from the socket, and `keep(false)` pauses it. Nothing happens if it is in that state already. */
-function createReadControl(socket: Socket): { keep(isWanted: boolean): void } {
-  let isPaused = false
-  return {
-    keep(isWanted) {
-      if (isWanted === !isPaused) return
-      isPaused = !isWanted
-      if (isPaused) socket.pause()
-      else socket.resume()
-    },
-  }
 }
 
 interface ConnectionCallbacks {
@@ -270,10 +149,9 @@ interface ConnectionCallbacks {
 
 /** A connection, with the methods that only this file uses. */
 interface ManagedConnection extends InboundConnection {
-  /** Closes the connection after everything written so far has been sent. Listeners get only the first reason to close. */
-  endFor(reason: string): void
-  /** Closes the connection at once. */
-  closeFor(cause: ConnectionEnd): void
+  /** Closes the connection after everything written so far has been sent. */
+  closeAfterSending(reason: string): void
+  closeNow(cause: ConnectionEnd): void
   /** Call this when the socket has closed. It notifies the listeners. */
   markClosed(): void
 }
@@ -285,12 +163,13 @@ function createConnection(
   callbacks: ConnectionCallbacks,
 ): ManagedConnection {
   let isClosed = false
+  // The broker's first reason to close the connection. If there is none, the client has closed it.
   let end: ConnectionEnd | undefined
   const listeners: ((end: ConnectionEnd) => void)[] = []
   const notifyListeners = () => {
     for (const listener of listeners.splice(0)) listener(end ?? { by: 'client' })
   }
-  const closeFor = (cause: ConnectionEnd) => {
+  const closeNow = (cause: ConnectionEnd) => {
     end ??= cause
     socket.destroy()
   }
@@ -318,9 +197,9 @@ function createConnection(
     finish: callbacks.finish,
     isClosed: () => isClosed,
     counts: () => counts,
-    close: () => closeFor({ by: 'broker', reason: 'the listener has closed it' }),
-    closeFor,
-    endFor(reason) {
+    close: () => closeNow({ by: 'broker', reason: 'the listener has closed it' }),
+    closeNow,
+    closeAfterSending(reason) {
       end ??= { by: 'broker', reason }
       socket.end()
     },

@@ -36,7 +36,7 @@ export interface ConnectionOptions {
 
 interface CallOptions {
   readonly timeoutMs?: number
-  /** Replaces the connection's own client id. */
+  /** Replaces the connection's own client id. Null sends the request without a client id. */
   readonly clientId?: string | null
   /** Puts the request at the front of the queue, and sends it even while the queue is paused, as it is during re-authentication. */
   readonly isUrgent?: boolean
@@ -109,19 +109,21 @@ export async function openConnection(
 const inFlightMaxDefault = 5
 const waitingMaxDefault = 10_000
 
+/** Connects the socket to a request queue. However the connection ends, the queue rejects its pending calls. */
 function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptions, env: Pick<Env, 'timers'>): Link {
   // The splitter cuts the byte stream into response frames. The borrowing splitter leaves them in the socket's buffer, without a copy.
   const createSplitter = options.lendsBytes === true ? createBorrowingSplitter : createFrameSplitter
   const splitter = createSplitter(options.frameBytesMax ?? frameBytesMaxDefault)
   const address = `${endpoint.host}:${endpoint.port}`
-  let failure: Error | undefined
+  // The first reason for which this side has given up on the connection. It takes precedence over the socket's own error.
+  let giveUpReason: Error | undefined
   let resolveClosed: (reason: Error | undefined) => void = () => {}
   const closed = new Promise<Error | undefined>(resolve => (resolveClosed = resolve))
   const limits = { inFlightMax: options.inFlightMax ?? inFlightMaxDefault, waitingMax: options.waitingMax ?? waitingMaxDefault }
   const queue: RequestQueue = createRequestQueue(socket, limits, env.timers, giveUp)
 
   function giveUp(reason: Error): void {
-    failure ??= reason
+    giveUpReason ??= reason
     socket.destroy()
     queue.rejectAll(new ConnectionLost(`${address}: ${reason.message}`, { cause: reason }))
   }
@@ -136,7 +138,7 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
     },
     drained: () => queue.drained(),
     closed(error?: NetworkError) {
-      const cause = failure ?? error
+      const cause = giveUpReason ?? error
       queue.rejectAll(new ConnectionLost(`${address}: ${cause?.message ?? 'closed'}`, { cause }))
       resolveClosed(cause)
     },
@@ -169,41 +171,44 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
   }
 }
 
-/**
- * As in Kafka's clients, a SASL session is renewed after 85 to 95% of its lifetime. That is early enough for a slow network, and
- * the jitter keeps connections from renewing all at once.
- */
-const renewalFraction = 0.85
-const renewalJitter = 0.1
-/** Brokers refuse a second authentication within a second. */
-const renewalDelayMsMin = 1_050
-
 /** Authenticates, and does so again whenever the session is about to end (KIP-368). Requests wait meanwhile, and none is lost. */
 export async function openSession(
   connection: Parameters<typeof authenticate>[0] & Pick<Link, 'endpoint' | 'closed' | 'giveUp'>,
   credentials: SaslCredentials,
   env: Pick<Env, 'random' | 'digest' | 'timers'>,
 ): Promise<void> {
+  const { endpoint } = connection
   let cancelRenewal: CancelTimer | undefined
-  const scheduleRenewal = (lifetimeMs: number): void => {
-    const delayMs = Math.max(lifetimeMs * (renewalFraction + renewalJitter * env.random.fraction()), renewalDelayMsMin)
-    // A lifetime of 0 means that the session never expires.
+  void connection.closed.then(() => cancelRenewal?.())
+  const firstExchange = await prepareSaslExchange(credentials, endpoint, env)
+  scheduleRenewal(await authenticate(connection, credentials.mechanism, firstExchange))
+
+  /** `lifetimeMs` is the session lifetime that `authenticate` has returned. It is 0 if the session never expires. */
+  function scheduleRenewal(lifetimeMs: number): void {
+    const delayMs = chooseRenewalDelayMs(lifetimeMs, env.random.fraction())
     if (lifetimeMs > 0) cancelRenewal = env.timers.after(delayMs, () => void renew())
   }
   async function renew(): Promise<void> {
     // Preparing the SASL exchange fails if no new token can be obtained. The current session then runs until it expires, and the next
     // connection reports the error.
-    const exchange = await prepareSaslExchange(credentials, connection.endpoint, env).catch(() => undefined)
+    const exchange = await prepareSaslExchange(credentials, endpoint, env).catch(() => undefined)
     if (exchange === undefined) return
     try {
-      const lifetimeMs = await authenticate(connection, credentials.mechanism, exchange)
-      scheduleRenewal(lifetimeMs)
+      scheduleRenewal(await authenticate(connection, credentials.mechanism, exchange))
     } catch (error) {
       connection.giveUp(error as Error)
     }
   }
-  void connection.closed.then(() => cancelRenewal?.())
-  const firstExchange = await prepareSaslExchange(credentials, connection.endpoint, env)
-  const firstLifetimeMs = await authenticate(connection, credentials.mechanism, firstExchange)
-  scheduleRenewal(firstLifetimeMs)
 }
+
+/**
+ * As in Kafka's clients, a SASL session is renewed after 85 to 95% of its lifetime. That is early enough for a slow network, and
+ * the jitter keeps connections from renewing all at once.
+ */
+const renewalFraction = 0.85
+const renewalJitter = 0.1
+/** Brokers reject a second authentication within a second. */
+const renewalDelayMsMin = 1_050
+
+const chooseRenewalDelayMs = (lifetimeMs: number, randomFraction: number): number =>
+  Math.max(lifetimeMs * (renewalFraction + renewalJitter * randomFraction), renewalDelayMsMin)

@@ -5,7 +5,8 @@ import type { CancelTimer, Timers } from '../env/clock.ts'
 import type { Socket } from '../env/network.ts'
 import { correlationIdOf } from '../protocol/frames.ts'
 import { WireFormatError } from '../base/bytes/wire-format-error.ts'
-import { ConnectionBusy, ConnectionLost, RequestTimeout } from './connection-errors.ts'
+import { ConnectionBusy, type ConnectionLost } from './connection-errors.ts'
+import { startRequestTimeout } from './request-timeout.ts'
 
 /** Gets the size of a request, and of each piece of its response as it arrives. */
 export type OnBytes = (bytes: number, direction: 'sent' | 'received') => void
@@ -14,7 +15,7 @@ interface PendingRequest<T> {
   readonly timeoutMs: number
   /** The request's name in errors. */
   label(): string
-  /** Goes before all waiting requests, and is sent even while the queue is held. */
+  /** Goes before all waiting requests, and is sent even beyond the in-flight limit, or while `hold` has paused the queue. */
   readonly isUrgent?: boolean
   readonly onBytes?: OnBytes | undefined
   /** Restarts the timeout as long as data keeps arriving on the connection. */
@@ -37,6 +38,7 @@ export interface RequestQueue {
   /** Pauses all requests that are not urgent, for example during re-authentication. Returns a function that resumes them. */
   hold(): () => void
   isOpen(): boolean
+  /** Closes the queue, and rejects all requests that are in flight or waiting. */
   rejectAll(reason: ConnectionLost): void
 }
 
@@ -61,95 +63,134 @@ interface ExpectedReply {
   readonly onBytes: PendingRequest<unknown>['onBytes']
 }
 
-/** The totals of a connection. */
-interface Received {
-  readonly bytes: number
-  readonly responses: number
-}
-
-/**
- * The lowest receive rate that restarts a timeout, so that a trickle of bytes cannot keep a request waiting forever. It is low because
- * many connections may share one slow network link.
- */
-const progressBytesPerMs = 0.25
-
 /** Correlation ids are non-negative int32 values, and wrap around to 0. */
 const correlationIdCount = 2 ** 31
 
-/** Closes the connection: a response is overdue, or a frame is not a valid response. */
+/** Closes the connection. The queue calls it when a response is overdue. */
 type Disconnect = (reason: Error) => void
 
 export function createRequestQueue(socket: Socket, limits: Limits, timers: Timers, disconnect: Disconnect): RequestQueue {
-  const inFlight: Entry[] = []
-  let waitingEntries: Entry[] = []
-  let requestCount = 0
-  let isWritable = true
-  let isHeld = false
-  let closeReason: ConnectionLost | undefined
-  const receivedTotals = { bytes: 0, responses: 0 }
+  return new SocketRequestQueue(socket, limits, timers, disconnect)
+}
+
+class SocketRequestQueue implements RequestQueue {
+  readonly #socket: Socket
+  readonly #limits: Limits
+  readonly #timers: Timers
+  readonly #disconnect: Disconnect
+  /** The requests that were sent and await their responses, oldest first. */
+  readonly #inFlight: Entry[] = []
+  /** The requests that have not been sent yet. */
+  #waiting: Entry[] = []
+  #requestCount = 0
+  /** The totals of the connection, which tell a timeout whether data is still arriving. */
+  readonly #received = { bytes: 0, responses: 0 }
+  /** False while the socket's write buffer is full. */
+  #isWritable = true
+  #isHeld = false
+  #closeReason: ConnectionLost | undefined
+
+  constructor(socket: Socket, limits: Limits, timers: Timers, disconnect: Disconnect) {
+    this.#socket = socket
+    this.#limits = limits
+    this.#timers = timers
+    this.#disconnect = disconnect
+  }
+
+  call<T>(request: PendingRequest<T>): Promise<T> {
+    return new Promise<T>((resolve, reject) => {
+      const entry = encodeEntry(this.#reserveCorrelationId(), request)
+      const cancelTimer = startRequestTimeout(this.#timers, request, this.#received, error => {
+        reject(error)
+        // Later responses would have to wait behind the overdue one, so the connection is of no more use.
+        this.#disconnect(error)
+      })
+      const complete = (frame: Uint8Array): void => resolve(request.decode(frame))
+      entry.expectedReply = { complete, reject, cancelTimer, onBytes: request.onBytes }
+      this.#enqueue(entry)
+    })
+  }
+
+  send(encode: PendingRequest<unknown>['encode']): void {
+    this.#enqueue(encodeEntry(this.#reserveCorrelationId(), { encode }))
+  }
+
+  noteReceived(bytes: number): void {
+    this.#received.bytes += bytes
+    this.#inFlight[0]?.expectedReply?.onBytes?.(bytes, 'received')
+  }
+
+  /** If the frame is invalid, the oldest request stays in flight, so that `rejectAll` rejects it. */
+  readonly handleResponse = (frame: Uint8Array): void => {
+    const oldest = this.#inFlight[0]
+    const correlationId = correlationIdOf(frame)
+    if (oldest === undefined || oldest.correlationId !== correlationId)
+      throw new WireFormatError(`a response to request ${correlationId} instead of ${oldest?.correlationId ?? 'none'}`)
+    oldest.expectedReply?.complete(frame)
+    oldest.expectedReply?.cancelTimer()
+    this.#inFlight.shift()
+    this.#received.responses += 1
+    this.#sendWaiting()
+  }
+
+  drained(): void {
+    this.#isWritable = true
+    this.#sendWaiting()
+  }
+
+  hold(): () => void {
+    this.#isHeld = true
+    return () => {
+      this.#isHeld = false
+      this.#sendWaiting()
+    }
+  }
+
+  isOpen(): boolean {
+    return this.#closeReason === undefined
+  }
+
+  rejectAll(reason: ConnectionLost): void {
+    this.#closeReason ??= reason
+    const entries = [...this.#inFlight.splice(0), ...this.#waiting.splice(0)]
+    for (const { expectedReply } of entries) {
+      expectedReply?.cancelTimer()
+      expectedReply?.reject(reason)
+    }
+  }
 
   /** Throws if the queue cannot accept another request. */
-  function reserveCorrelationId(): number {
-    if (closeReason !== undefined) throw closeReason
-    if (waitingEntries.length >= limits.waitingMax) throw new ConnectionBusy(`${waitingEntries.length} calls are already waiting`)
-    return requestCount++ % correlationIdCount
-  }
-  function enqueue(entry: Entry): void {
-    if (waitingEntries.length === 0 && maySend(entry)) return sendNow(entry)
-    if (entry.isUrgent) waitingEntries.unshift(entry)
-    else waitingEntries.push(entry)
-    sendWaiting()
-  }
-  const acceptsNonUrgent = (): boolean => !isHeld && inFlight.length < limits.inFlightMax
-  const maySend = (entry: Entry): boolean => isWritable && closeReason === undefined && (entry.isUrgent || acceptsNonUrgent())
-  function sendNow(entry: Entry): void {
-    if (entry.expectedReply !== undefined) inFlight.push(entry)
-    isWritable = socket.write(entry.chunks)
-  }
-  function sendWaiting(): void {
-    let count = 0
-    while (count < waitingEntries.length && maySend(waitingEntries[count] as Entry)) {
-      sendNow(waitingEntries[count] as Entry)
-      count += 1
-    }
-    if (count > 0) waitingEntries = waitingEntries.slice(count)
+  #reserveCorrelationId(): number {
+    if (this.#closeReason !== undefined) throw this.#closeReason
+    if (this.#waiting.length >= this.#limits.waitingMax)
+      throw new ConnectionBusy(`${this.#waiting.length} calls are already waiting`)
+    return this.#requestCount++ % correlationIdCount
   }
 
-  return {
-    call: request =>
-      new Promise((resolve, reject) => {
-        const entry = encodeEntry(reserveCorrelationId(), request)
-        const cancelTimer = startTimeout(timers, request, receivedTotals, reject, disconnect)
-        const complete = (frame: Uint8Array) => resolve(request.decode(frame))
-        entry.expectedReply = { complete, reject, cancelTimer, onBytes: request.onBytes }
-        enqueue(entry)
-      }),
-    send: encode => enqueue(encodeEntry(reserveCorrelationId(), { encode })),
-    handleResponse(frame) {
-      completeOldest(inFlight, frame)
-      receivedTotals.responses += 1
-      sendWaiting()
-    },
-    noteReceived(bytes) {
-      receivedTotals.bytes += bytes
-      inFlight[0]?.expectedReply?.onBytes?.(bytes, 'received')
-    },
-    drained() {
-      isWritable = true
-      sendWaiting()
-    },
-    hold() {
-      isHeld = true
-      return () => {
-        isHeld = false
-        sendWaiting()
-      }
-    },
-    isOpen: () => closeReason === undefined,
-    rejectAll(reason) {
-      closeReason ??= reason
-      rejectEntries([...inFlight.splice(0), ...waitingEntries.splice(0)], reason)
-    },
+  #enqueue(entry: Entry): void {
+    if (this.#waiting.length === 0 && this.#maySend(entry)) return this.#sendNow(entry)
+    if (entry.isUrgent) this.#waiting.unshift(entry)
+    else this.#waiting.push(entry)
+    this.#sendWaiting()
+  }
+
+  #maySend(entry: Entry): boolean {
+    if (!this.#isWritable || !this.isOpen()) return false
+    return entry.isUrgent || (!this.#isHeld && this.#inFlight.length < this.#limits.inFlightMax)
+  }
+
+  #sendNow(entry: Entry): void {
+    if (entry.expectedReply !== undefined) this.#inFlight.push(entry)
+    this.#isWritable = this.#socket.write(entry.chunks)
+  }
+
+  #sendWaiting(): void {
+    let sentCount = 0
+    while (sentCount < this.#waiting.length && this.#maySend(this.#waiting[sentCount] as Entry)) {
+      this.#sendNow(this.#waiting[sentCount] as Entry)
+      sentCount += 1
+    }
+    if (sentCount > 0) this.#waiting = this.#waiting.slice(sentCount)
   }
 }
 
@@ -160,54 +201,4 @@ function encodeEntry(correlationId: number, request: Pick<PendingRequest<unknown
     'sent',
   )
   return { correlationId, chunks, isUrgent: request.isUrgent ?? false, expectedReply: undefined }
-}
-
-/** Resolves the oldest request with this frame. If the frame is invalid, it throws, and leaves the entry for `rejectAll`. */
-function completeOldest(inFlight: Entry[], frame: Uint8Array): void {
-  const entry = inFlight[0]
-  checkCorrelation(entry, correlationIdOf(frame))
-  entry?.expectedReply?.complete(frame)
-  entry?.expectedReply?.cancelTimer()
-  inFlight.shift()
-}
-
-/** On a timeout, rejects the request and closes the connection, because later responses would have to wait behind this one. */
-function startTimeout(
-  timers: Timers,
-  request: PendingRequest<unknown>,
-  receivedTotals: Received,
-  reject: (reason: Error) => void,
-  disconnect: Disconnect,
-): CancelTimer {
-  let receivedAtStart = { ...receivedTotals }
-  let cancel = timers.after(request.timeoutMs, expire)
-  function expire(): void {
-    // Responses to earlier requests count as progress too, because on a slow broker they can take longer than this request's timeout.
-    const hasOtherResponses = receivedTotals.responses > receivedAtStart.responses
-    const isArriving = receivedTotals.bytes - receivedAtStart.bytes >= progressBytesPerMs * request.timeoutMs
-    if (request.waitsWhileReceiving === true && (hasOtherResponses || isArriving)) {
-      receivedAtStart = { ...receivedTotals }
-      cancel = timers.after(request.timeoutMs, expire)
-      return
-    }
-    const error = createTimeoutError(request)
-    reject(error)
-    disconnect(error)
-  }
-  return () => cancel()
-}
-
-function rejectEntries(entries: readonly Entry[], reason: ConnectionLost): void {
-  for (const { expectedReply } of entries) {
-    expectedReply?.cancelTimer()
-    expectedReply?.reject(reason)
-  }
-}
-
-const createTimeoutError = ({ label, timeoutMs }: PendingRequest<unknown>): RequestTimeout =>
-  new RequestTimeout(`${label()}: no answer within ${Math.round(timeoutMs)} ms`)
-
-function checkCorrelation(entry: Entry | undefined, correlationId: number): void {
-  if (entry?.correlationId === correlationId) return
-  throw new WireFormatError(`a response to request ${correlationId} instead of ${entry?.correlationId ?? 'none'}`)
 }

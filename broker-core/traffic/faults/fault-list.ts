@@ -58,10 +58,12 @@ interface FaultListOptions {
 }
 
 interface Entry {
+  /** The fault with its id, and the state that it shares with the threads that apply it. An ended entry keeps it too. */
   readonly active: ActiveFault
+  /** On the wall clock. */
   readonly startedAtMs: number
-  /** When the fault expires, on the monotonic clock. Undefined until it is in effect everywhere, since its duration counts from then. */
-  endsMs?: number
+  /** When the fault expires. Undefined until it is in effect everywhere, since its duration counts from then. */
+  monotonicEndMs?: number
   ended: FaultStatus['ended']
   warning?: string | undefined
 }
@@ -77,7 +79,8 @@ const pollIntervalMs = 50
 export class FaultList implements Faults {
   readonly #options: FaultListOptions
   readonly #listeners = new Set<(changed: FaultStatus) => void>()
-  readonly #undoing = new Set<Promise<void>>()
+  /** The calls of `options.end` that have not finished yet. */
+  readonly #pendingUndos = new Set<Promise<void>>()
   #entries: Entry[] = []
   #lastId = 0
   #cancelPoll: CancelTimer | undefined
@@ -95,14 +98,15 @@ export class FaultList implements Faults {
     const entry: Entry = { ...this.#createEntry(fault), warning }
     this.#entries.push(entry)
     this.#notify(entry)
-    this.#endExpired()
+    // Starts the polling, if this is the only active fault.
+    this.#poll()
     try {
       await Promise.all([this.#options.begin(entry.active, this.active()), this.#matchKnownClients(entry)])
     } catch (error) {
       await this.remove(entry.active.id)
       throw error
     }
-    entry.endsMs = this.#options.clock.monotonicMs() + faultDurationMs(entry.active.fault)
+    entry.monotonicEndMs = this.#options.clock.monotonicMs() + faultDurationMs(entry.active.fault)
     return this.#toStatus(entry)
   }
 
@@ -111,7 +115,7 @@ export class FaultList implements Faults {
   }
 
   list(): FaultStatus[] {
-    this.#endExpired()
+    this.#poll()
     return this.#entries.map(entry => this.#toStatus(entry))
   }
 
@@ -133,7 +137,10 @@ export class FaultList implements Faults {
     return this.#entries.filter(entry => entry.ended === null)
   }
 
-  /** Adds a warning to the entry if no known client matches it, and tells a fault with `group` the client ids of that group. */
+  /**
+   * Adds a warning to the entry if no known client matches it. A fault with `group` also gets the client ids of the group's members,
+   * because Produce and Fetch requests do not name their group.
+   */
   async #matchKnownClients(entry: Entry): Promise<void> {
     const { fault } = entry.active
     if (!selectsClients(fault)) return
@@ -149,59 +156,65 @@ export class FaultList implements Faults {
     if (others.length >= activeMax) throw new FaultRefused(`${activeMax} faults are already active: remove some first`)
     admit(fault, others)
     this.#lastId += 1
+    // The cells hold the state that threads share, such as the hit count.
     const active = { id: this.#lastId, fault, cells: new Int32Array(memory(faultCellsBytes(fault))) }
     return { active, startedAtMs: clock.nowMs(), ended: null }
   }
 
   async #removeAll(entries: readonly Entry[]): Promise<void> {
-    this.#endExpired()
-    // Marking a fault as over releases the requests that it is still delaying, even if it has already ended by its count.
+    // A fault that has just run out is reported as such, and not as removed.
+    this.#poll()
+    // Release the requests that each fault is still delaying, even if the fault has already ended by its count.
     for (const entry of entries) markOver(entry.active)
     for (const entry of entries) this.#end(entry, 'removal')
-    this.#endExpired()
-    await Promise.all(this.#undoing)
+    // Polling stops here if no fault is left.
+    this.#poll()
+    await Promise.all(this.#pendingUndos)
   }
 
-  /** Ends the faults whose count or duration is used up, and schedules the next check while any fault is active. */
-  #endExpired(): void {
+  /** Ends the faults whose count or duration is used up, and schedules the next poll while any fault is active. */
+  #poll(): void {
     const { clock, timers } = this.#options
     for (const entry of this.#activeEntries()) {
       if (countHits(entry.active) === entry.active.fault.count) this.#end(entry, 'count')
-      else if (clock.monotonicMs() >= (entry.endsMs ?? Number.POSITIVE_INFINITY) || isOverdueByWallClock(entry, clock.nowMs()))
-        this.#end(entry, 'time')
+      else if (hasExpired(entry, clock)) this.#end(entry, 'time')
     }
     this.#cancelPoll?.()
-    this.#cancelPoll = this.#activeEntries().length === 0 ? undefined : timers.after(pollIntervalMs, () => this.#endExpired())
+    this.#cancelPoll = this.#activeEntries().length === 0 ? undefined : timers.after(pollIntervalMs, () => this.#poll())
   }
 
   #end(entry: Entry, by: 'time' | 'count' | 'removal'): void {
     if (entry.ended !== null) return
     entry.ended = { atMs: this.#options.clock.nowMs(), by }
-    // A fault that has used up its count keeps delaying the requests that it has already hit.
+    // `markOver` releases the requests that the fault is delaying. A fault that has used up its count must keep delaying them.
     if (by !== 'count') markOver(entry.active)
-    const otherEnded = this.#entries.filter(other => other.ended !== null && other !== entry)
-    // Keep this entry and the newest `endedMax - 1` others.
-    const evicted = otherEnded.slice(0, 1 - endedMax)
-    for (const { active } of evicted) markOver(active)
-    this.#entries = this.#entries.filter(other => !evicted.includes(other))
+    this.#dropOldestEnded(entry)
     const undoing = Promise.resolve(this.#options.end(entry.active, this.active()))
-    this.#undoing.add(undoing)
-    void undoing.then(() => this.#undoing.delete(undoing))
+    this.#pendingUndos.add(undoing)
+    void undoing.then(() => this.#pendingUndos.delete(undoing))
     this.#notify(entry)
+  }
+
+  /** Keeps at most `endedMax` ended faults. The one that has just ended is always kept, even if it is the oldest. */
+  #dropOldestEnded(justEnded: Entry): void {
+    const otherEnded = this.#entries.filter(entry => entry.ended !== null && entry !== justEnded)
+    const excessCount = Math.max(0, otherEnded.length + 1 - endedMax)
+    const dropped = otherEnded.slice(0, excessCount)
+    for (const { active } of dropped) markOver(active)
+    this.#entries = this.#entries.filter(entry => !dropped.includes(entry))
   }
 
   #notify(entry: Entry): void {
     for (const listener of [...this.#listeners]) listener(this.#toStatus(entry))
   }
 
-  #toStatus({ active, startedAtMs, endsMs, ended, warning }: Entry): FaultStatus {
+  #toStatus({ active, startedAtMs, monotonicEndMs, ended, warning }: Entry): FaultStatus {
     const { id, fault } = active
-    const isState =
-      isSecurityFault(fault) || (fault.cut ?? fault.pause ?? fault.kill ?? fault.stop ?? fault.coordinator) !== undefined
-    const untilEndMs = endsMs === undefined ? faultDurationMs(fault) : endsMs - this.#options.clock.monotonicMs()
+    const untilEndMs = monotonicEndMs === undefined ? faultDurationMs(fault) : monotonicEndMs - this.#options.clock.monotonicMs()
     const leftMs = ended === null ? Math.max(0, Math.round(untilEndMs)) : 0
-    const hits = isState ? null : countHits(active)
+    const hits = isStateFault(fault) ? null : countHits(active)
     const status = { id, fault, sentence: describeFault(fault), startedAtMs, hits, leftMs, ended }
+    // The first hit shows that the fault works, so its warning is no longer shown.
     return warning !== undefined && hits === 0 ? { ...status, warning } : status
   }
 }
@@ -211,6 +224,14 @@ export const joinWarnings = (...warnings: readonly (string | undefined)[]): stri
 
 const selectsClients = ({ client, group }: Fault): boolean => client !== undefined || group !== undefined
 
-/** The monotonic clock stops while the computer is asleep, so a fault also expires once the wall clock is a minute past its end. */
-const isOverdueByWallClock = ({ startedAtMs, active }: Entry, nowMs: number): boolean =>
-  nowMs > startedAtMs + faultDurationMs(active.fault) + 60_000
+/** Whether the fault is a state of the cluster, which has no hits to count. */
+const isStateFault = (fault: Fault): boolean =>
+  isSecurityFault(fault) || (fault.cut ?? fault.pause ?? fault.kill ?? fault.stop ?? fault.coordinator) !== undefined
+
+/** The monotonic clock stops while the computer is asleep, so a fault also expires once the wall clock is this far past its end. */
+const wallClockGraceMs = 60_000
+
+function hasExpired({ active, startedAtMs, monotonicEndMs }: Entry, clock: Clock): boolean {
+  if (monotonicEndMs !== undefined && clock.monotonicMs() >= monotonicEndMs) return true
+  return clock.nowMs() > startedAtMs + faultDurationMs(active.fault) + wallClockGraceMs
+}

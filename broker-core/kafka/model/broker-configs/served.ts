@@ -16,6 +16,7 @@ import {
 } from './entry.ts'
 
 export const servedConfigs: BrokerConfigs = {
+  // Identity, listeners, the controller quorum and directories.
   'node.id': fixed('int', null, { min: 0 }),
   'broker.id': fixed('int', '-1'),
   'broker.rack': fixed('string', null),
@@ -42,6 +43,7 @@ export const servedConfigs: BrokerConfigs = {
   'metadata.log.dir': fixed('string', null),
   'cordoned.log.dirs': perBroker('list', ''),
 
+  // Topics and leader elections.
   'num.partitions': fixed('int', '1', { min: 1 }),
   'default.replication.factor': fixed('int', '1'),
   'auto.create.topics.enable': fixed('boolean', 'true'),
@@ -52,6 +54,7 @@ export const servedConfigs: BrokerConfigs = {
   'unclean.leader.election.enable': topicDefault('unclean.leader.election.enable'),
   'min.insync.replicas': topicDefault('min.insync.replicas'),
 
+  // Logs.
   'message.max.bytes': topicDefault('max.message.bytes'),
   'max.decompressed.message.bytes': topicDefault('max.decompressed.message.bytes'),
   'compression.type': topicDefault('compression.type'),
@@ -89,6 +92,7 @@ export const servedConfigs: BrokerConfigs = {
   'log.message.timestamp.before.max.ms': topicDefault('message.timestamp.before.max.ms'),
   'log.message.timestamp.after.max.ms': topicDefault('message.timestamp.after.max.ms'),
 
+  // Replication and fetching.
   'replica.lag.time.max.ms': fixed('long', '30000'),
   'replica.fetch.wait.max.ms': fixed('int', '500'),
   'replica.fetch.min.bytes': fixed('int', '1'),
@@ -105,11 +109,13 @@ export const servedConfigs: BrokerConfigs = {
   'max.incremental.fetch.session.cache.slots': fixed('int', '1000', { min: 0 }),
   'max.request.partition.size.limit': fixed('int', '2000', { min: 1 }),
 
+  // Requests to the controller.
   'broker.heartbeat.interval.ms': fixed('int', '2000'),
   'broker.session.timeout.ms': fixed('int', '9000'),
   'initial.broker.registration.timeout.ms': fixed('int', '60000'),
   'request.timeout.ms': fixed('int', '30000'),
 
+  // Client connections.
   'socket.request.max.bytes': fixed('int', '104857600', { min: 1 }),
   'connections.max.idle.ms': fixed('long', '600000'),
   'max.connections': dynamic('int', '2147483647', { min: 0 }),
@@ -117,6 +123,7 @@ export const servedConfigs: BrokerConfigs = {
   'max.connections.per.ip.overrides': dynamic('string', ''),
   'max.connection.creation.rate': dynamic('int', '2147483647', { min: 0 }),
 
+  // Idempotent producers and transactions.
   'producer.id.expiration.ms': dynamic('int', '86400000', { min: 1 }),
   'producer.id.expiration.check.interval.ms': hidden(fixed('int', '600000', { min: 1 })),
   'transaction.max.timeout.ms': fixed('int', '900000', { min: 1 }),
@@ -128,6 +135,8 @@ export const servedConfigs: BrokerConfigs = {
   'transaction.state.log.replication.factor': fixed('short', '3', { min: 1 }),
   'transaction.state.log.min.isr': fixed('int', '2', { min: 1 }),
   'transaction.state.log.segment.bytes': fixed('int', '104857600', { min: 1 }),
+
+  // Consumer groups and their offsets.
   'offsets.topic.num.partitions': fixed('int', '50', { min: 1 }),
   'offsets.topic.replication.factor': fixed('short', '3', { min: 1 }),
   'offsets.topic.segment.bytes': fixed('int', '104857600', { min: 1 }),
@@ -159,6 +168,7 @@ export const servedConfigs: BrokerConfigs = {
     anyCase('disabled', 'downgrade', 'upgrade', 'bidirectional'),
   ),
 
+  // Streams groups.
   'group.streams.acceptable.recovery.lag': hidden(fixed('long', '10000', { min: 0 })),
   'group.streams.assignment.interval.ms': dynamic('int', '1000', { min: 0 }),
   'group.streams.heartbeat.interval.ms': fixed('int', '5000', { min: 1 }),
@@ -177,6 +187,7 @@ export const servedConfigs: BrokerConfigs = {
   'group.streams.session.timeout.ms': fixed('int', '45000', { min: 1 }),
   'group.streams.task.offset.interval.ms': hidden(fixed('int', '60000', { min: 1 })),
 
+  // Share groups.
   'group.share.assignment.interval.ms': dynamic('int', '1000', { min: 0 }),
   'group.share.delivery.count.limit': fixed('int', '5', { min: 2, max: 10 }),
   'group.share.heartbeat.interval.ms': fixed('int', '5000', { min: 1 }),
@@ -207,6 +218,7 @@ export const servedConfigs: BrokerConfigs = {
   'errors.deadletterqueue.auto.create.topics.enable': dynamic('boolean', 'false'),
   'errors.deadletterqueue.topic.name.prefix': dynamic('string', 'dlq.'),
 
+  // Quotas.
   'alter.log.dirs.replication.quota.window.num': fixed('int', '11', { min: 1 }),
   'alter.log.dirs.replication.quota.window.size.seconds': fixed('int', '1', { min: 1 }),
   'controller.quota.window.num': fixed('int', '11', { min: 1 }),

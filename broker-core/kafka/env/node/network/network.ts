@@ -1,37 +1,29 @@
-// Implements `Network` with Node's TCP and TLS sockets.
-// Node normally allocates a buffer for every read. To avoid that, a socket can *lend* its bytes: it reads into a reused buffer, so the
-// bytes are valid only until the data handler returns (`until-returned`), or until the connection's next read (`until-next`).
+// Implements `Network` with Node's TCP and TLS sockets. This file establishes connections: it listens, connects and completes TLS
+// handshakes. The `wrap…` functions then turn Node's connected socket into our own `Socket`.
 import * as net from 'node:net'
-import {
-  ipOf,
-  NetworkError,
-  type Endpoint,
-  type LendsBytes,
-  type Network,
-  type Socket,
-  type SocketHandlers,
-  type TlsOptions,
-} from '../../network.ts'
+import type { TLSSocket } from 'node:tls'
+import { ipOf, NetworkError, type Endpoint, type Network, type Socket, type TlsOptions } from '../../network.ts'
 import { addressTrials as addressFallbackOptions, noteAnswer as rememberWorkingAddress } from './host-addresses.ts'
+import { createLentReads, type LentReads, wrapAcceptedSocket, wrapAcceptedTlsSocket } from './lent-reads.ts'
 import { ipv6Loopback, listen, loopback } from './listen.ts'
 import { networkError } from './network-error.ts'
-import { reset, writeDirectly, writeToStream } from './socket-writes.ts'
+import { socketHighWaterBytes, wrapNodeSocket } from './node-socket.ts'
 import { namesToAskFor, startTls, type TlsAttempt } from '../security/tls-connect.ts'
 import { subjectText } from '../certificates/subject.ts'
 import { tlsServer } from '../security/tls-listen.ts'
 
+const socketOptions = {
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: 30_000,
+  highWaterMark: socketHighWaterBytes,
+} as const
+
 export const nodeNetwork: Network = {
   async listen({ host, port }, onSocket, tls) {
     const accept = host === loopback ? (socket: Socket) => onSocket(asIpv4Client(socket)) : onSocket
-    const secureServer =
-      tls === undefined
-        ? undefined
-        : tlsServer(tls, socketOptions, socket => {
-            const certificate = socket.getPeerX509Certificate()
-            // The server name (SNI) and the address that the client has connected to.
-            const dialled = { serverName: socket.servername || undefined, localAddress: socket.localAddress ?? '' }
-            accept({ ...wrapAcceptedTlsSocket(socket), dialled, peerSubject: certificate && subjectText(certificate) })
-          })
+    const secureServer = tls === undefined ? undefined : tlsServer(tls, socketOptions, socket => accept(wrapTlsClient(socket)))
+    // `wrapAcceptedSocket` needs a plain socket that has not started to read.
     const options = { ...socketOptions, pauseOnConnect: secureServer === undefined }
     const server = secureServer?.server ?? net.createServer(options, socket => accept(wrapAcceptedSocket(socket)))
     const listener = await listen(server, host, port, options).catch((error: unknown) => {
@@ -39,29 +31,48 @@ export const nodeNetwork: Network = {
     })
     return secureServer === undefined ? listener : { ...listener, renew: secureServer.renew }
   },
+  // `advertised` is the broker's own address, which its certificate must match. It differs from `endpoint` if the address is mapped.
   async connect(endpoint, { timeoutMs, tls, lendsBytes, advertised = endpoint }) {
     if (tls !== undefined)
       return await connectTls(advertised, tls, timeoutMs, () =>
         Promise.resolve({ host: endpoint.host, port: endpoint.port, ...socketOptions, ...addressFallbackOptions(timeoutMs) }),
       )
+    // With `lendsBytes`, the socket reads into a reused buffer instead of allocating one for each read.
     const lending = lendsBytes === undefined ? undefined : createLentReads(lendsBytes)
     const socket = openPlainSocket(endpoint, timeoutMs, lending)
     await waitUntilConnected(socket, 'connect', endpoint, timeoutMs)
-    return wrapSocket(socket, lending)
+    return wrapNodeSocket(socket, lending)
   },
 }
 
 /** Opens a byte stream to an address, for example through a tunnel. Rejects with NetworkError. */
 export type Dial = (endpoint: Endpoint, timeoutMs: number) => Promise<net.Socket>
 
-/** Connects with `dial`, and speaks TLS over its streams. */
+/** A network that opens its connections with `dial`. If a connection needs TLS, the handshake runs over the dialled stream. */
 export const dialledNetwork = (dial: Dial): Network => ({
   listen: (...args) => nodeNetwork.listen(...args),
   async connect(endpoint, { timeoutMs, tls, advertised = endpoint }) {
-    if (tls === undefined) return wrapSocket(await dial(endpoint, timeoutMs))
+    if (tls === undefined) return wrapNodeSocket(await dial(endpoint, timeoutMs))
     return await connectTls(advertised, tls, timeoutMs, async () => ({ socket: await dial(endpoint, timeoutMs) }))
   },
 })
+
+/** Wraps an accepted TLS connection, and adds what its handshake has revealed about the client. */
+function wrapTlsClient(socket: TLSSocket): Socket {
+  const certificate = socket.getPeerX509Certificate()
+  // The server name (SNI) and the address that the client has connected to.
+  const dialled = { serverName: socket.servername || undefined, localAddress: socket.localAddress ?? '' }
+  return { ...wrapAcceptedTlsSocket(socket), dialled, peerSubject: certificate && subjectText(certificate) }
+}
+
+/**
+ * A listener on 127.0.0.1 also accepts clients on `::1`. They are reported as coming from 127.0.0.1, so that the ACLs and quotas for that
+ * address apply however a client resolves `localhost`. They get no `localPort`, because an IPv4 connection may have the same two ports.
+ */
+function asIpv4Client(socket: Socket): Socket {
+  if (ipOf(socket.remoteAddress) !== ipv6Loopback) return socket
+  return { ...socket, remoteAddress: socket.remoteAddress.replace(ipv6Loopback, loopback), localPort: undefined }
+}
 
 /** Returns the options of `tls.connect` that choose the transport: an address, or an open socket. It is called for each attempt. */
 type OpenTransport = () => Promise<object>
@@ -90,7 +101,7 @@ async function completeHandshake(attempt: TlsAttempt, endpoint: Endpoint, timeou
   })
   // The handshake also completes if the peer's certificate cannot be trusted.
   const failure = attempt.failureOf()
-  if (failure === undefined) return wrapSocket(attempt.socket)
+  if (failure === undefined) return wrapNodeSocket(attempt.socket)
   attempt.socket.destroy()
   throw failure
 }
@@ -143,147 +154,4 @@ function waitUntilConnected(
 function openPlainSocket({ host, port }: Endpoint, timeoutMs: number, lending: LentReads | undefined): net.Socket {
   const reads = lending === undefined ? {} : { onread: lending.onread }
   return net.connect({ host, port, ...socketOptions, ...addressFallbackOptions(timeoutMs), ...reads })
-}
-
-/**
- * A listener on 127.0.0.1 reports its clients on `::1` under that address too, so that ACLs and quotas for it apply however a client
- * resolves `localhost`. They get no `localPort`, because their pair of ports may equal that of an IPv4 connection.
- */
-function asIpv4Client(socket: Socket): Socket {
-  if (ipOf(socket.remoteAddress) !== ipv6Loopback) return socket
-  return { ...socket, remoteAddress: socket.remoteAddress.replace(ipv6Loopback, loopback), localPort: undefined }
-}
-
-/** With more unsent bytes than this, `write` asks its caller to wait. The same number is read ahead of a paused reader. */
-const highWaterBytes = 256 * 1024
-
-const socketOptions = {
-  noDelay: true,
-  keepAlive: true,
-  keepAliveInitialDelay: 30_000,
-  highWaterMark: highWaterBytes,
-} as const
-
-/**
- * A socket with its internal handle. Node's streams cost more than a small request, and the handle bypasses them. It is not
- * documented, so every use here falls back to the streams if it is missing.
- */
-interface WithHandle {
-  _handle?: { readonly fd?: number; useUserBuffer?(buffer: Uint8Array): void } | null
-}
-
-/** Makes a socket lend its bytes. `onread` is Node's option for reading into one buffer, and it passes each read to `take`. */
-interface LentReads {
-  readonly onread: net.OnReadOpts
-  /** Does nothing until `wrapSocket` replaces it with the data handler. */
-  take(bytes: Uint8Array): void
-}
-
-/** All `until-returned` connections can share one buffer, because each read is handled before the next one begins. */
-let sharedReadBuffer: ArrayBuffer | undefined
-
-function createLentReads(lendingPeriod: LendsBytes): LentReads {
-  const buffer =
-    lendingPeriod === 'until-next' ? new ArrayBuffer(highWaterBytes) : (sharedReadBuffer ??= new ArrayBuffer(highWaterBytes))
-  const lent: LentReads = {
-    onread: {
-      buffer: new Uint8Array(buffer),
-      callback(count) {
-        lent.take(new Uint8Array(buffer, 0, count))
-        return true
-      },
-    },
-    take: () => {},
-  }
-  return lent
-}
-
-/**
- * Wraps a plain connection that a server accepted with `pauseOnConnect`. Node accepts `onread` only when a socket is created, so the
- * handle is moved to a new socket.
- */
-function wrapAcceptedSocket(accepted: net.Socket): Socket {
-  const handle = (accepted as WithHandle)._handle
-  const canMoveHandle = typeof handle?.fd === 'number' && !('bun' in process.versions || 'deno' in process.versions)
-  if (!canMoveHandle) return wrapSocket(accepted.resume())
-  ;(accepted as WithHandle)._handle = null
-  accepted.destroy()
-  const lending = createLentReads('until-returned')
-  const options = { handle, onread: lending.onread, highWaterMark: highWaterBytes, readable: true, writable: true }
-  return copyUnlessBorrowed(wrapSocket(new net.Socket(options), lending))
-}
-
-/**
- * Wraps a TLS connection when its handshake ends. librdkafka sends about one TLS record for each message, and Node's stream would allocate
- * memory for each. Node supports `onread` only for TLS clients, so this sets the socket's private symbols as that option would.
- */
-function wrapAcceptedTlsSocket(accepted: net.Socket): Socket {
-  const handle = (accepted as WithHandle)._handle
-  const [bufferKey, callbackKey] = ['kBuffer', 'kBufferCb'].map(name =>
-    Object.getOwnPropertySymbols(accepted).find(({ description }) => description === name),
-  )
-  if (handle?.useUserBuffer === undefined || bufferKey === undefined || callbackKey === undefined || accepted.readableLength > 0)
-    return wrapSocket(accepted)
-  const lending = createLentReads('until-returned')
-  Object.assign(accepted, { [bufferKey]: lending.onread.buffer, [callbackKey]: lending.onread.callback })
-  handle.useUserBuffer(lending.onread.buffer as Uint8Array)
-  return copyUnlessBorrowed(wrapSocket(accepted, lending))
-}
-
-/** Gives handlers a copy of the lent bytes, unless they declare with `borrowsBytes` that they don't keep them. */
-function copyUnlessBorrowed(socket: Socket): Socket {
-  return {
-    ...socket,
-    setHandlers: handlers =>
-      socket.setHandlers(
-        handlers.borrowsBytes === true ? handlers : { ...handlers, data: bytes => handlers.data(bytes.slice()) },
-      ),
-  }
-}
-
-/**
- * Wraps a connected socket. Handlers must be set in the same turn of the event loop, since bytes may arrive afterwards. After the
- * socket is closed, `write` ignores its bytes.
- */
-function wrapSocket(socket: net.Socket, lending?: LentReads): Socket {
-  let failure = socket.errored ? networkError(socket.errored) : undefined
-  socket.on('error', error => (failure ??= networkError(error)))
-  // Writing directly to the file descriptor is faster than Node's stream. It is -1 where that is impossible: with TLS, and on Windows.
-  const descriptor = 'encrypted' in socket ? -1 : ((socket as WithHandle)._handle?.fd ?? -1)
-  return {
-    remoteAddress: `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`,
-    localPort: socket.localPort,
-    setHandlers(handlers) {
-      if (lending === undefined) socket.on('data', bytes => handlers.data(bytes))
-      else lending.take = bytes => handlers.data(bytes)
-      attachDrainAndClose(socket, handlers, () => failure)
-    },
-    write(chunks, onSent) {
-      if (!socket.writable) return false
-      const unwrittenChunks = descriptor >= 0 && socket.writableLength === 0 ? writeDirectly(descriptor, chunks) : chunks
-      if (unwrittenChunks.length > 0) writeToStream(socket, unwrittenChunks, onSent && (() => onSent(chunks)))
-      else onSent?.(chunks)
-      return socket.writableLength <= highWaterBytes
-    },
-    bufferedBytes: () => socket.writableLength,
-    pause() {
-      socket.pause()
-    },
-    resume() {
-      socket.resume()
-    },
-    end() {
-      socket.end()
-    },
-    destroy() {
-      socket.destroy()
-    },
-    reset: () => reset(socket),
-  }
-}
-
-function attachDrainAndClose(socket: net.Socket, handlers: SocketHandlers, getFailure: () => NetworkError | undefined): void {
-  socket.on('drain', () => handlers.drained())
-  if (socket.closed) handlers.closed(getFailure())
-  else socket.on('close', () => handlers.closed(getFailure()))
 }
