@@ -3,10 +3,17 @@
 //
 //   brokerbench --brokers 1 kafka:9092  →  { kind: 'window', args: ['--brokers', '1'], open: 'kafka:9092' }
 //   brokerbench serve --brokers 1       →  { kind: 'command', name: 'serve', args: ['--brokers', '1'] }
-import { ownCommands, serverOnlyFlags, windowCommand } from '../setup/flags.mjs'
 import { commands as clusterCommands } from '../cli/commands.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
-import { closest } from '../../broker-core/kafka/base/closest-name.ts'
+import {
+  findWindowOptionValue,
+  isClusterOption,
+  isWindowOption,
+  type Positional,
+  rejectMistypedOptions,
+  splitLaunchArguments,
+  type WindowOption,
+} from './window-options.ts'
 
 /** Commands that run without a window. Each has an entry script of the same name in the build, such as `serve.js`. */
 const entryCommands = ['serve', 'proxy', 'scenario', 'export', 'broker', 'format'] as const
@@ -32,33 +39,16 @@ export type LaunchRequest =
   | { readonly kind: 'command'; readonly name: EntryName; readonly args: readonly string[] }
   | WindowRequest
 
-/** The options that the app accepts when it opens a window, by their name with the dashes. */
-const windowFlags = new Map(Object.entries(windowCommand.flags).map(([name, flag]) => [`--${name}`, flag]))
-
 interface LaunchContext {
   /** True when run from source as `electron PATH …`, where the first positional argument is the path of the app. */
   readonly hasAppPath: boolean
   readonly isFolder: (path: string) => boolean
 }
 
-/** An argument that is neither an option nor its value. */
-interface Positional {
-  readonly text: string
-  /** Its index in the arguments. */
-  readonly index: number
-}
-
-interface WindowOption {
-  readonly name: string
-  readonly value: string | undefined
-  /** The one or two arguments that make up this option. */
-  readonly args: readonly string[]
-}
-
 /** Parses the command line of the desktop app. Throws UsageFailure. */
 export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFolder }: LaunchContext): LaunchRequest {
   if (isStartedByLink(args)) return parseLinkRequest(args.slice(args.indexOf('--') + 1))
-  const { positionals: allPositionals, options } = splitArguments(args)
+  const { positionals: allPositionals, options } = splitLaunchArguments(args)
   const positionals = hasAppPath ? allPositionals.slice(1) : allPositionals
   const texts = positionals.map(it => it.text)
   const [first] = positionals
@@ -79,32 +69,15 @@ export function parseLaunchRequest(args: readonly string[], { hasAppPath, isFold
   return parseWindowRequest(windowPositionals, options)
 }
 
-/** Returns the positional arguments, and the options of the window. Other options are skipped. */
-function splitArguments(args: readonly string[]): {
-  readonly positionals: readonly Positional[]
-  readonly options: readonly WindowOption[]
-} {
-  const positionals: Positional[] = []
-  const options: WindowOption[] = []
-  for (let index = 0; index < args.length; index += 1) {
-    const text = args[index] as string
-    if (!text.startsWith('-')) {
-      positionals.push({ text, index })
-      continue
-    }
-    const [name = '', ...inlineValueParts] = text.split('=')
-    const flag = windowFlags.get(name)
-    if (flag === undefined) continue
-    // `flag.value` is the placeholder that the help shows, such as `N`.
-    const takesValue = flag.value !== undefined
-    // The value is either the next argument, as in `--brokers 1`, or inline, as in `--brokers=1`.
-    const isValueNextArgument = takesValue && inlineValueParts.length === 0
-    if (isValueNextArgument) {
-      options.push({ name, value: args[index + 1], args: args.slice(index, index + 2) })
-      index += 1
-    } else options.push({ name, value: inlineValueParts.join('='), args: [text] })
-  }
-  return { positionals, options }
+/** When the user clicks a `kafka://` link, Windows starts the app with `--open-url -- "LINK"`. */
+export const isStartedByLink = (args: readonly string[]): boolean => args[0] === '--open-url'
+
+export const isClusterLink = (text: string): boolean => /^kafka:\/\//i.test(text)
+
+/** Any web page can supply a link, and quotes in it can add arguments. So nothing but a single link is accepted. */
+function parseLinkRequest([link = '', ...extraArgs]: readonly string[]): WindowRequest {
+  if (!isClusterLink(link) || extraArgs.length > 0) throw new UsageFailure('a link must look like kafka://HOST:PORT/TOPIC')
+  return { kind: 'window', args: [], open: link, connection: undefined }
 }
 
 /** Returns the arguments after the command, except for `--no-sandbox`, which is always meant for Chromium. */
@@ -117,6 +90,7 @@ const hasVersionFlag = (args: readonly string[]): boolean => args.includes('--ve
 const isCommand = (text: string): boolean =>
   [...entryCommands, 'open', 'help'].some(command => command === text) || Object.hasOwn(clusterCommands, text)
 
+/** `help` and `help manual …` show the manual. `help COMMAND` shows the help of that command. */
 function parseHelpRequest(words: readonly string[]): LaunchRequest {
   const [name] = words
   if (name === undefined || name === 'manual') return { kind: 'manual', words }
@@ -124,6 +98,7 @@ function parseHelpRequest(words: readonly string[]): LaunchRequest {
   return { kind: 'help', of: name }
 }
 
+/** `--help` and `--version` count only among the command's own arguments, and not among those of an application that it starts. */
 function parseEntryCommand(name: EntryName, command: Positional, args: readonly string[]): LaunchRequest {
   const ownArgs = name === 'scenario' ? dropApplicationArgs(args, command) : args
   const applicationArgs = args.slice(ownArgs.length)
@@ -151,18 +126,6 @@ function addImpliedOpen(positionals: readonly string[], isFolder: LaunchContext[
   return linkAddressOrPath.test(first) || isFolder(first) ? ['open', ...positionals] : positionals
 }
 
-/** Unknown options may be Chromium's. But an option that only `serve` has, or a likely typo of a window option, is an error. */
-function rejectMistypedOptions(args: readonly string[]): void {
-  for (const argument of args) {
-    const name = argument.split('=')[0] as string
-    if (!name.startsWith('--') || windowFlags.has(name)) continue
-    if (serverOnlyFlags.includes(name.slice('--'.length)))
-      throw new UsageFailure(`the window has no option ${name}: write brokerbench serve ${name}`)
-    const suggestion = closest(name, [...windowFlags.keys()])
-    if (suggestion !== undefined) throw new UsageFailure(`there is no option ${name}: did you mean ${suggestion}?`)
-  }
-}
-
 /** The window takes either no positional arguments, or `open` and its target. */
 function parseWindowRequest([command, target, extra]: readonly string[], options: readonly WindowOption[]): WindowRequest {
   if (command !== undefined && command !== 'open') {
@@ -174,40 +137,19 @@ function parseWindowRequest([command, target, extra]: readonly string[], options
   return {
     kind: 'window',
     args: options.filter(isClusterOption).flatMap(option => option.args),
-    open: target ?? findOptionValue(options, '--open'),
-    connection: findOptionValue(options, '--connection'),
+    open: target ?? findWindowOptionValue(options, '--open'),
+    connection: findWindowOptionValue(options, '--connection'),
   }
 }
 
-/** True for options that configure the cluster: all that `serve` has too, except `--open`, which selects what the window shows. */
-const isClusterOption = ({ name }: WindowOption): boolean =>
-  name !== '--open' && Object.hasOwn(ownCommands.serve.flags, name.slice('--'.length))
-
-function findOptionValue(options: readonly WindowOption[], name: string): string | undefined {
-  const option = options.findLast(candidate => candidate.name === name)
-  if (option !== undefined && !option.value) throw new UsageFailure(`${name} needs a value`)
-  return option?.value
-}
-
-/** When the user clicks a `kafka://` link, Windows starts the app with `--open-url -- "LINK"`. */
-export const isStartedByLink = (args: readonly string[]): boolean => args[0] === '--open-url'
-
-/** Any web page can supply a link, and quotes in it can add arguments. So nothing but a single link is accepted. */
-function parseLinkRequest([link = '', ...extraArgs]: readonly string[]): WindowRequest {
-  if (!isClusterLink(link) || extraArgs.length > 0) throw new UsageFailure('a link must look like kafka://HOST:PORT/TOPIC')
-  return { kind: 'window', args: [], open: link, connection: undefined }
-}
-
-export const isClusterLink = (text: string): boolean => /^kafka:\/\//i.test(text)
-
 /**
- * The Windows launcher puts `--` before all arguments, and Chromium ignores everything after it. Returns the switches that Chromium has
- * missed for that reason: `-- --lang=de --brokers 1` gives `[['lang', 'de']]`, because `--brokers` is an option of the window.
+ * Returns the switches that Chromium has missed because it ignores everything after `--`, which the Windows launcher puts before all
+ * arguments. Options of the window, such as `--brokers`, are left out. So `-- --lang=de --brokers 1` gives `[['lang', 'de']]`.
  */
 export function findHiddenSwitches(args: readonly string[]): (readonly [name: string, value: string])[] {
   if (isStartedByLink(args) || !args.includes('--')) return []
   return args.slice(args.indexOf('--')).flatMap(argument => {
     const { name, value = '' } = /^--(?<name>[^=]+)(?:=(?<value>.*))?$/.exec(argument)?.groups ?? {}
-    return name === undefined || windowFlags.has(`--${name}`) ? [] : [[name, value] as const]
+    return name === undefined || isWindowOption(`--${name}`) ? [] : [[name, value] as const]
   })
 }

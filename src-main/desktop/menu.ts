@@ -52,8 +52,8 @@ const withCmdOrCtrl = true
 const withoutModifier = false
 
 /**
- * Menu items for UI actions (tabs, command palette) send the corresponding key press to the page, so that both always behave the same.
- * The page receives every key before the menu does.
+ * Some items, such as Close Tab, are implemented by the page as keyboard shortcuts. Clicking such an item sends its key press to the page,
+ * so that the item and the shortcut always behave the same. A key that the user presses reaches the page before it reaches the menu.
  */
 export function menuTemplate(state: MenuState, actions: MenuActions): Items {
   const isMac = state.platform === 'darwin'

@@ -1,4 +1,5 @@
-import { app, type BrowserWindow, dialog, Menu, Tray, nativeImage } from 'electron'
+// Connects the desktop app's open window to the menu bar, the update check, later launches of the app, and the handling of its closing.
+import { app, dialog } from 'electron'
 import type { PackageInfo } from '../base/process/installation.ts'
 import type { RunningApp } from '../app/running-app.ts'
 import { localConnection } from '../connections/connections.ts'
@@ -6,7 +7,7 @@ import { handleSecondInstance } from './second-instance.ts'
 import type { SecondInstanceRequests } from './single-instance.ts'
 import { knownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
-import { countAppWindows } from './manual-window.ts'
+import { CloseBehaviour } from './close-behaviour.ts'
 import { refreshMenus } from './menu-actions.ts'
 import { withRecentConnection, type DesktopStateStore } from './desktop-state.ts'
 import type { WindowRequest } from './launch-request.ts'
@@ -15,33 +16,6 @@ import { newestVersion, systemInstaller } from './installer.ts'
 import { newUpdates, type ExitStep, type Updates } from './updates.ts'
 import type { AppLog } from '../base/process/app-log.ts'
 import { bridgeTo } from '../base/calls/handlers.ts'
-
-interface TrayActions {
-  readonly icon: string | undefined
-  readonly address: string
-  readonly open: () => void
-  readonly quit: () => void
-}
-
-const trayIconSizePx = 24
-
-/** Shows an icon in the notification area while the cluster runs without a window. Returns a function that removes it. */
-function showTray({ icon, address, open, quit }: TrayActions): () => void {
-  const image =
-    icon === undefined ? nativeImage.createEmpty() : nativeImage.createFromPath(icon).resize({ width: trayIconSizePx })
-  const tray = new Tray(image)
-  tray.setToolTip(`Brokerbench: ${address}`)
-  tray.setContextMenu(
-    Menu.buildFromTemplate([
-      { label: 'Open Brokerbench', click: open },
-      { label: `Cluster at ${address}`, enabled: false },
-      { type: 'separator' },
-      { label: 'Stop the Cluster and Quit', click: quit },
-    ]),
-  )
-  tray.on('click', open)
-  return () => tray.destroy()
-}
 
 export interface WindowParts {
   readonly running: RunningApp
@@ -58,14 +32,15 @@ export interface WindowParts {
   readonly secondInstances: SecondInstanceRequests
   /** Whether the app is already quitting. */
   readonly isEnding: () => boolean
+  /** Quits the app, and runs `lastStep` at the very end, for example to install an update. */
   readonly quit: (lastStep: ExitStep) => void
 }
 
 /** Sets up everything around the window: menus, tray icon, second instances and updates. */
 export function runWindow(parts: WindowParts): void {
   const { running, window, stateStore, files, packageInfo, isEnding } = parts
+  // Only an installed app that has a release page checks for updates.
   const releasePage = app.isPackaged ? packageInfo.releasePage : undefined
-  let removeTray: (() => void) | undefined
   const appInfo = {
     releasePage,
     version: packageInfo.version,
@@ -73,25 +48,20 @@ export function runWindow(parts: WindowParts): void {
     logPath: parts.log.path,
     icon: files.icon,
   }
-  const updateMenus = () => refreshMenus({ ...appInfo, running, window, connections, stateStore, updates })
-  const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => updateMenus())
+  // The menus show `updates` and `connections`, which are created next, and which call this function whenever they change.
+  const updateMenus = (): void => refreshMenus({ ...appInfo, running, window, connections, stateStore, updates })
+  const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, updateMenus)
   // The menu lists the saved connections, which it gets through the same API as the UI, for as long as the app runs.
-  const connections = knownConnections(
-    bridgeTo(running.api.dispatcher('ui'), 'menu'),
-    () => updateMenus(),
-    new AbortController().signal,
-  )
-  const closeGuard = createCloseGuard({
+  const connections = knownConnections(bridgeTo(running.api.dispatcher('ui'), 'menu'), updateMenus, new AbortController().signal)
+  const closeBehaviour = new CloseBehaviour({
     stateStore,
-    runningAt: () => findClusterAddress(running),
-    isEnding,
-    platform: process.platform,
+    findClusterAddress: () => findClusterAddress(running),
+    isQuitting: isEnding,
+    reopenWindow: () => window.show(),
+    icon: files.icon,
   })
-  window.onOpened(opened => {
-    closeGuard.guard(opened)
-    removeTray?.()
-    removeTray = undefined
-  })
+  window.onOpened(opened => closeBehaviour.onWindowOpened(opened))
+  // Each connection that the window shows, except for the local cluster, is added to the menu of recent connections.
   window.onConnection(id => {
     if (id === localConnection) return
     stateStore.change({ recent: withRecentConnection(stateStore.value.recent, id) })
@@ -99,17 +69,7 @@ export function runWindow(parts: WindowParts): void {
   })
   updateMenus()
   app.on('activate', () => window.show())
-  app.on('window-all-closed', () => {
-    if (!closeGuard.keepsRunning()) return app.quit()
-    // On macOS, the Dock icon can reopen the window, so no tray icon is needed.
-    if (process.platform === 'darwin') return
-    removeTray = showTray({
-      icon: files.icon,
-      address: findClusterAddress(running) ?? '',
-      open: () => window.show(),
-      quit: () => app.quit(),
-    })
-  })
+  app.on('window-all-closed', () => closeBehaviour.onAllWindowsClosed())
   parts.secondInstances.onRequest(
     request => void handleSecondInstance(request, { running, window, connections, args: parts.request.args }),
   )
@@ -130,13 +90,17 @@ function watchReleases(parts: WindowParts, releasePage: string, onChange: () => 
     onChange,
     newestVersion: () => newestVersion(releasePage),
     installer: systemInstaller(log.add),
-    wantsRestart: async version =>
-      (await dialog.showMessageBox(createRestartPrompt(version, findClusterAddress(running)))).response === 0,
+    wantsRestart: async version => {
+      const { response } = await dialog.showMessageBox(createRestartPrompt(version, findClusterAddress(running)))
+      return response === restartButtonIndex
+    },
   })
   void updates.checkIfDue()
   setInterval(() => void updates.checkIfDue(), updateCheckIntervalMs).unref()
   return updates
 }
+
+const restartButtonIndex = 0
 
 const createRestartPrompt = (version: string, address: string | undefined) => ({
   type: 'question' as const,
@@ -163,60 +127,3 @@ async function watchBrokerStates({ cluster }: RunningApp, onChange: () => void):
     previousState = state
   }
 }
-
-interface ClosingOptions {
-  readonly stateStore: DesktopStateStore
-  /** The address of the running cluster, which would stop with the app; undefined when none is running. */
-  readonly runningAt: () => string | undefined
-  readonly isEnding: () => boolean
-  readonly platform: string
-}
-
-interface CloseGuard {
-  /** Asks the user before the window closes, unless the settings already say what to do. */
-  guard(window: BrowserWindow): void
-  /** Whether the app keeps running after its last window has closed. */
-  keepsRunning(): boolean
-}
-
-/** Keeps the user from accidentally stopping a cluster that is in use by closing the last window. */
-function createCloseGuard({ stateStore, runningAt, isEnding, platform }: ClosingOptions): CloseGuard {
-  let decision: 'stop' | 'keep' | undefined
-  let isPrompting = false
-  const promptAndClose = async (window: BrowserWindow, address: string) => {
-    const { response, checkboxChecked } = await dialog.showMessageBox(window, createClosePrompt(address, platform))
-    // `response` is the index of the button. The third one cancels.
-    const choice = (['stop', 'keep'] as const)[response]
-    if (choice === undefined) return
-    if (checkboxChecked) stateStore.change({ onClose: choice })
-    decision = choice
-    window.close()
-  }
-  return {
-    guard(window) {
-      decision = undefined
-      window.on('close', event => {
-        const address = runningAt()
-        // Other windows keep the app running.
-        if (countAppWindows() > 1) return
-        if (isEnding() || address === undefined) return
-        const isDecided = decision !== undefined || stateStore.value.onClose !== 'ask'
-        if (isDecided) return
-        event.preventDefault()
-        if (isPrompting) return
-        isPrompting = true
-        void promptAndClose(window, address).finally(() => (isPrompting = false))
-      })
-    },
-    keepsRunning: () => runningAt() !== undefined && (decision ?? stateStore.value.onClose) === 'keep',
-  }
-}
-
-const createClosePrompt = (address: string, platform: string) => ({
-  type: 'question' as const,
-  message: 'The cluster stops when the window closes',
-  detail: `Clients of ${address} will be disconnected. Topics and records are kept for the next start.\n\nThe cluster can also keep running in the background. Use ${platform === 'darwin' ? 'the Dock' : 'the tray icon or the launcher'} to reopen the window.`,
-  buttons: ['Stop the Cluster', 'Keep It Running', 'Cancel'],
-  cancelId: 2,
-  checkboxLabel: 'Remember my choice',
-})

@@ -1,98 +1,16 @@
 // Tunnels connections through an SSH server, with the ssh2 library. The server may itself be reached through a jump host, as with `ssh -J`.
-// Each of the two is a hop, with its own credentials and host key.
+// The jump host and the SSH server are both called hops. Each hop has its own credentials and host key.
 import type { Duplex } from 'node:stream'
-import type { Client, ConnectConfig, AnyAuthMethod, utils } from 'ssh2'
-import { createPrivateKey, type KeyObject } from 'node:crypto'
-import { readFile, stat } from 'node:fs/promises'
-import { homedir } from 'node:os'
+import type { Client, ConnectConfig } from 'ssh2'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import type { SshHop, SshHost, SshSettings } from '../../contract/views/tunnels.ts'
 import { fingerprintOf, hostKeyAlgorithms, verifyHostKey, parseKnownHosts, type KnownKey } from './known-hosts.ts'
+import { listAuthMethods, readSshFile, type SshCredentials } from './ssh-credentials.ts'
 import { rejectedLogin, restartingTunnel, type TunnelSecrets, type Tunnel, TunnelError } from './tunnel.ts'
 
-interface SshCredentials {
-  readonly password: string | null
-  readonly passphrase: string | null
-  /** The value of SSH_AUTH_SOCK. */
-  readonly agent: string | undefined
-}
-
-const fileBytesMax = 16_777_216
-const windowsAgent = String.raw`\\.\pipe\openssh-ssh-agent`
-
-/** Reads a file whose path may begin with `~`. */
-async function readSshFile(path: string): Promise<string> {
-  const expandedPath = path.replace(/^~(?=[/\\])/, () => homedir())
-  const stats = await stat(expandedPath)
-  if (!stats.isFile() || stats.size > fileBytesMax) throw new Error('it is not a file of at most 16 MiB')
-  return await readFile(expandedPath, 'utf8')
-}
-
-/** Returns the authentication methods in the order in which they are tried. Throws TunnelError before anything is connected. */
-async function listAuthMethods(
-  host: SshHost,
-  credentials: SshCredentials,
-  parseKey: typeof utils.parseKey,
-): Promise<AnyAuthMethod[]> {
-  const { username, signIn } = host
-  if (signIn === 'key')
-    return [{ type: 'publickey', username, key: await readPrivateKey(host, credentials.passphrase, parseKey) }]
-  if (signIn === 'password') return listPasswordMethods(host, credentials.password)
-  const agent = credentials.agent || (process.platform === 'win32' ? windowsAgent : undefined)
-  if (agent === undefined)
-    throw new TunnelError('there is no SSH agent: SSH_AUTH_SOCK is not set. Start one, or choose a key file')
-  return [{ type: 'agent', username, agent }]
-}
-
-/** Many servers accept a password only through keyboard-interactive. Other prompts get an empty response. */
-function listPasswordMethods({ username, host }: SshHost, password: string | null): AnyAuthMethod[] {
-  if (password === null) throw new TunnelError(`the SSH password of ${username} on ${host} is missing`)
-  return [
-    { type: 'password', username, password },
-    {
-      type: 'keyboard-interactive',
-      username,
-      prompt: (_name, _instructions, _language, prompts, finish) =>
-        finish(prompts.map(({ prompt }) => (/password/i.test(prompt) ? password : ''))),
-    },
-  ]
-}
-
-async function readPrivateKey({ keyFile, host }: SshHost, passphrase: string | null, parseKey: typeof utils.parseKey) {
-  if (keyFile === null) throw new TunnelError(`no key file is set for ${host}`)
-  const text = await readSshFile(keyFile).catch((error: NodeJS.ErrnoException) => {
-    throw new TunnelError(
-      `the key file ${keyFile} cannot be read: ${error.code === 'ENOENT' ? 'it does not exist' : error.message}`,
-    )
-  })
-  const key = /-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/.test(text)
-    ? parsePkcs8(text, passphrase, parseKey)
-    : parseKey(text, passphrase ?? undefined)
-  if (!(key instanceof Error) && key.isPrivateKey()) return key
-  if (!(key instanceof Error)) throw new TunnelError(`${keyFile} is a public key: choose the file without .pub`)
-  if (!/passphrase/i.test(key.message))
-    throw new TunnelError(`${keyFile} is not a supported private key: add it to your SSH agent, or choose the tunnel "OpenSSH"`)
-  // Back off, because deriving a key from a passphrase is expensive and the result won't change.
-  throw new TunnelError(`the passphrase of the key ${keyFile} is ${passphrase === null ? 'missing' : 'wrong'}`, {
-    pauseMs: 60_000,
-  })
-}
-
-/** Converts a PKCS #8 key before parsing it, because ssh2 reads RSA and ECDSA keys only in the PEM formats PKCS #1 and SEC 1. */
-function parsePkcs8(text: string, passphrase: string | null, parseKey: typeof utils.parseKey): ReturnType<typeof parseKey> {
-  let key: KeyObject
-  try {
-    key = createPrivateKey({ key: text, passphrase: passphrase ?? '' })
-  } catch {
-    return new Error(text.includes('ENCRYPTED') ? 'wrong passphrase' : 'damaged key')
-  }
-  const type = ({ rsa: 'pkcs1', ec: 'sec1' } as const)[key.asymmetricKeyType as 'rsa' | 'ec'] ?? 'pkcs8'
-  return parseKey(key.export({ type, format: 'pem' }))
-}
-
 const defaultKnownHosts = '~/.ssh/known_hosts'
-/** An unresponsive server is disconnected after 20 s. */
+/** An unresponsive server is disconnected after 20 s, when a fourth keepalive would be due. */
 const timeouts = { readyTimeout: 10_000, keepaliveInterval: 5_000, keepaliveCountMax: 3 } as const
 
 interface Hop {
@@ -115,19 +33,19 @@ export function sshTunnel(settings: SshSettings, secrets: TunnelSecrets, agent: 
   })
   const server = createHop('server', settings.server, secrets.sshPassword, secrets.sshPassphrase)
   const jump = settings.jump && createHop('jump', settings.jump, secrets.jumpPassword, secrets.jumpPassphrase)
-  // This callback starts a session whenever one is needed. Aborting `lifetime` ends the session, and a session that ends aborts it.
+  // The callback starts a session whenever one is needed, and returns the function that opens a connection through that session.
+  // Aborting `lifetime` ends the session. Conversely, a session that ends by itself aborts `lifetime`.
   return restartingTunnel(async lifetime => {
-    const client = await connectAndAuthenticate(
-      server,
-      lifetime,
-      jump === null ? undefined : await openStreamThroughJumpHost(jump, server.host, lifetime),
-    )
+    const streamToServer = jump === null ? undefined : await openStreamThroughJumpHost(jump, server.host, lifetime)
+    const client = await connectAndAuthenticate(server, lifetime, streamToServer)
     return endpoint => forward(client, server, endpoint)
   })
 }
 
+/** Opens a connection from the jump host to the SSH server. If the server is unreachable, the tunnel as a whole has failed. */
 async function openStreamThroughJumpHost(jump: Hop, server: Endpoint, lifetime: AbortController): Promise<Duplex> {
-  return await forward(await connectAndAuthenticate(jump, lifetime), jump, server).catch((error: NetworkError) => {
+  const jumpClient = await connectAndAuthenticate(jump, lifetime)
+  return await forward(jumpClient, jump, server).catch((error: NetworkError) => {
     throw new TunnelError(error.detail)
   })
 }
@@ -150,6 +68,9 @@ async function connectAndAuthenticate(hop: Hop, lifetime: AbortController, strea
   return client.once('close', () => lifetime.abort())
 }
 
+/** An error of ssh2. `level` names the step that failed, such as `agent` or `client-authentication`. */
+type SshError = Error & { readonly level?: string }
+
 /** Connects, and resolves once the client is authenticated. The host key is verified before any credentials are sent. */
 function connectUntilReady(client: Client, config: ConnectConfig, hop: Hop, knownKeys: readonly KnownKey[]): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -160,10 +81,10 @@ function connectUntilReady(client: Client, config: ConnectConfig, hop: Hop, know
     }
     // Servers reject a login in many ways, such as by disconnecting. So any failure after the handshake counts as a rejection.
     let isAuthenticating = false
-    const fail = (error: SshError) =>
-      reject(
-        isAuthenticating ? toLoginError(error, hop) : new TunnelError(`${describeHop(hop)} cannot be reached: ${error.message}`),
-      )
+    const fail = (error: SshError) => {
+      if (isAuthenticating) reject(toLoginError(error, hop))
+      else reject(new TunnelError(`${describeHop(hop)} cannot be reached: ${error.message}`))
+    }
     client.once('handshake', () => (isAuthenticating = true))
     client.on('error', fail).once('close', () => fail(new Error('it has closed the connection')))
     client.once('ready', () => resolve())
@@ -173,12 +94,14 @@ function connectUntilReady(client: Client, config: ConnectConfig, hop: Hop, know
 
 const readKnownHosts = (path: string): Promise<string> =>
   readSshFile(path).catch((error: NodeJS.ErrnoException) => {
+    // The default file is optional, but a file that the user has named must exist.
     if (error.code === 'ENOENT' && path === defaultKnownHosts) return ''
     throw new TunnelError(
       `the known hosts in ${path} cannot be read: ${error.code === 'ENOENT' ? 'there is no such file' : error.message}`,
     )
   })
 
+/** Returns undefined if the key is trusted, which means that it is in the known_hosts file or that the user has accepted it. */
 function findHostKeyError(fingerprint: string, hop: Hop, knownKeys: readonly KnownKey[]): TunnelError | undefined {
   const verdict = verifyHostKey(fingerprint, knownKeys, hop.host.fingerprint)
   const changed = `the key of ${describeHop(hop)} has changed to ${fingerprint}. Someone may be impersonating that host. If its administrator confirms the new key,`
@@ -201,8 +124,7 @@ function findHostKeyError(fingerprint: string, hop: Hop, knownKeys: readonly Kno
   }
 }
 
-type SshError = Error & { readonly level?: string }
-
+/** `rejectedLogin` creates an error after which the tunnel does not retry, because servers lock out clients that keep failing. */
 function toLoginError({ level, message }: SshError, hop: Hop): TunnelError {
   const { signIn, username, keyFile } = hop.host
   if (level === 'agent') return rejectedLogin(`the SSH agent cannot be used: ${message}`)
@@ -214,7 +136,10 @@ function toLoginError({ level, message }: SshError, hop: Hop): TunnelError {
 /** The reason code with which a server forbids opening a channel (RFC 4254, section 5.1). */
 const administrativelyProhibited = 1
 
-/** Has the hop open a TCP connection to `endpoint`, and returns its stream. */
+/**
+ * Asks the hop to open a TCP connection to `endpoint`, and returns its stream. Rejects with TunnelError if the problem is the hop itself,
+ * and with a plain NetworkError if only that endpoint is unreachable.
+ */
 function forward(client: Client, hop: Hop, endpoint: Endpoint): Promise<Duplex> {
   const opened = new Promise<Duplex>((resolve, reject) => {
     client.forwardOut('127.0.0.1', 0, endpoint.host, endpoint.port, (error, stream) => (error ? reject(error) : resolve(stream)))

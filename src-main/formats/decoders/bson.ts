@@ -1,5 +1,6 @@
 // Decodes BSON, MongoDB's binary format. A document is its length, its fields and a zero byte. Each field is a type byte, a
 // zero-terminated name and a value. All numbers are little-endian.
+// For example, `{"a":1}` is 0c 00 00 00 (12 bytes), 10 (int32), 61 00 (the name), 01 00 00 00 (the value) and 00.
 import { dashedUuid, hexOf } from '../../base/hex.ts'
 import { DecodeError } from './decoder.ts'
 import { decimalText, formatInstant, bytesJson, numberText } from './value-text.ts'
@@ -13,6 +14,22 @@ const depthMax = 500
 const littleEndian = true
 const documentType = 0x03
 const arrayType = 0x04
+
+/** The length of a document without fields. */
+const emptyDocumentBytes = 5
+
+export const bson = structuredDecoder({
+  name: 'bson',
+  recognise(bytes) {
+    if (bytes.length <= emptyDocumentBytes) return undefined
+    // A document begins with its own length, which other formats hardly ever match.
+    if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(0, littleEndian) !== bytes.length) return undefined
+    const { text, fields } = readBson(bytes)
+    return { reason: `BSON document with ${fields} fields`, text }
+  },
+  read: bytes => readBson(bytes).text,
+  spans: bytes => recordSpans(bytes, readBson),
+})
 
 export interface ReadBson {
   /** Compact JSON. */
@@ -28,13 +45,18 @@ export interface ReadBson {
  */
 function readBson(bytes: Uint8Array, spans?: SpanRecorder): ReadBson {
   const reader = new BsonReader(bytes, spans)
-  const read = reader.document(0)
+  const rootDepth = 0
+  const document = reader.document(rootDepth)
   if (!reader.isAtEnd()) throw new DecodeError(`${bytes.length - reader.at} bytes follow the document`)
-  return read
+  return document
 }
 
-/** `at` is the read position. `take(n)` skips n bytes and returns where they began, and `part(n)` returns the bytes themselves. */
+/**
+ * Reads values as JSON. `this.at` is the read position, which these inherited methods advance by `n` bytes: `uint(n)` returns an integer,
+ * `part(n)` the bytes, `text(n)` a string, and `take(n)` the position at which the bytes begin.
+ */
 class BsonReader extends ByteReader {
+  /** `begin` and `end` record the byte range of a value. `element` and `member` then attach it to the enclosing array or document. */
   readonly #spans: SpanRecorder | undefined
 
   constructor(bytes: Uint8Array, spans: SpanRecorder | undefined) {
@@ -42,7 +64,7 @@ class BsonReader extends ByteReader {
     this.#spans = spans
   }
 
-  /** Arrays are documents whose names are the indexes. */
+  /** Also reads arrays, which BSON encodes as documents whose field names are the indexes. */
   document(depth: number, isArray = false): ReadBson {
     if (depth >= depthMax) throw new DecodeError('nested too deeply')
     this.#spans?.begin(this.at)
@@ -53,7 +75,8 @@ class BsonReader extends ByteReader {
       const typeAt = this.at - 1
       const name = this.#readCString()
       const separator = fields === 0 ? '' : ','
-      text += `${separator}${isArray ? '' : `${JSON.stringify(name)}:`}${this.#readValue(type, depth)}`
+      const key = isArray ? '' : `${JSON.stringify(name)}:`
+      text += `${separator}${key}${this.#readValue(type, depth)}`
       if (isArray) this.#spans?.element(typeAt)
       else this.#spans?.member(name, typeAt)
       fields += 1
@@ -66,6 +89,7 @@ class BsonReader extends ByteReader {
   #readValue(type: number, depth: number): string {
     if (type === documentType || type === arrayType) return this.document(depth + 1, type === arrayType).text
     this.#spans?.begin(this.at)
+    // The first two methods return undefined, and read nothing, if the type is not one of theirs.
     const text = this.#readNumberType(type) ?? this.#readCommonType(type) ?? this.#readRareType(type, depth)
     this.#spans?.end(this.at)
     return text
@@ -119,8 +143,10 @@ class BsonReader extends ByteReader {
         this.skip(4)
         return `{"$code":${JSON.stringify(this.#readString())},"$scope":${this.document(depth + 1).text}}`
       case 0x11: {
+        // MongoDB's internal timestamp: a counter, followed by the seconds since 1970.
         const increment = this.view.getUint32(this.take(4), littleEndian)
-        return `{"$timestamp":{"t":${this.view.getUint32(this.take(4), littleEndian)},"i":${increment}}}`
+        const seconds = this.view.getUint32(this.take(4), littleEndian)
+        return `{"$timestamp":{"t":${seconds},"i":${increment}}}`
       }
       case 0x7f:
         return '{"$maxKey":1}'
@@ -139,13 +165,14 @@ class BsonReader extends ByteReader {
     return this.view.getBigInt64(this.take(8), littleEndian)
   }
 
+  /** Reads text up to a zero byte, and skips that byte. */
   #readCString(): string {
     const text = this.text(this.bytes.indexOf(0, this.at) - this.at)
     this.skip(1)
     return text
   }
 
-  /** The length includes the zero at the end. */
+  /** Reads text that has both a length prefix and a terminating zero. The length includes that zero. */
   #readString(): string {
     const text = this.text(this.#readInt32() - 1)
     this.skip(1)
@@ -166,11 +193,12 @@ class BsonReader extends ByteReader {
     return bytesJson(subtype === 2 && size >= 4 ? data.subarray(4) : data)
   }
 
-  /** Milliseconds since 1970. Dates that JavaScript cannot represent are shown as the number. */
+  /** Milliseconds since 1970. A date that cannot be formatted, because it is out of range, is shown as that number. */
   #readDate(): string {
     const ms = Number(this.#readInt64())
     const seconds = Math.floor(ms / 1_000)
-    const text = formatInstant(seconds, (ms - seconds * 1_000) * 1_000_000)
+    const nanos = (ms - seconds * 1_000) * 1_000_000
+    const text = formatInstant(seconds, nanos)
     return text === undefined ? String(ms) : JSON.stringify(text)
   }
 
@@ -184,33 +212,24 @@ class BsonReader extends ByteReader {
 /** A coefficient with more than 34 digits is invalid, and is treated as 0. */
 const coefficientLimit = 10n ** 34n
 const exponentBias = 6176
+const exponentMask = 0x3fffn
+/** The lowest 49 bits of the high half belong to the coefficient. */
+const highCoefficientMask = (1n << 49n) - 1n
 
-/** IEEE 754 decimal128 in its binary integer form: a sign, an exponent of 14 bits, and a coefficient of up to 34 digits. */
+/**
+ * Formats an IEEE 754 decimal128, given as two halves of 64 bits. From the top, it has a sign bit, an exponent of 14 bits and a coefficient
+ * of 113 bits. Its value is the coefficient times ten to the power of the exponent.
+ */
 function formatDecimal128(high: bigint, low: bigint): string {
   const sign = high >> 63n === 1n ? '-' : ''
-  // The five bits after the sign mark NaN and infinity. Otherwise, if they start with 11, the exponent begins two bits later.
-  const combinationBits = (high >> 58n) & 0x1fn
-  if (combinationBits === 0x1fn) return '"NaN"'
-  if (combinationBits === 0x1en) return `"${sign}Infinity"`
-  // In that alternative encoding, the coefficient is always too large.
-  const isAlternativeEncoding = combinationBits >= 0x18n
-  const exponent = Number((high >> (isAlternativeEncoding ? 47n : 49n)) & 0x3fffn) - exponentBias
-  const coefficient = isAlternativeEncoding ? coefficientLimit : ((high & 0x1ffffffffffffn) << 64n) | low
-  return `${sign}${decimalText(coefficient < coefficientLimit ? coefficient : 0n, exponent)}`
+  // Certain patterns of the five bits after the sign mark special cases.
+  const bitsAfterSign = (high >> 58n) & 0b11111n
+  if (bitsAfterSign === 0b11111n) return '"NaN"'
+  if (bitsAfterSign === 0b11110n) return `"${sign}Infinity"`
+  // If those bits start with 11, the exponent begins two bits later, and the coefficient is always too large to be valid.
+  const isShifted = bitsAfterSign >= 0b11000n
+  const exponent = Number((high >> (isShifted ? 47n : 49n)) & exponentMask) - exponentBias
+  const coefficient = ((high & highCoefficientMask) << 64n) | low
+  const isValid = !isShifted && coefficient < coefficientLimit
+  return `${sign}${decimalText(isValid ? coefficient : 0n, exponent)}`
 }
-
-/** The length of a document without fields. */
-const emptyBytes = 5
-
-export const bson = structuredDecoder({
-  name: 'bson',
-  recognise(bytes) {
-    if (bytes.length <= emptyBytes) return undefined
-    // A document begins with its own length, which other formats hardly ever match.
-    if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(0, littleEndian) !== bytes.length) return undefined
-    const { text, fields } = readBson(bytes)
-    return { reason: `BSON document with ${fields} fields`, text }
-  },
-  read: bytes => readBson(bytes).text,
-  spans: bytes => recordSpans(bytes, readBson),
-})

@@ -4,6 +4,7 @@ import { decodeBudget, DecodeError } from './decoder.ts'
 import { shortestFloat32, bytesJson, memberNameJson, numberText } from './value-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { formatTagged, tags } from './cbor-tags.ts'
+import { decodeFloat16 } from './float16.ts'
 import { recordSpans, type SpanRecorder } from './spans/span-tree.ts'
 import { structuredDecoder } from './structured.ts'
 
@@ -16,6 +17,11 @@ const simpleInfo = { false: 20, true: 21, null: 22, undefined: 23, float16: 25, 
 
 const readMajorType = (firstByte: number): number => firstByte >> 5
 const readInfo = (firstByte: number): number => firstByte & 0x1f
+
+function isFloat(firstByte: number): boolean {
+  const info = readInfo(firstByte)
+  return readMajorType(firstByte) === majorTypes.simpleOrFloat && info >= simpleInfo.float16 && info <= simpleInfo.float64
+}
 
 const depthMax = 500
 /** Ends a string, array or map of indefinite length. */
@@ -47,7 +53,7 @@ function mayBeNonEmptyMap(bytes: Uint8Array): boolean {
 interface DecodedCbor {
   /** Compact JSON. */
   readonly text: string
-  /** The number of keys of the outermost map, if all of them are strings or numbers. */
+  /** For format detection: the number of keys, if the value is a map whose keys are all strings or numbers. Otherwise undefined. */
   readonly rootKeyCount: number | undefined
 }
 
@@ -60,6 +66,10 @@ function readCbor(bytes: Uint8Array, spans?: SpanRecorder): DecodedCbor {
   return { text, rootKeyCount: reader.rootKeyCount }
 }
 
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
+const isStringOrNumber = (json: string): boolean => /^["\d-]/.test(json)
+const createChunkError = (): DecodeError => new DecodeError('part of a string has the wrong type')
+
 /** The number of bytes of a string, elements of an array, or entries of a map. */
 type Length = number | bigint | 'indefinite'
 
@@ -68,7 +78,7 @@ type Length = number | bigint | 'indefinite'
  * `part(n)` the bytes, `text(n)` a string, and `take(n)` the position at which the bytes begin.
  */
 class CborReader extends ByteReader {
-  /** Set by `#readMap`, as described in `DecodedCbor`. */
+  /** Set once the outermost item has been read, if it is a map whose keys are all strings or numbers. */
   rootKeyCount: number | undefined
   /** Its `claim` throws if arrays and maps declare more elements than the bytes can hold. */
   readonly #elementBudget = decodeBudget(this.bytes.length)
@@ -97,6 +107,7 @@ class CborReader extends ByteReader {
       case majorTypes.unsigned:
         return String(this.#readArgument(firstByte))
       case majorTypes.negative: {
+        // The argument n stands for the number -1 - n.
         const argument = this.#readArgument(firstByte)
         return String(typeof argument === 'number' ? -1 - argument : -1n - argument)
       }
@@ -128,12 +139,14 @@ class CborReader extends ByteReader {
     )
   }
 
+  /** Only strings, arrays and maps may have an indefinite length. For other types, `#readArgument` rejects that information. */
   #readLength(firstByte: number): Length {
     const majorType = readMajorType(firstByte)
     const isStringOrCollection = majorType >= majorTypes.bytes && majorType <= majorTypes.map
     return isStringOrCollection && readInfo(firstByte) === lengthInfo.indefinite ? 'indefinite' : this.#readArgument(firstByte)
   }
 
+  /** Returns a bigint only if a number would lose digits. */
   #readUint64(): number | bigint {
     const value = this.view.getBigUint64(this.take(8))
     return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value
@@ -147,32 +160,35 @@ class CborReader extends ByteReader {
   #readStringBytes(majorType: number, length: Length): Uint8Array {
     if (length !== 'indefinite') return this.part(Number(length))
     const chunks: Uint8Array[] = []
-    while (!this.#consumeBreak()) {
-      const firstByte = this.uint(1)
-      // A float is rejected before `#readLength` can take its bytes for a length.
-      if (isFloat(firstByte)) throw createChunkError()
-      const chunkLength = this.#readLength(firstByte)
-      if (readMajorType(firstByte) !== majorType || chunkLength === 'indefinite') throw createChunkError()
-      chunks.push(this.part(Number(chunkLength)))
-    }
+    while (!this.#consumeBreak()) chunks.push(this.#readChunk(majorType))
     return Buffer.concat(chunks)
   }
 
+  #readChunk(expectedMajorType: number): Uint8Array {
+    const firstByte = this.uint(1)
+    // A float is rejected first, because `#readLength` would mistake its bytes for a length.
+    if (isFloat(firstByte)) throw createChunkError()
+    const length = this.#readLength(firstByte)
+    if (readMajorType(firstByte) !== expectedMajorType || length === 'indefinite') throw createChunkError()
+    return this.part(Number(length))
+  }
+
+  /** Skips the break byte if it comes next, and returns whether it did. */
   #consumeBreak(): boolean {
     if (this.bytes[this.at] !== breakByte) return false
     this.at += 1
     return true
   }
 
-  /** Whether an array or map continues after `readCount` elements. Consumes the break byte that ends an indefinite one. */
-  #hasNext(length: Length, readCount: number): boolean {
+  /** Returns false if the array or map ends after `readCount` elements. If a break byte ends it, that byte is consumed. */
+  #advanceToNextElement(length: Length, readCount: number): boolean {
     return length === 'indefinite' ? !this.#consumeBreak() : readCount < length
   }
 
   #readArray(length: Length, depth: number): string {
     if (length !== 'indefinite') this.#elementBudget.claim(length)
     let text = '['
-    for (let index = 0; this.#hasNext(length, index); index += 1) {
+    for (let index = 0; this.#advanceToNextElement(length, index); index += 1) {
       text += index === 0 ? this.readItem(depth + 1) : `,${this.readItem(depth + 1)}`
       this.#spans?.element()
     }
@@ -185,10 +201,11 @@ class CborReader extends ByteReader {
     let isRootWithPlainKeys = depth === 0
     let entryCount = 0
     let text = '{'
-    for (; this.#hasNext(length, entryCount); entryCount += 1) {
+    for (; this.#advanceToNextElement(length, entryCount); entryCount += 1) {
       const keyStart = this.at
       const keyJson = this.readItem(depth + 1)
       isRootWithPlainKeys &&= isStringOrNumber(keyJson)
+      // A key can be any item, but JSON needs a string.
       const nameJson = memberNameJson(keyJson)
       text += `${entryCount === 0 ? '' : ','}${nameJson}:${this.readItem(depth + 1)}`
       this.#spans?.member(JSON.parse(nameJson) as string, keyStart)
@@ -197,6 +214,7 @@ class CborReader extends ByteReader {
     return `${text}}`
   }
 
+  /** A tag gives a meaning to the item that follows it. For example, tag 1 marks a number as a time. */
   #readTagged(tag: number | bigint, depth: number): string {
     const contentJson = this.readItem(depth + 1)
     this.#adjustSpansToTag(tag)
@@ -242,42 +260,4 @@ class CborReader extends ByteReader {
         return `{"$simple":${this.#readArgument(firstByte)}}`
     }
   }
-}
-
-const createChunkError = (): DecodeError => new DecodeError('part of a string has the wrong type')
-
-function isFloat(firstByte: number): boolean {
-  const info = readInfo(firstByte)
-  return readMajorType(firstByte) === majorTypes.simpleOrFloat && info >= simpleInfo.float16 && info <= simpleInfo.float64
-}
-
-const isStringOrNumber = (json: string): boolean => /^["\d-]/.test(json)
-
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
-
-/** A 16-bit float of IEEE 754 has a sign bit, 5 bits of exponent and 10 bits of mantissa. */
-const float16 = { signBit: 0x8000, exponentMax: 0x1f, exponentBias: 15, mantissaBits: 10, mantissaMask: 0x3ff } as const
-
-/** Returns the shortest decimal number that identifies a 16-bit float, such as 0.1 instead of 0.0999755859375. */
-function decodeFloat16(bits: number): number {
-  const sign = (bits & float16.signBit) === 0 ? 1 : -1
-  const exponent = (bits >> float16.mantissaBits) & float16.exponentMax
-  const mantissa = bits & float16.mantissaMask
-  if (exponent === float16.exponentMax) return mantissa === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN
-  // Subnormal numbers, whose exponent is 0, are scaled like those with exponent 1, but lack the implicit leading bit.
-  const leadingBit = exponent === 0 ? 0 : 2 ** float16.mantissaBits
-  const gapToNextFloat = 2 ** (Math.max(exponent, 1) - float16.exponentBias - float16.mantissaBits)
-  const magnitude = (leadingBit + mantissa) * gapToNextFloat
-  if (Number.isInteger(magnitude)) return sign * magnitude
-  // The result must be closer to this float than to its neighbours. Below a power of two, floats are twice as dense.
-  const gapToNearestFloat = mantissa === 0 ? gapToNextFloat / 2 : gapToNextFloat
-  return sign * roundToFewestDigits(magnitude, gapToNearestFloat / 2)
-}
-
-function roundToFewestDigits(magnitude: number, tolerance: number): number {
-  for (let digits = 1; digits <= 5; digits += 1) {
-    const short = Number(magnitude.toPrecision(digits))
-    if (Math.abs(short - magnitude) < tolerance) return short
-  }
-  return magnitude
 }

@@ -1,6 +1,7 @@
 // Turns the bytes of one key, value or header into text, with the chosen decoder or with the first one that recognises the bytes.
 // There are several forms of output: a one-line preview for a row of the records table, the detail view, and the full text.
 // `topicDecoders` are decoders for this topic only, such as those of its schemas. They are tried before the general ones.
+// `guardDecoder` turns any error of a decoder into a DecodeError, so that a bug affects only one value.
 import { detailCharsMax, previewCharsMax } from '../../contract/limits.ts'
 import { findDecoderInfo, decoders, type DecoderName } from '../../contract/decoders.ts'
 import { otherEncodings, type TextEncoding } from '../../shared/text/decode-text.ts'
@@ -12,6 +13,7 @@ import { cbor } from './cbor.ts'
 import { DecodeError, detectLanguage, type Decoder } from './decoder.ts'
 import { connectDecoder } from './connect.ts'
 import { encodedText } from './encoded-text.ts'
+import { describeSchemaUse, guardDecoder, previewOrHex, tryRecognise } from './guarded-decoding.ts'
 import { json } from './json.ts'
 import { messagePack } from './message-pack.ts'
 import type { PartSpans } from './spans/field-spans.ts'
@@ -49,19 +51,43 @@ const decodersByName: ReadonlyMap<string, Decoder> = new Map([
 ])
 
 /**
- * The first decoder that recognises the bytes is used. The order is that of the list `decoders`, where hex is the final fallback.
- * `separatedText` is not in that list. It accepts text with control characters, so it must come after the binary formats.
+ * The first decoder that recognises the bytes is used. The order is that of the imported list `decoders`, with hex as the final fallback.
+ * `separatedText` is inserted just before hex: it accepts text with control characters, so it must come after the binary formats.
  */
 const detectionOrder: readonly Decoder[] = decoders.flatMap(({ name }) =>
   name === 'hex' ? [separatedText, hex] : (decodersByName.get(name) ?? []),
 )
 
+interface SelectedDecoder {
+  readonly decoder: Decoder
+  /** Why this decoder is used, shown to the user. */
+  readonly reason: string
+}
+
+/** The `isWhole` argument for bytes that are the entire value, and not only its start. */
+const wholeValue = true
+
+/** Returns the chosen decoder. If the choice is `auto`, or names a decoder that this topic lacks, the format is detected. */
+function chooseDecoder(
+  bytes: Uint8Array,
+  isWhole: boolean,
+  choice: DecoderChoice,
+  topicDecoders: readonly Decoder[],
+): SelectedDecoder {
+  const chosen =
+    typeof choice === 'object' ? choice : (topicDecoders.find(decoder => decoder.name === choice) ?? decodersByName.get(choice))
+  if (chosen !== undefined) return { decoder: chosen, reason: 'chosen for this topic' }
+  for (const decoder of [...topicDecoders, ...detectionOrder]) {
+    const reason = tryRecognise(decoder, bytes, isWhole)
+    if (reason !== undefined) return { decoder, reason }
+  }
+  return { decoder: hex, reason: 'binary data' }
+}
+
 /** A preview usually decodes only this many bytes: enough to detect the format, and to fill the cell even in hex. */
 const previewBytes = 2_048
 /** Binary formats can only be decoded whole. A preview does that for values up to this size. */
 const wholePreviewBytesMax = 65_536
-/** The `isWhole` argument for bytes that are the entire value. */
-const wholeValue = true
 
 /** Decodes the value, or only its start, into one line for a row. */
 export function decodePreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): Preview {
@@ -90,6 +116,10 @@ function chooseForPreview(bytes: Uint8Array, choice: DecoderChoice, topicDecoder
   if (isSmall || isText || bytes.length > wholePreviewBytesMax) return choiceFromStart
   return { bytesToDecode: bytes, isWhole: true, ...chooseDecoder(bytes, wholeValue, choice, topicDecoders) }
 }
+
+/** The decoder that is chosen automatically. */
+export const detectDecoder = (bytes: Uint8Array, topicDecoders: readonly Decoder[] = []): DecoderName =>
+  bytes.length === 0 ? 'empty' : chooseForPreview(bytes, 'auto', topicDecoders).decoder.name
 
 /** Decodes the whole value, formatted for reading. `text` is cut to `detailCharsMax`; `decodeFormatted` returns all of it. */
 export function decodePart(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): DecodedPart {
@@ -139,20 +169,6 @@ function decodeAndValidate(decoder: Decoder, bytes: Uint8Array) {
   }
 }
 
-/**
- * Describes the `envelope`, which is how the value names its schema, such as by an id in its first bytes, and any doubt about that schema.
- * Errors are ignored, because decoding reports them.
- */
-function describeSchemaUse(decoder: Decoder, bytes: Uint8Array): Pick<DecodedPart, 'envelope' | 'schemaGuess'> {
-  try {
-    const envelope = decoder.envelope?.(bytes)
-    const schemaGuess = decoder.describeGuess?.(bytes)
-    return { ...(envelope && { envelope }), ...(schemaGuess && { schemaGuess }) }
-  } catch {
-    return {}
-  }
-}
-
 /** The whole text, formatted for reading. Throws DecodeError. */
 export function decodeFormatted(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
@@ -168,8 +184,8 @@ export function decodeCompact(bytes: Uint8Array, choice: DecoderChoice, topicDec
 }
 
 /**
- * Locates each field, both in the decoded text and in the raw bytes. A *span* is the range that one field occupies there. If the fields
- * cannot be located, it returns the reason as a string. Throws DecodeError.
+ * Locates each field, both in the decoded text and in the raw bytes. A *span* is the range of characters or bytes that one field occupies.
+ * If the fields cannot be located, this returns the reason as a string. Throws DecodeError.
  */
 export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoders: readonly Decoder[] = []): PartSpans | string {
   if (bytes.length === 0) return 'it is empty'
@@ -177,8 +193,8 @@ export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoder
   const { decoder } = chooseDecoder(bytes, wholeValue, choice, topicDecoders)
   const byteSpans = guardDecoder(decoder, () => decoder.spans?.(bytes))
   if (byteSpans !== undefined) {
-    // `skipped` is the length of a prefix that the byte spans do not count. Here, they count from the start of the value.
     const text = guardDecoder(decoder, () => decoder.decode(bytes))
+    // The byte spans count from the start of the value, so no prefix is `skipped`.
     return { characters: locateJsonFields(text), bytes: byteSpans, skipped: 0 }
   }
   if (detectLanguage(decoder, bytes) !== 'json') return 'it has no fields'
@@ -186,65 +202,7 @@ export function partSpans(bytes: Uint8Array, choice: DecoderChoice, topicDecoder
   return `its fields cannot be located because it is ${decoder.name === 'avro' ? 'compressed' : 'in another encoding'}`
 }
 
-/** The decoder that is chosen automatically. */
-export const detectDecoder = (bytes: Uint8Array, topicDecoders: readonly Decoder[] = []): DecoderName =>
-  bytes.length === 0 ? 'empty' : chooseForPreview(bytes, 'auto', topicDecoders).decoder.name
-
-/** Returns the chosen decoder, or detects one for `auto`, with a reason for the user. `isWhole` is false for the start of a value. */
-function chooseDecoder(
-  bytes: Uint8Array,
-  isWhole: boolean,
-  choice: DecoderChoice,
-  topicDecoders: readonly Decoder[],
-): { decoder: Decoder; reason: string } {
-  const chosen =
-    typeof choice === 'object' ? choice : (topicDecoders.find(decoder => decoder.name === choice) ?? decodersByName.get(choice))
-  if (chosen !== undefined) return { decoder: chosen, reason: 'chosen for this topic' }
-  for (const decoder of [...topicDecoders, ...detectionOrder]) {
-    const reason = tryRecognise(decoder, bytes, isWhole)
-    if (reason !== undefined) return { decoder, reason }
-  }
-  return { decoder: hex, reason: 'binary data' }
-}
-
-/** A bug in a decoder becomes an error of this one value, as if its bytes were malformed, so that other records are still shown. */
-function guardDecoder<T>(decoder: Decoder, work: () => T): T {
-  try {
-    return work()
-  } catch (error) {
-    throw error instanceof DecodeError ? error : new DecodeError(describeFailure(decoder, error))
-  }
-}
-
-const describeFailure = ({ name }: Decoder, error: unknown): string =>
-  `the ${name} decoder failed: ${error instanceof Error ? error.message : String(error)}`
-
-/** A decoder that throws here does not recognise the bytes, and the next one is tried. */
-function tryRecognise(decoder: Decoder, bytes: Uint8Array, isWhole: boolean): string | undefined {
-  try {
-    return decoder.recognise(bytes, isWhole)
-  } catch {
-    return undefined
-  }
-}
-
-interface PreviewText {
-  readonly text: string
-  readonly usedDecoder: Decoder
-  readonly problem: string | undefined
-}
-
-/** If the decoder fails, the bytes are shown in hex, so that a row always shows something. */
-function previewOrHex(decoder: Decoder, bytes: Uint8Array, isWhole: boolean): PreviewText {
-  try {
-    return { text: decoder.preview(bytes, isWhole), usedDecoder: decoder, problem: undefined }
-  } catch (error) {
-    const problem = error instanceof DecodeError ? 'does not match the chosen format' : describeFailure(decoder, error)
-    return { text: hex.preview(bytes, isWhole), usedDecoder: hex, problem }
-  }
-}
-
-/** Lists the decoders that the user may switch to, the topic's own first. Those for another fixed size, such as int32, are left out. */
+/** Lists the decoders that the user may switch to, the topic's own first. A decoder such as int32 is listed only if the size fits. */
 function listAlternatives(bytes: Uint8Array, topicDecoders: readonly Decoder[]): DecoderName[] {
   const acceptsSize = ({ name }: Decoder) => {
     const fixedSize = findDecoderInfo(name)?.sizeBytes

@@ -2,27 +2,22 @@
 // format from a sample. After that, they decode each key, value or header (a "part") synchronously. The layers, outermost first:
 // 1. The poison check reports parts that are not in the topic's usual format.
 // 2. The Kafka Streams layer handles what Streams adds to keys and values, such as windows.
-// 3. The inner decoding, in this file, has one reader for each part. The user chooses `auto`, a decoder, or a chain like `base64>json`.
+// 3. The inner decoding has one reader for each part. The user chooses `auto`, a decoder, or a chain like `base64>json`.
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DecodedPart, FormatHint, Preview } from '../../contract/views/records.ts'
-import type { Decoder } from './decoder.ts'
-import { hasInternalDecoder } from './internal-topics.ts'
-import { hasShortcuts, loadSchemas } from './load-schemas.ts'
 import type { LogRecord, RecordContext } from '../log-record.ts'
 import type { LocalSchemas } from './schemas/local-schemas.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import type { FindCustomDecoder } from './custom/custom-decoder.ts'
-import { findSchemaDecoders } from './schemas/find-decoders.ts'
-import { KnownEnvelopes } from './schemas/known-envelopes.ts'
-import { createShortcuts, noShortcuts, type PartShortcuts, withEnvelopes } from './shortcuts.ts'
-import { findSchemaProblem } from './schemas/schema-problem.ts'
+import { createInnerDecoding } from './inner-decoding.ts'
+import type { KnownEnvelopes } from './schemas/known-envelopes.ts'
+import type { PartShortcuts } from './shortcuts.ts'
 import type { Schemas } from './schemas/schemas.ts'
-import { RegistryHints } from './registry-hints.ts'
+import type { RegistryHints } from './registry-hints.ts'
 import { createStreamsDecoding } from './streams/streams-decoding.ts'
 import { addPoisonCheck, type PoisonCheck } from './topic-format/poison-check.ts'
 import { createTopicFormat, type SampledFormat, type TopicFormat } from './topic-format/topic-format.ts'
 import type { RecordToDecode } from './topic-format/guess.ts'
-import { createPartReader } from './part-reader.ts'
 
 /** A part of a record. */
 export type Part = 'key' | 'value' | 'header'
@@ -51,7 +46,7 @@ export interface Decoding extends PoisonCheck {
   compact(part: Part, bytes: Uint8Array, context?: RecordContext): string
   /** True when the decoded text differs from the bytes read as UTF-8. */
   isBinary(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
-  /** True when the bytes can only be shown in hex. Also true if their format is a guess that is displayed, but not used for exports. */
+  /** True when an export must keep the bytes instead of the text: they are shown in hex, or in a guessed format that could lose data. */
   isUnreadable(part: Part, bytes: Uint8Array, context?: RecordContext): boolean
   /** Notes to the user about doubtful formats in the prepared records. */
   hints(): readonly FormatHint[]
@@ -100,6 +95,18 @@ export interface SchemaSources {
   readonly topicFormat?: ((topic: string) => TopicFormat) | undefined
 }
 
+/**
+ * Stacks the three layers. Each layer gets a factory for the one below it, because it may need a second instance for sampling.
+ * `format` holds what the samples have shown about the topic's keys and values.
+ */
+export function newDecoding(choice: DecodingChoice): Decoding {
+  const format = choice.topicFormat?.(choice.topic) ?? createTopicFormat()
+  return addPoisonCheck(choice, format, createPartDecoding)
+}
+
+const createPartDecoding = (choice: DecodingChoice, format: TopicFormat): PartDecoding =>
+  createStreamsDecoding(choice, format, createInnerDecoding)
+
 /** The methods of `Decoding` for one part of a record. */
 export interface PartReader {
   /** Returns the bytes in which to look for a schema id, if any: for `base64>avro`, the result of the `base64` step. */
@@ -113,18 +120,6 @@ export interface PartReader {
   isUnreadable(bytes: Uint8Array, context: RecordContext | undefined): boolean
 }
 
-/**
- * Stacks the three layers. Each layer gets a factory for the one below it, because it may need a second instance for sampling.
- * `format` holds what the samples have shown about the topic's keys and values.
- */
-export function newDecoding(choice: DecodingChoice): Decoding {
-  const format = choice.topicFormat?.(choice.topic) ?? createTopicFormat()
-  return addPoisonCheck(choice, format, createPartDecoding)
-}
-
-const createPartDecoding = (choice: DecodingChoice, format: TopicFormat): PartDecoding =>
-  createStreamsDecoding(choice, format, createInnerDecoding)
-
 /** What the inner decoding keeps for either the keys or the values. */
 export interface PartState {
   readonly part: 'key' | 'value'
@@ -136,96 +131,6 @@ export interface PartState {
   readonly registryHints: RegistryHints
   /** Undefined if the format is not guessed from a sample. */
   readonly sampledFormat: SampledFormat | undefined
+  /** Returns the one note to show: that of `registryHints`, or else that of `sampledFormat`. */
   readonly findHint: () => FormatHint | undefined
 }
-
-function createInnerDecoding(choice: DecodingChoice, format: TopicFormat): InnerDecoding {
-  const states = { key: createPartState(choice, 'key', format), value: createPartState(choice, 'value', format) }
-  const { key, value } = states
-  const headerReader = createPartReader(choice, 'header', /* registryHints */ undefined)
-  return {
-    ...combineReaders(choice, { key: key.reader, value: value.reader, header: headerReader }),
-    shortcuts: { key: key.shortcuts, value: value.shortcuts },
-    async prepare(recordsToPrepare) {
-      const records = [...recordsToPrepare]
-      const areSchemasLoaded = await loadSchemas(choice, [key, value], records)
-      for (const state of [key, value]) await learnFormat(choice, state, records, format)
-      // The decoder `subject` reads Avro without a schema id, so its schemas were not loaded above.
-      for (const { part, reader, registryHints } of [key, value])
-        if (usesSubjectDecoder(choice[part])) await registryHints.subject.load(preprocessAll(reader, part, records))
-      return areSchemasLoaded
-    },
-    guessesKeys: key.sampledFormat !== undefined,
-    hints: () => [key, value].flatMap(state => state.findHint() ?? []),
-    numberSizes: part => states[part].sampledFormat?.numberSizes ?? 0,
-  }
-}
-
-function createPartState(choice: DecodingChoice, part: 'key' | 'value', format: TopicFormat): PartState {
-  const isAuto = choice[part] === 'auto'
-  // Internal topics, such as __consumer_offsets, have a fixed format.
-  const sampledFormat = isAuto && !hasInternalDecoder(choice.topic) ? format[part] : undefined
-  const registryHints = new RegistryHints(choice.schemas, choice.topic, part)
-  const envelopes = new KnownEnvelopes(part)
-  const findHint = () => registryHints.hint ?? sampledFormat?.hint
-  const reader = createPartReader(choice, part, registryHints, sampledFormat)
-  const state = { part, reader, envelopes, shortcuts: noShortcuts, registryHints, sampledFormat, findHint }
-  if (!hasShortcuts(choice, part)) return state
-  // With `auto`, the format is detected, unless the user's schema folder has a file for the topic. This is a function, because the user
-  // may add such a file at any time.
-  const usesDetection = () => isAuto && choice.local?.ofTopic(choice.topic, part) === undefined
-  return {
-    ...state,
-    reader: withEnvelopes(reader, envelopes, isAuto, findHint),
-    shortcuts: createShortcuts(envelopes, format[part], usesDetection),
-  }
-}
-
-/** Updates the guessed format and the hints of the keys or values. Does nothing if their format is not guessed. */
-async function learnFormat(
-  choice: DecodingChoice,
-  { part, sampledFormat, registryHints }: PartState,
-  records: readonly RecordToDecode[],
-  { readOldestRecords }: TopicFormat,
-): Promise<void> {
-  if (sampledFormat === undefined) return
-  const findSchema = (bytes: Uint8Array, record: RecordToDecode) => findSchemaDecoder(choice, part, bytes, record)
-  const sample = selectSample(choice, part, records)
-  // If this sample leaves the format in doubt, the topic's oldest records are sampled too.
-  const { needsOldestRecords } = sampledFormat.learn(sample, findSchema)
-  if (needsOldestRecords) sampledFormat.recheck(selectSample(choice, part, await readOldestRecords()), findSchema)
-  await registryHints.learn(sample, (bytes, record) => findSchema(bytes, record) !== undefined)
-}
-
-const selectSample = ({ canSample }: DecodingChoice, part: 'key' | 'value', records: readonly RecordToDecode[]) =>
-  canSample === undefined ? records : records.filter(({ [part]: bytes }) => bytes === null || canSample(part, bytes))
-
-/** Matches `subject`, and a chain such as `base64>subject`. */
-const usesSubjectDecoder = (chosen: ChosenDecoder): boolean => /(?:^|>)subject$/.test(chosen)
-
-const preprocessAll = (reader: PartReader, part: 'key' | 'value', records: readonly RecordToDecode[]): readonly Uint8Array[] =>
-  records.flatMap(record => (record[part] && reader.preprocess(record[part], record)) ?? [])
-
-function combineReaders(
-  choice: DecodingChoice,
-  readers: Readonly<Record<Part, PartReader>>,
-): Omit<InnerDecoding, 'guessesKeys' | 'hints' | 'numberSizes' | 'prepare' | 'shortcuts'> {
-  return {
-    needsSchemas: choice.schemas !== undefined || choice.glue !== undefined,
-    findSchemaProblem: (part, record) => findSchemaProblem(choice, part, readers[part], record),
-    preview: (part, bytes, context) => readers[part].preview(bytes, context),
-    whole: (part, bytes, context) => readers[part].whole(bytes, context),
-    text: (part, bytes, context) => readers[part].text(bytes, context),
-    spans: (part, bytes, context) => readers[part].spans(bytes, context),
-    compact: (part, bytes, context) => readers[part].compact(bytes, context),
-    isBinary: (part, bytes, context) => readers[part].isBinary(bytes, context),
-    isUnreadable: (part, bytes, context) => readers[part].isUnreadable(bytes, context),
-  }
-}
-
-/** The decoders that are used when the registry doesn't have a schema. */
-const fallbackDecoderNames: ReadonlySet<string> = new Set(['hex', 'int64', 'uuid'])
-
-/** Returns the first decoder that really uses a schema, rather than being a fallback. */
-const findSchemaDecoder = (choice: DecodingChoice, part: Part, bytes: Uint8Array, record: RecordToDecode): Decoder | undefined =>
-  findSchemaDecoders(choice, part, bytes, record).find(({ name }) => !fallbackDecoderNames.has(name))

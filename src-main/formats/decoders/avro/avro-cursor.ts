@@ -7,23 +7,10 @@ import type { AvroField, AvroType } from './avro-type.ts'
 import { decodeBudget, type DecodeBudget, DecodeError } from '../decoder.ts'
 import { StringQuoter, toBuffer } from '../value-text.ts'
 
-/** Deeper values are rejected, to avoid a stack overflow. */
-const depthMax = 500
 /** The limit on the text starts at `initialCharsLimit`, and grows by `charsPerByteMax` for each byte of input, up to `charsMax`. */
 const initialCharsLimit = 1_048_576
 const charsPerByteMax = 1_000
 const charsMax = 268_435_456
-
-const payloadBits = 7
-const payloadMask = 0x7f
-const continuationBit = 0x80
-const varintBytesMax = 10
-
-/** A long is read in two halves of 28 bits, because JavaScript's bit operators have only 32. */
-const halfBits = 28
-const highHalfFactor = 2 ** halfBits
-/** A number is exact up to 53 bits, which leaves 25 bits for the high half. */
-const highHalfLimit = 2 ** 25
 
 /**
  * Limits the text that comes from the schema instead of the bytes, such as field names. Without a limit, a few bytes could decode to
@@ -71,21 +58,37 @@ export interface AvroVisitor {
   block?(from: number, count: number): void
 }
 
+/** Deeper values are rejected, to avoid a stack overflow. */
+const depthMax = 500
+
+const payloadBits = 7
+const payloadMask = 0x7f
+const continuationBit = 0x80
+const varintBytesMax = 10
+
+/** JavaScript's bit operators have only 32 bits. So a varint of up to eight bytes is read in two halves, each with 4 × 7 bits. */
+const halfBits = 28
+const highHalfFactor = 2 ** halfBits
+/** A JavaScript number is exact up to 53 bits. After the 28 bits of the low half, that leaves 25 for the high half. */
+const highHalfLimit = 2 ** 25
+
 /** Reads Avro data from the first byte to the last. Checks every length and count before using it. Throws DecodeError. */
 export class AvroCursor {
   readonly bytes: Buffer
   /** The position of the next byte to read. */
   at: number
   /**
-   * The readers of records and maps set this to the key of the value that they have just read, if it has exactly one. The union reader
-   * needs it: Avro's JSON wraps a union value in the name of its branch, so the map `{"long": 5}` could be mistaken for the long 5.
+   * The key of the record or map that was read last, if it had exactly one key. The readers of records and maps set it for the union
+   * reader. In JSON, `{"long": 5}` stands for the branch `long` of a union, so a map with only the key `long` would be ambiguous.
    */
   onlyKey: string | undefined
   visitor: AvroVisitor | undefined
+  /** Readers claim characters from this budget before they add text from the schema. */
   readonly text: TextBudget
   /** Limits the total number of elements in arrays and maps. */
   readonly #elementBudget: DecodeBudget
   #depth = 0
+  /** Turns ranges of the bytes into JSON strings. Created on first use. */
   #quoter: StringQuoter | undefined
 
   /** If one value is read with several cursors, pass the same `text` budget to all of them. */
@@ -101,7 +104,8 @@ export class AvroCursor {
   /** Skips this many bytes, and returns where they begin. */
   skip(count: number): number {
     const from = this.at
-    if (!(count >= 0 && count <= this.bytes.length - from)) throw new DecodeError('the value ends too early')
+    const isAvailable = count >= 0 && count <= this.bytes.length - from
+    if (!isAvailable) throw new DecodeError('the value ends too early')
     this.at = from + count
     return from
   }
@@ -133,8 +137,8 @@ export class AvroCursor {
       high |= (byte & payloadMask) << shift
       if (byte < continuationBit) break
     }
-    const needsBigInt = byte >= continuationBit || high >= highHalfLimit
-    if (needsBigInt) return this.#readBigLong(from)
+    const hasMoreBytes = byte >= continuationBit
+    if (hasMoreBytes || high >= highHalfLimit) return this.#readBigLong(from)
     this.at = at
     // Undoes the zigzag encoding with arithmetic, because the number may have more than 32 bits.
     const isNegative = (low & 1) === 1
@@ -180,7 +184,8 @@ export class AvroCursor {
   /** Reads the index of a union branch or enum symbol, which must be below `count`. */
   index(count: number, noun: 'branch' | 'symbol'): number {
     const index = Number(this.long())
-    if (!(index >= 0 && index < count)) throw new DecodeError(`${noun} ${index} does not exist: the schema has ${count}`)
+    const exists = index >= 0 && index < count
+    if (!exists) throw new DecodeError(`${noun} ${index} does not exist: the schema has ${count}`)
     return index
   }
 

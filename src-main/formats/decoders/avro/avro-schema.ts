@@ -1,5 +1,17 @@
-// Parses the JSON of an Avro schema into a tree of `AvroType`s, and validates it as strictly as the caller's `AvroRules` demand.
+// Parses the JSON of an Avro schema into a tree of `AvroType`s. A type is written as a name (`"long"` or `"Order"`), as a union (a list),
+// or as an object (`{ "type": "array", "items": "long" }`). The caller's `rules` say how strictly the schema is validated: not at all for
+// decoding (`none`), leniently for registered schemas (`old`), and fully for new schemas (`new`).
 import { bytesLogical, numberLogical } from './avro-logical.ts'
+import {
+  type AvroRules,
+  checkAvroAliases,
+  checkAvroName,
+  checkEnumSymbols,
+  checkFullName,
+  checkSortOrder,
+  checkUnionBranches,
+  checkUniqueFields,
+} from './avro-rules.ts'
 import {
   namespaceOf,
   type AvroAttributes,
@@ -12,20 +24,12 @@ import {
   type AvroRecord,
   type AvroType,
   type AvroUnion,
-  branchName,
-  shortNameOf,
 } from './avro-type.ts'
 import { DecodeError } from '../decoder.ts'
 import { parseWithBigInts } from '../../json/exact-json.ts'
 
 /** Types by full name. A schema can use all of them, and adds its own. */
 export type AvroNames = Map<string, AvroNamed>
-
-/**
- * How strictly a schema is validated. Decoding accepts any schema that can be interpreted (`none`). Registered schemas may break rules
- * that older parsers did not enforce (`old`). New schemas must follow every rule (`new`).
- */
-type AvroRules = 'none' | 'old' | 'new'
 
 /** Deeper schemas are rejected, to avoid a stack overflow. */
 const schemaDepthMax = 200
@@ -54,14 +58,16 @@ export function parseAvroType(schema: unknown, names: AvroNames = new Map(), nam
   }
 }
 
+/** The context in which a type is parsed. */
 interface Scope {
   readonly names: AvroNames
+  /** The namespace of the enclosing record, which applies to names without a dot. */
   readonly namespace: string
   readonly rules: AvroRules
   readonly depth: number
 }
 
-/** Throws an Error that explains what is wrong. */
+/** Like `parseAvroType`, but with the given rules. Throws a plain Error that explains what is wrong. */
 export const parseAvro = (schema: unknown, scope: Omit<Scope, 'depth'>): AvroType => parseType(schema, { ...scope, depth: 0 })
 
 function parseType(schema: unknown, outer: Scope): AvroType {
@@ -70,7 +76,11 @@ function parseType(schema: unknown, outer: Scope): AvroType {
   if (typeof schema === 'string') return parsePrimitive(schema, {}) ?? resolveName(schema, scope)
   if (Array.isArray(schema)) return parseUnion(schema, scope)
   if (typeof schema !== 'object' || schema === null) throw new Error(`${JSON.stringify(schema) ?? 'nothing'} is not a type`)
-  const members = schema as AvroAttributes
+  return parseTypeObject(schema as AvroAttributes, scope)
+}
+
+/** `members` are the properties of the JSON object that describes the type. */
+function parseTypeObject(members: AvroAttributes, scope: Scope): AvroType {
   const { type } = members
   if (type === undefined) throw new Error('a type has no "type"')
   if (typeof type === 'string')
@@ -88,6 +98,7 @@ const fieldAttributes = new Set('name type doc default order aliases'.split(' ')
 const omitKnown = (known: ReadonlySet<string>, members: AvroAttributes): AvroAttributes =>
   Object.fromEntries(Object.entries(members).filter(([name]) => !known.has(name)))
 
+/** Returns undefined if `kind` is not a primitive. `logical` is the logical type, such as a date, if the members declare one. */
 function parsePrimitive(kind: string, members: AvroAttributes): AvroPrimitive | undefined {
   switch (kind) {
     case 'null':
@@ -100,12 +111,13 @@ function parsePrimitive(kind: string, members: AvroAttributes): AvroPrimitive | 
     case 'long':
       return { kind, attributes: omitKnown(typeAttributes, members), logical: numberLogical(kind, members) }
     case 'bytes':
-      return { kind, attributes: omitKnown(typeAttributes, members), logical: bytesLogical(undefined, members) }
+      return { kind, attributes: omitKnown(typeAttributes, members), logical: bytesLogical(/* fixed size */ undefined, members) }
     default:
       return undefined
   }
 }
 
+/** Returns undefined if `kind` is not one of Avro's keywords for complex types. */
 function parseComplexType(kind: string, members: AvroAttributes, scope: Scope): AvroType | undefined {
   switch (kind) {
     case 'array':
@@ -134,7 +146,7 @@ function parseComplexType(kind: string, members: AvroAttributes, scope: Scope): 
 
 function parseUnion(schema: readonly unknown[], scope: Scope): AvroUnion {
   const branches = schema.map(branch => parseType(branch, scope))
-  checkBranches(branches, scope.rules)
+  checkUnionBranches(branches, scope.rules)
   return { kind: 'union', branches }
 }
 
@@ -146,26 +158,23 @@ function parseRecord(members: AvroAttributes, scope: Scope): AvroRecord {
   const fieldScope = { ...scope, namespace: namespaceOf(definition.name) }
   for (const field of requireList(members, 'fields', `record ${definition.name}`))
     fields.push(parseField(field, fieldScope, definition.name))
-  checkUnique(
-    fields.map(({ name }) => name),
-    `${definition.name} has the field`,
-    scope.rules,
-  )
+  const fieldNames = fields.map(({ name }) => name)
+  checkUniqueFields(fieldNames, definition.name, scope.rules)
   return record
 }
 
-function parseField(field: unknown, scope: Scope, record: string): AvroField {
-  if (typeof field !== 'object' || field === null) throw new Error(`a field of ${record} is not an object`)
+function parseField(field: unknown, scope: Scope, recordName: string): AvroField {
+  if (typeof field !== 'object' || field === null) throw new Error(`a field of ${recordName} is not an object`)
   const members = field as AvroAttributes
   const { name, doc, order } = members
-  if (typeof name !== 'string') throw new Error(`a field of ${record} has no name`)
-  checkName(name, scope.rules)
-  checkOrder(order, `${record}.${name}`, scope.rules)
+  if (typeof name !== 'string') throw new Error(`a field of ${recordName} has no name`)
+  checkAvroName(name, scope.rules)
+  checkSortOrder(order, `${recordName}.${name}`, scope.rules)
   return {
     name,
     order,
     doc: asText(doc),
-    type: parseType(requireMember(members, 'type', `${record}.${name}`), scope),
+    type: parseType(requireMember(members, 'type', `${recordName}.${name}`), scope),
     fallback: members['default'],
     aliases: parseAliases(members, scope),
     attributes: omitKnown(fieldAttributes, members),
@@ -175,8 +184,9 @@ function parseField(field: unknown, scope: Scope, record: string): AvroField {
 function parseEnum(members: AvroAttributes, scope: Scope): AvroEnum {
   const definition = { ...parseDefinition(members, scope), attributes: omitKnown(enumAttributes, members) }
   const symbols = requireList(members, 'symbols', `enum ${definition.name}`)
+  // A default of null counts as no default.
   const defaultSymbol = members['default'] ?? undefined
-  checkSymbols(symbols, definition.name, defaultSymbol, scope.rules)
+  checkEnumSymbols(symbols, definition.name, defaultSymbol, scope.rules)
   const fallback = defaultSymbol === undefined ? undefined : String(defaultSymbol)
   return define<AvroEnum>({ ...definition, kind: 'enum', symbols: symbols.map(String), fallback }, scope)
 }
@@ -195,11 +205,12 @@ function parseDefinition(members: AvroAttributes, scope: Scope): AvroDefinition 
   if (typeof declaredName !== 'string' || declaredName === '') throw new Error('a record, enum or fixed type has no "name"')
   const name = qualifyName(declaredName, typeof namespace === 'string' ? namespace : scope.namespace)
   checkFullName(name, scope.rules)
-  if (scope.rules !== 'none' && parsePrimitive(name, {}) !== undefined)
-    throw new Error(`${name} is the name of one of Avro's own types`)
+  if (scope.rules !== 'none' && isPrimitiveName(name)) throw new Error(`${name} is the name of one of Avro's own types`)
   const aliases = parseAliases(members, scope).map(alias => qualifyName(alias, namespaceOf(name)))
   return { name, doc: asText(doc), aliases, attributes: omitKnown(typeAttributes, members) }
 }
+
+const isPrimitiveName = (name: string): boolean => parsePrimitive(name, {}) !== undefined
 
 /** Adds the type to the scope's `names`, and returns it. */
 function define<T extends AvroNamed>(type: T, { names, rules }: Scope): T {
@@ -222,7 +233,7 @@ function requireList(members: AvroAttributes, name: string, owner: string): read
 const asText = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined)
 
 function parseAliases({ aliases }: AvroAttributes, { rules }: Scope): readonly string[] {
-  checkAliases(aliases, rules)
+  checkAvroAliases(aliases, rules)
   return Array.isArray(aliases) ? aliases.map(String) : []
 }
 
@@ -234,51 +245,4 @@ function resolveName(name: string, { names, namespace }: Scope): AvroNamed {
   const found = names.get(qualifyName(name, namespace)) ?? names.get(name)
   if (found === undefined) throw new Error(`the type ${JSON.stringify(name)} is not defined`)
   return found
-}
-
-function checkName(name: string, rules: AvroRules): void {
-  // Older parsers allowed letters of all languages.
-  const allowed = rules === 'new' ? /^[A-Za-z_][A-Za-z0-9_]*$/ : /^[\p{L}_][\p{L}\p{Nd}_]*$/u
-  if (rules !== 'none' && !allowed.test(name)) throw new Error(`${JSON.stringify(name)} is not a name that Avro allows`)
-}
-
-/** Only a new schema also needs a valid namespace. */
-const checkFullName = (name: string, rules: AvroRules): void => {
-  for (const part of rules === 'new' ? name.split('.') : [shortNameOf(name)]) checkName(part, rules)
-}
-
-function checkBranches(branches: readonly AvroType[], rules: AvroRules): void {
-  if (rules === 'none') return
-  if (branches.some(({ kind }) => kind === 'union')) throw new Error('a union stands directly in another union')
-  checkUnique(branches.map(branchName), 'a union has', rules)
-}
-
-function checkUnique(names: readonly string[], messageStart: string, rules: AvroRules): void {
-  const duplicate = rules === 'none' ? undefined : names.find((name, index) => names.indexOf(name) < index)
-  if (duplicate !== undefined) throw new Error(`${messageStart} ${duplicate} twice`)
-}
-
-function checkOrder(order: unknown, field: string, rules: AvroRules): void {
-  if (rules !== 'none' && order !== undefined && !/^(ascending|descending|ignore)$/i.test(String(order)))
-    throw new Error(`the order of ${field} is not ascending, descending or ignore`)
-}
-
-function checkSymbols(given: readonly unknown[], name: string, defaultSymbol: unknown, rules: AvroRules): void {
-  if (rules === 'none') return
-  if (rules === 'new' && given.some(symbol => typeof symbol !== 'string'))
-    throw new Error(`a symbol of enum ${name} is not a text`)
-  const symbols = given.map(String)
-  for (const symbol of symbols) checkName(symbol, rules)
-  if (new Set(symbols).size < symbols.length) throw new Error(`enum ${name} has a symbol twice`)
-  if (defaultSymbol !== undefined && !symbols.includes(String(defaultSymbol)))
-    throw new Error(`the default of enum ${name} is none of its symbols`)
-}
-
-function checkAliases(aliases: unknown, rules: AvroRules): void {
-  if (rules !== 'new' || aliases === undefined) return
-  if (!Array.isArray(aliases)) throw new Error('"aliases" must be a list')
-  for (const alias of aliases as readonly unknown[]) {
-    if (typeof alias !== 'string') throw new Error(`the alias ${JSON.stringify(alias)} is not a text`)
-    for (const part of alias.split('.')) checkName(part, rules)
-  }
 }

@@ -49,7 +49,9 @@ interface Writer {
   readonly out: AvroOutput
   /** The path to the current value, as names and indexes. */
   readonly path: (string | number)[]
+  /** How many more calls of `write` are allowed. */
   writesLeft: number
+  /** The result for `findInvalidUuid`. */
   invalidUuidMessage?: string | undefined
 }
 
@@ -58,6 +60,16 @@ class TypeMismatch extends Error {}
 
 /** Aborts the whole encoding. No other branch is tried. */
 class LimitExceeded extends Error {}
+
+/** Creates an error whose message starts with the path of the current field. */
+const mismatchAtPath = (text: string, { path }: Writer): TypeMismatch =>
+  new TypeMismatch(path.length === 0 ? text : `field ${formatErrorPath(path)}: ${text}`)
+
+const typeMismatch = (json: ExactJson, type: AvroType, writer: Writer): TypeMismatch =>
+  mismatchAtPath(`${abbreviateJson(json)} does not fit the type ${branchName(type)}`, writer)
+
+const unionMismatch = (branches: readonly AvroType[], json: ExactJson, writer: Writer): TypeMismatch =>
+  mismatchAtPath(`${abbreviateJson(json)} fits none of the types ${branches.map(branchName).join(', ')}`, writer)
 
 function write(type: AvroType, json: ExactJson, writer: Writer): void {
   writer.writesLeft -= 1
@@ -79,7 +91,10 @@ function write(type: AvroType, json: ExactJson, writer: Writer): void {
   }
 }
 
-/** Parses a value of the underlying type, or else one in the notation of the logical type. Notes an invalid UUID in `writer`. */
+/**
+ * Parses a plain value, such as the number 0, or else a value in the notation of the logical type, such as "1970-01-01" for a date.
+ * A string that is not the UUID that its type demands is accepted, but noted in `writer`.
+ */
 function parseScalar(type: AvroType, json: ExactJson, writer: Writer): AvroScalar {
   const plainValue = parsePlainScalar(type, json)
   const isUuidType = type.kind === 'string' && type.attributes['logicalType'] === 'uuid'
@@ -97,6 +112,7 @@ function parseScalar(type: AvroType, json: ExactJson, writer: Writer): AvroScala
   throw typeMismatch(json, type, writer)
 }
 
+/** `value` comes from `parseScalar`, so it has the JavaScript type that belongs to `type`. An enum's value is the index of its symbol. */
 function writeScalar(type: AvroType, value: AvroScalar, out: AvroOutput): void {
   switch (type.kind) {
     case 'boolean':
@@ -124,6 +140,7 @@ function writeScalar(type: AvroType, value: AvroScalar, out: AvroOutput): void {
 function writeRecord({ name, fields }: AvroRecord, json: ExactJson, writer: Writer): void {
   if (!(json instanceof Map)) throw mismatchAtPath(`${abbreviateJson(json)} does not fit the type ${name}`, writer)
   // A key that is not a field of the schema is rejected, because its value would be lost silently.
+  // Counting is faster than searching for such a key, so the search runs only if the count falls short.
   const knownKeyCount = fields.filter(field => json.has(field.name)).length
   if (knownKeyCount < json.size) {
     const unknownKey = [...json.keys()].find(key => !fields.some(field => field.name === key))
@@ -138,6 +155,7 @@ function writeRecord({ name, fields }: AvroRecord, json: ExactJson, writer: Writ
   }
 }
 
+/** Writes the schema's default for a field that the JSON leaves out. */
 function writeDefault({ type, fallback: defaultValue }: AvroField, writer: Writer): void {
   if (defaultValue === undefined) throw new TypeMismatch(`field ${formatErrorPath(writer.path)} is missing`)
   const json = convertDefault(type, defaultValue)
@@ -160,10 +178,12 @@ function writeItems(items: Iterable<readonly [string | number, ExactJson]>, coun
   writer.out.long(0)
 }
 
+/** A union value is written as the index of its branch, followed by the value. */
 function writeUnion({ branches }: AvroUnion, json: ExactJson, writer: Writer): void {
   const isScalar = !Array.isArray(json) && !(json instanceof Map)
   if (isScalar) return writeScalarBranch(branches, json, writer)
-  if (!tryWriteNamedBranch(branches, json, writer)) writeFirstFittingBranch(branches, json, writer)
+  const wasWritten = tryWriteNamedBranch(branches, json, writer)
+  if (!wasWritten) writeFirstFittingBranch(branches, json, writer)
 }
 
 function writeScalarBranch(branches: readonly AvroType[], json: ExactJson, writer: Writer): void {
@@ -171,6 +191,20 @@ function writeScalarBranch(branches: readonly AvroType[], json: ExactJson, write
   const index = findScalarBranch(branches, json) ?? findOnlyNonNullBranch(branches)
   if (index === undefined) throw unionMismatch(branches, json, writer)
   writeBranch(branches, index, json, writer)
+}
+
+/** Returns the index of the only non-null branch, if there is exactly one. */
+function findOnlyNonNullBranch(branches: readonly AvroType[]): number | undefined {
+  const nonNullIndexes = branches.flatMap((branch, index) => (branch.kind === 'null' ? [] : [index]))
+  return nonNullIndexes.length === 1 ? nonNullIndexes[0] : undefined
+}
+
+/** Writes a value that names its branch, as in `{"long": 5}`. Returns false if it names no branch, or does not fit that branch. */
+function tryWriteNamedBranch(branches: readonly AvroType[], json: ExactJson, writer: Writer): boolean {
+  if (!(json instanceof Map) || json.size !== 1) return false
+  const [name, value] = [...json][0] as [string, ExactJson]
+  const index = branches.findIndex(branch => branchName(branch) === name)
+  return index >= 0 && tryWriteBranch(branches, index, value, writer)
 }
 
 /** Writes a JSON array or object that does not name its branch. */
@@ -183,20 +217,6 @@ function writeFirstFittingBranch(branches: readonly AvroType[], json: ExactJson,
   throw unionMismatch(branches, json, writer)
 }
 
-/** Writes a value that names its branch, as in `{"long": 5}`. Returns false if it names no branch, or does not fit that branch. */
-function tryWriteNamedBranch(branches: readonly AvroType[], json: ExactJson, writer: Writer): boolean {
-  if (!(json instanceof Map) || json.size !== 1) return false
-  const [name, value] = [...json][0] as [string, ExactJson]
-  const index = branches.findIndex(branch => branchName(branch) === name)
-  return index >= 0 && tryWriteBranch(branches, index, value, writer)
-}
-
-/** Returns the index of the only non-null branch, if there is exactly one. */
-function findOnlyNonNullBranch(branches: readonly AvroType[]): number | undefined {
-  const nonNullIndexes = branches.flatMap((branch, index) => (branch.kind === 'null' ? [] : [index]))
-  return nonNullIndexes.length === 1 ? nonNullIndexes[0] : undefined
-}
-
 function writeBranch(branches: readonly AvroType[], index: number, json: ExactJson, writer: Writer): void {
   writer.out.long(index)
   write(branches[index] as AvroType, json, writer)
@@ -204,28 +224,18 @@ function writeBranch(branches: readonly AvroType[], index: number, json: ExactJs
 
 /** Returns false, and rolls the output back, if the value does not match the branch. */
 function tryWriteBranch(branches: readonly AvroType[], index: number, json: ExactJson, writer: Writer): boolean {
-  const length = writer.out.length
-  const depth = writer.path.length
-  const { invalidUuidMessage } = writer
+  const outLengthBefore = writer.out.length
+  const pathLengthBefore = writer.path.length
+  const uuidMessageBefore = writer.invalidUuidMessage
   try {
     writeBranch(branches, index, json, writer)
     return true
   } catch (error) {
     if (!(error instanceof TypeMismatch)) throw error
     writer.writesLeft -= failedBranchWrites
-    writer.out.length = length
-    writer.path.length = depth
-    writer.invalidUuidMessage = invalidUuidMessage
+    writer.out.length = outLengthBefore
+    writer.path.length = pathLengthBefore
+    writer.invalidUuidMessage = uuidMessageBefore
     return false
   }
 }
-
-const typeMismatch = (json: ExactJson, type: AvroType, writer: Writer): TypeMismatch =>
-  mismatchAtPath(`${abbreviateJson(json)} does not fit the type ${branchName(type)}`, writer)
-
-const unionMismatch = (branches: readonly AvroType[], json: ExactJson, writer: Writer): TypeMismatch =>
-  mismatchAtPath(`${abbreviateJson(json)} fits none of the types ${branches.map(branchName).join(', ')}`, writer)
-
-/** Creates an error whose message starts with the path of the current field. */
-const mismatchAtPath = (text: string, { path }: Writer): TypeMismatch =>
-  new TypeMismatch(path.length === 0 ? text : `field ${formatErrorPath(path)}: ${text}`)

@@ -1,11 +1,15 @@
 // Decodes Avro's binary encoding to JSON text. Each type of a schema gets a reader: a function that reads one value from a cursor and
-// returns its JSON. If the cursor has a visitor, each nested value is read through the visitor, which can observe or replace it.
-// `cursor.text.claim(n)` counts n characters against a limit, and throws if a few bytes would decode to an enormous text.
-import { withNameAt, type SpanTree, SpanRecorder } from '../spans/span-tree.ts'
+// returns its JSON. These idioms recur in the readers:
+// - `cursor.visitor?.value(type, read, …) ?? read(cursor)` reads a nested value. An optional visitor can observe or replace that value.
+// - `cursor.text.claim(n)` counts n characters against a limit, and throws if a few bytes would decode to an enormous text.
+// - `cursor.enter()` and `cursor.leave()` limit the nesting depth.
+// - `prependStep` adds a field name, index or key to the path in an error, so that the message can name `lines[2].price`.
+import { type SpanTree, SpanRecorder } from '../spans/span-tree.ts'
 import { AvroCursor, type AvroReader, type AvroVisitor } from './avro-cursor.ts'
+import { createAvroEnumReader, createAvroScalarReader } from './avro-scalar-readers.ts'
+import { createAvroSpanVisitor } from './avro-span-visitor.ts'
 import {
   type AvroArray,
-  type AvroEnum,
   type AvroField,
   type AvroMap,
   type AvroRecord,
@@ -15,7 +19,6 @@ import {
 } from './avro-type.ts'
 import { createBranchNaming } from './avro-union.ts'
 import { DecodeError, prependStep, describeDecodeError, SchemaMismatch } from '../decoder.ts'
-import { shortestFloat32, numberText } from '../value-text.ts'
 
 /** A step is the field, array index or map key that leads to a value from its parent. The root and a union's branch have none. */
 const noStep = undefined
@@ -23,15 +26,7 @@ const noStep = undefined
 /** Returns compact JSON. `convert` may replace the JSON of each value, innermost first. Throws DecodeError. */
 export function readAvro(type: AvroType, bytes: Uint8Array, convert?: (type: AvroType, text: string) => string): string {
   const cursor = new AvroCursor(bytes)
-  if (convert !== undefined)
-    cursor.visitor = {
-      value(valueType, read) {
-        const text = read(cursor)
-        const converted = convert(valueType, text)
-        cursor.text.claim(Math.max(0, converted.length - text.length))
-        return converted
-      },
-    }
+  if (convert !== undefined) cursor.visitor = createConvertingVisitor(cursor, convert)
   try {
     const read = avroReader(type)
     const text = cursor.visitor?.value(type, read, noStep, 0) ?? read(cursor)
@@ -42,6 +37,15 @@ export function readAvro(type: AvroType, bytes: Uint8Array, convert?: (type: Avr
     throw new SchemaMismatch('Avro', describeDecodeError(error as Error), Math.max(0, bytes.length - cursor.at))
   }
 }
+
+const createConvertingVisitor = (cursor: AvroCursor, convert: (type: AvroType, text: string) => string): AvroVisitor => ({
+  value(type, read) {
+    const text = read(cursor)
+    const converted = convert(type, text)
+    cursor.text.claim(Math.max(0, converted.length - text.length))
+    return converted
+  },
+})
 
 /** Passes the next value, and then each value inside of it, to the visitor. Throws DecodeError. */
 export function visitAvro(type: AvroType, cursor: AvroCursor, visitor: AvroVisitor): void {
@@ -71,63 +75,20 @@ function newReader(type: AvroType): AvroReader {
     case 'map':
       return mapReader(type)
     case 'enum':
-      return enumReader(type)
+      return createAvroEnumReader(type)
     default:
-      return scalarReader(type)
-  }
-}
-
-type ScalarType = Exclude<AvroType, AvroRecord | AvroUnion | AvroArray | AvroMap | AvroEnum>
-
-/** `cursor.skip` returns the position of the skipped bytes. `logical.show` formats a value of a logical type, such as a date. */
-function scalarReader(type: ScalarType): AvroReader {
-  switch (type.kind) {
-    case 'null':
-      return () => 'null'
-    case 'boolean':
-      return cursor => (cursor.bytes[cursor.skip(1)] === 0 ? 'false' : 'true')
-    case 'string':
-      return cursor => cursor.quoted()
-    case 'float':
-      return cursor => numberText(shortestFloat32(cursor.bytes.readFloatLE(cursor.skip(4))))
-    case 'double':
-      return cursor => numberText(cursor.bytes.readDoubleLE(cursor.skip(8)))
-    case 'int':
-    case 'long': {
-      const { logical } = type
-      if (logical === undefined) return cursor => String(cursor.long())
-      return cursor => {
-        const value = cursor.long()
-        return logical.show(value) ?? String(value)
-      }
-    }
-    case 'bytes':
-    case 'fixed': {
-      const { logical } = type
-      const skipValue = type.kind === 'bytes' ? (it: AvroCursor) => it.sized() : (it: AvroCursor) => it.skip(type.sizeBytes)
-      return cursor => {
-        const from = skipValue(cursor)
-        return logical?.show(cursor.bytes.subarray(from, cursor.at)) ?? `"0x${cursor.bytes.toString('hex', from, cursor.at)}"`
-      }
-    }
-  }
-}
-
-function enumReader({ symbols }: AvroEnum): AvroReader {
-  const texts = symbols.map(symbol => JSON.stringify(symbol))
-  return cursor => {
-    const text = texts[cursor.index(texts.length, 'symbol')] as string
-    cursor.text.claim(text.length)
-    return text
+      return createAvroScalarReader(type)
   }
 }
 
 function recordReader(type: AvroRecord): AvroReader {
   const { fields } = type
+  // The text before each value, such as `{"id":` and `,"note":`.
   const prefixes = fields.map(({ name }, index) => `${index === 0 ? '{' : ','}${JSON.stringify(name)}:`)
-  const fixedChars = prefixes.reduce((sum, prefix) => sum + prefix.length, 2)
-  // The cursor remembers the key of an object that has only one, because it could be mistaken for a union value (see `unionReader`).
+  const fixedChars = prefixes.reduce((sum, prefix) => sum + prefix.length, '{}'.length)
+  // An object with a single key looks like a union value such as `{"long": 5}`, so the union reader needs to know that key.
   const onlyKey = fields.length === 1 ? fields[0]?.name : undefined
+  // Filled at the end of this function.
   const childReaders: AvroReader[] = []
   const reader: AvroReader = cursor => {
     cursor.enter()
@@ -148,7 +109,7 @@ function recordReader(type: AvroRecord): AvroReader {
     cursor.onlyKey = onlyKey
     return text === '' ? '{}' : `${text}}`
   }
-  // Cached before the readers of its fields are created, because a record may be recursive.
+  // A record may contain itself, so its reader is cached before the readers of its fields are created.
   readers.set(type, reader)
   childReaders.push(...fields.map(field => avroReader(field.type)))
   return reader
@@ -161,13 +122,17 @@ function arrayReader({ items }: AvroArray): AvroReader {
     cursor.enter()
     let text = ''
     let index = 0
-    for (let count = cursor.block(); count > 0; count = cursor.block())
+    for (let blockSize = cursor.block(); blockSize > 0; blockSize = cursor.block()) {
+      const blockEnd = index + blockSize
       try {
-        for (; count > 0; count -= 1, index += 1)
-          text += (index === 0 ? '' : ',') + (cursor.visitor?.value(items, read, index, cursor.at) ?? read(cursor))
+        for (; index < blockEnd; index += 1) {
+          const element = cursor.visitor?.value(items, read, index, cursor.at) ?? read(cursor)
+          text += (index === 0 ? '' : ',') + element
+        }
       } catch (error) {
         throw prependStep(error, index, branchName(items))
       }
+    }
     cursor.leave()
     return `[${text}]`
   }
@@ -179,20 +144,22 @@ function mapReader({ values }: AvroMap): AvroReader {
     cursor.enter()
     let text = ''
     let key = ''
-    let size = 0
-    for (let count = cursor.block(); count > 0; count = cursor.block())
-      for (; count > 0; count -= 1) {
-        const from = cursor.at
+    let entryCount = 0
+    for (let blockSize = cursor.block(); blockSize > 0; blockSize = cursor.block()) {
+      const blockEnd = entryCount + blockSize
+      for (; entryCount < blockEnd; entryCount += 1) {
+        const keyFrom = cursor.at
         key = cursor.string()
         try {
-          text += `${size === 0 ? '' : ','}${JSON.stringify(key)}:${cursor.visitor?.value(values, read, key, from) ?? read(cursor)}`
+          const value = cursor.visitor?.value(values, read, key, keyFrom) ?? read(cursor)
+          text += `${entryCount === 0 ? '' : ','}${JSON.stringify(key)}:${value}`
         } catch (error) {
           throw prependStep(error, key, branchName(values))
         }
-        size += 1
       }
+    }
     cursor.leave()
-    cursor.onlyKey = size === 1 ? key : undefined
+    cursor.onlyKey = entryCount === 1 ? key : undefined
     return `{${text}}`
   }
 }
@@ -208,8 +175,9 @@ function unionReader(type: AvroUnion): AvroReader {
     const branch = branches[index] as AvroType
     const read = childReaders[index] as AvroReader
     const text = cursor.visitor?.value(branch, read, noStep, cursor.at) ?? read(cursor)
-    // A visitor that only rewrites bytes returns no text.
-    if (text === '' || !naming.isNamed(index, text, cursor.onlyKey)) return text
+    // A visitor that only rewrites bytes returns empty text, which needs no name.
+    if (text === '') return text
+    if (!naming.isNamed(index, text, cursor.onlyKey)) return text
     cursor.visitor?.namedBranch?.(branchName(branch))
     const prefix = prefixes[index] as string
     cursor.text.claim(prefix.length + 1)
@@ -223,27 +191,7 @@ function unionReader(type: AvroUnion): AvroReader {
  */
 export function nextAvroSpan(root: AvroType, cursor: AvroCursor): SpanTree {
   const spans = new SpanRecorder()
-  let isBranchNamed = false
-  visitAvro(root, cursor, {
-    value(type, read, step, from) {
-      spans.begin(cursor.at)
-      const text = read(cursor)
-      // `spans.last` is the span that ended last. For a union, that is the span of its branch.
-      const branch = spans.last
-      spans.end(cursor.at)
-      // A bare union value is shown as its branch, so it takes the branch's span, extended back to include the branch index.
-      if (type.kind === 'union' && !isBranchNamed) spans.last = withNameAt(spans.last.from, branch)
-      isBranchNamed = false
-      // Attaches the span to its parent, as an array element or as an object member.
-      if (typeof step === 'number') spans.element()
-      else if (step !== undefined) spans.member(typeof step === 'string' ? step : step.name, from)
-      return text
-    },
-    namedBranch(name) {
-      isBranchNamed = true
-      spans.member(name)
-    },
-  })
+  visitAvro(root, cursor, createAvroSpanVisitor(cursor, spans))
   return spans.last
 }
 

@@ -1,10 +1,13 @@
 // A recursive-descent parser for .proto files, with one method for each construct of the grammar.
-// `tokens.skip(x)` consumes the next token only if it is x, and returns whether it did. Arguments such as 'a field' go into errors.
-import { isIdentifierToken, isQuoted, parseFieldOptions, parseOption, parseStringLiteral } from './parse-options.ts'
+// - `tokens.peek()` returns the next token, and `tokens.take()` also consumes it.
+// - `tokens.skip(x)` consumes the next token only if it is x, and returns whether it did. `tokens.expect(x)` throws unless it is x.
+// - `tokens.word('a field')` consumes an identifier. Its argument goes into the error "expected the name of a field".
+// - `tokens.withRange(parse)` adds to the result of `parse` the range of the text that it has consumed.
+import { parseNumberRanges, parseSignedNumber, parseUnsignedNumber } from './parse-numbers.ts'
+import { parseFieldOptions, parseOption, parseStringLiteral } from './parse-options.ts'
 import { ProtoTokens } from './proto-tokens.ts'
 import {
   parseDottedName,
-  numberMax,
   type DocumentEnum,
   type DocumentExtend,
   type DocumentField,
@@ -89,10 +92,10 @@ class DocumentParser {
   }
 
   /** Parses a definition that is allowed both in a file and in a message, and adds it to the scope. Returns false if none starts here. */
-  #tryParseDefinition(scope: ScopeContent, depth: number, visibility?: Visibility): boolean {
+  #tryParseDefinition(scope: ScopeContent, depth: number): boolean {
     const tokens = this.#tokens
-    if (visibility === undefined && this.#isAtVisibilityKeyword())
-      return this.#tryParseDefinition(scope, depth, tokens.take() as Visibility)
+    const visibility = this.#parseVisibility()
+    // A lone semicolon is an empty statement.
     if (tokens.skip(';')) return true
     if (tokens.skip('option')) scope.options.push(this.#parseOptionStatement())
     else if (tokens.peek() === 'message') scope.messages.push({ ...this.#parseMessageDefinition(depth), visibility })
@@ -102,19 +105,20 @@ class DocumentParser {
     return true
   }
 
-  /** `withRange` records where the definition is in the text, starting with its keyword. So the callers only peek at that keyword. */
+  /** Consumes the first word of `export message …` or `local enum …`, if it comes next. Only files that declare an edition have these. */
+  #parseVisibility(): Visibility | undefined {
+    const [syntaxKeyword] = this.#syntax ?? []
+    const isVisibilityNext = syntaxKeyword === 'edition' && /^(?:export|local)$/.test(this.#tokens.peek())
+    return isVisibilityNext ? (this.#tokens.take() as Visibility) : undefined
+  }
+
+  /** The range of a message, enum or oneof includes its keyword, so the keyword is consumed only inside of `withRange`. */
   #parseMessageDefinition(depth: number): DocumentMessage {
     return this.#tokens.withRange(() => this.#parseMessage(this.#parseKeywordAndName('a message'), depth))
   }
 
   #parseEnumDefinition(): DocumentEnum {
     return this.#tokens.withRange(() => this.#parseEnum(this.#parseKeywordAndName('an enum')))
-  }
-
-  /** Only files that declare an edition can write `export message …` or `local enum …`. */
-  #isAtVisibilityKeyword(): boolean {
-    const [syntaxKeyword] = this.#syntax ?? []
-    return syntaxKeyword === 'edition' && /^(?:export|local)$/.test(this.#tokens.peek())
   }
 
   /** Consumes a keyword such as `message`, and returns the name that follows it. */
@@ -129,6 +133,7 @@ class DocumentParser {
     return option
   }
 
+  /** Parses the body of a message, including its braces. */
   #parseMessage(name: string, depth: number): WithoutRange<DocumentMessage> {
     const tokens = this.#tokens
     if (depth > depthMax) tokens.fail('messages are nested too deeply')
@@ -161,7 +166,10 @@ class DocumentParser {
     const extendedMessage = parseDottedName(this.#tokens, 'a message')
     const fields: DocumentField[] = []
     this.#tokens.expect('{')
-    while (!this.#tokens.skip('}')) if (!this.#tokens.skip(';')) fields.push(this.#parseField(depth))
+    while (!this.#tokens.skip('}')) {
+      if (this.#tokens.skip(';')) continue
+      fields.push(this.#parseField(depth))
+    }
     return { of: extendedMessage, fields }
   }
 
@@ -172,7 +180,7 @@ class DocumentParser {
       const types = this.#parseFieldType()
       const name = tokens.word('a field')
       tokens.expect('=')
-      const field = { label, ...types, name, number: this.#parseInteger(), options: parseFieldOptions(tokens) }
+      const field = { label, ...types, name, number: parseUnsignedNumber(tokens), options: parseFieldOptions(tokens) }
       // A `group` of proto2 declares a field and a nested message at once.
       if (field.type === 'group' && tokens.peek() === '{')
         return { ...field, body: tokens.withRange(() => this.#parseMessage(name, depth + 1)) }
@@ -181,8 +189,10 @@ class DocumentParser {
     })
   }
 
+  /** Parses a type name, or `map<KEY, VALUE>`. For a map, `type` is the type of its values. */
   #parseFieldType(): Pick<DocumentField, 'type' | 'keyType'> {
     const first = parseDottedName(this.#tokens, 'a type')
+    // Without `<`, `map` is an ordinary type name.
     if (first !== 'map' || !this.#tokens.skip('<')) return { type: first, keyType: undefined }
     const keyType = parseDottedName(this.#tokens, 'a type')
     this.#tokens.expect(',')
@@ -191,46 +201,16 @@ class DocumentParser {
     return { type, keyType }
   }
 
-  #parseSignedInteger(): number {
-    // Subtracting from 0 turns `-0` into 0, whereas negating would not.
-    return this.#tokens.skip('-') ? 0 - this.#parseInteger() : this.#parseInteger()
-  }
-
-  /** A leading zero means octal, as in C. */
-  #parseInteger(): number {
-    const token = this.#tokens.take()
-    const number = /^0\d+$/.test(token) ? Number.parseInt(token, 8) : Number(token)
-    if (!/^\d/.test(token) || !Number.isInteger(number)) this.#tokens.fail(`${JSON.stringify(token)} is not a number`)
-    return number
-  }
-
   #parseReserved(): readonly Reserved[] {
-    const reserved = this.#parseRanges()
+    const reserved = parseNumberRanges(this.#tokens)
     this.#tokens.expect(';')
     return reserved
   }
 
   #parseExtensions(): DocumentMessage['extensions'][number] {
-    const extensions = { numbers: this.#parseRanges(), options: parseFieldOptions(this.#tokens) }
+    const extensions = { numbers: parseNumberRanges(this.#tokens), options: parseFieldOptions(this.#tokens) }
     this.#tokens.expect(';')
     return extensions
-  }
-
-  #parseRanges(): readonly Reserved[] {
-    const list: Reserved[] = []
-    do list.push(this.#parseRangeOrName())
-    while (this.#tokens.skip(','))
-    return list
-  }
-
-  /** Reads `5`, `9 to 11`, `100 to max`, or a field name with or without quotes. */
-  #parseRangeOrName(): Reserved {
-    const next = this.#tokens.peek()
-    if (isQuoted(next)) return parseStringLiteral(this.#tokens)
-    if (isIdentifierToken(next)) return this.#tokens.take()
-    const from = this.#parseSignedInteger()
-    if (!this.#tokens.skip('to')) return from
-    return [from, this.#tokens.skip('max') ? numberMax : this.#parseSignedInteger()]
   }
 
   #parseEnum(name: string): WithoutRange<DocumentEnum> {
@@ -249,7 +229,7 @@ class DocumentParser {
   #parseEnumValue(): DocumentEnum['values'][number] {
     const name = this.#tokens.word('a value')
     this.#tokens.expect('=')
-    const value = { name, number: this.#parseSignedInteger(), options: parseFieldOptions(this.#tokens) }
+    const value = { name, number: parseSignedNumber(this.#tokens), options: parseFieldOptions(this.#tokens) }
     this.#tokens.expect(';')
     return value
   }

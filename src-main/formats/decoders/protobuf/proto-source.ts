@@ -1,14 +1,12 @@
 // Reduces the syntax tree of a .proto file (the `Document…` types) to what is needed to read values (the `Proto…` types).
-// Each message also gets its index among its siblings, because Confluent's wire format identifies a message by a path of such indexes.
-// Clients count differently: in `message A { map<string, int32> m = 1; message B {} }`, B has index 0 for Java clients, but index 1 for
-// clients that use Google's compiler, which generates an entry message for the map.
+// Each message also gets its position among its siblings, because Confluent's wire format identifies a message by a path of indexes.
 import { foldMapEntries } from './map-entries.ts'
+import { listMessagePositions, type MessagePosition, type PositionedMessage } from './message-positions.ts'
 import { parseDocument } from './parse-document.ts'
 import {
   inFileOrder,
   type Definitions,
   type DocumentField,
-  type DocumentMessage,
   type ProtoDocument,
   type ProtoOption,
   type Visibility,
@@ -68,6 +66,7 @@ export interface ProtoField {
   /** The key type of a map. */
   readonly keyType: string | undefined
   readonly label: DocumentField['label']
+  /** A group is proto2's way to declare a field and its message type at once. */
   readonly isGroup: boolean
   readonly oneof: string | undefined
   readonly options: ProtoOptions
@@ -84,26 +83,8 @@ export interface ProtoEnum {
 export interface ProtoMessage extends ProtoScope, MessagePosition {
   readonly visibility: Visibility | undefined
   readonly fields: readonly ProtoField[]
-  /** Without the entry messages of maps. */
+  /** The nested messages, without the key-value "entry messages" that represent maps. */
   readonly messages: readonly ProtoMessage[]
-}
-
-/**
- * The position of a message among its siblings. All four numbers are equal, unless the parent has `map<…>` fields or groups.
- * A group is proto2's way to declare a field and its message type at once.
- */
-interface MessagePosition {
-  /** Counts the messages that the text declares, as Java clients do. */
-  readonly index: number
-  /** Counts as Google's compiler does, which also generates a message for every `map<…>` field. */
-  readonly compiledIndex: number
-  /**
-   * The range of indexes that producers may write for this message. A registry reorders the declarations, so the producer's file may have
-   * had its maps and groups elsewhere. Each group that came after this message there lowers the index by one. Each map that came
-   * before it raises the index by one.
-   */
-  readonly indexMin: number
-  readonly indexMax: number
 }
 
 export interface ProtoFile extends ProtoScope {
@@ -114,6 +95,7 @@ export interface ProtoFile extends ProtoScope {
   readonly messages: readonly ProtoMessage[]
   /** Includes those nested in messages. */
   readonly enums: readonly ProtoEnum[]
+  /** The fields of all `extend` blocks. `of` is the name of the extended message, which is not resolved yet. */
   readonly extensions: readonly { readonly of: string; readonly field: ProtoField }[]
 }
 
@@ -128,7 +110,7 @@ export function toProtoFile(document: ProtoDocument): ProtoFile {
   const classicSyntax = version === 'proto3' ? 'proto3' : 'proto2'
   const collected: CollectedDefinitions = { enums: [], extensions: [] }
   collectEnumsAndExtensions(scope, document, collected)
-  const messages = listPositions(document).map(it => toProtoMessage(it, scope, collected))
+  const messages = listMessagePositions(document).map(it => toProtoMessage(it, scope, collected))
   return {
     ...scope,
     syntax: keyword === 'edition' ? 'editions' : classicSyntax,
@@ -154,34 +136,6 @@ function collectEnumsAndExtensions(scope: ProtoScope, definitions: Definitions, 
     for (const field of extensionFields) collected.extensions.push({ of, field: toProtoField(field, scope, undefined) })
 }
 
-/** A message or group, and its position among its siblings. */
-interface PositionedMessage {
-  readonly message: DocumentMessage
-  readonly position: MessagePosition
-}
-
-/**
- * Lists the messages and groups of one file or message, in the order of the text. For a message, `ownFields` are its fields, including
- * those in oneofs. A file has none.
- */
-function listPositions(definitions: Definitions, ownFields: readonly DocumentField[] = []): readonly PositionedMessage[] {
-  const fields = [...ownFields, ...definitions.extends.flatMap(extend => extend.fields)]
-  const mapFields = fields.filter(field => field.keyType !== undefined)
-  // Only a group has a body, which is its message type.
-  const groups = fields.flatMap(field => field.body ?? [])
-  // Google's compiler generates one message for each of these.
-  const compiledOrder = inFileOrder([...definitions.messages, ...groups, ...mapFields])
-  const declaredMessages = compiledOrder.flatMap((part, compiledIndex) =>
-    isMapField(part) ? [] : [{ message: part, compiledIndex }],
-  )
-  return declaredMessages.map(({ message, compiledIndex }, index) => ({
-    message,
-    position: { index, compiledIndex, indexMin: Math.max(0, index - groups.length), indexMax: index + mapFields.length },
-  }))
-}
-
-const isMapField = (part: DocumentMessage | DocumentField): part is DocumentField => 'keyType' in part
-
 /** Converts a message with all its nested messages, and adds their enums and extensions to `collected`. */
 function toProtoMessage(
   { message, position }: PositionedMessage,
@@ -195,9 +149,10 @@ function toProtoMessage(
   // A registry may have replaced each map with a repeated field and an explicit entry message. Folding restores the `map<…>` fields.
   const folded = foldMapEntries(message)
   // The entry messages are left out of the result, but still count for the positions of the other messages.
-  const remainingMessages = new Set(folded.messages)
-  const entryMessages = new Set(message.messages.filter(it => !remainingMessages.has(it)))
-  const nestedMessages = listPositions(message, [...message.fields, ...oneofFields]).filter(it => !entryMessages.has(it.message))
+  const messagesAfterFolding = new Set(folded.messages)
+  const entryMessages = new Set(message.messages.filter(it => !messagesAfterFolding.has(it)))
+  const positionedMessages = listMessagePositions(message, [...message.fields, ...oneofFields])
+  const nestedMessages = positionedMessages.filter(it => !entryMessages.has(it.message))
   return {
     ...scope,
     ...position,
@@ -222,6 +177,7 @@ function flattenOptions(options: readonly ProtoOption[]): ProtoOptions {
       ? [...option.value.members].map(([name, value]) => ({ name: `features.${name}`, value }))
       : [option],
   )
+  // Only strings, numbers and identifiers have a `text`.
   return new Map(expandedOptions.flatMap(({ name, value }) => ('text' in value ? [[name, value.text]] : [])))
 }
 

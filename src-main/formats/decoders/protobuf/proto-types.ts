@@ -1,24 +1,22 @@
-// Resolves parsed .proto files into the types with which values are read and written. `ProtoTypes` indexes all messages and enums by their
-// full names. A message's fields are resolved on first use: each type name is looked up, and the rules of the file's syntax (proto2,
-// proto3 or editions) decide how the field is encoded. Those rules are in `field-rules.ts`.
+// Resolves parsed .proto files into the types with which values are read and written. The entry point is `ProtoTypes`, which returns a
+// `MessageType` for each message. A message's fields are resolved on first use: each type name is looked up, and the rules of the file's
+// syntax (proto2, proto3 or editions) decide how the field is encoded.
+import { DefinitionIndex, isProtoMessage, type ProtoDefinition } from './definition-index.ts'
 import { findWireType, formatAbsentValue, isPackedField, isRequiredField } from './field-rules.ts'
-import { builtinProtos } from './proto-builtin.ts'
 import {
   scalars,
   type ScalarType,
   type WireType,
-  parseProto,
   type ProtoEnum,
   type ProtoField,
   type ProtoFile,
   type ProtoMessage,
-  type ProtoScope,
 } from './proto-source.ts'
 
 export interface EnumType {
   readonly kind: 'enum'
   readonly fullName: string
-  /** If several names have the same number, the first one. */
+  /** The name of each number. If several names have the same number, this is the first one. */
   readonly names: ReadonlyMap<number, string>
   readonly numbers: ReadonlyMap<string, number>
 }
@@ -70,19 +68,11 @@ export interface KnownProto {
   readonly file: ProtoFile
 }
 
-const isMessage = (declaration: ProtoMessage | ProtoEnum): declaration is ProtoMessage => 'messages' in declaration
-
-/** A parsed message or enum, with the file that it comes from. */
-interface Definition {
-  readonly source: KnownProto
-  readonly declaration: ProtoMessage | ProtoEnum
-}
-
 /** A message type for reading and writing values. Its fields are resolved when they are first used. */
 export class MessageType {
   readonly kind = 'message'
   readonly fullName: string
-  /** Resolves names in the message's file, its imports and all other known files. */
+  /** The set of types that this message belongs to, in which other messages can be looked up by name. */
   readonly types: ProtoTypes
   readonly #makeFields: () => readonly FieldType[]
   #fields: readonly FieldType[] | undefined
@@ -100,11 +90,12 @@ export class MessageType {
     return (this.#fields ??= this.#makeFields())
   }
 
-  /** In the order in which serializers write them. */
+  /** The fields sorted by number, which is the order in which serializers write them. */
   get byNumber(): readonly FieldType[] {
     return (this.#sortedFields ??= this.fields.toSorted((left, right) => left.number - right.number))
   }
 
+  /** Finds a field by its number. */
   numbered(number: number): FieldType | undefined {
     this.#fieldsByNumber ??= new Map(this.fields.map(field => [field.number, field]))
     return this.#fieldsByNumber.get(number)
@@ -120,43 +111,26 @@ export class MessageType {
   }
 }
 
-/**
- * All messages and enums of a set of files and of the standard imports. A name is resolved in its own file and that file's imports, as
- * the language requires, and then in all other files, because imports are often missing or have wrong paths.
- */
+/** The message types of a set of files, and of the standard imports such as `google.protobuf.Timestamp`. */
 export class ProtoTypes {
   readonly #files: readonly KnownProto[]
-  readonly #definitionsByFullName = new Map<string, Definition[]>()
-  readonly #byFileName = new Map<string, KnownProto[]>()
+  /** Finds the declaration that a type name refers to. */
+  readonly #index: DefinitionIndex
   readonly #typeCache = new Map<ProtoMessage | ProtoEnum, MessageType | EnumType>()
-  readonly #importedFilesCache = new Map<KnownProto, ReadonlySet<KnownProto>>()
   readonly #findExternalMessage: ((fullName: string) => MessageType | undefined) | undefined
-  /** By the full name of the extended message. */
+  /** The fields that `extend` blocks add, by the full name of the extended message. Collected on first use. */
   #extensions: ReadonlyMap<string, readonly FieldType[]> | undefined
 
   /** `findExternalMessage` finds messages of additional files by full name. It is not used to resolve the types of fields. */
   constructor(files: readonly KnownProto[], findExternalMessage?: (fullName: string) => MessageType | undefined) {
     this.#files = files
     this.#findExternalMessage = findExternalMessage
-    for (const file of files) {
-      const name = fileNameOf(file.path)
-      this.#byFileName.set(name, [...(this.#byFileName.get(name) ?? []), file])
-    }
-    for (const source of [...files, ...builtinFiles()])
-      for (const declaration of [...source.file.messages, ...source.file.enums]) this.#addDefinition(source, declaration)
-  }
-
-  /** Indexes an enum, or a message with its nested messages. Several files may define the same name. */
-  #addDefinition(source: KnownProto, declaration: ProtoMessage | ProtoEnum): void {
-    const definitions = this.#definitionsByFullName.get(declaration.fullName) ?? []
-    definitions.push({ source, declaration })
-    this.#definitionsByFullName.set(declaration.fullName, definitions)
-    if (isMessage(declaration)) for (const nestedMessage of declaration.messages) this.#addDefinition(source, nestedMessage)
+    this.#index = new DefinitionIndex(files)
   }
 
   /** Finds a message by its full name. */
   message(fullName: string): MessageType | undefined {
-    const found = this.#definitionsByFullName.get(fullName)?.find(({ declaration }) => isMessage(declaration))
+    const found = this.#index.findMessage(fullName)
     return found === undefined
       ? this.#findExternalMessage?.(fullName)
       : this.messageOf(found.source, found.declaration as ProtoMessage)
@@ -172,9 +146,7 @@ export class ProtoTypes {
    * `shop.Order.address <wording> shop.Address; missing: import "address.proto"`.
    */
   missingIn(source: KnownProto, wording = 'is shown as bytes, because no file defines its type'): string[] {
-    const missingImports = source.file.imports.filter(
-      path => this.#findImport(path, source.path) === undefined && !isBuiltin(path),
-    )
+    const missingImports = this.#index.listMissingImports(source)
     const hint = missingImports.length === 0 ? '' : `; missing: ${missingImports.map(path => `import "${path}"`).join(', ')}`
     const problems: string[] = []
     const visit = (message: ProtoMessage) => {
@@ -187,16 +159,17 @@ export class ProtoTypes {
     return problems
   }
 
-  #resolveType({ source, declaration }: Definition): MessageType | EnumType {
+  #resolveType({ source, declaration }: ProtoDefinition): MessageType | EnumType {
     const cached = this.#typeCache.get(declaration)
     if (cached !== undefined) return cached
-    const created = isMessage(declaration)
+    const created = isProtoMessage(declaration)
       ? new MessageType(declaration.fullName, this, () => this.#createFields(source, declaration))
       : createEnumType(declaration)
     this.#typeCache.set(declaration, created)
     return created
   }
 
+  /** Returns the message's own fields, followed by the extensions that any file adds to it. */
   #createFields(source: KnownProto, message: ProtoMessage): readonly FieldType[] {
     this.#extensions ??= this.#collectExtensions()
     return [...message.fields.map(field => this.#createField(source, field)), ...(this.#extensions.get(message.fullName) ?? [])]
@@ -206,7 +179,7 @@ export class ProtoTypes {
     const extensions = new Map<string, FieldType[]>()
     for (const source of this.#files)
       for (const { of: extendee, field } of source.file.extensions) {
-        const extended = this.#findDefinition(source, field.scope, extendee)?.declaration.fullName ?? extendee
+        const extended = this.#index.resolveName(source, field.scope, extendee)?.declaration.fullName ?? extendee
         const type = this.#createExtension(source, field)
         extensions.set(extended, [...(extensions.get(extended) ?? []), type])
       }
@@ -242,68 +215,13 @@ export class ProtoTypes {
 
   #resolveFieldType(source: KnownProto, { type, scope }: ProtoField): FieldType['type'] {
     if (scalars.has(type)) return type as ScalarType
-    const found = this.#findDefinition(source, scope, type)
+    const found = this.#index.resolveName(source, scope, type)
     return found === undefined ? { kind: 'missing', name: type.replace(/^\./, '') } : this.#resolveType(found)
-  }
-
-  /** Resolves a name from the innermost scope outwards: first in the file and its imports, and then in any file. */
-  #findDefinition(source: KnownProto, scope: ProtoScope, name: string): Definition | undefined {
-    const definitionsByScope = listPossibleFullNames(scope, name).map(it => this.#definitionsByFullName.get(it) ?? [])
-    const importedFiles = this.#listImportedFiles(source)
-    for (const definitions of definitionsByScope) {
-      const inOwnFile = definitions.find(it => it.source === source)
-      const visibleDefinition = inOwnFile ?? definitions.find(it => importedFiles.has(it.source))
-      if (visibleDefinition !== undefined) return visibleDefinition
-    }
-    return definitionsByScope.flat()[0]
-  }
-
-  /** All files that a file imports, directly or indirectly. */
-  #listImportedFiles(source: KnownProto): ReadonlySet<KnownProto> {
-    const cached = this.#importedFilesCache.get(source)
-    if (cached !== undefined) return cached
-    const visible = new Set([source])
-    // The loop also visits files that are added to the set on the way.
-    for (const { path: importer, file } of visible)
-      for (const path of file.imports) {
-        const imported = this.#findImport(path, importer)
-        if (imported !== undefined) visible.add(imported)
-      }
-    this.#importedFilesCache.set(source, visible)
-    return visible
-  }
-
-  #findImport(path: string, importer: string): KnownProto | undefined {
-    const sameName = this.#byFileName.get(fileNameOf(path)) ?? []
-    return sameName.find(it => it.path === path) ?? sameName.find(it => isSamePath(it.path, path, importer))
   }
 }
 
 /** Protobuf's JSON mapping names fields in this way by default. */
 const toLowerCamelCase = (name: string): string => name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
-
-const fileNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
-
-const isBuiltin = (path: string): boolean => /^(google\/(protobuf|type|rpc)|confluent)\//.test(path)
-
-/**
- * Whether a file can be the target of an import. The schema folder may be above or below the root of the import paths, so one path need
- * only end with the other. A file never imports itself.
- */
-const isSamePath = (path: string, imported: string, importer: string): boolean =>
-  path !== importer && (path.endsWith(`/${imported}`) || imported.endsWith(`/${path}`))
-
-let builtin: readonly KnownProto[] | undefined
-const builtinFiles = (): readonly KnownProto[] => (builtin ??= builtinProtos.map(text => ({ path: '', file: parseProto(text) })))
-
-/** In the scope `a.b`, the name `C` may mean `a.b.C`, `a.C` or `C`. A leading dot makes a name absolute. */
-function listPossibleFullNames({ fullName: scopeName }: ProtoScope, name: string): string[] {
-  if (name.startsWith('.')) return [name.slice(1)]
-  const fullNames: string[] = []
-  for (let end = scopeName.length; end > 0; end = scopeName.lastIndexOf('.', end - 1))
-    fullNames.push(`${scopeName.slice(0, end)}.${name}`)
-  return [...fullNames, name]
-}
 
 function createEnumType({ fullName, values }: ProtoEnum): EnumType {
   const names = new Map<number, string>()

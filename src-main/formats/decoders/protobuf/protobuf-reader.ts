@@ -1,8 +1,9 @@
 // Decodes a Protobuf message with its schema into compact JSON. With `int32 id = 1`, the bytes 08 07 become `{"id":7}`.
-// There are two paths. Most messages have their fields in the order of their numbers, and `#readInOrder` formats those in a single pass.
-// For all others, the values are first collected by field, then completed (lists closed, split messages merged), and then formatted.
+// Most messages have their fields in the order of their numbers, and the fast path formats those in a single pass. All other messages take
+// the general path, which has three steps: collect the values by field, complete each field's JSON, and format the message.
 import { TextBudget } from '../avro/avro-cursor.ts'
 import { DecodeError, prependStep } from '../decoder.ts'
+import { appendFieldValue, type CollectedField, CollectedFields } from './collected-fields.ts'
 import { hasFieldsInOrder, readShortTagNumber } from './field-order.ts'
 import { ProtobufBytes, classifyEncoding, type ProtobufTag } from './protobuf-bytes.ts'
 import { formatWellKnown, isWellKnown } from './well-known-types.ts'
@@ -23,40 +24,6 @@ const mapKeyFieldNumber = 1
 const mapValueFieldNumber = 2
 const littleEndian = true
 
-/** What was read for one field number. The field may occur several times, with other fields in between. */
-interface FieldState {
-  /** The field's name as a JSON key. */
-  readonly key: string
-  /** The JSON of the last value, or of all values of a list, separated by commas. */
-  text: string
-  /** How often the field occurred. */
-  count: number
-  /** The entries of a map, by the JSON of their keys. */
-  entries?: Map<string, string>
-  /** The byte ranges of a non-repeated message field. Protobuf merges its occurrences, so they are decoded together at the end. */
-  messageRanges?: { readonly from: number; readonly to: number }[]
-}
-
-/** The fields of one message that have been read so far. */
-class CollectedFields {
-  readonly known = new Map<number, FieldState>()
-  /** Fields that the schema lacks, or declares with another wire type. Created on first use. */
-  unknown: Map<number, FieldState> | undefined
-  #selectedByOneof: Map<string, number> | undefined
-
-  get size(): number {
-    return this.known.size + (this.unknown?.size ?? 0)
-  }
-
-  /** Only one field of a oneof can be set, and the last one in the message wins. So this discards the one that was read before. */
-  selectOneofField(oneof: string, number: number): void {
-    this.#selectedByOneof ??= new Map()
-    const previousNumber = this.#selectedByOneof.get(oneof)
-    if (previousNumber !== undefined) this.known.delete(previousNumber)
-    this.#selectedByOneof.set(oneof, number)
-  }
-}
-
 /** Whether the schema names the field's type, but no file defines it. */
 const hasMissingType = ({ type }: FieldType): boolean => typeof type === 'object' && type.kind === 'missing'
 
@@ -72,8 +39,10 @@ const appendMember = (text: string, key: string, value: string): string => `${te
 const closeObject = (text: string): string => (text === '' ? '{}' : `${text}}`)
 
 /**
- * Reads messages with a schema, as compact JSON. Throws DecodeError. The base class reads the wire format at the position `this.at`, and
- * advances it: `tag()` reads a field's number and wire type, `unsigned()` a varint, and `take(n)` skips n bytes and returns their position.
+ * Reads messages with a schema, as compact JSON. Throws DecodeError. These inherited methods advance the read position, `this.at`:
+ * - `tag()` reads a field's number and wire type, and `unsigned()` reads a varint.
+ * - `end()` reads a length prefix, and returns the position at which its value ends.
+ * - `pass(tag)` skips a value and returns its byte range. `take(n)` skips n bytes and returns where they begin.
  */
 export class ProtobufReader extends ProtobufBytes {
   /**
@@ -95,7 +64,8 @@ export class ProtobufReader extends ProtobufBytes {
     if (depth > depthMax) throw new DecodeError('nested too deeply')
     if (!isWellKnown(type) && hasFieldsInOrder(type, this.bytes, this.at, to)) return this.#readInOrder(type, to, depth)
     const fields = this.#collectFields(type, to, depth)
-    for (const [number, state] of fields.known) this.#finishField(state, type.numbered(number) as FieldType, depth)
+    for (const [number, collected] of fields.known)
+      collected.text = this.#completeField(collected, type.numbered(number) as FieldType, depth)
     return this.#formatWellKnown(type, fields, depth) ?? this.#formatFields(type, fields)
   }
 
@@ -137,14 +107,15 @@ export class ProtobufReader extends ProtobufBytes {
     }
   }
 
+  /** The first step of the general path: reads all fields, in whatever order they come. */
   #collectFields(type: MessageType, to: number, depth: number): CollectedFields {
-    const fields = new CollectedFields()
+    const fields = new CollectedFields(this.#textBudget)
     this.forEachField(to, tag => {
       const field = type.numbered(tag.number)
-      if (field === undefined) return this.#readUnknownField(fields, tag)
+      if (field === undefined) return this.#collectUnknownField(fields, tag)
       try {
-        if (acceptsWireType(field, tag.wireType)) this.#readKnownField(fields, field, tag, depth)
-        else this.#readUnknownField(fields, tag)
+        if (acceptsWireType(field, tag.wireType)) this.#collectOccurrence(fields.addKnown(field), field, tag, depth)
+        else this.#collectUnknownField(fields, tag)
       } catch (error) {
         throw prependStep(error, field.name, fieldTypeName(field))
       }
@@ -152,7 +123,55 @@ export class ProtobufReader extends ProtobufBytes {
     return fields
   }
 
-  /** Well-known types, such as Timestamp, have their own JSON form. Undefined for other messages. */
+  #collectUnknownField(fields: CollectedFields, tag: ProtobufTag): void {
+    appendFieldValue(fields.addUnknown(tag.number), this.#readUntyped(tag))
+  }
+
+  #collectOccurrence(collected: CollectedField, field: FieldType, tag: ProtobufTag, depth: number): void {
+    // Only a map has a key type.
+    if (field.keyType !== undefined) this.#collectMapEntry(collected, field, field.keyType, depth)
+    else if (field.isRepeated) this.#collectListElements(collected, field, tag, depth)
+    else if (hasMessageType(field)) {
+      // The message is skipped for now, because a later occurrence may add to it.
+      collected.messageRanges ??= []
+      collected.messageRanges.push(this.pass(tag))
+    } else collected.text = this.#readValue(field, tag, depth)
+  }
+
+  /** A map entry is encoded as a message with two fields, the key and the value. Either is absent if it has its default. */
+  #collectMapEntry(collected: CollectedField, field: FieldType, keyType: ScalarType, depth: number): void {
+    let key = defaultText(keyType)
+    let value = defaultText(field.type)
+    const entryEnd = this.end()
+    this.forEachField(entryEnd, tag => {
+      if (tag.number === mapKeyFieldNumber) key = readScalarJson(keyType, this)
+      else if (tag.number === mapValueFieldNumber) value = this.#readValue(field, tag, depth)
+    })
+    collected.entries ??= new Map()
+    collected.entries.set(memberNameJson(key), value)
+  }
+
+  /** Reads one element, or all elements of a packed list. A list cannot be unpacked if the definition of its type is missing. */
+  #collectListElements(collected: CollectedField, field: FieldType, tag: ProtobufTag, depth: number): void {
+    const isPacked = classifyEncoding(field, tag.wireType) === 'packed' && !hasMissingType(field)
+    if (!isPacked) return appendFieldValue(collected, this.#readValue(field, tag, depth))
+    const listEnd = this.end()
+    while (this.at < listEnd) appendFieldValue(collected, this.#readValue(field, tag, depth))
+  }
+
+  /** The second step: returns the final JSON of a field, once all its occurrences have been collected. */
+  #completeField({ text, entries, messageRanges }: CollectedField, field: FieldType, depth: number): string {
+    try {
+      if (field.isRepeated) return `[${text}]`
+      if (entries !== undefined) return `{${Array.from(entries, ([key, value]) => `${key}:${value}`).join(',')}}`
+      if (messageRanges !== undefined) return this.#readNestedMessage(messageRanges, field.type as MessageType, depth)
+      return text
+    } catch (error) {
+      throw prependStep(error, field.name, fieldTypeName(field))
+    }
+  }
+
+  /** The last step for a well-known type, such as Timestamp, which has its own JSON form. Returns undefined for other messages. */
   #formatWellKnown(type: MessageType, fields: CollectedFields, depth: number): string | undefined {
     const getFieldJson = (number: number) => fields.known.get(number)?.text
     // An `Any` contains another message as bytes.
@@ -161,7 +180,7 @@ export class ProtobufReader extends ProtobufBytes {
     return formatWellKnown(type, fields.size, getFieldJson, readEmbeddedMessage)
   }
 
-  /** Lists the known fields, then the unknown ones. An unknown field that occurred several times is shown as a list. */
+  /** The last step otherwise: lists the known fields, then the unknown ones. An unknown field with several values is shown as a list. */
   #formatFields(type: MessageType, { known, unknown }: CollectedFields): string {
     let text = ''
     for (const field of type.byNumber) {
@@ -174,65 +193,17 @@ export class ProtobufReader extends ProtobufBytes {
     return closeObject(text)
   }
 
-  /** Reads one occurrence of the field into its state. */
-  #readKnownField(fields: CollectedFields, field: FieldType, tag: ProtobufTag, depth: number): void {
-    if (field.oneof !== undefined && !fields.known.has(field.number)) fields.selectOneofField(field.oneof, field.number)
-    const state = this.#recordOccurrence(fields.known, field.number, field.key)
-    // Only a map has a key type.
-    if (field.keyType !== undefined) this.#readMapEntry(state, field, field.keyType, depth)
-    else if (field.isRepeated) this.#readListElements(state, field, tag, depth)
-    else if (hasMessageType(field)) {
-      state.messageRanges ??= []
-      // `pass` skips the value and returns its byte range. It is not decoded yet, because a later occurrence may add to it.
-      state.messageRanges.push(this.pass(tag))
-    } else state.text = this.#readValue(field, tag, depth)
-  }
-
-  /** Reads one element, or all elements of a packed list. Without the definition of its type, a list cannot be unpacked. */
-  #readListElements(state: FieldState, field: FieldType, tag: ProtobufTag, depth: number): void {
-    const isPacked = classifyEncoding(field, tag.wireType) === 'packed' && !hasMissingType(field)
-    if (!isPacked) return this.#appendValue(state, this.#readValue(field, tag, depth))
-    // `end` reads the length prefix, and returns the position at which the value ends.
-    const listEnd = this.end()
-    while (this.at < listEnd) this.#appendValue(state, this.#readValue(field, tag, depth))
-  }
-
-  /** Counts an occurrence of the field, and returns its state, which is created on the first one. */
-  #recordOccurrence(states: Map<number, FieldState>, number: number, key: string): FieldState {
-    const existingState = states.get(number)
-    if (existingState !== undefined) {
-      existingState.count += 1
-      return existingState
-    }
-    this.#textBudget.claim(key.length)
-    const newState: FieldState = { key, text: '', count: 1 }
-    states.set(number, newState)
-    return newState
-  }
-
-  #appendValue(state: FieldState, value: string): void {
-    state.text += state.text === '' ? value : `,${value}`
-  }
-
-  #finishField(state: FieldState, field: FieldType, depth: number): void {
-    try {
-      this.#completeText(state, field, depth)
-    } catch (error) {
-      throw prependStep(error, field.name, fieldTypeName(field))
-    }
-  }
-
-  /** Sets `state.text` to the field's final JSON, once all its occurrences have been read. */
-  #completeText(state: FieldState, field: FieldType, depth: number): void {
-    if (field.isRepeated) state.text = `[${state.text}]`
-    else if (state.entries !== undefined)
-      state.text = `{${Array.from(state.entries, ([key, value]) => `${key}:${value}`).join(',')}}`
-    else if (state.messageRanges !== undefined)
-      state.text = this.#readNestedMessage(state.messageRanges, field.type as MessageType, depth)
+  /** Reads one value of the field, whose tag has just been read. */
+  #readValue(field: FieldType, tag: ProtobufTag, depth: number): string {
+    const { type } = field
+    if (typeof type === 'string') return readScalarJson(type, this)
+    if (type.kind === 'missing') return `{"$missing":${JSON.stringify(type.name)},"value":${this.#readUntyped(tag)}}`
+    if (type.kind === 'message') return this.#readNestedMessage([this.pass(tag)], type, depth)
+    return this.#readEnum(type)
   }
 
   /** Decodes a nested message from its byte ranges. If it occurs several times, they are concatenated, which merges the occurrences. */
-  #readNestedMessage(ranges: NonNullable<FieldState['messageRanges']>, type: MessageType, depth: number): string {
+  #readNestedMessage(ranges: NonNullable<CollectedField['messageRanges']>, type: MessageType, depth: number): string {
     const [first] = ranges
     if (first !== undefined && ranges.length === 1) {
       const resumeAt = this.at
@@ -245,14 +216,6 @@ export class ProtobufReader extends ProtobufBytes {
     return new ProtobufReader(joinedBytes, this.#textBudget).message(type, joinedBytes.length, depth + 1)
   }
 
-  #readValue(field: FieldType, tag: ProtobufTag, depth: number): string {
-    const { type } = field
-    if (typeof type === 'string') return readScalarJson(type, this)
-    if (type.kind === 'missing') return `{"$missing":${JSON.stringify(type.name)},"value":${this.#readUntyped(tag)}}`
-    if (type.kind === 'message') return this.#readNestedMessage([this.pass(tag)], type, depth)
-    return this.#readEnum(type)
-  }
-
   #readEnum(type: EnumType): string {
     // The number is the low 32 bits of a varint, read as a signed integer.
     const varint = this.unsigned()
@@ -262,25 +225,7 @@ export class ProtobufReader extends ProtobufBytes {
     return text
   }
 
-  #readMapEntry(state: FieldState, field: FieldType, keyType: ScalarType, depth: number): void {
-    let key = defaultText(keyType)
-    let value = defaultText(field.type)
-    const entryEnd = this.end()
-    this.forEachField(entryEnd, tag => {
-      if (tag.number === mapKeyFieldNumber) key = readScalarJson(keyType, this)
-      else if (tag.number === mapValueFieldNumber) value = this.#readValue(field, tag, depth)
-    })
-    state.entries ??= new Map()
-    state.entries.set(memberNameJson(key), value)
-  }
-
-  /** Collects a value of an unknown field, whose JSON key is its number. */
-  #readUnknownField(fields: CollectedFields, tag: ProtobufTag): void {
-    fields.unknown ??= new Map()
-    this.#appendValue(this.#recordOccurrence(fields.unknown, tag.number, `"${tag.number}"`), this.#readUntyped(tag))
-  }
-
-  /** A value of unknown type. Varints and bytes are shown as they are; other wire types are named, so that they can be written back. */
+  /** Reads a value of unknown type. Varints and bytes are shown as they are. Other wire types are named, so they can be written back. */
   #readUntyped(tag: ProtobufTag): string {
     if (tag.wireType === varintWire) return String(this.unsigned())
     if (tag.wireType === fixed64Wire) return `{"$fixed64":${this.view.getBigUint64(this.take(8), littleEndian)}}`
