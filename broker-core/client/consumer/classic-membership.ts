@@ -1,3 +1,8 @@
+// A consumer's group membership with the classic protocol, in which one member, the leader, assigns the partitions. A member repeats
+// these steps:
+// 1. JoinGroup: it waits until all members have joined. The leader receives their subscriptions and computes the assignment.
+// 2. SyncGroup: the leader sends that assignment, and every member receives its own partitions.
+// 3. Heartbeat: it sends heartbeats until the coordinator announces the next rebalance.
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { KafkaClientError } from '../client-error.ts'
@@ -16,13 +21,18 @@ import { type GroupMemberIdentity, type GroupMembership, type MembershipEvents, 
 import { WakeablePause, whileBeating } from './wakeable-pause.ts'
 import type { Holdings } from './sticky-user-data.ts'
 
-/** The result of one rebalance: an assignment, or `again` if the member must rejoin. It then keeps its partitions or has lost them. */
-type JoinResult = { readonly assignment: readonly TopicPartition[] } | { readonly again: 'keep' | 'lost' }
+type JoinResult =
+  | { readonly outcome: 'assigned'; readonly partitions: readonly TopicPartition[] }
+  /** The member has to join again, and keeps its partitions meanwhile. */
+  | { readonly outcome: 'rejoin' }
+  /** The coordinator has removed the member from the group, so it has lost its partitions and has to join as a new member. */
+  | { readonly outcome: 'removed' }
 
-/** The classic protocol (JoinGroup, SyncGroup, Heartbeat), in which one member assigns the partitions. */
+const notJoined: JoinedMember = { memberId: '', generation: -1, protocolName: '' }
+
 export class ClassicMembership implements GroupMembership {
   readonly #connection: GroupConnection
-  #member: JoinedMember = { memberId: '', generation: -1, protocolName: '' }
+  #member = notJoined
   #isLeader = false
   #owned: readonly TopicPartition[] = []
   /** The latest assignment and its generation. Unlike `#owned`, it outlasts a revocation, because sticky assignors need it. */
@@ -50,36 +60,22 @@ export class ClassicMembership implements GroupMembership {
     while (!events.signal.aborted) {
       events.joining()
       const result = await this.#retryForever(events, () => this.#join(events))
-      if ('again' in result) {
-        if (result.again === 'lost') await this.#loseAll(events)
-        continue
-      }
-      const mustRejoin = await this.#applyAssignment(result.assignment, events)
-      if (!mustRejoin) await this.#stayAlive(events)
+      if (result.outcome === 'removed') await this.#loseAll(events)
+      if (result.outcome !== 'assigned') continue
+      const needsSecondRebalance = await this.#applyAssignment(result.partitions, events)
+      if (!needsSecondRebalance) await this.#heartbeatUntilRebalance(events)
     }
   }
 
   async leave(reason = 'consumer closed'): Promise<void> {
     // A static member does not leave the group, because it is expected to come back (KIP-345).
-    if (this.#member.memberId === '' || this.#connection.settings.instanceId !== null) return
+    const isStatic = this.#connection.settings.instanceId !== null
+    const hasMemberId = this.#member.memberId !== ''
+    if (isStatic || !hasMemberId) return
     await sendLeave(this.#connection, this.#member.memberId, reason)
   }
 
-  /** Repeats an attempt, without a time limit, while the coordinator moves or the connection breaks. */
-  #retryForever<T>(events: MembershipEvents, attempt: () => Promise<T>): Promise<T> {
-    const { client } = this.#connection
-    const reportingAttempt = () =>
-      attempt().catch((error: unknown) => {
-        if (error instanceof KafkaClientError && error.code !== 'CANCELLED') events.onError(error)
-        throw error
-      })
-    return client.retry(reportingAttempt, { timeoutMs: Number.POSITIVE_INFINITY, signal: events.signal })
-  }
-
-  #createError(code: number): KafkaClientError {
-    return new KafkaClientError(errorName(code), { group: this.#connection.settings.groupId })
-  }
-
+  /** Takes part in one rebalance: sends JoinGroup, and then SyncGroup. */
   async #join(events: MembershipEvents): Promise<JoinResult> {
     // In the eager protocol, members give up all partitions before the rebalance.
     if (!this.#isCooperative() && this.#owned.length > 0) await this.#revoke(this.#owned, events)
@@ -95,17 +91,18 @@ export class ClassicMembership implements GroupMembership {
         break
       case 'MEMBER_ID_REQUIRED':
         this.#member = { ...this.#member, memberId: reply.memberId }
-        return { again: 'keep' }
+        return { outcome: 'rejoin' }
       case 'UNKNOWN_MEMBER_ID':
         this.#forgetMember()
-        return { again: 'lost' }
+        return { outcome: 'removed' }
       default:
         throw this.#createError(reply.errorCode)
     }
     this.#member = { memberId: reply.memberId, generation: reply.generationId, protocolName: reply.protocolName ?? '' }
     this.#isLeader = reply.leader === reply.memberId
-    // Only the leader computes assignments. The other members send an empty map in their SyncGroup request.
-    const assignment = this.#isLeader && !reply.skipAssignment ? await this.#assign(reply.members) : new Map()
+    // The coordinator sets `skipAssignment` when a static leader returns and the current assignment is to stay (KIP-814).
+    const mustAssign = this.#isLeader && !reply.skipAssignment
+    const assignment: Assignment = mustAssign ? await this.#computeAssignment(reply.members) : new Map()
     return this.#sync(assignment, events)
   }
 
@@ -114,7 +111,7 @@ export class ClassicMembership implements GroupMembership {
     return names.every(name => assignors[name].isCooperative)
   }
 
-  async #assign(members: Parameters<typeof subscriptionsIn>[0]): Promise<Assignment> {
+  async #computeAssignment(members: Parameters<typeof subscriptionsIn>[0]): Promise<Assignment> {
     const assignor = assignors[this.#member.protocolName as AssignorName]
     const subscriptions = subscriptionsIn(members, assignor.name)
     const topics = [...new Set(subscriptions.flatMap(it => it.topics))].sort()
@@ -127,21 +124,21 @@ export class ClassicMembership implements GroupMembership {
     const reply = await sendSync(this.#connection, this.#member, assignment, events.signal)
     switch (errorName(reply.errorCode)) {
       case 'NONE':
-        return { assignment: partitionsIn(reply.assignment) }
+        return { outcome: 'assigned', partitions: partitionsIn(reply.assignment) }
       case 'REBALANCE_IN_PROGRESS':
-        return { again: 'keep' }
+        return { outcome: 'rejoin' }
       case 'UNKNOWN_MEMBER_ID':
       case 'ILLEGAL_GENERATION':
         this.#forgetMember()
-        return { again: 'lost' }
+        return { outcome: 'removed' }
       default:
         throw this.#createError(reply.errorCode)
     }
   }
 
   /**
-   * Takes over new partitions and gives up those that were revoked. Returns true if other members are waiting for the revoked
-   * ones, so that the group has to rebalance again.
+   * Gives up the partitions that are no longer assigned, and takes over the new ones. Returns true if a second rebalance is needed:
+   * in the cooperative protocol, a partition gets its new owner only in the rebalance after the old owner has given it up.
    */
   async #applyAssignment(assignment: readonly TopicPartition[], events: MembershipEvents): Promise<boolean> {
     const revoked = without(this.#owned, assignment)
@@ -171,24 +168,19 @@ export class ClassicMembership implements GroupMembership {
   }
 
   #forgetMember(): void {
-    this.#member = { memberId: '', generation: -1, protocolName: '' }
+    this.#member = notJoined
     this.#isLeader = false
   }
 
   /** Sends heartbeats until the group rebalances or this member is removed. */
-  async #stayAlive(events: MembershipEvents): Promise<void> {
+  async #heartbeatUntilRebalance(events: MembershipEvents): Promise<void> {
     while (!this.#mustRejoin) {
       await this.#pause.sleep(this.#connection.settings.heartbeatIntervalMs, events.signal)
       if (this.#mustRejoin) return
-      const code = await this.#retryForever(events, async () => {
-        const errorCode = await sendHeartbeat(this.#connection, this.#member, events.signal)
-        const failure = this.#createError(errorCode)
-        if (failure.retriable) throw failure
-        return errorCode
-      })
+      const code = await this.#retryForever(events, () => this.#attemptHeartbeat(events))
       switch (errorName(code)) {
         case 'NONE':
-          break
+          continue
         case 'REBALANCE_IN_PROGRESS':
           return
         case 'UNKNOWN_MEMBER_ID':
@@ -199,5 +191,28 @@ export class ClassicMembership implements GroupMembership {
           throw this.#createError(code)
       }
     }
+  }
+
+  /** Returns the error code of the response. A retriable error is thrown instead, so that `#retryForever` repeats the heartbeat. */
+  async #attemptHeartbeat(events: MembershipEvents): Promise<number> {
+    const code = await sendHeartbeat(this.#connection, this.#member, events.signal)
+    const error = this.#createError(code)
+    if (error.retriable) throw error
+    return code
+  }
+
+  /** Repeats an attempt, without a time limit, while the coordinator moves or the connection breaks. */
+  #retryForever<T>(events: MembershipEvents, attempt: () => Promise<T>): Promise<T> {
+    const { client } = this.#connection
+    const reportingAttempt = () =>
+      attempt().catch((error: unknown) => {
+        if (error instanceof KafkaClientError && error.code !== 'CANCELLED') events.onError(error)
+        throw error
+      })
+    return client.retry(reportingAttempt, { timeoutMs: Number.POSITIVE_INFINITY, signal: events.signal })
+  }
+
+  #createError(code: number): KafkaClientError {
+    return new KafkaClientError(errorName(code), { group: this.#connection.settings.groupId })
   }
 }

@@ -1,6 +1,6 @@
 // The consumer, modeled on Kafka's Java consumer. Records are fetched in the background, and `poll` takes them from a buffer.
-// `Positions` holds the state of each assigned partition: its position, and in `fetched` the responses that are not yet consumed.
-import { type TopicPartition, partitionName } from '../../kafka/model/ids.ts'
+// This file has the public methods, and connects the parts that do the work.
+import type { TopicPartition } from '../../kafka/model/ids.ts'
 import type { PartitionOffset } from '../admin/admin-types.ts'
 import { KafkaClientError } from '../client-error.ts'
 import { clientFrom, type ClientSource, type Shareable, type UsedClient } from '../client-source.ts'
@@ -8,10 +8,12 @@ import type { KafkaClient } from '../kafka-client.ts'
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/producer-types.ts'
 import { clientOptionsOf, type Security } from '../properties/client-properties.ts'
 import { readConsumerProperties, type ConsumerProperties, type ConsumerValues } from '../properties/consumer-properties.ts'
+import { takeBufferedBatches, takeBufferedRecords } from './buffered-records.ts'
 import { ConsumerEvents } from './consumer-events.ts'
 import type { ConsumerEvent, ConsumerRecord, PolledBatches, RebalanceListener } from './consumer-types.ts'
 import { Fetcher, fetcherSettings } from './fetcher.ts'
 import { GroupReading, reportOutcome } from './group-reading.ts'
+import { LoopProgress } from './loop-progress.ts'
 import { offsetsAt } from './offsets-at.ts'
 import type { RecordFormat } from './partition-records.ts'
 import { Polls } from './polls.ts'
@@ -19,90 +21,6 @@ import { PositionFinder } from './position-finder.ts'
 import { Positions, type Reading as PartitionState } from './positions.ts'
 import { committedOf } from './start-positions.ts'
 import type { TopicPattern } from './subscription.ts'
-
-/** Returns up to `max` fetched records. Partitions take turns, so that one with many records does not delay the others. */
-function takeRecords<K, V>(positions: Positions, max: number, format: RecordFormat<K, V>): ConsumerRecord<K, V>[] {
-  const records: ConsumerRecord<K, V>[] = []
-  for (const partitionState of positions.all()) {
-    if (records.length >= max) break
-    if (partitionState.isPaused || partitionState.fetched.length === 0) continue
-    takeFrom(partitionState, records, max, format)
-    positions.moveToEnd(partitionState)
-  }
-  return records
-}
-
-/** Returns the batches of one partition's oldest response, or undefined if there is none. Partitions take turns. */
-function takeBatches(positions: Positions): PolledBatches | undefined {
-  for (const partitionState of positions.all()) {
-    const response = partitionState.isPaused ? undefined : partitionState.fetched.shift()
-    if (response === undefined) continue
-    const batches = response.takeBatches()
-    partitionState.position = response.position
-    positions.moveToEnd(partitionState)
-    return batches
-  }
-  return undefined
-}
-
-/** Moves one partition's records to `into` until that has `max` records, and advances the partition's position. */
-function takeFrom<K, V>(
-  partitionState: PartitionState,
-  into: ConsumerRecord<K, V>[],
-  max: number,
-  format: RecordFormat<K, V>,
-): void {
-  for (
-    let response = partitionState.fetched[0];
-    response !== undefined && into.length < max;
-    response = partitionState.fetched[0]
-  ) {
-    response.take(into, max - into.length, format)
-    partitionState.position = response.position
-    if (response.isEmpty()) partitionState.fetched.shift()
-    // `take` has stopped early, at a record that cannot be deserialized. The next poll reports that record.
-    else if (into.length < max) return
-  }
-}
-
-type Position = TopicPartition & { readonly offset: number }
-
-/** Tracks how many records of one poll a `for await` loop has received. */
-class LoopProgress<R extends Position> {
-  #records: readonly R[] = []
-  #yieldedCount = 0
-
-  /** For each partition, the first record that the loop has not received yet. */
-  notReceived(): readonly Position[] {
-    const firstByPartition = new Map<string, Position>()
-    for (let index = this.#yieldedCount; index < this.#records.length; index++) {
-      const { topic, partition, offset } = this.#records[index] as R
-      const name = partitionName(topic, partition)
-      if (!firstByPartition.has(name)) firstByPartition.set(name, { topic, partition, offset })
-    }
-    return [...firstByPartition.values()]
-  }
-
-  /** Yields the records one by one. If the loop ends early, the rest is in `notReceived`. */
-  *yieldEach(records: readonly R[]): Generator<R> {
-    this.#records = records
-    this.#yieldedCount = 0
-    for (const record of records) {
-      this.#yieldedCount++
-      yield record
-    }
-  }
-
-  forget(): void {
-    this.#records = []
-  }
-
-  /** Returns the offsets to commit: the positions, moved back to the first record that the loop has not received yet. */
-  processed(positions: readonly Position[]): readonly OffsetToCommit[] {
-    const firstUnreceived = new Map(this.notReceived().map(it => [partitionName(it.topic, it.partition), it]))
-    return positions.map(it => firstUnreceived.get(partitionName(it.topic, it.partition)) ?? it)
-  }
-}
 
 const pollDefaultMs = 1_000
 /** Gives each consumer's connections a unique name. Consumers must not share connections, because their requests wait at the brokers. */
@@ -115,6 +33,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   readonly #config: ConsumerValues<K, V>
   readonly #format: RecordFormat<K, V>
   readonly #events: ConsumerEvents
+  /** The state of each assigned partition: its position, and the records that have been fetched but not yet polled. */
   readonly #positions = new Positions()
   readonly #fetcher: Fetcher
   /** Finds a partition's initial position, from its committed offset or by `auto.offset.reset`. */
@@ -123,9 +42,13 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   readonly #group: GroupReading<K, V> | undefined
   /** Runs each poll: waits for records, and throws the errors that occurred in the background. */
   readonly #polls: Polls
+  /** Tracks which records of the last poll a `for await` loop has received, so that the others are not committed. */
   readonly #loopProgress = new LoopProgress<ConsumerRecord<K, V>>()
 
-  /** @internal */
+  /**
+   * `source` is either an existing client to share, or the environment in which the consumer creates its own.
+   * @internal
+   */
   constructor(properties: Shareable<ConsumerProperties<K, V>>, source: ClientSource, security: Security = {}) {
     const values = readConsumerProperties(properties)
     this.#config = values
@@ -159,14 +82,21 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
       { fetched: wake, outOfRange: partitionState => this.#positionFinder.reset(partitionState), onError },
       this.#events,
     )
-    const callbacks = {
-      processed: () => this.#loopProgress.processed(this.#positions.toCommit()),
+    const groupCallbacks = {
+      processed: () => this.#listProcessedOffsets(),
       assigned: () => this.#startFetching(),
       wake,
       onError,
     }
     if (groupId !== null)
-      this.#group = new GroupReading(this.#client, values, this.#positions, this.#events, callbacks, `${connectionName} group`)
+      this.#group = new GroupReading(
+        this.#client,
+        values,
+        this.#positions,
+        this.#events,
+        groupCallbacks,
+        `${connectionName} group`,
+      )
     this.#polls = new Polls(this.#client.env, this.#fetcher, this.#group, this.#events)
   }
 
@@ -175,18 +105,26 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
     this.#fetcher.fetch()
   }
 
+  /** Returns the offsets after the records that the application has received. */
+  #listProcessedOffsets(): readonly OffsetToCommit[] {
+    return this.#loopProgress.rewindToUnreceived(this.#positions.toCommit())
+  }
+
+  #isSubscribed(): boolean {
+    return this.#group?.isSubscribed() ?? false
+  }
+
   /** Joins the group at the next poll and reads its share of these topics, or of all topics whose names match the pattern. */
   subscribe(topics: readonly string[] | string | TopicPattern, listener: RebalanceListener = {}): void {
     const group = this.#requireGroup()
-    const hasManualAssignment = group.topics() === undefined && this.#positions.all().length > 0
+    const hasManualAssignment = !this.#isSubscribed() && this.#positions.all().length > 0
     if (hasManualAssignment) throw createMixedModeError()
     group.subscribe(typeof topics === 'string' ? [topics] : topics, listener)
   }
 
   /** Reads exactly these partitions, without a group. */
   assign(partitions: readonly TopicPartition[]): void {
-    const isSubscribed = this.#group?.topics() !== undefined
-    if (isSubscribed) throw createMixedModeError()
+    if (this.#isSubscribed()) throw createMixedModeError()
     this.#positions.assign(partitions)
     this.#startFetching()
   }
@@ -204,7 +142,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
    */
   async poll(timeoutMs: number = pollDefaultMs): Promise<ConsumerRecord<K, V>[]> {
     return this.#polls.run(timeoutMs, () => {
-      const records = takeRecords(this.#positions, this.#config['max.poll.records'], this.#format)
+      const records = takeBufferedRecords(this.#positions, this.#config['max.poll.records'], this.#format)
       return { given: records, records: records.length }
     })
   }
@@ -216,9 +154,9 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
    */
   pollBatches(timeoutMs: number = pollDefaultMs): Promise<PolledBatches | undefined> {
     return this.#polls.run(timeoutMs, () => {
-      const batches = takeBatches(this.#positions)
-      const records = batches?.batches.reduce((sum, { header }) => sum + header.recordCount, 0)
-      return { given: batches, records: records ?? 0 }
+      const polled = takeBufferedBatches(this.#positions)
+      const recordCount = polled?.batches.reduce((sum, { header }) => sum + header.recordCount, 0) ?? 0
+      return { given: polled, records: recordCount }
     })
   }
 
@@ -230,7 +168,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   /** Commits offsets and resolves when the group has them. Default: those after all records that `poll` has returned. */
   async commitSync(offsets?: readonly OffsetToCommit[]): Promise<void> {
     const group = this.#requireGroup()
-    const offsetsToCommit = offsets ?? this.#loopProgress.processed(this.#positions.toCommit())
+    const offsetsToCommit = offsets ?? this.#listProcessedOffsets()
     if (offsetsToCommit.length > 0) await group.commit(offsetsToCommit)
   }
 
@@ -257,12 +195,18 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
       try {
         yield* this.#loopProgress.yieldEach(records)
       } finally {
-        for (const { topic, partition, offset } of this.#loopProgress.notReceived()) {
-          if (this.#positions.find({ topic, partition }) !== undefined) this.seek({ topic, partition }, offset)
-        }
-        this.#loopProgress.forget()
+        this.#seekToUnreceivedRecords()
       }
     }
+  }
+
+  /** If a `for await` loop has ended in the middle of a poll's records, this seeks back so that the next poll returns the rest. */
+  #seekToUnreceivedRecords(): void {
+    for (const { topic, partition, offset } of this.#loopProgress.findFirstUnreceived()) {
+      const isStillAssigned = this.#positions.find({ topic, partition }) !== undefined
+      if (isStillAssigned) this.seek({ topic, partition }, offset)
+    }
+    this.#loopProgress.clear()
   }
 
   /** Undefined for partitions without a committed offset. */
@@ -278,6 +222,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   /** The next poll continues at this offset. */
   seek(topicPartition: TopicPartition, offset: number): void {
     this.#positions.seek(this.#requireAssigned(topicPartition), offset)
+    // A pending error, such as an offset that is out of range, may no longer apply at the new position.
     this.#polls.forgetFailure()
     this.#fetcher.fetch()
   }

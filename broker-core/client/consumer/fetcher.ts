@@ -1,3 +1,7 @@
+// Prefetches the records of a consumer's partitions. Each partition's responses are buffered in `PartitionState.fetched`, where `poll`
+// takes them from. After every request, the fetcher sends the next one for the partitions that have room in their buffers.
+// The application may seek while a request is in flight, which makes the response useless. To detect that, every seek increases the
+// partition's `turn`, and a response is only used if the turn is still the one in which its request was sent.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import { CorruptRecords } from '../../kafka/records/record-reader.ts'
 import type { IsolationLevel } from '../admin/offsets.ts'
@@ -9,6 +13,7 @@ import { fetchPartitions, type FetchedPartition } from '../reading/fetch-partiti
 import { batchesOf } from '../reading/fetched-batch.ts'
 import { TopicLeaders } from '../topic-leaders.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
+import { FetchSlots } from './fetch-slots.ts'
 import { PartitionRecords } from './partition-records.ts'
 import type { Positions, Reading as PartitionState } from './positions.ts'
 
@@ -44,27 +49,21 @@ export interface FetcherCallbacks {
 
 /** How many responses are buffered for each partition: `poll` reads one while the next one arrives. */
 const bufferedResponsesMax = 2
-/**
- * The number of parallel requests to a broker. While one request is waiting there for records, the others can fetch further partitions.
- */
-const requestsPerBroker = 3
 const retryBackoffMs = 100
+/** The value of a partition's `requestedInTurn` while it has no request in flight. */
+const notRequested = -1
 
-/**
- * Prefetches the records of a consumer's partitions into `PartitionState.fetched`, where `poll` takes them from.
- * Every seek increases a partition's `turn`. A request remembers the turn in which it was sent, so that its response can be ignored after a
- * seek. `requestedInTurn` is the turn of the partition's request in flight, or -1 if there is none.
- */
 export class Fetcher {
   readonly #client: KafkaClient
   readonly #settings: FetcherSettings
   readonly #positions: Positions
   readonly #callbacks: FetcherCallbacks
+  /** Its `trouble` method reports an error as a warning, without failing a poll. */
   readonly #events: ConsumerEvents
   readonly #leaders: TopicLeaders
   readonly #cancel = new Canceller()
-  /** Each request in flight occupies one of its broker's slots, numbered from 0. Each slot has its own connection. */
-  readonly #busySlotsByBroker = new Map<number, Set<number>>()
+  /** Each request in flight occupies one of its broker's few slots. Each slot has its own connection. */
+  readonly #slots: FetchSlots
   #cancelTimer: CancelTimer | undefined
 
   constructor(
@@ -79,56 +78,50 @@ export class Fetcher {
     this.#positions = positions
     this.#callbacks = callbacks
     this.#events = events
+    this.#slots = new FetchSlots(settings.connectionName)
     this.#leaders = new TopicLeaders(client, {
       changed: () => this.fetch(),
       onError: (_topic, error) => this.#onLeaderError(error),
     })
   }
 
-  #onLeaderError(error: KafkaClientError): void {
-    this.#events.trouble(error)
-    // The consumer waits for a missing topic to appear, but a permanent error such as a missing permission goes to the application.
-    if (!error.retriable) this.#callbacks.onError(error)
-  }
-
   stop(): void {
     this.#cancel.abort()
     this.#cancelTimer?.()
-    for (let slot = 0; slot < requestsPerBroker; slot++) this.#client.closeConnections(this.#formatConnectionName(slot))
-  }
-
-  #formatConnectionName(slot: number): string {
-    return `${this.#settings.connectionName} ${slot}`
+    for (const connectionName of this.#slots.listConnectionNames()) this.#client.closeConnections(connectionName)
   }
 
   /** Requests records for all partitions that need some and are not being fetched. */
   fetch(): void {
     if (this.#cancel.signal.aborted) return
     const nowMs = this.#client.env.clock.monotonicMs()
-    const byBroker = new Map<number, PartitionState[]>()
+    const statesByBroker = new Map<number, PartitionState[]>()
     let needsRetry = false
     for (const state of this.#positions.all()) {
       if (!needsRecords(state)) continue
-      const brokerId = state.notBeforeMs > nowMs ? undefined : this.#chooseBroker(state, nowMs)
+      const isBackingOff = state.notBeforeMs > nowMs
+      const brokerId = isBackingOff ? undefined : this.#chooseBroker(state, nowMs)
       if (brokerId === undefined) needsRetry = true
-      else if ((this.#busySlotsByBroker.get(brokerId)?.size ?? 0) < requestsPerBroker) {
-        const statesOfBroker = byBroker.get(brokerId)
-        if (statesOfBroker === undefined) byBroker.set(brokerId, [state])
-        else statesOfBroker.push(state)
-      }
+      // A broker without a free slot needs no retry timer, because `fetch` is called again when one of its requests ends.
+      else if (this.#slots.hasFreeSlot(brokerId)) addToBroker(statesByBroker, brokerId, state)
     }
-    for (const [brokerId, states] of byBroker) void this.#fetchFrom(brokerId, states)
+    for (const [brokerId, states] of statesByBroker) void this.#fetchFrom(brokerId, states)
     if (needsRetry) this.#retryLater()
   }
 
-  /** Returns the preferred read replica while it is valid, and otherwise the leader. Undefined if the leader is unknown. */
+  /** Returns the preferred read replica if there is a usable one, and otherwise the leader. Undefined if the leader is unknown. */
   #chooseBroker(state: PartitionState, nowMs: number): number | undefined {
     const leaderId = this.#leaders.leaderOf(state.topic, state.partition, nowMs)
+    if (leaderId === undefined) return undefined
+    this.#forgetUnusableReplica(state, nowMs)
+    return state.preferred?.brokerId ?? leaderId
+  }
+
+  #forgetUnusableReplica(state: PartitionState, nowMs: number): void {
     const { preferred } = state
-    if (leaderId === undefined || preferred === undefined) return leaderId
+    if (preferred === undefined) return
     const isUsable = preferred.untilMs > nowMs && this.#client.cluster().brokers.has(preferred.brokerId)
     if (!isUsable) state.preferred = undefined
-    return isUsable ? preferred.brokerId : leaderId
   }
 
   #retryLater(): void {
@@ -139,10 +132,7 @@ export class Fetcher {
   }
 
   async #fetchFrom(brokerId: number, states: readonly PartitionState[]): Promise<void> {
-    const busySlots = this.#busySlotsByBroker.get(brokerId) ?? new Set()
-    this.#busySlotsByBroker.set(brokerId, busySlots)
-    const slot = [0, 1, 2].find(it => !busySlots.has(it)) ?? 0
-    busySlots.add(slot)
+    const slot = this.#slots.acquire(brokerId)
     const requested = states.map(state => ({ state, turn: state.turn, offset: state.fetchFrom }))
     for (const state of states) state.requestedInTurn = state.turn
     try {
@@ -151,24 +141,19 @@ export class Fetcher {
       const responsesByPartition = new Map(responses.map(response => [`${response.partition} ${response.topic}`, response]))
       for (const { state, turn, offset } of requested) {
         const response = responsesByPartition.get(`${state.partition} ${state.topic}`)
-        // If the turn has changed, the application has moved to another offset in the meantime.
-        if (response !== undefined && state.turn === turn) this.#handleResponse(state, offset, response)
+        const hasSeeked = state.turn !== turn
+        if (response !== undefined && !hasSeeked) this.#handleResponse(state, offset, response)
       }
     } catch (error) {
-      if (!(error instanceof KafkaClientError))
-        this.#callbacks.onError(new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error))
-      else if (error.code === 'CLOSED') this.#onClientClosed(error)
-      else if (error.code !== 'CANCELLED') this.#onRequestFailed(states, error)
+      this.#handleRequestError(states, error)
     }
-    for (const { state, turn } of requested) if (state.requestedInTurn === turn) state.requestedInTurn = -1
-    busySlots.delete(slot)
+    for (const { state, turn } of requested) {
+      // After a seek, a newer request for the partition may already be in flight.
+      const isLatestRequest = state.requestedInTurn === turn
+      if (isLatestRequest) state.requestedInTurn = notRequested
+    }
+    this.#slots.release(brokerId, slot)
     this.fetch()
-  }
-
-  /** The owner of a shared client may close it first. Every further fetch would then fail at once, in an endless loop. */
-  #onClientClosed(error: KafkaClientError): void {
-    if (!this.#cancel.signal.aborted) this.#callbacks.onError(error)
-    this.stop()
   }
 
   #request(brokerId: number, states: readonly PartitionState[], slot: number): Promise<readonly FetchedPartition[]> {
@@ -187,61 +172,26 @@ export class Fetcher {
       bytesMax,
       waitMs,
       rack,
-      connectionName: this.#formatConnectionName(slot),
+      connectionName: this.#slots.formatConnectionName(slot),
       signal: this.#cancel.signal,
     }
     return fetchPartitions(this.#client, brokerId, positions, options)
   }
 
-  #onRequestFailed(states: readonly PartitionState[], error: KafkaClientError): void {
-    if (!error.retriable) return this.#onPermanentError(states, error)
-    this.#events.trouble(error)
-    this.#client.noteFailure(error)
-    for (const state of states) {
-      // If a preferred read replica has failed, the next request goes to the leader at once.
-      if (state.preferred === undefined) this.#refreshLeaderAndBackOff(state)
-      else state.preferred = undefined
-    }
-  }
-
-  /** Reports the error to the application, but still retries after a pause, because a missing permission may be granted later. */
-  #onPermanentError(states: readonly PartitionState[], error: KafkaClientError): void {
-    for (const state of states) state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
-    this.#callbacks.onError(error)
-  }
-
-  #refreshLeaderAndBackOff(state: PartitionState): void {
-    // Reporting this error makes the client refresh its metadata.
-    this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic: state.topic, partition: state.partition }))
-    this.#leaders.markStale(state.topic)
-    state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
-  }
-
   #handleResponse(state: PartitionState, offset: number, response: FetchedPartition): void {
-    const { preferredReplica, error } = response
-    if (error === 'NONE' && preferredReplica >= 0) {
-      // After that time the leader is asked again, since another replica may be better by then.
-      const untilMs = this.#client.env.clock.monotonicMs() + this.#client.settings.metadataMaxAgeMs
-      state.preferred = { brokerId: preferredReplica, untilMs }
-    } else if (error !== 'NONE' && state.preferred !== undefined) {
-      // The follower may be behind, or may have lost its replica, so the next request goes to the leader.
-      state.preferred = undefined
-    } else this.#addRecords(state, offset, response)
+    if (response.error !== 'NONE') return this.#handlePartitionError(state, response.error)
+    const isRedirected = response.preferredReplica >= 0
+    if (isRedirected) this.#preferReplica(state, response.preferredReplica)
+    else this.#bufferRecords(state, offset, response)
   }
 
-  #addRecords(state: PartitionState, offset: number, response: FetchedPartition): void {
-    const { topic, partition } = state
-    if (response.error === 'OFFSET_OUT_OF_RANGE') {
-      // The error is only reported once `poll` has returned the records that were fetched earlier.
-      if (state.fetched.length === 0) this.#callbacks.outOfRange(state)
-      return
-    }
-    if (response.error !== 'NONE') {
-      const error = new KafkaClientError(response.error, { topic, partition })
-      if (!error.retriable && response.error !== 'UNKNOWN_TOPIC_ID') return this.#onPermanentError([state], error)
-      this.#events.trouble(error)
-      return this.#refreshLeaderAndBackOff(state)
-    }
+  /** The preference expires after `metadata.max.age.ms`, because the leader may recommend another replica by then. */
+  #preferReplica(state: PartitionState, brokerId: number): void {
+    const untilMs = this.#client.env.clock.monotonicMs() + this.#client.settings.metadataMaxAgeMs
+    state.preferred = { brokerId, untilMs }
+  }
+
+  #bufferRecords(state: PartitionState, offset: number, response: FetchedPartition): void {
     try {
       const batches = batchesOf(response, offset, this.#client.env)
       const lastBatch = batches.at(-1)
@@ -251,13 +201,92 @@ export class Fetcher {
       this.#callbacks.fetched()
     } catch (error) {
       if (!(error instanceof CorruptRecords)) throw error
-      state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
-      const detail = `${error.message}. To go on behind it, seek to a later offset.`
-      if (state.fetched.length === 0)
-        this.#callbacks.onError(new KafkaClientError('CORRUPT_MESSAGE', { topic, partition }, detail, error))
+      this.#onCorruptRecords(state, error)
     }
+  }
+
+  /** Reports the error only once `poll` has returned the intact records before it. Until then, the fetch is repeated. */
+  #onCorruptRecords(state: PartitionState, error: CorruptRecords): void {
+    this.#backOff(state)
+    if (state.fetched.length > 0) return
+    const { topic, partition } = state
+    const detail = `${error.message}. To go on behind it, seek to a later offset.`
+    this.#callbacks.onError(new KafkaClientError('CORRUPT_MESSAGE', { topic, partition }, detail, error))
+  }
+
+  /** Handles the error code that a response has for one partition. */
+  #handlePartitionError(state: PartitionState, code: FetchedPartition['error']): void {
+    if (state.preferred !== undefined) {
+      // The follower may be lagging, or may have lost its replica, so the next request goes to the leader.
+      state.preferred = undefined
+      return
+    }
+    if (code === 'OFFSET_OUT_OF_RANGE') {
+      // The error is only reported once `poll` has returned the records that were fetched earlier.
+      if (state.fetched.length === 0) this.#callbacks.outOfRange(state)
+      return
+    }
+    const error = new KafkaClientError(code, { topic: state.topic, partition: state.partition })
+    const isTemporary = error.retriable || code === 'UNKNOWN_TOPIC_ID'
+    if (!isTemporary) return this.#onPermanentError([state], error)
+    this.#events.trouble(error)
+    this.#refreshLeaderAndBackOff(state)
+  }
+
+  /** Handles the failure of a whole request. */
+  #handleRequestError(states: readonly PartitionState[], error: unknown): void {
+    if (!(error instanceof KafkaClientError))
+      return this.#callbacks.onError(new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error))
+    if (error.code === 'CANCELLED') return
+    if (error.code === 'CLOSED') return this.#onClientClosed(error)
+    if (!error.retriable) return this.#onPermanentError(states, error)
+    this.#events.trouble(error)
+    this.#client.noteFailure(error)
+    for (const state of states) {
+      if (state.preferred === undefined) this.#refreshLeaderAndBackOff(state)
+      // If a preferred read replica has failed, the next request goes to the leader at once.
+      else state.preferred = undefined
+    }
+  }
+
+  /** The owner of a shared client may close it before the consumer. Unless the fetcher stops, its requests then fail in an endless loop. */
+  #onClientClosed(error: KafkaClientError): void {
+    if (!this.#cancel.signal.aborted) this.#callbacks.onError(error)
+    this.stop()
+  }
+
+  /** Reports the error to the application, but still retries after a pause, because a missing permission may be granted later. */
+  #onPermanentError(states: readonly PartitionState[], error: KafkaClientError): void {
+    for (const state of states) this.#backOff(state)
+    this.#callbacks.onError(error)
+  }
+
+  #onLeaderError(error: KafkaClientError): void {
+    this.#events.trouble(error)
+    // The consumer waits for a missing topic to appear, but a permanent error such as a missing permission goes to the application.
+    if (!error.retriable) this.#callbacks.onError(error)
+  }
+
+  #refreshLeaderAndBackOff(state: PartitionState): void {
+    // Reporting this error makes the client refresh its metadata.
+    this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic: state.topic, partition: state.partition }))
+    this.#leaders.markStale(state.topic)
+    this.#backOff(state)
+  }
+
+  #backOff(state: PartitionState): void {
+    state.notBeforeMs = this.#client.env.clock.monotonicMs() + retryBackoffMs
   }
 }
 
-const needsRecords = ({ position, isPaused, turn, requestedInTurn, fetched }: PartitionState): boolean =>
-  position !== undefined && !isPaused && turn !== requestedInTurn && fetched.length < bufferedResponsesMax
+function needsRecords({ position, isPaused, turn, requestedInTurn, fetched }: PartitionState): boolean {
+  // A request from before the last seek does not count, because its response will be ignored.
+  const isBeingFetched = requestedInTurn === turn
+  return position !== undefined && !isPaused && !isBeingFetched && fetched.length < bufferedResponsesMax
+}
+
+function addToBroker(statesByBroker: Map<number, PartitionState[]>, brokerId: number, state: PartitionState): void {
+  const states = statesByBroker.get(brokerId)
+  if (states === undefined) statesByBroker.set(brokerId, [state])
+  else states.push(state)
+}

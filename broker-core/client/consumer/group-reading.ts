@@ -1,6 +1,8 @@
+// The group-related part of a consumer: handles rebalances, commits offsets, and enforces `max.poll.interval.ms`. Every poll calls
+// `pollBegins` first, then `advance` each time before it checks for records, and `pollEnds` last. As in the Java consumer, the
+// application's rebalance listener is only called during a poll, or when the consumer unsubscribes or closes.
 import type { CancelTimer } from '../../kafka/env/clock.ts'
-import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
-import { alterGroupOffsets } from '../admin/group-offsets.ts'
+import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/producer-types.ts'
@@ -9,13 +11,14 @@ import type { ConsumerEvents } from './consumer-events.ts'
 import type { RebalanceListener } from './consumer-types.ts'
 import { ConsumerGroupMember } from './group-member.ts'
 import { memberSettings } from './member-settings.ts'
+import { createCommitAfterLossError, OffsetCommits } from './offset-commits.ts'
 import type { Positions } from './positions.ts'
 import { Subscription, type TopicPattern } from './subscription.ts'
 
 export interface GroupReadingCallbacks {
-  /** The offsets of the processed records. */
+  /** Returns the offsets to commit for the records that the application has processed. */
   readonly processed: () => readonly OffsetToCommit[]
-  /** Called when there are partitions without a position. */
+  /** Called after an assignment, so that the consumer finds the positions of its new partitions and starts fetching. */
   readonly assigned: () => void
   /** Wakes up a poll that is waiting. */
   readonly wake: () => void
@@ -23,7 +26,6 @@ export interface GroupReadingCallbacks {
   readonly onError: (error: KafkaClientError) => void
 }
 
-/** The group-related part of a consumer: handles rebalances, commits offsets, and enforces `max.poll.interval.ms`. */
 export class GroupReading<K, V> {
   readonly #client: KafkaClient
   readonly #config: ConsumerValues<K, V>
@@ -34,6 +36,7 @@ export class GroupReading<K, V> {
   readonly #callbacks: GroupReadingCallbacks
   readonly #commits: OffsetCommits
   readonly #connectionName: string
+  /** Runs the group protocol. Undefined while the consumer is not subscribed, for example if its partitions are assigned manually. */
   #member: ConsumerGroupMember | undefined
   #subscription: Subscription | undefined
   #listener: RebalanceListener = {}
@@ -59,6 +62,11 @@ export class GroupReading<K, V> {
     this.#commits = new OffsetCommits(client, () => this.metadata(), events)
   }
 
+  isSubscribed(): boolean {
+    return this.#subscription !== undefined
+  }
+
+  /** Returns the subscribed topics. For a pattern, these are the topics that currently match it. Undefined without a subscription. */
   topics(): readonly string[] | undefined {
     return this.#subscription?.topics()
   }
@@ -78,10 +86,14 @@ export class GroupReading<K, V> {
       onChange: () => this.#member?.rejoin(),
       onMissing: error => (error.retriable ? this.#events.trouble(error) : this.#callbacks.onError(error)),
     })
-    // Keeps the subscription's topics up to date in the background. An existing member rejoins with them; otherwise one is created.
+    // Keeps the subscription's topics up to date in the background.
     void this.#subscription.follow()
-    this.#member?.rejoin()
-    this.#member ??= new ConsumerGroupMember(
+    if (this.#member === undefined) this.#member = this.#createMember()
+    else this.#member.rejoin()
+  }
+
+  #createMember(): ConsumerGroupMember {
+    return new ConsumerGroupMember(
       this.#client,
       memberSettings(this.#config, () => this.topics() ?? []),
       this.#connectionName,
@@ -125,12 +137,13 @@ export class GroupReading<K, V> {
   pollBegins(): void {
     this.#cancelPollTimeout?.()
     const nowMs = this.#client.env.clock.monotonicMs()
-    if (this.#lostByPollTimeout.length > 0 || !this.#config['enable.auto.commit'] || nowMs < this.#nextAutoCommitAtMs) return
+    const isAutoCommitDue = this.#config['enable.auto.commit'] && nowMs >= this.#nextAutoCommitAtMs
+    if (!isAutoCommitDue || this.#hasLostPartitions()) return
     this.#nextAutoCommitAtMs = nowMs + this.#config['auto.commit.interval.ms']
     void this.#commitProcessed()
   }
 
-  /** Called during a poll: joins the group if necessary and runs the steps that a rebalance waits for. */
+  /** Called during a poll: joins the group if necessary, and runs the listener callbacks that a rebalance is waiting for. */
   async advance(): Promise<void> {
     await this.#reportLostPartitions()
     await this.#member?.advance()
@@ -151,6 +164,10 @@ export class GroupReading<K, V> {
     await this.#member?.leave('no poll within max.poll.interval.ms').catch(() => undefined)
   }
 
+  #hasLostPartitions(): boolean {
+    return this.#lostByPollTimeout.length > 0
+  }
+
   async #reportLostPartitions(): Promise<void> {
     const lost = this.#lostByPollTimeout
     this.#lostByPollTimeout = []
@@ -158,7 +175,8 @@ export class GroupReading<K, V> {
   }
 
   async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
-    if (this.#lostByPollTimeout.length > 0) throw createCommitAfterLossError(this.metadata().groupId)
+    // The consumer has to reject this commit itself, because the coordinator would accept it if the group were empty.
+    if (this.#hasLostPartitions()) throw createCommitAfterLossError(this.metadata().groupId)
     await this.#commits.commit(offsets)
   }
 
@@ -175,7 +193,9 @@ export class GroupReading<K, V> {
     this.#stop()
     await this.#reportLostPartitions()
     const partitions = this.#positions.partitions()
-    if (this.#member !== undefined && partitions.length > 0) await this.#onRevoked(partitions)
+    const hasPartitionsFromGroup = this.#member !== undefined && partitions.length > 0
+    // Revoking partitions includes the auto-commit.
+    if (hasPartitionsFromGroup) await this.#onRevoked(partitions)
     else if (this.#config['enable.auto.commit']) await this.#commitProcessed()
     const member = this.#member
     this.#member = undefined
@@ -194,71 +214,6 @@ export class GroupReading<K, V> {
     this.#member?.abandon()
     this.#member = undefined
   }
-}
-
-/** Commits offsets as a group member, one request after the other, so that an older commit never overwrites a newer one. */
-class OffsetCommits {
-  readonly #client: KafkaClient
-  readonly #identity: () => ConsumerGroupMetadata
-  readonly #events: ConsumerEvents
-  readonly #committed = new Map<string, number>()
-  #lastCommit: Promise<unknown> = Promise.resolve()
-
-  constructor(client: KafkaClient, identity: () => ConsumerGroupMetadata, events: ConsumerEvents) {
-    this.#client = client
-    this.#identity = identity
-    this.#events = events
-  }
-
-  /** Sends only offsets that have changed since the last commit. */
-  commitChanged(offsets: readonly OffsetToCommit[]): Promise<void> {
-    const changed = offsets.filter(it => this.#committed.get(partitionName(it.topic, it.partition)) !== it.offset)
-    return changed.length === 0 ? Promise.resolve() : this.commit(changed)
-  }
-
-  commit(offsets: readonly OffsetToCommit[]): Promise<void> {
-    const next = this.#lastCommit.then(() => this.#send(offsets))
-    this.#lastCommit = next.catch(() => undefined)
-    return next
-  }
-
-  async #send(offsets: readonly OffsetToCommit[], isRetry = false): Promise<void> {
-    const { groupId, memberId, generationId, groupInstanceId } = this.#identity()
-    const member = { memberId, generationOrEpoch: generationId, instanceId: groupInstanceId }
-    const requestedOffsets = offsets.map(({ topic, partition, offset, metadata = '' }) => ({
-      topic,
-      partition,
-      offset,
-      metadata,
-    }))
-    const outcomes = await alterGroupOffsets(this.#client, groupId, requestedOffsets, { member })
-    // If the coordinator has raised the member epoch in the meantime (KIP-848), retry once with the member's current epoch.
-    if (!isRetry && outcomes.some(it => it.error === 'STALE_MEMBER_EPOCH')) return this.#send(offsets, true)
-    const failedOutcome = outcomes.find(it => it.error !== 'NONE')
-    if (failedOutcome !== undefined) {
-      const { error, topic, partition } = failedOutcome
-      throw new KafkaClientError(error, { group: groupId, topic, partition }, commitErrorMessages[error] ?? null)
-    }
-    for (const { topic, partition, offset } of requestedOffsets) this.#committed.set(partitionName(topic, partition), offset)
-    this.#events.emit?.({ type: 'committed', offsets: requestedOffsets })
-  }
-
-  /** Drops partitions that now belong to other members. */
-  forget(partitions: readonly TopicPartition[]): void {
-    for (const { topic, partition } of partitions) this.#committed.delete(partitionName(topic, partition))
-  }
-}
-
-const partitionsLostMessage =
-  'The group gave the partitions to others, so the offsets were not committed. Poll more often, or raise max.poll.interval.ms.'
-/** A consumer that has left its group rejects commits itself, because the coordinator would accept them if the group were empty. */
-const createCommitAfterLossError = (group: string): KafkaClientError =>
-  new KafkaClientError('UNKNOWN_MEMBER_ID', { group }, partitionsLostMessage)
-
-const commitErrorMessages: Readonly<Record<string, string>> = {
-  ILLEGAL_GENERATION: partitionsLostMessage,
-  UNKNOWN_MEMBER_ID: partitionsLostMessage,
-  REBALANCE_IN_PROGRESS: 'The group is rebalancing: poll, and commit again.',
 }
 
 /** Calls the callback of an asynchronous commit, with its error or with undefined. */

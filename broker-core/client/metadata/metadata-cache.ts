@@ -1,80 +1,65 @@
-// Caches the client's cluster metadata, and refreshes it. If a broker is slow to respond to a refresh, the request is hedged: it also goes
-// to the next broker, and the first response wins. Metadata that is marked as stale stays readable until a refresh replaces it.
-// A client belongs to one cluster id. An address that *leads to another cluster* is one at which a broker reports a different id.
+// Caches the client's cluster metadata, and refreshes it. Metadata that is marked as stale stays readable until a refresh replaces it.
+// The cache has no size limit, because `cluster()` must return every topic that the client knows.
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
-import type { Endpoint } from '../../kafka/env/network.ts'
-import { errorCode } from '../../kafka/model/kafka-errors.ts'
 import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
-import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { ClientSettings } from '../client-options.ts'
-import type { SendOptions } from '../kafka-client.ts'
 import type { BrokerPool } from '../connections/broker-pool.ts'
-import { addressOf, isOtherCluster, findClusterReplacedError } from '../connections/cluster-guard.ts'
 import { type BrokerNode, type ClusterMetadata, noMetadata, RepliedTopics, withLeader, withReply } from './cluster-metadata.ts'
-import { sendHedged } from './hedged-request.ts'
-import { LargeReply, largeReplyBytes } from './large-reply.ts'
+import { LargeReply } from './large-reply.ts'
+import { MetadataRequester, type SendMetadataRequest } from './metadata-requester.ts'
 
 type MetadataResponse = ResponseOf<typeof metadata>
 
-/**
- * Sends a metadata request to one broker. Rejects with KafkaClientError. A large response is returned undecoded, as a `LargeReply`,
- * because decoding it in one step would block the thread.
- */
-type SendRequest = (
-  endpoint: Endpoint,
-  body: RequestOf<typeof metadata>,
-  options: SendOptions,
-) => Promise<MetadataResponse | LargeReply>
-
 interface DecodedResponse {
-  /** For a large response, `response.topics` is empty. */
   readonly response: MetadataResponse
-  /** The topics of a large response, already merged with the cached ones. For a small response, this starts out empty. */
+  /**
+   * The topics of a very large response are decoded in steps and collected here, and `response.topics` is then empty. Otherwise the
+   * topics are in `response.topics`, and this starts out empty.
+   */
   readonly repliedTopics: RepliedTopics
 }
 
 type Pool = Pick<BrokerPool, 'failedRecently' | 'recheckWrongClusterAddresses' | 'noteUnresponsive'>
 
-/** A request is also sent to the next broker after this time, plus twice the duration of the last request. */
-const hedgeDelayMs = 500
-/** A second download of a large response would slow down the first, so it is a last resort. */
-const largeHedgeDelayMs = 10_000
-
-/** The cache has no size limit, because `cluster()` must return every topic that the client knows. */
 export class MetadataCache {
   readonly #settings: Pick<ClientSettings, 'bootstrap' | 'createsTopics'>
-  readonly #send: SendRequest
+  /** Sends a Metadata request to whichever broker responds. */
+  readonly #requester: MetadataRequester
   readonly #pool: Pool
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #timers: Timers
-  /** The duration of the last request of each kind. */
-  readonly #lastDurationMs = { allTopics: 0, selectedTopics: 0 }
   readonly #listeners = new Set<(cluster: ClusterMetadata) => void>()
+  /** The key is the list of requested topics as JSON, or `*` for all topics. */
   readonly #runningRefreshes = new Map<string, Promise<ClusterMetadata>>()
+  /** A topic without an entry is stale. */
   readonly #topicRefreshedAtMs = new Map<string, number>()
   /** The topics that `refreshTopic` has collected for its next request. */
   #pendingTopicBatch: { readonly names: Set<string>; readonly refreshed: Promise<ClusterMetadata> } | undefined
   #cluster = noMetadata
   #lastRefreshAtMs = Number.NEGATIVE_INFINITY
-  #rotationCount = 0
   #brokersAreStale = true
-  #transferredBytes = 0
-  /** The size of the last response about all topics. */
-  #allTopicsBytes = 0
 
   constructor(
     settings: Pick<ClientSettings, 'bootstrap' | 'createsTopics'>,
     { clock, timers }: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Timers },
-    send: SendRequest,
+    send: SendMetadataRequest,
     pool: Pool,
   ) {
     this.#settings = settings
     this.#clock = clock
     this.#timers = timers
-    this.#send = send
+    this.#requester = new MetadataRequester({
+      bootstrap: settings.bootstrap,
+      clock,
+      timers,
+      send,
+      pool,
+      cluster: () => this.#cluster,
+    })
     this.#pool = pool
   }
 
@@ -87,7 +72,7 @@ export class MetadataCache {
   }
 
   transferredBytes(): number {
-    return this.#transferredBytes
+    return this.#requester.transferredBytes()
   }
 
   /**
@@ -168,15 +153,18 @@ export class MetadataCache {
       topics: topics === null ? null : topics.map(name => ({ topicId: zeroUuid, name })),
       allowAutoTopicCreation: this.#settings.createsTopics,
     }
-    const decoded = await this.#decode(await this.#requestFromAnyBroker(body))
-    // This throws if a broker advertises an address that is known to lead to another cluster. The whole refresh then fails, instead of
-    // just the later requests to that broker.
+    const decoded = await this.#decode(await this.#requester.request(body))
+    // A client belongs to one cluster id. This throws if a broker advertises an address at which another cluster has responded. The
+    // whole refresh then fails, instead of just the later requests to that broker.
     await this.#pool.recheckWrongClusterAddresses(decoded.response.brokers)
     this.#update(decoded, topics)
     return this.#cluster
   }
 
-  /** Decodes a large response topic by topic, with pauses for other work. A small one has been decoded already. */
+  /**
+   * A large response arrives undecoded, as a `LargeReply`, because decoding it in one step would block the thread. This decodes it
+   * topic by topic, with pauses for other work. A small response has been decoded already.
+   */
   async #decode(response: MetadataResponse | LargeReply): Promise<DecodedResponse> {
     const repliedTopics = new RepliedTopics()
     if (!(response instanceof LargeReply)) return { response, repliedTopics }
@@ -190,97 +178,13 @@ export class MetadataCache {
     }
   }
 
-  /**
-   * Returns the first response of any broker. If one fails, the next is tried. That includes an address that leads to another cluster,
-   * because the remaining addresses may still be right.
-   */
-  async #requestFromAnyBroker(body: RequestOf<typeof metadata>): Promise<MetadataResponse | LargeReply> {
-    let failure = new KafkaClientError('CONNECTION_FAILED')
-    const scope = body.topics === null ? 'allTopics' : 'selectedTopics'
-    const baseDelayMs = this.#expectsLargeResponse(body) ? largeHedgeDelayMs : hedgeDelayMs
-    let hasReceivedData = false
-    const onReceived = () => {
-      hasReceivedData = true
-    }
-    // Throwing fails the whole refresh, while returning undefined makes `sendHedged` try the next broker.
-    const onBrokerError = (error: unknown) => {
-      if (!(error instanceof KafkaClientError) || isSameAtEveryBroker(error)) throw error
-      failure = chooseMoreHelpfulError(failure, error)
-      return undefined
-    }
-    const firstResult = await sendHedged(this.#listCandidates(), {
-      send: endpoint => this.#sendAndMeasure(endpoint, body, onReceived).catch(onBrokerError),
-      // Hedge only when several brokers are known. The very first response decides which cluster the client belongs to, so the
-      // bootstrap addresses are tried strictly in order.
-      hedgeAfterMs: () => (this.#cluster.brokers.size > 1 ? baseDelayMs + 2 * this.#lastDurationMs[scope] : undefined),
-      // A broker whose response is still arriving is not treated as slow.
-      hasReceivedSinceLastCheck: () => {
-        const hadReceivedData = hasReceivedData
-        hasReceivedData = false
-        return hadReceivedData
-      },
-      // Called for a broker that is still silent when a later one has responded.
-      onOvertaken: endpoint => this.#pool.noteUnresponsive(endpoint),
-      timers: this.#timers,
-    })
-    if (firstResult === undefined) throw failure
-    this.#lastDurationMs[scope] = firstResult.tookMs
-    return firstResult.response
-  }
-
-  #expectsLargeResponse({ topics }: RequestOf<typeof metadata>): boolean {
-    return topics === null && this.#allTopicsBytes > largeReplyBytes
-  }
-
-  /** Returns the response and its duration, or undefined if the broker tells the client to go back to its bootstrap addresses. */
-  async #sendAndMeasure(endpoint: Endpoint, body: RequestOf<typeof metadata>, onReceived: () => void) {
-    const sentAtMs = this.#clock.monotonicMs()
-    const isForAllTopics = body.topics === null
-    let responseBytes = 0
-    const response = await this.#send(endpoint, body, {
-      // A large response gets a separate connection, so that it does not delay other responses.
-      ...(this.#expectsLargeResponse(body) && { connectionName: 'all topics' }),
-      waitsWhileReceiving: true,
-      onBytes: (bytes, direction) => {
-        this.#transferredBytes += bytes
-        if (direction === 'sent') return
-        responseBytes += bytes
-        onReceived()
-      },
-    })
-    if (isForAllTopics) this.#allTopicsBytes = responseBytes
-    if (!(response instanceof LargeReply) && response.errorCode === errorCode('REBOOTSTRAP_REQUIRED')) return undefined
-    return { response, tookMs: this.#clock.monotonicMs() - sentAtMs }
-  }
-
-  /**
-   * Returns the addresses to try. The known brokers come first, in rotating order to spread the load. The bootstrap addresses
-   * follow, because the whole cluster may have moved (KIP-899). Addresses that have failed recently are moved to the end.
-   */
-  #listCandidates(): readonly Endpoint[] {
-    const distinctEndpoints = removeDuplicates([...this.#rotateBrokers(), ...this.#settings.bootstrap])
-    return [
-      ...distinctEndpoints.filter(it => !this.#pool.failedRecently(it)),
-      ...distinctEndpoints.filter(it => this.#pool.failedRecently(it)),
-    ]
-  }
-
-  /** Returns the known brokers, starting with a different one at each call. */
-  #rotateBrokers(): readonly BrokerNode[] {
-    const brokers = [...this.#cluster.brokers.values()]
-    if (brokers.length === 0) return []
-    const firstIndex = this.#rotationCount % brokers.length
-    this.#rotationCount += 1
-    return [...brokers.slice(firstIndex), ...brokers.slice(0, firstIndex)]
-  }
-
   #update({ response, repliedTopics }: DecodedResponse, requestedTopics: readonly string[] | null): void {
     const nowMs = this.#clock.monotonicMs()
     this.#lastRefreshAtMs = nowMs
     this.#brokersAreStale = response.brokers.length === 0
-    // Requested topics count as fresh only if the response contains them.
+    // All requested topics become stale here, and those that the response contains become fresh again below.
     if (requestedTopics === null) this.#topicRefreshedAtMs.clear()
-    for (const name of requestedTopics ?? []) this.#topicRefreshedAtMs.delete(name)
+    else for (const name of requestedTopics) this.#topicRefreshedAtMs.delete(name)
     // `withReply` merges the response into the metadata. It also adds `response.topics` to `repliedTopics`, which is then complete.
     const nextCluster = withReply(this.#cluster, response, requestedTopics, repliedTopics)
     for (const { name } of repliedTopics.byName.values()) this.#topicRefreshedAtMs.set(name, nowMs)
@@ -292,27 +196,4 @@ export class MetadataCache {
     this.#cluster = nextCluster
     for (const listener of this.#listeners) listener(nextCluster)
   }
-}
-
-/** True if another broker would return the same error. */
-function isSameAtEveryBroker(error: KafkaClientError): boolean {
-  return ['CLOSED', 'CANCELLED', 'INVALID_CONFIG', 'SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_VERSION'].includes(error.code)
-}
-
-/**
- * Chooses the error to report if every broker fails. In order of preference:
- * 1. The cluster was replaced: a bootstrap address leads to another cluster.
- * 2. Some other address leads to another cluster.
- * 3. The later error.
- */
-function chooseMoreHelpfulError(earlierError: KafkaClientError, laterError: KafkaClientError): KafkaClientError {
-  const wasClusterReplaced = findClusterReplacedError(laterError) !== undefined
-  if (wasClusterReplaced) return laterError
-  return isOtherCluster(earlierError) ? earlierError : laterError
-}
-
-function removeDuplicates(endpoints: readonly Endpoint[]): readonly Endpoint[] {
-  const byAddress = new Map<string, Endpoint>()
-  for (const endpoint of endpoints) if (!byAddress.has(addressOf(endpoint))) byAddress.set(addressOf(endpoint), endpoint)
-  return [...byAddress.values()]
 }

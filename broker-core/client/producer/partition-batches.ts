@@ -1,11 +1,12 @@
-// The producer's queue for one partition. A batch waits here until it is due, is stamped with the producer id, the epoch and its base
-// sequence when the sender takes it, and is then in flight until the broker responds. A batch that has to be retried returns to the queue.
+// The producer's queue for one partition. A batch is *waiting* until the sender takes it, and then *in flight* until the broker responds.
+// When it is first taken, it gets a *stamp*: the producer id, the epoch and its base sequence. A batch that has to be retried returns to
+// its old position among the waiting ones.
 import type { Identity as ProducerIdAndEpoch } from './producer-identity.ts'
-import { BatchBuilder } from './batch-builder.ts'
+import { BatchBuilder, type BatchStamp } from './batch-builder.ts'
 import type { BatchMemoryPool } from './buffer-pool.ts'
-import { type Appended, advanceSequence, ProducerBatch } from './producer-batch.ts'
+import { PartitionSequence } from './partition-sequence.ts'
+import { type Appended, ProducerBatch } from './producer-batch.ts'
 
-const epochMax = 32_767
 /** The base sequence of a batch from a producer that is not idempotent. */
 const noSequence = -1
 /** A new batch gets a buffer of the previous batch's size, plus this many bytes. */
@@ -22,9 +23,8 @@ export interface SendConditions {
 }
 
 /**
- * The batches of one partition, in the order of their records, with the sequence numbers that let the broker keep this order
- * (KIP-98). Several batches may be in flight to the same broker. A batch that has to be repeated is sent first and alone, so that
- * no other can overtake it.
+ * Several batches may be in flight to the same broker. With idempotence, their sequence numbers let the broker keep the order, and a
+ * batch that has to be retried is sent first and alone, so that no other can overtake it.
  */
 export class PartitionBatches {
   readonly topic: string
@@ -34,15 +34,9 @@ export class PartitionBatches {
   #waiting: ProducerBatch[] = []
   #inFlight: ProducerBatch[] = []
   #inFlightBrokerId = -1
-  /** The size of the last batch that was sent. */
   #lastSentBatchBytes = 0
-  /** The producer id and epoch that the current sequence numbers belong to. */
-  #idAndEpoch: ProducerIdAndEpoch | undefined
-  #nextSequence = 0
-  /** True once the broker has the first batch of this sequence. From then on, it rejects a batch that leaves a gap. */
-  #isSequenceKnownToBroker = false
-  /** True if the broker never got the sequence numbers of a failed batch, so that the sequence has to restart. */
-  #hasSequenceGap = false
+  /** Assigns the sequence numbers, and tracks whether a failed batch has left a gap in them. */
+  readonly #sequence = new PartitionSequence()
 
   constructor(topic: string, partition: number, isIdempotent: boolean, pool: BatchMemoryPool) {
     this.topic = topic
@@ -71,8 +65,8 @@ export class PartitionBatches {
   }
 
   /**
-   * Opens a batch with its first record. If the previous batch is still open, it is closed and returned as `full`. A batch's `closedFor`
-   * says why it accepts no more records. `batchNumber` orders batches by their creation.
+   * Opens a batch with its first record. `batchNumber` orders batches by their creation. If the previous batch still accepts records, it
+   * is closed, by setting its `closedFor` to the reason, and is returned as `full`.
    */
   startBatch(
     firstRecord: Appended,
@@ -94,21 +88,20 @@ export class PartitionBatches {
     return { opened, full }
   }
 
-  /** The time when the first batch can be sent. Infinity while others have to be acknowledged first. */
+  /** When the first waiting batch can be sent. Infinity if there is none, or if the batches in flight have to be acknowledged first. */
   dueAtMs({ lingerMs, isUrgent, canJoinRequest = false }: Omit<SendConditions, 'nowMs'>): number {
     const first = this.#waiting[0]
-    if (first === undefined || !this.#maySendNext(first)) return Number.POSITIVE_INFINITY
+    if (first === undefined || this.#mustWaitForInFlight(first)) return Number.POSITIVE_INFINITY
     const isComplete = this.#waiting.length > 1 || first.closedFor !== undefined
     const skipsLinger = isUrgent || canJoinRequest || isComplete
     const { notBeforeMs: retryBackoffEndMs } = first
     return Math.max(retryBackoffEndMs, skipsLinger ? 0 : first.createdAtMs + lingerMs)
   }
 
-  /** Whether the batch may be sent while earlier ones are in flight. */
-  #maySendNext(first: ProducerBatch): boolean {
-    if (this.#inFlight.length === 0 || !this.#isIdempotent) return true
-    const isRetry = first.attempts > 0
-    return !isRetry && !this.#hasSequenceGap && this.#isSequenceKnownToBroker
+  #mustWaitForInFlight(batch: ProducerBatch): boolean {
+    if (this.#inFlight.length === 0 || !this.#isIdempotent) return false
+    const isRetry = batch.attempts > 0
+    return isRetry || !this.#sequence.allowsSeveralInFlight()
   }
 
   /** Returns the first batch, stamped with its sequence numbers, if it can be sent to this broker now. */
@@ -118,51 +111,36 @@ export class PartitionBatches {
     // After a leader change, the old leader may still accept the batches in flight to it. Wait for those, to keep the order.
     const isInFlightToOtherBroker = this.#inFlight.length > 0 && this.#inFlightBrokerId !== brokerId
     if (this.#isIdempotent && isInFlightToOtherBroker) return undefined
-    if (this.#hasSequenceGap) this.#restartSequence()
+    if (this.#sequence.hasGap()) this.#restartSequence()
     this.#waiting.shift()
     first.closedFor ??= chooseCloseReason(conditions)
-    this.#stamp(first, idAndEpoch)
+    // A retried batch keeps its stamp, so that the broker can recognize a duplicate.
+    first.stamp ??= this.#createStamp(first, idAndEpoch)
     this.#lastSentBatchBytes = first.builder.sizeBytes()
     this.#inFlight.push(first)
     this.#inFlightBrokerId = brokerId
     return first
   }
 
-  /** A retried batch keeps its stamp, so that the broker can recognize a duplicate. */
-  #stamp(batch: ProducerBatch, idAndEpoch: ProducerIdAndEpoch): void {
-    if (batch.stamp !== undefined) return
-    if (!this.#isIdempotent) {
-      batch.stamp = { ...idAndEpoch, baseSequence: noSequence }
-      return
-    }
+  #createStamp(batch: ProducerBatch, idAndEpoch: ProducerIdAndEpoch): BatchStamp {
+    if (!this.#isIdempotent) return { ...idAndEpoch, baseSequence: noSequence }
     // If the producer has a new id or epoch, the partition switches to it once no batch with the old one is in flight.
-    if (this.#inFlight.length === 0 && isNewer(idAndEpoch, this.#idAndEpoch)) this.#startSequence(idAndEpoch)
-    batch.stamp = { ...(this.#idAndEpoch ?? idAndEpoch), baseSequence: this.#nextSequence }
-    this.#nextSequence = advanceSequence(this.#nextSequence, batch.builder.recordCount)
-  }
-
-  #startSequence(idAndEpoch: ProducerIdAndEpoch): void {
-    this.#idAndEpoch = idAndEpoch
-    this.#nextSequence = 0
-    this.#isSequenceKnownToBroker = false
+    if (this.#inFlight.length === 0) this.#sequence.switchIfNewer(idAndEpoch)
+    return this.#sequence.takeStamp(batch.builder.recordCount, idAndEpoch)
   }
 
   /**
-   * Closes a gap by starting the next epoch with sequence number 0. The waiting batches lose their stamps, and get new ones when they are
-   * sent. That cannot create duplicates: they come after the gap, so the broker has written none of them.
+   * Restarts the sequence numbers after a gap. The waiting batches lose their stamps, and get new ones when they are sent. That cannot
+   * create duplicates: these batches come after the gap, so the broker has written none of them.
    */
   #restartSequence(): void {
-    this.#hasSequenceGap = false
-    const nextEpoch = withNextEpoch(this.#idAndEpoch)
-    // If the epochs are used up, the sequence restarts when the next batch is stamped with the producer's new id.
-    if (nextEpoch === undefined) this.#idAndEpoch = undefined
-    else this.#startSequence(nextEpoch)
+    this.#sequence.restartAfterGap()
     for (const batch of this.#waiting) clearStamp(batch)
   }
 
   succeeded(batch: ProducerBatch): void {
     this.#removeInFlight(batch)
-    this.#isSequenceKnownToBroker = true
+    this.#sequence.noteAcknowledged()
   }
 
   /** Puts a batch back in its old position, to send it again. */
@@ -175,6 +153,7 @@ export class PartitionBatches {
   putBackHalves(batch: ProducerBatch): void {
     this.#removeInFlight(batch)
     const [first, second] = batch.split()
+    // Both halves have the same batch number, so the one that is inserted last ends up in front.
     this.#insert(second)
     this.#insert(first)
   }
@@ -198,10 +177,10 @@ export class PartitionBatches {
     return this.#inFlight.includes(batch)
   }
 
-  /** True while the broker has not acknowledged all earlier batches. */
+  /** Whether an earlier batch has been sent, and is now in flight or waiting for a retry. */
   hasPredecessor(batch: ProducerBatch): boolean {
-    const isEarlier = (it: ProducerBatch): boolean => it.number < batch.number && it.stamp !== undefined
-    return this.#inFlight.some(isEarlier) || this.#waiting.some(isEarlier)
+    const wasSentEarlier = (it: ProducerBatch): boolean => it.number < batch.number && it.stamp !== undefined
+    return this.#inFlight.some(wasSentEarlier) || this.#waiting.some(wasSentEarlier)
   }
 
   /**
@@ -209,8 +188,8 @@ export class PartitionBatches {
    * batch is in flight. Returns false if there is no next epoch, so that the producer needs a new id.
    */
   renumber(): boolean {
-    this.#hasSequenceGap = true
-    return withNextEpoch(this.#idAndEpoch) !== undefined
+    this.#sequence.noteGap()
+    return this.#sequence.hasNextEpoch()
   }
 
   /** The number of the oldest batch that is waiting or in flight; Infinity if there is none. */
@@ -231,15 +210,6 @@ export class PartitionBatches {
   }
 }
 
-/** Undefined if there is no producer id, or if its epochs are used up. */
-function withNextEpoch(current: ProducerIdAndEpoch | undefined): ProducerIdAndEpoch | undefined {
-  if (current === undefined || current.producerEpoch >= epochMax) return undefined
-  return { producerId: current.producerId, producerEpoch: current.producerEpoch + 1 }
-}
-
-const isNewer = (idAndEpoch: ProducerIdAndEpoch, known: ProducerIdAndEpoch | undefined): boolean =>
-  known === undefined || idAndEpoch.producerId !== known.producerId || idAndEpoch.producerEpoch > known.producerEpoch
-
 /** Why a batch that is not full is sent. `alongside` means that it joins a request that is being sent anyway. */
 function chooseCloseReason({ isUrgent, canJoinRequest }: SendConditions): 'flush' | 'alongside' | 'linger' {
   if (isUrgent) return 'flush'
@@ -248,5 +218,6 @@ function chooseCloseReason({ isUrgent, canJoinRequest }: SendConditions): 'flush
 
 function clearStamp(batch: ProducerBatch): void {
   batch.stamp = undefined
+  // The encoded bytes contain the stamp.
   batch.encoded = undefined
 }

@@ -1,3 +1,9 @@
+// The producer, modeled on Kafka's Java producer. `send` takes a record through these steps:
+// 1. `#serializeAndEnqueue` runs the interceptors and the serializers.
+// 2. `#appendOrBlock` checks whether the record has to wait, because its topic's metadata is missing or `buffer.memory` is full. Java's
+//    `send` would block there. Here, the record waits in `#blockedRecords`, and `send` returns.
+// 3. `#append` chooses the partition, and appends the record to a batch in the accumulator.
+// The sender then transmits the batches in the background.
 import { KafkaClientError } from '../client-error.ts'
 import { type ClientSource, clientFrom, type Shareable, type UsedClient } from '../client-source.ts'
 import type { KafkaClient } from '../kafka-client.ts'
@@ -10,6 +16,7 @@ import { clientOptionsOf, type Security } from '../properties/client-properties.
 import { type ProducerProperties, type ProducerValues, readProducerProperties } from '../properties/producer-properties.ts'
 import { Accumulator } from './accumulator.ts'
 import { type EncodedRecord, recordBytesMax } from './batch-builder.ts'
+import type { ProducerBatch } from './producer-batch.ts'
 import { partitionOfKey, StickyPartitioner } from './partitioners.ts'
 import type {
   ConsumerGroupMetadata,
@@ -25,19 +32,15 @@ import { Sender } from './sender.ts'
 import { senderSettings } from './sender-settings.ts'
 import { BlockedRecords } from './blocked-records.ts'
 
-/** Limit for records that wait for space in `buffer.memory`. */
-const waitingBytesMax = 1_073_741_824
+/** The limit for the total size of blocked records. */
+const blockedBytesMax = 1_073_741_824
 
 export interface ProducerBehaviour {
   /** Stops sending after the first failed batch, so that no record is written to a partition after an earlier one has failed. */
   readonly stopsAtFailure?: boolean
 }
 
-/**
- * Sends records to a Kafka cluster. It connects when the first record is sent. As in the Java client, `send` appends a record to a batch
- * in the accumulator, and the sender transmits the batches. Where Java's `send` would block, because the topic's metadata is missing or
- * `buffer.memory` is full, the record waits in `#blockedRecords` instead.
- */
+/** Sends records to a Kafka cluster. It connects when the first record is sent. */
 export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   readonly #client: KafkaClient
   readonly #closeClient: UsedClient['close']
@@ -48,10 +51,12 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   /** The producer id and epoch. */
   readonly #identity: ProducerIdentity
   readonly #sender: Sender
+  /** Undefined without `transactional.id`. */
   readonly #transactions: Transactions<Sender> | undefined
   /** Hooks that can forbid sending: outside a transaction, or after a failure. */
   readonly #sendRules: SendRules
   readonly #blockedRecords: BlockedRecords
+  /** Chooses the partition for records without a key (KIP-794). */
   readonly #stickyPartitioner: StickyPartitioner
   #isClosed = false
 
@@ -88,6 +93,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
       this.#sendRules = stopsAtFailure ? stoppingAtFailure() : noRules
       this.#sender = this.#createSender(this.#sendRules)
     } else {
+      // The sender needs the transaction's rules, and `Transactions` needs the sender, so it receives a function that creates one.
       this.#transactions = new Transactions(this.#client, transactionalId, this.#identity, rules => this.#createSender(rules))
       this.#sendRules = this.#transactions.rules
       this.#sender = this.#transactions.sender
@@ -105,7 +111,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   #createBlockedRecords(): BlockedRecords {
     const maxBlockMs = this.#config['max.block.ms']
     return new BlockedRecords(
-      { maxBlockMs, bytesMax: waitingBytesMax },
+      { maxBlockMs, bytesMax: blockedBytesMax },
       {
         ...this.#client.env,
         lookUp: topic => this.#client.topic(topic, { timeoutMs: maxBlockMs }),
@@ -122,14 +128,13 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   send(record: RecordToSend<K, V>): Promise<RecordMetadata>
   send(record: RecordToSend<K, V>, callback: DeliveryCallback): void
   send(record: RecordToSend<K, V>, callback?: DeliveryCallback): Promise<RecordMetadata> | void {
-    if (callback !== undefined) return this.#accept(record, callback)
+    if (callback !== undefined) return this.#serializeAndEnqueue(record, callback)
     return new Promise((resolve, reject) => {
-      this.#accept(record, (error, metadata) => (metadata === undefined ? reject(error) : resolve(metadata)))
+      this.#serializeAndEnqueue(record, (error, metadata) => (metadata === undefined ? reject(error) : resolve(metadata)))
     })
   }
 
-  /** Runs the interceptors, serializes the record and enqueues it. */
-  #accept(given: RecordToSend<K, V>, callback: DeliveryCallback): void {
+  #serializeAndEnqueue(given: RecordToSend<K, V>, callback: DeliveryCallback): void {
     const sendError = this.#isClosed
       ? new KafkaClientError('CLOSED', {}, 'The producer is closed.')
       : this.#sendRules.findReasonNotToSend()
@@ -143,7 +148,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     } catch (error) {
       return callback(notSerialized(given.topic, error), undefined)
     }
-    this.#enqueue(record, encoded, this.#withInterceptors(callback))
+    this.#appendOrBlock(record, encoded, this.#withInterceptors(callback))
   }
 
   #withInterceptors(callback: DeliveryCallback): DeliveryCallback {
@@ -156,7 +161,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
   }
 
   /** Appends the record to a batch now if it can, and otherwise adds it to the blocked records. */
-  #enqueue(record: ProducerRecord<K, V>, encoded: EncodedRecord, callback: DeliveryCallback): void {
+  #appendOrBlock(record: ProducerRecord<K, V>, encoded: EncodedRecord, callback: DeliveryCallback): void {
     const bytes = recordBytesMax(encoded)
     const requestBytesMax = this.#config['max.request.size']
     if (bytes > requestBytesMax) {
@@ -165,16 +170,20 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     }
     const topic = this.#client.cluster().topics.get(record.topic)
     const isTopicKnown = topic !== undefined && topic.partitions.length > 0
-    // A record must not overtake blocked records, which is what `isBusy` checks.
-    if (isTopicKnown && !this.#blockedRecords.isBusy(record.topic) && this.#accumulator.hasRoomFor(bytes)) {
+    // A record must not overtake earlier records that are blocked.
+    const isBehindBlockedRecords = this.#blockedRecords.isBusy(record.topic)
+    if (isTopicKnown && !isBehindBlockedRecords && this.#accumulator.hasRoomFor(bytes)) {
       return this.#append(topic, record, encoded, bytes, callback)
     }
-    const append = (): void => {
-      const found = this.#client.cluster().topics.get(record.topic)
-      if (found === undefined) callback(new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: record.topic }), undefined)
-      else this.#append(found, record, encoded, bytes, callback)
-    }
+    const append = (): void => this.#appendUnblocked(record, encoded, bytes, callback)
     this.#blockedRecords.add({ topic: record.topic, bytes, append, fail: error => callback(error, undefined) }, isTopicKnown)
+  }
+
+  /** Appends a record that had to wait. Its topic is looked up again, because the metadata may have changed in the meantime. */
+  #appendUnblocked(record: ProducerRecord<K, V>, encoded: EncodedRecord, bytes: number, callback: DeliveryCallback): void {
+    const topic = this.#client.cluster().topics.get(record.topic)
+    if (topic === undefined) callback(new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: record.topic }), undefined)
+    else this.#append(topic, record, encoded, bytes, callback)
   }
 
   #append(
@@ -190,24 +199,14 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
       return callback(new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: topic.name }, detail), undefined)
     }
     const appended = { record: encoded, bytes, callback }
-    // `fullBatch` is the partition's previous batch, if the record did not fit into it.
-    const {
-      batch,
-      full: fullBatch,
-      isNew: isNewBatch,
-    } = this.#accumulator.append(topic.name, partition, appended, this.#client.env.clock)
+    const result = this.#accumulator.append(topic.name, partition, appended, this.#client.env.clock)
+    // If the record did not fit into the partition's previous batch, that batch is returned as `full`, and can be sent at once.
+    const { batch, full: fullBatch, isNew: isNewBatch } = result
     if (fullBatch !== undefined) this.#sender.wakeIn(0)
     else if (isNewBatch) this.#sender.wakeIn(this.#config['linger.ms'])
     const { emit } = this.#events
     // `emit` is undefined while there are no listeners.
     if (emit === undefined) return
-    const describeBatch = ({ number, builder }: typeof batch) => ({
-      topic: topic.name,
-      partition,
-      batch: number,
-      records: builder.recordCount,
-      bytes: builder.sizeBytes(),
-    })
     if (fullBatch !== undefined) emit({ type: 'batchClosed', reason: 'full', ...describeBatch(fullBatch) })
     emit({ type: 'recordAppended', ...describeBatch(batch) })
   }
@@ -220,6 +219,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
       return partitioner(record, partitionCount)
     }
     if (encoded.key !== null && !this.#config['partitioner.ignore.keys']) return partitionOfKey(encoded.key, partitionCount)
+    // The adaptive sticky partitioner prefers the partitions with the fewest waiting batches.
     return this.#stickyPartitioner.choose(topic, bytes, () =>
       this.#accumulator.queueLengths(topic.name, partitionCount, this.#stuckBeforeMs()),
     )
@@ -249,7 +249,7 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     return this.#identity.known()
   }
 
-  /** Requests the identity in advance, so that the first record does not wait for it. */
+  /** Requests the producer id and epoch in advance, so that the first record does not wait for them. */
   async ready(): Promise<Identity> {
     return this.#identity.get()
   }
@@ -312,4 +312,8 @@ export class KafkaProducer<K = Uint8Array | string, V = Uint8Array | string> {
     this.#sender.stop()
     await this.#closeClient()
   }
+}
+
+function describeBatch({ topic, partition, number, builder }: ProducerBatch) {
+  return { topic, partition, batch: number, records: builder.recordCount, bytes: builder.sizeBytes() }
 }

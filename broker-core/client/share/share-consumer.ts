@@ -1,3 +1,8 @@
+// The share consumer, modeled on Kafka's Java share consumer. A record that it has acquired from a broker goes through these stages:
+// 1. It is *waiting*, until a poll or a `for await` loop delivers it to the application.
+// 2. It is *open*, until it gets an acknowledgement: from `acknowledge` in the explicit mode, or automatically in the implicit mode.
+// 3. The next poll, commit or close *hands over* the acknowledgement to the `ShareReader`, which sends it with its next request.
+// After the acknowledgement `renew`, the record stays with this consumer as *renewed*, and the next poll delivers it again.
 import type { PartitionOffset } from '../admin/admin-types.ts'
 import type { CancelSignal } from '../cancel.ts'
 import { Canceller } from '../canceller.ts'
@@ -25,6 +30,12 @@ const pollDefaultMs = 1_000
 const loopCommitIntervalMs = 200
 const acknowledgeTypes: readonly AcknowledgeType[] = ['accept', 'release', 'reject', 'renew']
 
+/** A consumer's membership in its group. Its topics cannot change, so a new subscription needs a new membership. */
+interface Member {
+  readonly reader: ShareReader
+  readonly topics: readonly string[]
+}
+
 const createUsageError = (text: string): KafkaClientError => new KafkaClientError('INVALID_REQUEST', {}, text)
 
 /**
@@ -36,19 +47,19 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
   readonly #clientHandle: UsedClient
   readonly #config: ShareValues<K, V>
   readonly #isImplicit: boolean
-  /**
-   * The acquired records. They are *waiting* until `take` delivers them to the application, and then `open` until they are acknowledged.
-   * `handOver` passes the acknowledgements to the share sessions, which send them with their next requests.
-   */
+  /** The acquired records, each with its stage. */
   readonly #held: HeldRecords<K, V>
   /** Delivers the brokers' responses to acknowledgements to the application. */
   readonly #reports: AcknowledgementReports
   #topics: readonly string[] = []
-  /** Set while this consumer is in the group, with the topics that it has joined with. */
-  #member: { readonly reader: ShareReader; readonly topics: readonly string[] } | undefined
+  /** Undefined while this consumer is not in the group. */
+  #member: Member | undefined
+  /** Resolves when all earlier memberships have been closed. */
   #leaving: Promise<unknown> = Promise.resolve()
+  /** `wakeup` aborts this. The poll that it ends replaces it with a new one. */
   #wakeup = new Canceller()
   #isPolling = false
+  /** Set once `close` has been called. */
   #closing: Promise<void> | undefined
 
   /** @internal */
@@ -62,7 +73,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
     }))
     this.#isImplicit = values['share.acknowledgement.mode'] === 'implicit'
     this.#held = new HeldRecords({ key: values['key.deserializer'], value: values['value.deserializer'] })
-    this.#reports = new AcknowledgementReports(values.logger, name, at => this.#held.acknowledgementFailed(at))
+    this.#reports = new AcknowledgementReports(values.logger, name, record => this.#held.acknowledgementFailed(record))
   }
 
   /** From the next poll on, reads these topics instead of the earlier ones. */
@@ -101,65 +112,69 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<ShareConsumerRecord<K, V>, void, undefined> {
     const { clock } = this.#clientHandle.client.env
-    while (this.#closing === undefined) {
+    while (!this.#isClosed()) {
       await this.#receive(pollDefaultMs).catch((error: unknown) => {
-        if (this.#closing === undefined) throw error
+        // Closing the consumer ends the loop without an error.
+        if (!this.#isClosed()) throw error
       })
       let sentAtMs = clock.monotonicMs()
       while (this.#held.hasWaiting) {
         yield* this.#yieldNext()
-        if (clock.monotonicMs() - sentAtMs < loopCommitIntervalMs) continue
-        sentAtMs = clock.monotonicMs()
-        void this.#sendAcknowledgements()
-      }
-    }
-  }
-
-  *#yieldNext(): Generator<ShareConsumerRecord<K, V>, void, undefined> {
-    for (const record of this.#held.take(1)) {
-      // This stays true if the application's loop ends during the `yield`.
-      let hasLoopEnded = true
-      try {
-        yield record
-        hasLoopEnded = false
-        // `settle` acknowledges a record, unless the application has already accepted or rejected it.
-        if (this.#isImplicit) this.#held.settle(record, 'accept')
-      } finally {
-        // A generator cannot tell `break` from an exception, so the record does not count as processed.
-        if (hasLoopEnded) {
-          this.#held.settle(record, 'release')
+        const isCommitDue = clock.monotonicMs() - sentAtMs >= loopCommitIntervalMs
+        if (isCommitDue) {
+          sentAtMs = clock.monotonicMs()
           void this.#sendAcknowledgements()
         }
       }
     }
   }
 
-  /** Says what becomes of a record, in the explicit mode. The next poll, commit or close sends it. */
+  /** Yields the next waiting record, and then settles it: `settle` acknowledges a record unless it is already accepted or rejected. */
+  *#yieldNext(): Generator<ShareConsumerRecord<K, V>, void, undefined> {
+    const record = this.#held.take(1)[0]
+    if (record === undefined) return
+    let isProcessed = false
+    try {
+      yield record
+      // This line is only reached when the application's loop asks for the next record.
+      isProcessed = true
+      if (this.#isImplicit) this.#held.settle(record, 'accept')
+    } finally {
+      // The loop has ended with `break` or with an exception. A generator cannot tell which, so the record is released in both cases.
+      if (!isProcessed) {
+        this.#held.settle(record, 'release')
+        void this.#sendAcknowledgements()
+      }
+    }
+  }
+
+  /** Sets the acknowledgement of a record, in the explicit mode. The next poll, commit or close sends it. */
   acknowledge(record: PartitionOffset, type: AcknowledgeType = 'accept'): void {
     if (this.#isImplicit) throw createUsageError('To acknowledge single records, set share.acknowledgement.mode to explicit.')
     if (!acknowledgeTypes.includes(type))
       throw createUsageError(`The type must be one of ${acknowledgeTypes.join(', ')}, not ${type}.`)
     const isHeld = this.#held.decide(record, type)
     // A signal handler may close the consumer while a record is being processed. That releases the record, and is not an error.
-    if (isHeld || this.#closing !== undefined) return
+    if (isHeld || this.#isClosed()) return
     const { topic, partition, offset } = record
     const detail = `This consumer does not hold the record at offset ${offset}: it was acknowledged already, or never polled.`
     throw new KafkaClientError('INVALID_RECORD_STATE', { topic, partition }, detail)
   }
 
   /**
-   * Sends the acknowledgements; in the implicit mode it accepts all records that the program was given. As in Java, a failure does
+   * Sends the acknowledgements; in the implicit mode it first accepts all delivered records. As in Java, a failure does
    * not reject the promise: it is the `error` of its partition in the result.
    */
   async commitSync(): Promise<readonly CommittedAcknowledgements[]> {
-    this.#expectOpen()
+    this.#expectNotClosed()
     this.#acceptImplicitly()
+    // `during` returns the results that arrive while the acknowledgements are being sent.
     return this.#reports.during(() => this.#sendAcknowledgements())
   }
 
   /** Commits without waiting. The results go to the callback of `setAcknowledgementCommitCallback`. */
   commitAsync(): void {
-    this.#expectOpen()
+    this.#expectNotClosed()
     this.#acceptImplicitly()
     void this.#sendAcknowledgements()
   }
@@ -169,7 +184,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
     this.#reports.callback = callback
   }
 
-  /** How long the brokers lock a record for this consumer. Undefined until they have answered a fetch. */
+  /** How long the brokers lock a record for this consumer. Undefined until they have responded to a fetch. */
   acquisitionLockTimeoutMs(): number | undefined {
     return this.#member?.reader.lockMs
   }
@@ -179,7 +194,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
     this.#wakeup.abort()
   }
 
-  /** Sends the acknowledgements so far, releases all other records, leaves the group and disconnects. It accepts nothing. */
+  /** Sends the acknowledgements so far, leaves the group and disconnects. All other records are released, even in the implicit mode. */
   close(): Promise<void> {
     this.wakeup()
     this.#closing ??= this.#leave().then(() => this.#clientHandle.close())
@@ -199,15 +214,11 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
 
   /** Accepts the records of the last poll, or checks that they were acknowledged. Then waits until there are new ones, or the timeout. */
   async #receive(timeoutMs: number): Promise<void> {
-    this.#expectOpen()
+    this.#expectNotClosed()
     if (this.#isPolling) throw createUsageError('A poll is under way: await it before the next one.')
     if (this.#topics.length === 0) throw createUsageError('This consumer has no topics: call subscribe first.')
     this.#acceptImplicitly()
-    const [unacknowledged] = this.#held.inState('open')
-    if (unacknowledged !== undefined)
-      throw createUsageError(
-        `Acknowledge every record before the next poll: offset ${unacknowledged.offset} of ${unacknowledged.topic}-${unacknowledged.partition} is not.`,
-      )
+    this.#expectAllAcknowledged()
     this.#isPolling = true
     try {
       await this.#fetch(timeoutMs, this.#wakeup.signal)
@@ -215,9 +226,17 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
       this.#isPolling = false
       if (this.#wakeup.signal.aborted) this.#wakeup = new Canceller()
     }
-    this.#expectOpen()
+    this.#expectNotClosed()
   }
 
+  #expectAllAcknowledged(): void {
+    const [unacknowledged] = this.#held.inState('open')
+    if (unacknowledged === undefined) return
+    const { topic, partition, offset } = unacknowledged
+    throw createUsageError(`Acknowledge every record before the next poll: offset ${offset} of ${topic}-${partition} is not.`)
+  }
+
+  /** Hands over the acknowledgements, and fetches new records unless some are still waiting. */
   async #fetch(timeoutMs: number, signal: CancelSignal): Promise<void> {
     const hasSubscriptionChanged = this.#member !== undefined && this.#member.topics !== this.#topics
     if (hasSubscriptionChanged) await this.#leave()
@@ -225,14 +244,18 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
     // Records whose locks the application has renewed are delivered again, once the brokers have confirmed the renewal.
     if (this.#held.inState('renewed').length > 0) await this.#sendAcknowledgements()
     this.#held.requeueRenewed()
-    if (this.#held.hasWaiting || signal.aborted) return void this.#sendAcknowledgements()
+    if (this.#held.hasWaiting || signal.aborted) {
+      // This poll sends no fetch that could take the acknowledgements along, so they are sent on their own.
+      void this.#sendAcknowledgements()
+      return
+    }
     this.#member ??= this.#join()
     const fetched = await this.#member.reader.poll(timeoutMs, signal)
     // The consumer may have left the group during the poll.
     if (this.#member !== undefined) this.#held.add(fetched)
   }
 
-  #join(): { readonly reader: ShareReader; readonly topics: readonly string[] } {
+  #join(): Member {
     const topics = this.#topics
     const reader = new ShareReader(this.#clientHandle.client, {
       ...shareSettingsOf(this.#config),
@@ -240,6 +263,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
       topics,
       acknowledged: results => this.#reports.add(results),
     })
+    // This auto-creates missing topics, or reports them.
     void reader.lookForTopics(topics)
     return { reader, topics }
   }
@@ -262,7 +286,11 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
     if (this.#isImplicit) for (const record of this.#held.inState('open')) this.#held.decide(record, 'accept')
   }
 
-  #expectOpen(): void {
-    if (this.#closing !== undefined) throw new KafkaClientError('CLOSED', {}, 'The consumer is closed.')
+  #isClosed(): boolean {
+    return this.#closing !== undefined
+  }
+
+  #expectNotClosed(): void {
+    if (this.#isClosed()) throw new KafkaClientError('CLOSED', {}, 'The consumer is closed.')
   }
 }

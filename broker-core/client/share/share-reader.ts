@@ -1,9 +1,14 @@
+// Consumes topics as a member of a share group (KIP-932), whose members acquire individual records instead of owning whole partitions.
+// A record's acquisition lock starts to expire when it is fetched, so nothing is prefetched: only `poll` starts fetches, one for each
+// leader. It returns as soon as one of them has brought records, and buffers the later responses for the next poll.
+// `KafkaShareConsumer` builds on this class, and adds Kafka's properties, deserializers and acknowledgement modes.
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { type CancelSignal, pause } from '../cancel.ts'
 import { Canceller } from '../canceller.ts'
 import { KafkaClientError, ofLeader as toLeaderError } from '../client-error.ts'
 import { WakeablePause } from '../consumer/wakeable-pause.ts'
 import type { KafkaClient } from '../kafka-client.ts'
+import type { ClusterMetadata } from '../metadata/cluster-metadata.ts'
 import { retryAfterMs, TopicLeaders } from '../topic-leaders.ts'
 import { type AcknowledgementType, acquiredRecords, type ShareRecord } from './acquired-records.ts'
 import { ShareMembership, type SharePartition, type ShareSubscription } from './share-membership.ts'
@@ -12,6 +17,8 @@ import { type FetchedShare, type SessionSettings, ShareSession } from './share-s
 export type ShareSettings = ShareSubscription & Omit<SessionSettings, 'memberId'>
 
 const missingTopicRetryMs = 1_000
+/** A waiting poll checks at least this often whether it can start a fetch. */
+const pollCheckIntervalMs = 1_000
 
 /** Records of one partition, and the function that acknowledges them. */
 export interface SharedRecords {
@@ -20,11 +27,6 @@ export interface SharedRecords {
   acknowledge(record: ShareRecord, type: Exclude<AcknowledgementType, 'gap'>): void
 }
 
-/**
- * Consumes topics as a member of a share group (KIP-932), whose members are assigned individual records instead of whole partitions.
- * A record's acquisition lock starts to expire when it is fetched. So fetches only start during `poll`, and at most one response per
- * broker is buffered. `KafkaShareConsumer` adds Kafka's properties, deserializers and acknowledgement modes.
- */
 export class ShareReader {
   readonly #client: KafkaClient
   readonly #settings: SessionSettings
@@ -38,9 +40,11 @@ export class ShareReader {
   /** The brokers with a fetch in flight. */
   readonly #fetchingBrokers = new Set<number>()
   #assignment: readonly SharePartition[] = []
+  /** The fetched records that the next poll returns. */
   readonly #buffered: SharedRecords[] = []
   /** The error that `poll` throws next. */
   #failure: unknown
+  /** False after an error has ended the membership. The next poll joins the group again. */
   #isMember = false
   #lockMs: number | undefined
 
@@ -62,6 +66,7 @@ export class ShareReader {
     return this.#lockMs
   }
 
+  /** Runs the membership in the background, which sends heartbeats and reports each new assignment. */
   #join(): void {
     this.#isMember = true
     const onAssigned = (partitions: readonly SharePartition[]): void => {
@@ -75,20 +80,20 @@ export class ShareReader {
   }
 
   /**
-   * Requests the topics' metadata until they exist, which auto-creates them or logs a warning. The group itself would wait for a missing
-   * topic without any error.
+   * Requests the topics' metadata until they all exist. The group would silently wait for a missing topic, whereas a Metadata request
+   * auto-creates it or leads to a warning.
    */
   async lookForTopics(names: readonly string[]): Promise<void> {
     const { signal } = this.#closing
     try {
-      for (let missing = names; missing.length > 0; await pause(this.#client.env.timers, missingTopicRetryMs, signal)) {
-        const { topics } = await this.#client.refresh(missing, { timeoutMs: Number.POSITIVE_INFINITY, signal })
-        const findErrorCode = (topic: string) => topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
-        const errors = missing.flatMap(topic =>
-          findErrorCode(topic) === 'NONE' ? [] : [new KafkaClientError(findErrorCode(topic), { topic })],
-        )
+      let missing = names
+      while (missing.length > 0) {
+        const cluster = await this.#client.refresh(missing, { timeoutMs: Number.POSITIVE_INFINITY, signal })
+        const errors = listTopicErrors(cluster, missing)
         for (const error of errors) this.#handleError(error)
+        // A topic with a permanent error, such as a missing permission, is not requested again.
         missing = missing.filter(topic => errors.some(it => it.context.topic === topic && it.retriable))
+        await pause(this.#client.env.timers, missingTopicRetryMs, signal)
       }
     } catch (error) {
       this.#fail(error)
@@ -107,7 +112,8 @@ export class ShareReader {
       this.#startFetches()
       const leftMs = endMs - clock.monotonicMs()
       if (leftMs <= 0) break
-      await this.#pollWait.sleep(Math.min(leftMs, 1_000), signal).catch(() => undefined)
+      // `sleep` rejects if the signal aborts, which the loop's condition handles.
+      await this.#pollWait.sleep(Math.min(leftMs, pollCheckIntervalMs), signal).catch(() => undefined)
     }
     return signal.aborted ? [] : this.#buffered.splice(0)
   }
@@ -138,16 +144,22 @@ export class ShareReader {
   }
 
   #startFetches(): void {
-    const nowMs = this.#client.env.clock.monotonicMs()
-    const partitionsByLeader = new Map<number, SharePartition[]>()
-    for (const it of this.#assignment) {
-      const leaderId = this.#leaders.leaderOf(it.topic, it.partition, nowMs)
-      if (leaderId !== undefined) partitionsByLeader.set(leaderId, [...(partitionsByLeader.get(leaderId) ?? []), it])
-    }
+    const partitionsByLeader = this.#groupAssignmentByLeader()
     // A broker that no longer leads an assigned partition gets no fetch, so its acknowledgements are sent on their own.
     for (const [brokerId, session] of this.#sessions) if (!partitionsByLeader.has(brokerId)) void session.acknowledge('keep')
     for (const [brokerId, partitions] of partitionsByLeader)
       if (!this.#fetchingBrokers.has(brokerId)) void this.#fetchFrom(brokerId, partitions)
+  }
+
+  /** Leaves out the partitions whose leader is not known. */
+  #groupAssignmentByLeader(): ReadonlyMap<number, readonly SharePartition[]> {
+    const nowMs = this.#client.env.clock.monotonicMs()
+    const partitionsByLeader = new Map<number, SharePartition[]>()
+    for (const assigned of this.#assignment) {
+      const leaderId = this.#leaders.leaderOf(assigned.topic, assigned.partition, nowMs)
+      if (leaderId !== undefined) partitionsByLeader.set(leaderId, [...(partitionsByLeader.get(leaderId) ?? []), assigned])
+    }
+    return partitionsByLeader
   }
 
   async #fetchFrom(brokerId: number, partitions: readonly SharePartition[]): Promise<void> {
@@ -157,35 +169,41 @@ export class ShareReader {
     try {
       const responses = await session.fetch(partitions)
       this.#lockMs = session.lockMs
-      for (const response of responses) {
-        try {
-          this.#bufferRecords(session, response)
-        } catch (error) {
-          // Go on with the other partitions. Their records are already acquired, and would otherwise be stuck until their locks expire.
-          this.#fail(error)
-        }
-      }
-      const failedResponse = responses.find(it => it.errorCode !== 0)
-      if (failedResponse !== undefined) {
-        const { errorCode, errorMessage, topic, partition } = failedResponse
-        throw new KafkaClientError(errorName(errorCode), { topic, partition }, errorMessage)
-      }
+      this.#bufferAllPartitions(session, responses)
+      throwOnPartitionError(responses)
     } catch (error) {
+      // `toLeaderError` makes the error retriable if the broker has left the cluster, since fresh metadata will name another leader.
       this.#handleError(error instanceof KafkaClientError ? toLeaderError(error) : error)
-      for (const { topic } of partitions) {
-        // A connection error names no topic, so it would not invalidate the cached leader. Reporting this error does.
-        this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic }))
-        this.#leaders.markStale(topic)
-      }
+      this.#markLeadersStale(partitions)
       await pause(this.#client.env.timers, retryAfterMs)
     }
     this.#fetchingBrokers.delete(brokerId)
     this.#pollWait.wake()
   }
 
+  #markLeadersStale(partitions: readonly SharePartition[]): void {
+    for (const { topic } of partitions) {
+      // A connection error names no topic, so it would not invalidate the client's cached leader. Reporting this error does.
+      this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic }))
+      this.#leaders.markStale(topic)
+    }
+  }
+
+  /** A damaged partition must not stop the others. Their records are already acquired, and would be stuck until their locks expire. */
+  #bufferAllPartitions(session: ShareSession, responses: readonly FetchedShare[]): void {
+    for (const response of responses) {
+      try {
+        this.#bufferRecords(session, response)
+      } catch (error) {
+        this.#fail(error)
+      }
+    }
+  }
+
   #bufferRecords(session: ShareSession, response: FetchedShare): void {
-    const bytes = response.records?.chunks[0] ?? new Uint8Array(0)
     if (response.acquiredRecords.length === 0) return
+    // The response has whole batches, of which this member has acquired only the offsets in `response.acquiredRecords`.
+    const bytes = response.records?.chunks[0] ?? new Uint8Array(0)
     const { records, gaps } = acquiredRecords(response, bytes, response.acquiredRecords, this.#client.env)
     // A gap is an acquired offset without a record, such as a transaction marker. It is acknowledged automatically.
     for (const gap of gaps) session.add(response, { ...gap, type: 'gap' })
@@ -203,8 +221,24 @@ export class ShareReader {
     else this.#fail(error)
   }
 
+  /** Makes `poll` throw this error, unless an earlier error is still pending. */
   #fail(error: unknown): void {
     this.#failure ??= error
     this.#pollWait.wake()
   }
+}
+
+/** Returns an error for each of the named topics that is missing or cannot be used. */
+function listTopicErrors({ topics }: ClusterMetadata, names: readonly string[]): readonly KafkaClientError[] {
+  return names.flatMap(topic => {
+    const code = topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
+    return code === 'NONE' ? [] : [new KafkaClientError(code, { topic })]
+  })
+}
+
+function throwOnPartitionError(responses: readonly FetchedShare[]): void {
+  const failedResponse = responses.find(it => it.errorCode !== 0)
+  if (failedResponse === undefined) return
+  const { errorCode, errorMessage, topic, partition } = failedResponse
+  throw new KafkaClientError(errorName(errorCode), { topic, partition }, errorMessage)
 }

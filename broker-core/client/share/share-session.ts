@@ -1,13 +1,22 @@
+// A share group member's session with one broker (KIP-932). Acknowledgements are collected here, and are *pending* until the next
+// request takes them along. Each request has the next session epoch, so requests are sent one at a time.
+// The session belongs to its connection. If that breaks, the broker releases the member's records, so their acknowledgements fail.
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { Api, ResponseOf } from '../../kafka/protocol/api.ts'
 import { shareFetch } from '../../kafka/protocol/messages/78-share-fetch.ts'
 import { shareAcknowledge } from '../../kafka/protocol/messages/79-share-acknowledge.ts'
-import { groupByTopic } from '../admin/group-by-topic.ts'
 import { KafkaClientError, throwOnError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import { type Acknowledgement, acknowledgementCodes, joined } from './acquired-records.ts'
+import { type Acknowledgement, joined as joinAdjacent } from './acquired-records.ts'
 import type { SharePartition } from './share-membership.ts'
+import {
+  buildShareAcknowledge,
+  buildShareFetch,
+  indexSharePartitions,
+  type PendingAcknowledgements,
+  toSharePartitionKey,
+} from './share-requests.ts'
 
 /** What became of the acknowledgements of one partition. After an error the records may be delivered again. */
 export interface AcknowledgementResult extends TopicPartition {
@@ -24,33 +33,24 @@ export interface SessionSettings {
   readonly recordsMax: number
   /** True if `recordsMax` is a strict limit. Otherwise brokers complete the last batch. */
   readonly isStrict: boolean
+  /** Receives the results of the acknowledgements, after each request that had some. */
   readonly acknowledged: (results: readonly AcknowledgementResult[]) => void
 }
 
-type SessionReply = Pick<FetchReply, 'errorCode' | 'errorMessage' | 'acquisitionLockTimeoutMs'>
-type FetchReply = ResponseOf<typeof shareFetch>
-export type FetchedShare = SharePartition & FetchReply['responses'][number]['partitions'][number]
-
-interface PendingAcknowledgements extends SharePartition {
-  /** The unsent acknowledgements of the partition, by first offset, so that a later one replaces a lock renewal for the same records. */
-  readonly acknowledgements: Map<number, Acknowledgement>
-}
+type FetchResponse = ResponseOf<typeof shareFetch>
+/** The fields that ShareFetch and ShareAcknowledge responses have in common. */
+type SessionResponse = Pick<FetchResponse, 'errorCode' | 'errorMessage' | 'acquisitionLockTimeoutMs'>
+/** One partition of a ShareFetch response. */
+export type FetchedShare = SharePartition & FetchResponse['responses'][number]['partitions'][number]
 
 /** A fetch with this epoch opens a new session, so this is the epoch while there is none. */
 const initialEpoch = 0
+/** A request with this epoch closes the session. */
 const closeEpoch = -1
+/** After this epoch, the largest int32, the next one is 1. */
+const epochMax = 2 ** 31 - 1
 const noWaitMs = 0
-/** A fetch that renews locks may not ask for records (KIP-1222). */
-const fetchingNothing = { waitMs: 0, bytesMin: 0, bytesMax: 0, recordsMax: 0 }
-const hasRenewal = (pending: readonly PendingAcknowledgements[]): boolean =>
-  pending.some(({ acknowledgements }) => [...acknowledgements.values()].some(it => it.type === 'renew'))
-const toKey = (topicId: string, partition: number): string => `${topicId} ${partition}`
-const indexByKey = <T extends SharePartition>(all: readonly T[]) => new Map(all.map(it => [toKey(it.topicId, it.partition), it]))
 
-/**
- * A share group member's session with one broker (KIP-932). Each request has the next session epoch, so they are sent one at a time.
- * The session belongs to its connection: when that breaks, the broker releases the records, and their acknowledgements fail.
- */
 export class ShareSession {
   readonly #client: KafkaClient
   readonly #brokerId: number
@@ -59,7 +59,7 @@ export class ShareSession {
   /** The partitions that are in the broker's session. */
   #partitions: readonly SharePartition[] = []
   #epoch = initialEpoch
-  #isAcknowledging = false
+  #hasAcknowledgementsInFlight = false
   #lockMs: number | undefined
   #lastRequest: Promise<unknown> = Promise.resolve()
 
@@ -69,127 +69,114 @@ export class ShareSession {
     this.#settings = settings
   }
 
-  /** How long the broker locks records, once it has said so. */
+  /** How long the broker locks records. Undefined until a response has reported it. */
   get lockMs(): number | undefined {
     return this.#lockMs
   }
 
   /** Keeps an acknowledgement for the next request. */
   add({ topic, topicId, partition }: SharePartition, acknowledgement: Acknowledgement): void {
-    const key = toKey(topicId, partition)
+    const key = toSharePartitionKey(topicId, partition)
     const pending = this.#pending.get(key) ?? { topic, topicId, partition, acknowledgements: new Map() }
     pending.acknowledgements.set(acknowledgement.firstOffset, acknowledgement)
     this.#pending.set(key, pending)
   }
 
-  /** Acquires records of these partitions. Throws if the broker does not answer or has lost the session. */
+  /** Acquires records of these partitions. Throws if the broker does not respond or has lost the session. */
   fetch(wanted: readonly SharePartition[]): Promise<readonly FetchedShare[]> {
-    return this.#enqueue(async pending => {
-      const reply = await this.#send(shareFetch, this.#fetchRequest(wanted, pending), this.#settings.waitMs)
-      this.#partitions = wanted
-      const requestedByKey = indexByKey([...pending, ...wanted])
-      const fetched = reply.responses.flatMap(({ topicId, partitions }) =>
-        partitions.flatMap(data => {
-          const sharePartition = requestedByKey.get(toKey(topicId, data.partitionIndex))
-          return sharePartition === undefined
-            ? []
-            : [{ topic: sharePartition.topic, topicId, partition: sharePartition.partition, ...data }]
-        }),
-      )
-      for (const it of fetched) this.#client.noteLeader(it, it.currentLeader, reply.nodeEndpoints)
-      const fetchedByKey = indexByKey(fetched)
-      this.#reportResults(pending, sharePartition => {
-        const result = fetchedByKey.get(toKey(sharePartition.topicId, sharePartition.partition))
-        return toError(sharePartition, result?.acknowledgeErrorCode, result?.acknowledgeErrorMessage)
-      })
-      return fetched
-    })
+    return this.#enqueue(pending => this.#sendFetch(wanted, pending))
   }
 
-  /** Sends the pending acknowledgements, and awaits those in flight. With `close`, the broker also releases the member's other records. */
+  /**
+   * Sends the pending acknowledgements, and waits for those in flight. `keep` leaves the session open. `close` ends it, and the broker
+   * then releases the member's other records.
+   */
   async acknowledge(ending: 'close' | 'keep'): Promise<void> {
-    if (ending === 'keep' && this.#pending.size === 0 && !this.#isAcknowledging) return
-    const sent = this.#enqueue(async pending => {
-      if (this.#epoch === initialEpoch || (ending === 'keep' && pending.length === 0)) return
-      const { groupId, memberId } = this.#settings
-      const shareSessionEpoch = ending === 'close' ? closeEpoch : this.#epoch
-      const body = {
-        groupId,
-        memberId,
-        shareSessionEpoch,
-        isRenewAck: hasRenewal(pending),
-        topics: buildRequestTopics(pending, pending),
-      }
-      const { responses } = await this.#send(shareAcknowledge, body, noWaitMs)
-      this.#reportResults(pending, sharePartition => {
-        const result = responses
-          .find(it => it.topicId === sharePartition.topicId)
-          ?.partitions.find(it => it.partitionIndex === sharePartition.partition)
-        return toError(sharePartition, result?.errorCode, result?.errorMessage)
-      })
-    })
-    // A failure has been reported as the result of the acknowledgements.
-    await sent.catch(() => undefined)
+    const hasAcknowledgements = this.#pending.size > 0 || this.#hasAcknowledgementsInFlight
+    if (ending === 'keep' && !hasAcknowledgements) return
+    // A failure is ignored here, because it has been reported as the result of the acknowledgements.
+    await this.#enqueue(pending => this.#sendAcknowledge(ending, pending)).catch(() => undefined)
   }
 
-  /** Runs `request` after all earlier ones, and passes it the pending acknowledgements. If it fails, the session starts again. */
+  /** Runs `request` after all earlier ones, and passes it the acknowledgements that are pending by then. */
   #enqueue<T>(request: (pending: readonly PendingAcknowledgements[]) => Promise<T>): Promise<T> {
-    const result = this.#lastRequest.then(async () => {
-      const waiting = [...this.#pending.values()]
-      this.#pending.clear()
-      // Without a session, the broker has already released the records, so their acknowledgements fail without being sent.
-      const pending = this.#epoch === initialEpoch ? [] : waiting
-      if (this.#epoch === initialEpoch)
-        this.#reportResults(waiting, sharePartition => new KafkaClientError('SHARE_SESSION_NOT_FOUND', sharePartition))
-      this.#isAcknowledging = pending.length > 0
-      try {
-        return await request(pending)
-      } catch (error) {
-        this.#epoch = initialEpoch
-        this.#partitions = []
-        if (error instanceof KafkaClientError) this.#reportResults(pending, () => error)
-        throw error
-      } finally {
-        this.#isAcknowledging = false
-      }
-    })
+    const result = this.#lastRequest.then(() => this.#runRequest(request))
     this.#lastRequest = result.catch(() => undefined)
     return result
   }
 
-  async #send<Req, Res extends SessionReply>(api: Api<Req, Res>, body: Req, waitMs: number): Promise<Res> {
-    const { groupId, memberId } = this.#settings
-    const options = { connectionName: memberId, timeoutMs: waitMs + this.#client.settings.requestTimeoutMs }
-    const reply = await this.#client.send(api, body, { to: 'broker', nodeId: this.#brokerId }, options)
-    throwOnError(reply.errorCode, { api: api.name, group: groupId }, reply.errorMessage)
-    // After the largest int32, the epoch wraps around to 1.
-    this.#epoch = (this.#epoch % (2 ** 31 - 1)) + 1
-    if (reply.acquisitionLockTimeoutMs > 0) this.#lockMs = reply.acquisitionLockTimeoutMs
-    return reply
+  /** If the request fails, so do its acknowledgements, and the next fetch opens a new session. */
+  async #runRequest<T>(request: (pending: readonly PendingAcknowledgements[]) => Promise<T>): Promise<T> {
+    const pending = this.#takePending()
+    this.#hasAcknowledgementsInFlight = pending.length > 0
+    try {
+      return await request(pending)
+    } catch (error) {
+      this.#epoch = initialEpoch
+      this.#partitions = []
+      if (error instanceof KafkaClientError) this.#reportResults(pending, () => error)
+      throw error
+    } finally {
+      this.#hasAcknowledgementsInFlight = false
+    }
   }
 
-  #fetchRequest(wanted: readonly SharePartition[], pending: readonly PendingAcknowledgements[]): typeof shareFetch.request.zero {
-    const { groupId, memberId, isStrict } = this.#settings
-    const isRenewAck = hasRenewal(pending)
-    const { waitMs, bytesMin, bytesMax, recordsMax } = isRenewAck ? fetchingNothing : this.#settings
-    const wantedByKey = indexByKey(wanted)
-    // An acknowledgement adds its partition to the session, unless the same request removes it.
-    const sessionPartitions = indexByKey([...this.#partitions, ...pending])
-    const forgottenPartitions = [...sessionPartitions].filter(([key]) => !wantedByKey.has(key)).map(([, it]) => it)
-    return {
-      groupId,
-      memberId,
-      shareSessionEpoch: this.#epoch,
-      maxWaitMs: waitMs,
-      minBytes: bytesMin,
-      maxBytes: bytesMax,
-      maxRecords: recordsMax,
-      batchSize: recordsMax,
-      shareAcquireMode: isStrict ? 1 : 0,
-      isRenewAck,
-      topics: buildRequestTopics([...indexByKey([...wanted, ...pending]).values()], pending),
-      forgottenTopicsData: forgottenPartitions.map(({ topicId, partition }) => ({ topicId, partitions: [partition] })),
-    }
+  /** Removes the pending acknowledgements, and returns those that can be sent. */
+  #takePending(): readonly PendingAcknowledgements[] {
+    const pending = [...this.#pending.values()]
+    this.#pending.clear()
+    if (this.#isOpen()) return pending
+    // Without a session, the broker has already released the records, so their acknowledgements fail without being sent.
+    this.#reportResults(pending, sharePartition => new KafkaClientError('SHARE_SESSION_NOT_FOUND', sharePartition))
+    return []
+  }
+
+  #isOpen(): boolean {
+    return this.#epoch !== initialEpoch
+  }
+
+  async #sendFetch(
+    wanted: readonly SharePartition[],
+    pending: readonly PendingAcknowledgements[],
+  ): Promise<readonly FetchedShare[]> {
+    const { groupId, memberId, waitMs } = this.#settings
+    const session = { groupId, memberId, shareSessionEpoch: this.#epoch }
+    const body = buildShareFetch(session, this.#settings, { wanted, inSession: this.#partitions, pending })
+    const response = await this.#send(shareFetch, body, waitMs)
+    this.#partitions = wanted
+    const fetched = listFetchedPartitions(response, [...pending, ...wanted])
+    for (const it of fetched) this.#client.noteLeader(it, it.currentLeader, response.nodeEndpoints)
+    const fetchedByKey = indexSharePartitions(fetched)
+    this.#reportResults(pending, sharePartition => {
+      const result = fetchedByKey.get(toSharePartitionKey(sharePartition.topicId, sharePartition.partition))
+      return toError(sharePartition, result?.acknowledgeErrorCode, result?.acknowledgeErrorMessage)
+    })
+    return fetched
+  }
+
+  async #sendAcknowledge(ending: 'close' | 'keep', pending: readonly PendingAcknowledgements[]): Promise<void> {
+    if (!this.#isOpen()) return
+    // An earlier request in the queue may have taken the acknowledgements along.
+    if (ending === 'keep' && pending.length === 0) return
+    const { groupId, memberId } = this.#settings
+    const session = { groupId, memberId, shareSessionEpoch: ending === 'close' ? closeEpoch : this.#epoch }
+    const { responses } = await this.#send(shareAcknowledge, buildShareAcknowledge(session, pending), noWaitMs)
+    this.#reportResults(pending, sharePartition => {
+      const topicResult = responses.find(it => it.topicId === sharePartition.topicId)
+      const result = topicResult?.partitions.find(it => it.partitionIndex === sharePartition.partition)
+      return toError(sharePartition, result?.errorCode, result?.errorMessage)
+    })
+  }
+
+  /** Sends a request of this session, and advances the epoch. `waitMs` is how long the broker may wait for records. */
+  async #send<Req, Res extends SessionResponse>(api: Api<Req, Res>, body: Req, waitMs: number): Promise<Res> {
+    const { groupId, memberId } = this.#settings
+    const options = { connectionName: memberId, timeoutMs: waitMs + this.#client.settings.requestTimeoutMs }
+    const response = await this.#client.send(api, body, { to: 'broker', nodeId: this.#brokerId }, options)
+    throwOnError(response.errorCode, { api: api.name, group: groupId }, response.errorMessage)
+    this.#epoch = (this.#epoch % epochMax) + 1
+    if (response.acquisitionLockTimeoutMs > 0) this.#lockMs = response.acquisitionLockTimeoutMs
+    return response
   }
 
   #reportResults(
@@ -201,30 +188,25 @@ export class ShareSession {
       pending.map(({ acknowledgements, topic, topicId, partition }) => ({
         topic,
         partition,
-        acknowledgements: joined([...acknowledgements.values()]),
+        acknowledgements: joinAdjacent([...acknowledgements.values()]),
         error: findError({ topic, topicId, partition }),
       })),
     )
   }
 }
 
+/** Returns undefined for success. A partition that is missing from the response has no code, and counts as a success too. */
 const toError = ({ topic, partition }: TopicPartition, code = 0, message?: string | null): KafkaClientError | undefined =>
   code === 0 ? undefined : new KafkaClientError(errorName(code), { topic, partition }, message)
 
-/** Builds the `topics` of a request: the given partitions, each with its pending acknowledgements, if any. */
-function buildRequestTopics(partitions: readonly SharePartition[], pending: readonly PendingAcknowledgements[]) {
-  const waiting = indexByKey(pending)
-  const listBatches = ({ topicId, partition }: SharePartition) =>
-    joined([...(waiting.get(toKey(topicId, partition))?.acknowledgements.values() ?? [])]).map(
-      ({ firstOffset, lastOffset, type }) => ({
-        firstOffset,
-        lastOffset,
-        acknowledgeTypes: [acknowledgementCodes[type]],
-      }),
-    )
-  // Group by topic id rather than name, because a recreated topic may occur with both its old and its new id.
-  return groupByTopic(partitions.map(it => ({ ...it, topic: it.topicId }))).map(([topicId, topicPartitions]) => ({
-    topicId,
-    partitions: topicPartitions.map(it => ({ partitionIndex: it.partition, acknowledgementBatches: listBatches(it) })),
-  }))
+/** Flattens a response. It identifies topics only by id, so their names are taken from the `requested` partitions. */
+function listFetchedPartitions(response: FetchResponse, requested: readonly SharePartition[]): readonly FetchedShare[] {
+  const requestedByKey = indexSharePartitions(requested)
+  return response.responses.flatMap(({ topicId, partitions }) =>
+    partitions.flatMap(data => {
+      const sharePartition = requestedByKey.get(toSharePartitionKey(topicId, data.partitionIndex))
+      if (sharePartition === undefined) return []
+      return [{ topic: sharePartition.topic, topicId, partition: sharePartition.partition, ...data }]
+    }),
+  )
 }

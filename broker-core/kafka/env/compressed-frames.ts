@@ -1,17 +1,21 @@
 // Finds the largest possible size of compressed data from its framing alone, so that nothing is decompressed that could exceed a limit.
-// The size is exact for snappy. For lz4 and zstd frames without a content size, each block counts with its maximum.
+// This file covers snappy, LZ4 and zstd, in that order. Snappy states the exact size. With the other two, each compressed block is counted
+// at its maximum size, so the result is only an upper *bound*.
 
 import { CompressionError, type CompressionName } from './codec.ts'
+import { scanZstdFrame, type ZstdFrameLayout } from './zstd-frame-layout.ts'
 
 const littleEndian = true
 const int32Bytes = 4
 
-const xerialHeaderBytes = 16
+export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+
 /**
  * Kafka wraps snappy in the "xerial" framing of snappy-java: this header, and then blocks that each start with an int32 length.
  * The header is `82 SNAPPY 00`, the version 1, and the compatible version 1.
  */
 export const xerialMagic = new Uint8Array([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0, 0, 0, 0, 1, 0, 0, 0, 1])
+const xerialHeaderBytes = 16
 /** The part of the header before the two versions. */
 const xerialSignature = xerialMagic.subarray(0, 8)
 
@@ -23,7 +27,8 @@ export const isXerial = (bytes: Uint8Array, position = 0): boolean =>
 export function xerialBlocks(bytes: Uint8Array): Uint8Array[] {
   const view = viewOf(bytes)
   const blocks: Uint8Array[] = []
-  for (let position = 0; position + int32Bytes <= bytes.length; ) {
+  let position = 0
+  while (position + int32Bytes <= bytes.length) {
     if (isXerial(bytes, position)) {
       position += xerialHeaderBytes
       continue
@@ -37,6 +42,7 @@ export function xerialBlocks(bytes: Uint8Array): Uint8Array[] {
   return blocks
 }
 
+// Each byte of a varint has seven bits of the value, lowest first, and a bit that says whether another byte follows.
 const varintBytesMax = 5
 const varintContinuationBit = 0x80
 const varintValueMask = 0x7f
@@ -108,17 +114,7 @@ export const isSkippableMagic = (magic: number): boolean => magic >= 0x184d2a50 
 const zstdMagic = 0xfd2fb528
 /** The magic number and the length of a skippable frame. */
 const skippableHeaderBytes = 8
-const zstdBlockHeaderBytes = 3
-// The bits of the frame header descriptor, which is the byte after the magic number.
-const zstdContentSizeFlagShift = 6
-const zstdSingleSegmentBit = 0x20
-const zstdChecksumBit = 0x04
-const zstdDictionaryFlagMask = 0x03
-const zstdDictionaryIdBytesByFlag = [0, 1, 2, 4]
-const zstdContentSizeBytesByFlag = [1, 2, 4, 8]
-// Block types. An RLE block stores one byte, and its size says how often that byte is repeated.
-const zstdRleBlock = 1
-const zstdCompressedBlock = 2
+/** No block decompresses to more than this. */
 export const zstdBlockBytesMax = 128 * 1024
 
 interface ZstdFrames {
@@ -128,6 +124,7 @@ interface ZstdFrames {
   readonly end: number
 }
 
+/** Splits zstd data into its frames. Stops at the first bytes that are not a frame, and throws if those are the very first bytes. */
 export function findZstdFrames(bytes: Uint8Array): ZstdFrames {
   const view = viewOf(bytes)
   const frames = []
@@ -139,64 +136,20 @@ export function findZstdFrames(bytes: Uint8Array): ZstdFrames {
       continue
     }
     if (magic !== zstdMagic) break
-    const { bound, end } = measureZstdFrame(bytes, view, position)
-    frames.push({ bytes: bytes.subarray(position, end), bound })
-    position = end
+    const layout = scanZstdFrame(bytes, view, position)
+    frames.push({ bytes: bytes.subarray(position, layout.end), bound: boundZstdFrame(layout) })
+    position = layout.end
   }
   if (position > bytes.length) throw new CompressionError('zstd: frame cut off')
   if (position === 0 && bytes.length > 0) throw new CompressionError('zstd: no frame')
   return { frames, end: position }
 }
 
-/** RFC 8878 section 3.1.1: header, then blocks until the one marked last, then an optional checksum. */
-function measureZstdFrame(bytes: Uint8Array, view: DataView, start: number): { bound: number; end: number } {
-  const { contentSizeAt, contentSizeBytes, checksumBytes } = readZstdHeaderLayout(bytes, start)
-  let position = contentSizeAt + contentSizeBytes
-  let bound = 0
-  for (let isLast = false; !isLast; ) {
-    if (position + zstdBlockHeaderBytes > bytes.length) throw new CompressionError('zstd: block cut off')
-    // Bit 0 of a block header marks the last block, bits 1 and 2 are the type, and the others are the size.
-    const header = bytes[position]! | (bytes[position + 1]! << 8) | (bytes[position + 2]! << 16)
-    const size = header >> 3
-    const type = (header >> 1) & 3
-    isLast = (header & 1) !== 0
-    bound += type === zstdCompressedBlock ? zstdBlockBytesMax : size
-    position += zstdBlockHeaderBytes + (type === zstdRleBlock ? 1 : size)
-  }
+/** Returns the highest possible decompressed size of a frame. */
+function boundZstdFrame({ plainBytes, compressedBlockCount, contentSize }: ZstdFrameLayout): number {
+  const boundFromBlocks = plainBytes + compressedBlockCount * zstdBlockBytesMax
   // The decoder enforces the content size that a header states, so it can be trusted as a bound.
-  if (contentSizeBytes > 0 && position <= bytes.length)
-    bound = Math.min(bound, readContentSize(view, contentSizeAt, contentSizeBytes))
-  return { bound, end: position + checksumBytes }
-}
-
-/** A header is the magic number, a descriptor byte, and three optional fields: window size, dictionary id and content size. */
-function readZstdHeaderLayout(bytes: Uint8Array, start: number) {
-  const descriptorAt = start + int32Bytes
-  const descriptor = bytes[descriptorAt]!
-  const isSingleSegment = (descriptor & zstdSingleSegmentBit) !== 0
-  const windowBytes = isSingleSegment ? 0 : 1
-  const dictionaryIdBytes = zstdDictionaryIdBytesByFlag[descriptor & zstdDictionaryFlagMask]!
-  const contentSizeFlag = descriptor >> zstdContentSizeFlagShift
-  const hasContentSize = contentSizeFlag !== 0 || isSingleSegment
-  return {
-    contentSizeAt: descriptorAt + 1 + windowBytes + dictionaryIdBytes,
-    contentSizeBytes: hasContentSize ? zstdContentSizeBytesByFlag[contentSizeFlag]! : 0,
-    checksumBytes: descriptor & zstdChecksumBit ? int32Bytes : 0,
-  }
-}
-
-/** The field has 1, 2, 4 or 8 bytes. The 2-byte form stores the size minus 256. */
-function readContentSize(view: DataView, position: number, fieldBytes: number): number {
-  switch (fieldBytes) {
-    case 1:
-      return view.getUint8(position)
-    case 2:
-      return view.getUint16(position, littleEndian) + 256
-    case 4:
-      return view.getUint32(position, littleEndian)
-    default:
-      return Number(view.getBigUint64(position, littleEndian))
-  }
+  return contentSize === undefined ? boundFromBlocks : Math.min(boundFromBlocks, contentSize)
 }
 
 /** Throws CompressionError for framing that Java's decoders reject. Our decoders accept it, so that they can read any stored batch. */
@@ -205,5 +158,3 @@ export function checkFraming(codec: CompressionName | undefined, bytes: Uint8Arr
     throw new CompressionError('lz4: the blocks are linked, but Kafka requires independent blocks')
   if (codec === 'zstd' && findZstdFrames(bytes).end < bytes.length) throw new CompressionError('zstd: bytes after the last frame')
 }
-
-export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)

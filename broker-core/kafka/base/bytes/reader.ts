@@ -1,16 +1,10 @@
 // Reads the primitive types of Kafka's wire protocol: big-endian integers, varints, strings, UUIDs and raw bytes.
 
+import { decodeShortText, SHORT_TEXT_BYTES_MAX } from './short-text.ts'
 import { uuidText } from './uuid.ts'
 import { WireFormatError } from './wire-format-error.ts'
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
-
-/**
- * Every request repeats the same topic, group and client names, so short strings are cached in a table that is indexed by a one-byte
- * hash. Reusing a string saves creating it, and also lets V8 reuse its hash when it is looked up in a Map.
- */
-const CACHED_TEXT_BYTES_MAX = 64
-const cachedTexts: string[] = Array.from({ length: 256 }, () => '')
 
 /**
  * The number of elements that all arrays of one message may have together, so that a frame of tiny elements cannot use many times
@@ -83,6 +77,7 @@ export class Reader {
   /** Throws for a value that a JavaScript number cannot hold exactly. */
   int64(): number {
     const high = this.int32()
+    // `>>> 0` reinterprets 32 bits as an unsigned number.
     const low = this.int32() >>> 0
     const value = high * 2 ** 32 + low
     if (value > Number.MAX_SAFE_INTEGER || value < Number.MIN_SAFE_INTEGER) this.fail('int64 beyond 2^53')
@@ -131,7 +126,7 @@ export class Reader {
 
   /** A signed 64-bit varint in zig-zag encoding. Throws for a value beyond 2^53. */
   varlong(): number {
-    // `low` has the first 28 bits. The others go into `high` by multiplication, because bit operators work on only 32 bits.
+    // Bit operators work on only 32 bits, so the value is collected in two parts. `low` gets the 28 bits of the first four bytes.
     let low = 0
     for (let shift = 0; shift < 28; shift += 7) {
       const next = this.uint8()
@@ -139,27 +134,28 @@ export class Reader {
       if (next < 0x80) return decodeZigZag(low)
     }
     let high = 0
-    // Up to six more bytes follow, with seven bits each.
+    // `high` gets the bits of up to six more bytes. Multiplying by `scale` takes the place of a shift.
     for (let scale = 1; scale < 2 ** 42; scale *= 128) {
       const next = this.uint8()
       high += (next & 0x7f) * scale
-      if (next < 0x80) return this.signedFromHalves(high, low)
+      if (next < 0x80) return this.decodeLongZigZag(high, low)
     }
     return this.fail('varlong beyond 64 bits')
   }
 
-  /** Undoes the zig-zag encoding of `high * 2^28 + low`. The lowest bit is the sign, so the magnitude is half of that number. */
-  private signedFromHalves(high: number, low: number): number {
+  /** Undoes the zig-zag encoding of the number `high * 2^28 + low`. */
+  private decodeLongZigZag(high: number, low: number): number {
+    // The lowest bit is the sign. Dropping it halves the number.
     const magnitude = high * 2 ** 27 + (low >>> 1)
     if (magnitude > Number.MAX_SAFE_INTEGER) this.fail('varlong beyond 2^53')
     return (low & 1) === 1 ? -magnitude - 1 : magnitude
   }
 
-  /** Decodes `length` bytes of UTF-8. Invalid sequences become U+FFFD, as in Kafka. */
+  /** Decodes `length` bytes of UTF-8. Invalid sequences become U+FFFD, as in Kafka. Short strings are cached. */
   text(length: number): string {
     const start = this.advance(length)
     const bytes = this.bytes
-    return length > CACHED_TEXT_BYTES_MAX
+    return length > SHORT_TEXT_BYTES_MAX
       ? utf8.decode(bytes.subarray(start, start + length))
       : decodeShortText(bytes, start, length)
   }
@@ -174,7 +170,7 @@ export class Reader {
     return uuidText(this.bytes, this.advance(16))
   }
 
-  /** Checks an array of `count` elements of at least `elementBytesMin` each, and throws before anything is allocated. */
+  /** Called before an array is allocated. Throws if its elements cannot fit into the remaining bytes, or if the message has too many. */
   checkCount(count: number, elementBytesMin: number): void {
     if (count > this.remaining() / Math.max(elementBytesMin, 1)) {
       this.fail(`${count} elements claimed, ${this.remaining()} bytes left`)
@@ -189,29 +185,3 @@ export class Reader {
 }
 
 const decodeZigZag = (encoded: number): number => (encoded >>> 1) ^ -(encoded & 1)
-
-/** Decodes a short string, through the cache if it is ASCII. */
-function decodeShortText(bytes: Uint8Array, start: number, length: number): string {
-  let hash = length
-  // The OR of all bytes. Its top bit is set if any byte is not ASCII.
-  let allBits = 0
-  for (let i = start; i < start + length; i++) {
-    hash = (hash * 31 + (bytes[i] as number)) & 0xff
-    allBits |= bytes[i] as number
-  }
-  const isAscii = allBits <= 0x7f
-  if (!isAscii) return utf8.decode(bytes.subarray(start, start + length))
-  const cached = cachedTexts[hash] as string
-  if (equalsAsciiBytes(cached, bytes, start, length)) return cached
-  const codes: number[] = []
-  for (let i = start; i < start + length; i++) codes.push(bytes[i] as number)
-  const text = String.fromCharCode(...codes)
-  cachedTexts[hash] = text
-  return text
-}
-
-function equalsAsciiBytes(text: string, bytes: Uint8Array, start: number, length: number): boolean {
-  if (text.length !== length) return false
-  for (let i = 0; i < length; i++) if (text.charCodeAt(i) !== bytes[start + i]) return false
-  return true
-}
