@@ -1,24 +1,15 @@
 // The entry point of the app's API, which the UI, the CLI, MCP and HTTP all call. Its operations have names such as `topics.list`, and are
 // declared in `contract/`. To keep the start fast, the handlers for a prefix such as `topics` are imported on their first call, and so
-// are the services that they share (the "workbench"). Every operation that writes passes through `guardWrite`.
-import {
-  type Dispatcher,
-  type Handlers,
-  type HandlersOf,
-  lazyDispatcher,
-  type AnyHandler,
-  type WriteOperation,
-} from '../base/calls/handlers.ts'
+// are the services that they share (the "workbench"). Every operation that writes passes through `admitWriteOperation`.
+import { type Dispatcher, type Handlers, type HandlersOf, lazyDispatcher } from '../base/calls/handlers.ts'
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
-import { refused } from '../base/failures.ts'
-import { once, oncePer } from '../base/once.ts'
+import { oncePer } from '../base/once.ts'
 import type { Transport } from '../contract/calls/common.ts'
 import type { ApiContext, ApiOptions, Workbench } from './workbench.ts'
 import type { CallName } from '../contract/contract.ts'
 import { removeLocalHistory } from '../local-cluster/local-history.ts'
-import { PollingLeases } from '../sampling/polling/polling-leases.ts'
-import { nodeClock } from '../../broker-core/kafka/env/node/clock.ts'
-import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
+import { admitWriteOperation, type AfterWriteHook } from './admit-write.ts'
+import { createApiContext } from './api-context.ts'
 
 /** The implementation of the contract, shared by all transports. Nothing is loaded before the first operation that needs it. */
 export interface ControlApi {
@@ -39,15 +30,13 @@ export interface ControlApi {
 interface TestClusterHooks {
   readonly handlers: HandlersOf<'testCluster'>
   /** Hooks by call name. A hook runs after that call has written successfully, before the caller gets the response. */
-  readonly after: { readonly [Name in CallName]?: Hook }
+  readonly after: { readonly [Name in CallName]?: AfterWriteHook }
 }
 
-type Hook = () => void | Promise<void>
-
 export function openApi(options: ApiOptions): ControlApi {
+  // `context.workbench()` opens the workbench on its first call.
   const context = createApiContext(options)
   let testCluster: TestClusterHooks | undefined
-  /** Unlike `context.workbench()`, this never opens the workbench. */
   const getWorkbenchIfOpened = () => context.workbench.started
   // The host runs the local cluster. It is undefined if the app was started without one.
   options.host?.onReplaced(event => discardReplacedCluster(context, event))
@@ -55,13 +44,13 @@ export function openApi(options: ApiOptions): ControlApi {
     dispatcher: transport =>
       lazyDispatcher(transport, {
         loadHandlers(name) {
-          context.state.hasUi ||= transport === 'ui'
+          if (transport === 'ui') context.state.hasUi = true
           const prefix = name.slice(0, name.indexOf('.')) as Prefix
           return prefix === 'testCluster' ? (testCluster?.handlers ?? {}) : loaders[prefix](context)
         },
         // A lease marks the connection as in use, so that its cluster keeps being polled during the call and for a while afterwards.
         holdConnection: connection => context.leases.hold(connection, transport),
-        guardWrite: write => guardWrite(context, write, testCluster?.after[write.name as CallName]),
+        guardWrite: write => admitWriteOperation(context, write, testCluster?.after[write.name as CallName]),
       }),
     async startMonitoring() {
       context.state.hasUi = true
@@ -88,76 +77,15 @@ export function openApi(options: ApiOptions): ControlApi {
  */
 function discardReplacedCluster(context: ApiContext, event: ClusterReplaced): void {
   context.state.emptiedGroups = new Set()
-  // This stops the old cluster's monitor. It must come first, because a monitor writes its history when it stops.
+  // An open workbench stops polling the old cluster here. It saves the lag history as it does so, so the removal must come afterwards.
   context.state.onReplaced?.(event)
   // The history is removed even without a workbench, because the files may be from an earlier run with a UI.
   removeLocalHistory(context.dataDirectory, context.reportProblem)
 }
 
-/**
- * Rejects a write if its connection is read-only. Otherwise, returns a wrapper for its handler, which adds one entry to the audit log
- * for the whole operation and then runs `afterWrite`.
- */
-async function guardWrite(context: ApiContext, write: WriteOperation, afterWrite: Hook | undefined) {
-  const { auditHandler, isAudited } = await import('./audit-handler.ts')
-  const auditLog = isAudited(write) ? await context.auditLog() : undefined
-  // The local cluster is always writable, so the workbench need not be opened for it.
-  const workbench = write.connection === 'local' ? undefined : await context.workbench()
-  // `writable` throws for a read-only connection.
-  const connectionName = workbench?.connections.writable(write.connection).name ?? 'Local'
-  // Worker processes may write to a remote cluster only during an audited operation. This marks its start, and returns a function that
-  // marks its end. For the local cluster, there is nothing to mark.
-  const beginOperation = () => workbench?.writeGuards.beginOperation(write.connection) ?? (() => undefined)
-  const nowMs = () => context.clock.nowMs()
-  const withAudit = (handler: AnyHandler) =>
-    auditLog === undefined ? handler : auditHandler(handler, write, { log: auditLog, connectionName, nowMs, beginOperation })
-  return (handler: AnyHandler) => withHook(withAudit(handler), afterWrite)
-}
-
-function withHook(handler: AnyHandler, hook: Hook | undefined): AnyHandler {
-  if (hook === undefined) return handler
-  return async (input, callContext) => {
-    const result = await handler(input, callContext)
-    await hook()
-    return result
-  }
-}
-
-function createApiContext(options: ApiOptions): ApiContext {
-  /** The description of the change to the local cluster that is in progress. */
-  let runningChange: string | undefined
-  const { clock, timers } = options.env ?? { clock: nodeClock, timers: nodeTimers }
-  const context: ApiContext = {
-    ...options,
-    clock,
-    timers,
-    leases: new PollingLeases(() => clock.monotonicMs()),
-    state: { hasUi: false, emptiedGroups: new Set() },
-    reportProblem: problem => options.notices.add('warning', 'Settings', problem),
-    workbench: once(async () => (await import('./workbench.ts')).openWorkbench(context)),
-    auditLog: once(async () => {
-      const { openAuditLog } = await import('../connections/audit-log.ts')
-      return openAuditLog(options.dataDirectory, context.reportProblem)
-    }),
-    requireHost() {
-      if (options.host !== undefined) return options.host
-      throw refused('Brokerbench was started without a local cluster', 'Use “brokerbench serve” or “npm start” to get one.')
-    },
-    async runExclusively(description, change) {
-      if (runningChange !== undefined) throw refused(`${runningChange}: wait until this has finished`)
-      runningChange = description
-      try {
-        return await change()
-      } finally {
-        runningChange = undefined
-      }
-    },
-  }
-  return context
-}
-
 /** The part of an operation's name before the dot. */
 type Prefix<Name = keyof Handlers> = Name extends `${infer First}.${string}` ? First : never
+/** Returns a group of handlers, and imports their file if necessary. */
 type Loader<HandlerGroup> = (context: ApiContext) => Promise<HandlerGroup>
 
 /** Returns a loader that imports a handler factory, opens the workbench and creates the handlers, all only once. */
@@ -180,15 +108,17 @@ function withContext<HandlerGroup>(importFactory: () => Promise<(context: ApiCon
 
 async function loadFaultHandlers(context: ApiContext) {
   const { faultHandlers } = await import('./handlers/fault-handlers.ts')
-  // `getProxies` takes a workbench like a handler factory, so it is loaded in the same way.
+  // `getProxies` returns the workbench's running proxies. It is not a handler factory, but can be loaded like one.
   const loadProxies = withWorkbench(async () => (await import('./handlers/proxy-handlers.ts')).getProxies)
+  // Faults are injected by the local cluster, or by the proxy in front of another cluster.
   return faultHandlers(async connection => {
-    // Faults are injected by the local cluster, or by the proxy in front of another cluster.
-    const faultTarget = connection === 'local' ? context.host : (await loadProxies(context)).of(connection)
-    return faultTarget?.faults
+    if (connection === 'local') return context.host?.faults
+    const proxies = await loadProxies(context)
+    return proxies.of(connection)?.faults
   })
 }
 
+// Each of these files serves several prefixes, which share one loader.
 const loadAppHandlers = withWorkbench(async () => (await import('./handlers/app-handlers.ts')).appHandlers)
 const loadClusterHandlers = withWorkbench(async () => (await import('./handlers/cluster-handlers.ts')).clusterHandlers)
 const loadFileHandlers = withWorkbench(async () => (await import('./handlers/file-handlers.ts')).fileHandlers)

@@ -2,20 +2,14 @@
 // Startup has two phases. `openApp` locks the data directory and creates the parts, and `startCluster` then starts the brokers.
 // A cluster's `host` manages its brokers. `host.shape` is its configuration, and `host.view` is its current state, which can be watched.
 import { join, resolve } from 'node:path'
-import { lockFile } from '../../broker-core/kafka/env/node/disk/disk-lock.ts'
-import type { Network } from '../../broker-core/kafka/env/network.ts'
-import { noticeCause, isExpectedRejection, toBrokerNotice } from '../local-cluster/brokers/broker-notice.ts'
 import { brokersInThreads, brokerThreadEntry, type BrokerThreads } from '../local-cluster/brokers/broker-thread.ts'
-import { defaultBrokers, membersOf } from '../local-cluster/cluster-shape.ts'
+import { membersOf } from '../local-cluster/cluster-shape.ts'
 import { refuseForeignFiles } from '../local-cluster/data/data-directory.ts'
-import { createFaultInjector } from '../chaos/faults/cluster-faults.ts'
-import { openLocalCluster, type LocalCluster } from '../local-cluster/open-local-cluster.ts'
-import { registryAccess } from '../local-cluster/security/registry-access.ts'
+import type { LocalCluster } from '../local-cluster/open-local-cluster.ts'
 import type { Port, ToWindow } from '../contract/messages.ts'
-import { describePortError } from '../base/process/listen-on-loopback.ts'
 import { newNotices, type Notices } from '../base/notices.ts'
 import type { LocalRegistry } from './local-registry.ts'
-import { printError, messageOf } from '../base/process/process-end.ts'
+import { printError } from '../base/process/process-end.ts'
 import { discardPathSync } from '../base/files/file-operations.ts'
 import { rejectNewerFile } from '../settings/json-file.ts'
 import { runningFileOf } from '../settings/running-file.ts'
@@ -29,17 +23,17 @@ import { startControlServer } from '../api/control/control-socket.ts'
 import type { HttpApi, HttpApiSettings } from '../api/control/http-api.ts'
 import { servePort } from '../base/calls/serve-port.ts'
 import { toFailure } from '../base/failures.ts'
+import { openAppCluster } from './app-cluster.ts'
+import { type AppRegistryOptions, openAppRegistry } from './app-registry.ts'
 
+/** The options that are passed on to the API unchanged. `openApp` supplies the others. */
 type SharedOptions = Omit<ApiOptions, 'host' | 'registryUrl' | 'waitForRegistry' | 'notices' | 'dataDirectory' | 'startedAtMs'>
 
-export interface AppOptions extends SharedOptions, Pick<ServeOptions, 'brokers' | 'port' | 'dataDirectory' | 'overrides'> {
+export interface AppOptions
+  extends SharedOptions,
+    AppRegistryOptions,
+    Pick<ServeOptions, 'brokers' | 'port' | 'dataDirectory' | 'overrides'> {
   readonly security?: ServeOptions['security']
-  /** The port of the schema registry; undefined if there is none. */
-  readonly registryPort?: number | undefined
-  /** Without `registryPort`, a schema registry starts on the first of these ports that is free. */
-  readonly registryPorts?: readonly number[]
-  /** The network on which the registry at `registryPort` reaches the brokers. Default: Node's. */
-  readonly registryNetwork?: Network
   readonly httpApi?: HttpApiSettings | undefined
   /** The brokers' worker threads, which the caller may start early. By default they are created here. `discard` ends unused ones. */
   readonly threads?: BrokerThreads | undefined
@@ -70,19 +64,19 @@ export interface RunningApp {
 /** Locks the data directory and chooses the ports. No broker is started yet. Throws ClusterRefusal if the cluster cannot be opened. */
 export async function openApp(options: AppOptions): Promise<RunningApp> {
   const startedAtMs = Date.now()
+  // Notices are warnings for the user. They are shown in the UI, and printed.
   const notices = newNotices(Date.now, notice => printError(`${notice.title}: ${notice.detail}`))
   const dataDirectory = prepareDataDirectory(options)
   if (options.open?.kind === 'directory') await checkOpenable(options.open.path, notices)
-  // A broker's events are reported differently while the cluster is starting.
-  const startState = { isStarting: false }
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
   // `options.open` names a remote cluster or a log directory to show instead of a local cluster.
-  const cluster =
-    options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, startState }) : undefined
+  const appCluster =
+    options.open === undefined ? await openAppCluster({ ...options, dataDirectory }, threads, notices) : undefined
+  const cluster = appCluster?.cluster
   // `running.json` tells the CLI where the app is listening. An old one, as in a copied directory, could point to another process.
   if (cluster !== undefined) discardPathSync(runningFileOf(dataDirectory))
-  const registry = await openRegistry(options, cluster, notices)
-  const finishImportCleanUp = cluster && (await cleanUpImports(cluster, registry, notices))
+  const registry = await openAppRegistry(options, cluster, notices)
+  const recoverImports = cluster && (await prepareImportRecovery(cluster, registry, notices))
   const schemasRead = async () => await registry?.caughtUp()
   const api = openApi({
     ...options,
@@ -114,17 +108,17 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     api,
     httpApi: async () => (await startControlOnce.started)?.httpApi,
     async startCluster() {
-      startState.isStarting = true
-      await startBrokers(cluster).finally(async () => {
-        startState.isStarting = false
+      try {
+        await appCluster?.startBrokers()
+      } finally {
         // Ends the threads that were started in advance, but that no broker has used.
         threads.discard()
+        // The control server starts even if the brokers have failed. It has to wait for them, or it could take one of their ports.
         const isClosing = close.started !== undefined
-        // The control server starts after the brokers, because it could otherwise take a port that was chosen for one of them.
         if (!isClosing) await startControlOnce()
-      })
+      }
       await registry?.ready
-      await finishImportCleanUp?.()
+      await recoverImports?.()
     },
     serveUi: port =>
       servePort(port, { dispatcher: api.dispatcher('ui'), appVersion: options.version, toFailure, report: reportInternalError }),
@@ -145,11 +139,13 @@ function prepareDataDirectory(options: AppOptions): string {
  * Cleans up after imports of records that were interrupted, each of which has left a journal file. Removes their temporary files now,
  * and returns a function for the part that needs running brokers.
  */
-async function cleanUpImports({ host }: LocalCluster, registry: LocalRegistry | undefined, notices: Notices) {
+async function prepareImportRecovery({ host }: LocalCluster, registry: LocalRegistry | undefined, notices: Notices) {
   await removeAbandonedStaging(host.shape.dataDirectory)
   const journals = await listImportJournals(host.shape.dataDirectory)
   return once(async () => {
-    if (journals.length > 0) await (await import('./import-bundle.ts')).recoverImports(journals, host, registry?.url, notices)
+    if (journals.length === 0) return
+    const { recoverImports } = await import('./import-bundle.ts')
+    await recoverImports(journals, host, registry?.url, notices)
   })
 }
 
@@ -185,87 +181,6 @@ async function checkOpenable(path: string, notices: Notices): Promise<void> {
   if (damage !== undefined) notices.add('warning', 'Snapshot', damage)
   // Throws if the directory cannot be read or has no partition.
   openDirectoryFiles(path)
-}
-
-/**
- * Opens the schema registry, which is loaded only if it is used. Its port is opened early, so that the UI knows the address from the start.
- */
-async function openRegistry(
-  { registryPort, registryPorts = [], registryNetwork }: AppOptions,
-  cluster: LocalCluster | undefined,
-  notices: Notices,
-): Promise<LocalRegistry | undefined> {
-  if (registryPort === undefined) return cluster && (await openRegistryOnFreePort(registryPorts, cluster, notices))
-  if (cluster === undefined) throw new Error('--registry-port needs a local cluster, and none is started beside another one')
-  try {
-    const { openLocalRegistry } = await import('./local-registry.ts')
-    return await openLocalRegistry(registryPort, cluster.host.view, { ...registryOptions(cluster), network: registryNetwork })
-  } catch (error) {
-    await cluster.close()
-    const problem = describePortError(error, registryPort)
-    throw problem === undefined ? error : new Error(`${problem}: choose another with --registry-port`, { cause: error })
-  }
-}
-
-/** Uses the first of these ports that is free. If all are in use, the app runs without a registry and shows a warning. */
-async function openRegistryOnFreePort(
-  ports: readonly number[],
-  cluster: LocalCluster,
-  notices: Notices,
-): Promise<LocalRegistry | undefined> {
-  if (ports.length === 0) return undefined
-  const { openLocalRegistryAt } = await import('./local-registry.ts')
-  const registry = await openLocalRegistryAt(ports, cluster.host.view, registryOptions(cluster))
-  const portsText = ports.length === 1 ? `port ${ports[0]} is` : `ports ${ports[0]} to ${ports.at(-1)} are`
-  if (registry === undefined) notices.add('warning', 'Schema registry', `It was not started, because ${portsText} in use.`)
-  return registry
-}
-
-/** The registry shares the cluster's security settings and injected faults. It records its error responses for the diagnosis. */
-const registryOptions = ({ host }: LocalCluster) => ({
-  ...registryAccess(host),
-  fault: host.faults.forRegistry(),
-  errors: host.traffic.registry,
-})
-
-const localConnectionId = 'local'
-
-async function openCluster(
-  options: AppOptions,
-  dataDirectory: string,
-  threads: BrokerThreads,
-  { notices, startState }: { readonly notices: Notices; readonly startState: { readonly isStarting: boolean } },
-): Promise<LocalCluster> {
-  threads.prepare(options.brokers ?? defaultBrokers)
-  return await openLocalCluster(
-    { dataDirectory, brokers: options.brokers, port: options.port, overrides: options.overrides, security: options.security },
-    {
-      run: threads.run,
-      createFaultInjector,
-      prepare: threads.prepare,
-      lock: lockFile,
-      notice: (level, title, detail) => notices.add(level, title, detail),
-      onEvent(brokerId, event) {
-        const notice = isExpectedRejection(event) ? undefined : toBrokerNotice(event, startState.isStarting)
-        if (notice !== undefined)
-          notices.add(notice.level, `Broker ${brokerId}`, notice.detail, localConnectionId, noticeCause(event))
-      },
-      nowMs: Date.now,
-    },
-  ).catch((error: unknown) => {
-    threads.discard()
-    throw error
-  })
-}
-
-async function startBrokers(cluster: LocalCluster | undefined): Promise<void> {
-  try {
-    await cluster?.host.start()
-  } catch (error) {
-    const failedBroker = cluster?.host.view.value.brokers.find(broker => broker.failure !== null)
-    const subject = failedBroker === undefined ? 'the cluster' : `broker ${failedBroker.brokerId}`
-    throw new Error(`${subject} did not start: ${failedBroker?.failure ?? messageOf(error)}`, { cause: error })
-  }
 }
 
 /** What has to be closed when the app quits. */

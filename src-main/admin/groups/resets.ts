@@ -1,20 +1,16 @@
 // Resets and deletes the offsets of consumer groups and share groups. A reset has two steps: `planReset` returns a preview, and
 // `applyReset` writes the previewed offsets, provided that the group has no members and has not committed in between.
 import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
-import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
-import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
-import { alterShareOffsets, deleteShareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
-import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { toClientError, notFound, refused } from '../../base/failures.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
 import { nextRecordTime } from '../../records/reading/next-record-time.ts'
-import { fetchShareOffsets } from '../../sampling/polling/kafka-probe.ts'
 import { toPartitionKey } from '../../sampling/polling/probe.ts'
 import { fetchResetPartitions, planResetRows } from './reset-plan.ts'
+import { openGroupOffsets } from './open-group-offsets.ts'
 
 /** For this many partitions, the preview also shows the timestamp of the record at the new offset. Each one costs a fetch. */
 const rowsWithTimeMax = 200
@@ -27,8 +23,8 @@ export async function planReset(
   context: { readonly nowMs: () => number; readonly signal: AbortSignal },
 ): Promise<ResetPlan> {
   const { signal } = context
-  const { blockedReason, isShare } = await fetchGroupState(client, request.group, signal)
-  const committed = await fetchGroupOffsets(client, request.group, isShare, signal)
+  const groupOffsets = await openGroupOffsets(client, request.group, signal)
+  const committed = await groupOffsets.fetch()
   const topicPartitions = await listPartitionsInScope(client, request, committed, signal)
   const timestampMs = findTargetTimeMs(request.target, context.nowMs())
   const partitions = await fetchResetPartitions(client, { topicPartitions, committed, timestampMs }, { signal })
@@ -40,7 +36,7 @@ export async function planReset(
     group: request.group,
     asOfMs: context.nowMs(),
     rows: [...rowsWithTime, ...plannedRows.slice(rowsWithTimeMax)],
-    blocked: blockedReason,
+    blocked: groupOffsets.blockedReason,
   }
 }
 
@@ -66,6 +62,7 @@ async function listPartitionsInScope(
   const partitionsByTopic = await Promise.all(
     request.scope.map(async ({ topic, partitions }) => {
       const { partitions: topicPartitions } = await client.topic(topic, { signal })
+      // An entry of the scope that lists no partitions (null) selects the whole topic.
       const requestedPartitions = partitions ?? topicPartitions.map(it => it.partition)
       const unknownPartition = requestedPartitions.find(partition => partition >= topicPartitions.length)
       if (unknownPartition !== undefined) throw notFound(`${topic} has no partition ${unknownPartition}`)
@@ -80,50 +77,14 @@ function sortDistinct(topicPartitions: readonly TopicPartition[]): TopicPartitio
   return [...byKey.values()].sort(comparePartitions)
 }
 
-interface GroupState {
-  readonly isShare: boolean
-  /** Why the offsets cannot be changed: Kafka accepts changes only for a group without members. */
-  readonly blockedReason: string | null
-}
-
-async function fetchGroupState(client: KafkaClient, group: string, signal: AbortSignal): Promise<GroupState> {
-  try {
-    const { members, state, type } = await describeGroup(client, group, { signal })
-    const activeMembersReason = `the group is ${state} with ${members.length} ${members.length === 1 ? 'member' : 'members'}: stop all members first`
-    return { isShare: type === 'share', blockedReason: members.length === 0 ? null : activeMembersReason }
-  } catch (error) {
-    // Older brokers do not list a group that has only committed offsets.
-    if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return { isShare: false, blockedReason: null }
-    throw error
-  }
-}
-
-type PartitionOffset = TopicPartition & { readonly offset: number }
-
-/** The committed offsets of a consumer group, or the start offsets of a share group. */
-async function fetchGroupOffsets(
-  client: KafkaClient,
-  group: string,
-  isShare: boolean,
-  signal: AbortSignal,
-): Promise<readonly PartitionOffset[]> {
-  if (isShare) return await fetchShareOffsets(client, group, { signal })
-  return (await committedOffsets(client, group, { signal })).filter(it => it.error === 'NONE' && it.offset >= 0)
-}
-
-const offsetsByPartition = (offsets: readonly PartitionOffset[]) =>
-  new Map(offsets.map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
-
-/** Returns one outcome per partition, as `alterGroupOffsets` does. All are successes, because `alterShareOffsets` throws on a failure. */
-async function alterShareStartOffsets(client: KafkaClient, group: string, offsets: readonly PartitionOffset[]) {
-  await alterShareOffsets(client, group, offsets)
-  return offsets.map(it => ({ ...it, error: 'NONE' as const }))
-}
-
+/** Adds the timestamp of the first record at or after the new offset, which is `row.to`. */
 async function addTargetTimestamp(client: KafkaClient, row: ResetRow, signal: AbortSignal): Promise<ResetRow> {
   const targetTimestampMs = await nextRecordTime(client, { ...row, offset: row.to }, signal)
   return { ...row, targetTimestampMs }
 }
+
+/** A move changes the offset of one partition `from` the committed offset that the preview showed (null if none) `to` a new offset. */
+type Moves = ParsedOf<'groups.applyReset'>['moves']
 
 /**
  * Changes the offsets as planned, then reads them again. Throws REFUSED if the group has committed new offsets since the preview,
@@ -135,26 +96,15 @@ export async function applyReset(
   { signal, announce }: { readonly signal: AbortSignal; readonly announce: () => void },
 ): Promise<ResetResult> {
   const { group, moves } = request
-  const { blockedReason, isShare } = await fetchGroupState(client, group, signal)
-  if (blockedReason !== null) throw refused(blockedReason)
-  const offsetsBefore = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
-  // Each move has the committed offset that the preview showed (`from`) and the new offset (`to`).
-  const outdatedMove = moves.find(({ topic, partition, from }) => {
-    const currentOffset = offsetsBefore.get(toPartitionKey(topic, partition)) ?? null
-    return currentOffset !== from
-  })
-  if (outdatedMove !== undefined)
-    throw refused(
-      `The group has committed new offsets since the preview (${outdatedMove.topic}-${outdatedMove.partition}).`,
-      'Nothing was changed. Preview a new reset from the current offsets.',
-    )
+  const groupOffsets = await openGroupOffsets(client, group, signal)
+  if (groupOffsets.blockedReason !== null) throw refused(groupOffsets.blockedReason)
+  const offsetsBefore = offsetsByPartition(await groupOffsets.fetch())
+  assertNoCommitSincePreview(moves, offsetsBefore)
   announce()
   const offsets = moves.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
-  const outcomes = await (isShare
-    ? alterShareStartOffsets(client, group, offsets)
-    : alterGroupOffsets(client, group, offsets, { signal }))
+  const outcomes = await groupOffsets.alter(offsets)
   const errors = new Map(outcomes.map(it => [toPartitionKey(it.topic, it.partition), it.error]))
-  const offsetsAfter = offsetsByPartition(await fetchGroupOffsets(client, group, isShare, signal))
+  const offsetsAfter = offsetsByPartition(await groupOffsets.fetch())
   return {
     group,
     rows: moves.map(({ topic, partition }) => {
@@ -172,8 +122,23 @@ export async function applyReset(
   }
 }
 
+const offsetsByPartition = (offsets: readonly (TopicPartition & { readonly offset: number })[]): Map<string, number> =>
+  new Map(offsets.map(it => [toPartitionKey(it.topic, it.partition), it.offset]))
+
+function assertNoCommitSincePreview(moves: Moves, currentOffsets: ReadonlyMap<string, number>): void {
+  const outdatedMove = moves.find(({ topic, partition, from }) => {
+    const currentOffset = currentOffsets.get(toPartitionKey(topic, partition)) ?? null
+    return currentOffset !== from
+  })
+  if (outdatedMove !== undefined)
+    throw refused(
+      `The group has committed new offsets since the preview (${outdatedMove.topic}-${outdatedMove.partition}).`,
+      'Nothing was changed. Preview a new reset from the current offsets.',
+    )
+}
+
 /** Returns the moves that restore the previous offsets. A partition that had no committed offset cannot be restored. */
-const reverseMoves = (moves: ParsedOf<'groups.applyReset'>['moves']) =>
+const reverseMoves = (moves: Moves) =>
   moves.flatMap(({ topic, partition, from, to }) => (from === null ? [] : [{ topic, partition, from: to, to: from }]))
 
 export async function deleteGroup(client: KafkaClient, group: string, signal: AbortSignal): Promise<null> {
@@ -183,22 +148,24 @@ export async function deleteGroup(client: KafkaClient, group: string, signal: Ab
   return null
 }
 
-/** Deletes the group's committed offsets for a topic. Throws REFUSED while members are subscribed to it. */
+/**
+ * Deletes the group's committed offsets for some partitions of a topic, or for all if `partitions` is null. Throws REFUSED while members
+ * are subscribed to the topic.
+ */
 export async function deleteOffsets(
   client: KafkaClient,
   { group, topic, partitions }: ParsedOf<'groups.deleteOffsets'>,
   signal: AbortSignal,
 ): Promise<DeletedOffsets> {
-  const { isShare } = await fetchGroupState(client, group, signal)
-  if (isShare && partitions !== null) throw refused('a share group’s offsets can only be deleted for a whole topic')
-  const committed = await fetchGroupOffsets(client, group, isShare, signal)
+  const groupOffsets = await openGroupOffsets(client, group, signal)
+  if (groupOffsets.isShareGroup && partitions !== null)
+    throw refused('a share group’s offsets can only be deleted for a whole topic')
+  const committed = await groupOffsets.fetch()
   const offsetsToDelete = committed.filter(
     it => it.topic === topic && it.offset >= 0 && (partitions === null || partitions.includes(it.partition)),
   )
   if (offsetsToDelete.length === 0) throw notFound(`the group has no committed offsets for ${topic}`)
-  const outcomes = await (isShare
-    ? deleteShareOffsets(client, group, [topic])
-    : deleteGroupOffsets(client, group, offsetsToDelete, { signal }))
+  const outcomes = await groupOffsets.deleteForTopic(topic, offsetsToDelete)
   const failed = outcomes.find(it => it.error !== 'NONE')
   if (failed?.error === 'GROUP_SUBSCRIBED_TO_TOPIC')
     throw refused(

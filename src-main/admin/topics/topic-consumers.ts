@@ -1,20 +1,17 @@
 // Lists the groups that consume a topic, with their lag. Nothing is requested here: the values come from the sampler, which polls the
 // cluster in the background and keeps the latest sample of each group. In a large cluster, each poll reads only some of the groups,
 // so a group's sample can be old or missing.
-import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
-import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
-import { oncePer } from '../../base/once.ts'
 import { toSentence } from '../../contract/coverage.ts'
 import { formatCount, formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { RecordClients } from '../../contract/views/applications.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { ConsumerRow, MissingGroups, TopicConsumer, GroupLagOnTopic } from '../../contract/views/topics.ts'
-import { type Lag, knownRecords } from '../../contract/lag.ts'
+import { knownRecords } from '../../contract/lag.ts'
 import type { ListedSampledGroup } from '../../sampling/cluster-sample.ts'
 import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import type { GroupLag, GroupLagTracker } from '../../sampling/groups/group-lag.ts'
-import { type PartitionLag, sumGroupLag } from '../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
+import { getTopicTotals, sumTopicLag } from './topic-totals.ts'
 
 /** Older committed offsets may no longer tell whether a group has passed a record. */
 const recentOffsetsMaxAgeMs = 30_000
@@ -35,18 +32,18 @@ export const selectConsumers = (sampler: ClusterSampler, topic?: string): Consum
   isLargeCluster: sampler.budget.isLimited,
 })
 
-/** Whether the sampler has a result for the group: either its topics, or an error such as a failed authorization. */
+/** Whether the sampler has a result for the group: its topics, an error such as a failed authorization, or that the group is gone. */
 export function isGroupRead(sampler: ClusterSampler, group: string): boolean {
   const groupSample = sampler.group(group)?.now
   if (groupSample === undefined || groupSample.asOfMs === null) return false
   const wasLastReadSuccessful = !groupSample.isStale
   const hasKnownTopics = groupSample.topics.length > 0
-  // This is also true for a group that the cluster no longer lists.
-  const hasReadError = sampler.listed(group)?.error !== null
-  return wasLastReadSuccessful || hasKnownTopics || hasReadError
+  const listedGroup = sampler.listed(group)
+  const isNoLongerListed = listedGroup === undefined
+  return wasLastReadSuccessful || hasKnownTopics || isNoLongerListed || listedGroup.error !== null
 }
 
-/** Says why the sampler may not know every consumer of a topic. */
+/** Says why the sampler may not know every consumer of a topic. The result is empty if there is no such reason. */
 export function describeMissingGroups(sampler: ClusterSampler): MissingGroups {
   const { asOfMs, groups, groupsFailure } = sampler.now.value
   const isBeforeFirstPoll = asOfMs === 0
@@ -60,7 +57,9 @@ export function describeMissingGroups(sampler: ClusterSampler): MissingGroups {
 
 /** Says how old the committed offsets of these groups are, unless all are recent. */
 export function describeOldOffsets({ groups, lagTracker, isLargeCluster }: ConsumersSample, nowMs: number): MissingGroups {
-  const ageMs = groups.reduce((maxAgeMs, { group }) => Math.max(maxAgeMs, nowMs - (lagTracker(group)?.now.asOfMs ?? nowMs)), 0)
+  const sampleTimesMs = groups.flatMap(({ group }) => lagTracker(group)?.now.asOfMs ?? [])
+  const oldestSampleMs = sampleTimesMs.reduce((oldestMs, timeMs) => Math.min(oldestMs, timeMs), nowMs)
+  const ageMs = nowMs - oldestSampleMs
   return isLargeCluster === true && ageMs >= recentOffsetsMaxAgeMs
     ? { incomplete: `The committed offsets are up to ${formatDuration(ageMs)} old.` }
     : {}
@@ -94,87 +93,54 @@ export async function listConsumerRows(
   return rows.sort(byLag)
 }
 
+/** The time of a sample is only reported in a large cluster, where it differs between groups. */
+const findSampleTime = ({ asOfMs }: GroupLag, { isLargeCluster }: ConsumersSample): { readonly asOfMs?: number } =>
+  isLargeCluster === true && asOfMs !== null ? { asOfMs } : {}
+
 /** Like `listConsumerRows`, with the partitions of each group. */
 export async function listTopicConsumers(
   topic: string,
   consumersSample: ConsumersSample,
   pauseIfDue: () => Promise<void>,
 ): Promise<TopicConsumer[]> {
-  // A new sample may arrive while `pauseIfDue` yields to the event loop. The samples are fixed here, so that partitions and totals agree.
-  const samplesByGroup = new Map(consumersSample.groups.map(({ group }) => [group, consumersSample.lagTracker(group)?.now]))
-  const getFrozenTracker = (group: string) => {
-    const groupSample = samplesByGroup.get(group)
-    return groupSample && { now: groupSample }
-  }
+  // A new sample may arrive while `pauseIfDue` yields to the event loop. The partitions must agree with the totals, so both use a copy.
+  const frozenSample = freezeSamples(consumersSample)
   const consumers: TopicConsumer[] = []
-  for (const row of await listConsumerRows(topic, { ...consumersSample, lagTracker: getFrozenTracker }, pauseIfDue)) {
+  for (const row of await listConsumerRows(topic, frozenSample, pauseIfDue)) {
     const { partitionCount: _count, worstPartition: _worst, ...totals } = row
-    const partitions = (samplesByGroup.get(row.group)?.lags.listTopic(topic) ?? []).map(
-      ({ partition, offset, endOffset, lag, lagMs }) => ({ partition, committed: offset, endOffset, lag, lagMs }),
-    )
+    const partitionLags = frozenSample.lagTracker(row.group)?.now.lags.listTopic(topic) ?? []
+    const partitions = partitionLags.map(({ partition, offset, endOffset, lag, lagMs }) => ({
+      partition,
+      committed: offset,
+      endOffset,
+      lag,
+      lagMs,
+    }))
     consumers.push({ ...totals, totalLag: knownRecords(row.lag), partitions })
     await pauseIfDue()
   }
   return consumers
 }
 
-/** A group's lag, summed up over the partitions of one topic. */
-type TopicTotals = Omit<ConsumerRow, 'group' | 'state' | 'type' | 'asOfMs'>
-
-/** The totals are cached per sample, because a topic's page requests them every few seconds, when few groups have a new sample. */
-const totalsCache = new WeakMap<GroupLag, { readonly topic: string; readonly topicTotals: TopicTotals }>()
-
-function getTopicTotals(topic: string, groupSample: GroupLag): TopicTotals {
-  const cachedEntry = totalsCache.get(groupSample)
-  if (cachedEntry?.topic === topic) return cachedEntry.topicTotals
-  const partitionLags = groupSample.lags.listTopic(topic)
-  const totalLag = sumTopicLag(topic, partitionLags, groupSample)
-  const knownLags = partitionLags.flatMap(({ lag }) => lag ?? [])
-  const worstLag = knownLags.length === 0 ? null : knownLags.reduce((highest, lag) => Math.max(highest, lag), 0)
-  const topicTotals = {
-    lag: totalLag,
-    worstLag,
-    worstPartition: partitionLags.find(({ lag }) => lag !== null && lag === worstLag)?.partition ?? null,
-    lagMs: totalLag.kind === 'unknown' ? null : findHighestLagMs(partitionLags),
-    partitionCount: partitionLags.length,
+/** Returns a copy in which each group keeps its current sample. */
+function freezeSamples(consumersSample: ConsumersSample): ConsumersSample {
+  const frozenTrackers = new Map<string, Pick<GroupLagTracker, 'now'>>()
+  for (const { group } of consumersSample.groups) {
+    const groupSample = consumersSample.lagTracker(group)?.now
+    if (groupSample !== undefined) frozenTrackers.set(group, { now: groupSample })
   }
-  totalsCache.set(groupSample, { topic, topicTotals })
-  return topicTotals
+  return { ...consumersSample, lagTracker: group => frozenTrackers.get(group) }
 }
 
-/** The time of a sample is only reported in a large cluster, where it differs between groups. */
-const findSampleTime = ({ asOfMs }: GroupLag, { isLargeCluster }: ConsumersSample): { readonly asOfMs?: number } =>
-  isLargeCluster === true && asOfMs !== null ? { asOfMs } : {}
-
-/** `oncePer` caches the result for each array. A group may have thousands of topics, and its partitions should be grouped only once. */
-const groupByTopic = oncePer((partitions: readonly TopicPartition[]) => groupedBy(partitions, it => it.topic))
-
-/** `uncommitted` lists the non-empty partitions for which the group has no committed offset. They make the sum a lower bound. */
-function sumTopicLag(topic: string, partitionLags: readonly PartitionLag[], { uncommitted }: GroupLag): Lag {
-  const uncommittedInTopic = uncommitted.length === 0 ? [] : (groupByTopic(uncommitted).get(topic) ?? [])
-  return sumGroupLag(partitionLags, uncommittedInTopic)
-}
-
+/** Returns a group's lag on one topic. `total` says whether it is exact, and `lag` is just the number of records. */
 export function toGroupLagOnTopic(
   group: string,
   topic: string,
   groupSample: GroupLag,
   consumersSample: ConsumersSample,
 ): GroupLagOnTopic {
-  const partitionLags = groupSample.lags.listTopic(topic)
-  const totalLag = sumTopicLag(topic, partitionLags, groupSample)
-  const lagMs = totalLag.kind === 'unknown' ? null : findHighestLagMs(partitionLags)
+  const { lag: totalLag, lagMs } = sumTopicLag(topic, groupSample.lags.listTopic(topic), groupSample)
   return { group, total: totalLag, lag: knownRecords(totalLag), lagMs, ...findSampleTime(groupSample, consumersSample) }
-}
-
-/** Returns the highest time lag of the partitions, or null if one is unknown. */
-function findHighestLagMs(partitionLags: readonly PartitionLag[]): number | null {
-  let highestMs = 0
-  for (const { lagMs } of partitionLags) {
-    if (lagMs === null) return null
-    highestMs = Math.max(highestMs, lagMs)
-  }
-  return highestMs
 }
 
 /** The progress of one group on one topic. */
@@ -184,6 +150,7 @@ export interface GroupTopicProgress extends GroupLagOnTopic {
   readonly perSecond: number | null
 }
 
+/** Returns one entry for each topic of each group. */
 export const listGroupProgress = (consumersSample: ConsumersSample): GroupTopicProgress[] =>
   consumersSample.groups.flatMap(({ group }) => {
     const groupSample = consumersSample.lagTracker(group)?.now
@@ -197,7 +164,7 @@ export const listGroupProgress = (consumersSample: ConsumersSample): GroupTopicP
 
 /**
  * Lists the groups that have committed past a record, and those that have not. A group is in neither list if its offset is out of range.
- * A share group is never listed as not having committed, because it may have acknowledged records after its start offset.
+ * A share group that has not passed the record is left out too, because it may have acknowledged the record out of order.
  */
 export function commitsOfRecord(
   record: PartitionPosition,

@@ -1,21 +1,11 @@
-import { X509Certificate } from 'node:crypto'
 import { join, isAbsolute, normalize } from 'node:path'
 import { homedir } from 'node:os'
 import { practiceConnectionPrefix } from '../../contract/limits.ts'
 import type { AppInfo } from '../../contract/views/app.ts'
 import type { Settings } from '../../settings/settings.ts'
-import { clientSecurity, mergeSecrets, noSecrets, withDecryptedKey } from '../../connections/connection-secrets.ts'
-import { localConnection, openedConnection, type Connections } from '../../connections/connections.ts'
+import { localConnection, openedConnection } from '../../connections/connections.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
-import { glueAddress, testGlue } from '../../connections/registry/glue.ts'
-import { registryAddress, testRegistry } from '../../connections/registry/registry-settings.ts'
-import { connectAddress, testConnect } from '../../connections/kafka-connect/connect-client.ts'
-import { testConnection } from '../../connections/test-connection.ts'
-import { openTunnel } from '../../connections/tunnels/open-tunnel.ts'
-import type { KeyStoreContents } from '../../contract/views/pasted.ts'
-import { readKeyStore, type StoreContents } from '../../connections/key-store.ts'
-import { readLocalFile } from '../../connections/pasted/local-file.ts'
 import { type Workbench, historyName } from '../workbench.ts'
 import { getWorkerPool } from '../worker-pool.ts'
 import { openTopicMarks, type TopicMarkStore } from '../../settings/topic-marks.ts'
@@ -24,6 +14,8 @@ import type { DecoderFiles } from '../../settings/decoder-files.ts'
 import type { SharedWorker } from '../workers/shared-worker.ts'
 import { oncePer } from '../../base/once.ts'
 import { watched } from '../../base/scheduling/watch.ts'
+import { connectionImportHandlers } from './connection-import-handlers.ts'
+import { savedConnectionHandlers } from './saved-connection-handlers.ts'
 
 /**
  * Handlers for the UI's calls about the app itself: settings, connections, custom decoders, and the user's notes on topics.
@@ -32,12 +24,12 @@ import { watched } from '../../base/scheduling/watch.ts'
 export function appHandlers(
   workbench: Workbench,
 ): HandlersOf<'app' | 'settings' | 'schemas' | 'connections' | 'decoders' | 'marks' | 'drafts'> {
-  // `connections` stores the settings of each connection, and `clusters` holds the Kafka client for each.
-  const { notices, settings, connections, clusters } = workbench
+  const { notices, settings, connections } = workbench
+  // The shared worker is the process that decodes records for the UI. The schema folder has the user's schema files for that.
   const { schemaFolder, sharedWorker } = getWorkerPool(workbench)
   const info = describeApp(workbench)
   const favouritesAndNotes = openTopicMarks(join(workbench.dataDirectory, 'topic-notes.json'), settings, workbench.reportProblem)
-  // Opened on demand, so that an unreadable file affects only the drafts.
+  // A draft is the unsent content of a produce form. The file is opened on demand, so that an unreadable file affects only the drafts.
   const getDrafts = oncePer(({ dataDirectory, reportProblem }: Workbench) =>
     openProduceDrafts(join(dataDirectory, 'drafts.json'), reportProblem),
   )
@@ -47,12 +39,15 @@ export function appHandlers(
     ...decoderHandlers(workbench.decoders, sharedWorker),
     ...favouriteAndNoteHandlers(favouritesAndNotes, getClusterName),
     ...draftHandlers(() => getDrafts(workbench), getClusterName),
+    ...savedConnectionHandlers(workbench, connection => getDrafts(workbench).forget(connection)),
+    ...connectionImportHandlers,
     'app.info': () => Promise.resolve(info),
     'app.prepareWorker'() {
       sharedWorker.prepare()
       return Promise.resolve(null)
     },
     'app.notices': (_input, { signal }) => notices.read(signal),
+    // Only the desktop app has a folder dialog.
     'app.chooseFolder': () =>
       workbench.chooseFolder?.() ??
       Promise.reject(refused('a browser cannot choose a folder on this computer', 'Type its path.')),
@@ -63,77 +58,6 @@ export function appHandlers(
       return next
     },
     'schemas.watch': (_input, { signal }) => schemaFolder.view.read(signal),
-    // The practice cluster is a temporary second cluster that the app runs for learning. It is listed only on request.
-    'connections.watch': (input, { signal }) =>
-      input?.includesPractice === true ? connections.list.read(signal) : watchWithoutPractice(connections, signal),
-    'connections.add': async ({ secrets, isKept: outlastsRestart, ...profile }) =>
-      connections.add(profile, (await withDecryptedKey(secrets)) ?? null, outlastsRestart),
-    async 'connections.update'({ connection, secrets, ...patch }) {
-      const view = connections.update(connection, omitUndefined(patch), await withDecryptedKey(secrets))
-      const clientSettings = [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue]
-      const needsNewClient = changesClientSecrets(secrets) || clientSettings.some(it => it !== undefined)
-      // Closes the connection's client. The next call creates one with the new settings.
-      if (needsNewClient) await clusters.forget(connection)
-      return view
-    },
-    async 'connections.remove'({ connection }) {
-      connections.remove(connection)
-      await clusters.remove(connection)
-      getDrafts(workbench).forget(connection)
-      return null
-    },
-    // A connection is blocked if its address leads to another cluster id than before. With this call, the user accepts the new cluster.
-    'connections.acceptCluster': ({ connection, clusterId }) => clusters.accept(connection, clusterId).then(() => null),
-    ...connectionImportHandlers,
-    async *'connections.audit'({ connection }, { signal }) {
-      yield* (await workbench.auditLog()).read(connection, signal)
-    },
-    async 'connections.test'(input, { signal }) {
-      // Testing a saved connection also lets it log in again if it was blocked. `connection` is null if it has not been saved yet.
-      if (input.connection !== null) await clusters.retry(input.connection)
-      return await testAllServices(input, connections, signal)
-    },
-  }
-}
-
-/**
- * Whether the patch changes a secret of the Kafka client, which then has to be replaced. Kafka Connect's secrets don't count: the
- * client doesn't use them, and replacing it would interrupt the charts and the sample applications.
- */
-function changesClientSecrets(secretsPatch: object | null | undefined): boolean {
-  const removesAllSecrets = secretsPatch === null
-  return removesAllSecrets || Object.keys(secretsPatch ?? {}).some(name => !name.startsWith('connect'))
-}
-
-async function* watchWithoutPractice({ list }: Connections, signal: AbortSignal) {
-  for await (const all of list.read(signal)) yield all.filter(it => it.kind !== 'practice')
-}
-
-/** Tests the brokers, the registries and Kafka Connect. The test opens its own tunnel, because its settings may not be saved yet. */
-async function testAllServices(
-  input: Parameters<Handlers['connections.test']>[0],
-  connections: Connections,
-  signal: AbortSignal,
-) {
-  const { bootstrap, security, secrets, connection, registry, connect, glue } = input
-  const savedSecrets = connection === null ? noSecrets : connections.secrets(connection)
-  const allSecrets = mergeSecrets(savedSecrets, (await withDecryptedKey(secrets)) ?? undefined)
-  // `route` has the tunnel's settings. If the caller omits them, the saved ones apply, so that a saved password is never sent directly.
-  const savedTunnelSettings = connections.list.value.find(it => it.id === connection)?.route
-  const tunnelSettings = input.route === undefined ? savedTunnelSettings : input.route
-  const tunnel = tunnelSettings ? openTunnel(tunnelSettings, allSecrets, { bootstrap }) : undefined
-  try {
-    const registryEndpoint = registryAddress(registry ?? null, security, allSecrets, tunnel?.forClients)
-    const connectEndpoint = connectAddress(connect ?? null, security, allSecrets, tunnel?.forClients)
-    const stepsByService = await Promise.all([
-      testConnection(bootstrap, signal, clientSecurity(security, allSecrets), tunnel),
-      ...(registryEndpoint === null ? [] : [testRegistry(registryEndpoint, signal)]),
-      ...(glue ? [testGlue(glueAddress(glue, clientSecurity(security, allSecrets)), signal)] : []),
-      ...(connectEndpoint === null ? [] : [testConnect(connectEndpoint, signal)]),
-    ])
-    return stepsByService.flat()
-  } finally {
-    tunnel?.close()
   }
 }
 
@@ -172,54 +96,7 @@ function changeSettings(settings: Settings, patch: Parameters<Settings['change']
   }
 }
 
-type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> }
-
-const omitUndefined = <T extends object>(patch: T): Defined<T> =>
-  Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== undefined)) as Defined<T>
-
-/** Handlers that fill in the connection form from a pasted client configuration or a key store. Nothing is saved. */
-const connectionImportHandlers: Pick<Handlers, 'connections.readSettings' | 'connections.readKeyStore'> = {
-  async 'connections.readSettings'({ text, cluster }) {
-    const { readConnection } = await import('../../connections/pasted/read-connection.ts')
-    return await readConnection(text, readLocalFile, cluster)
-  },
-  async 'connections.readKeyStore'({ content, passwords }) {
-    const bytes = Buffer.from(content, 'base64')
-    return toKeyStoreView(await openWithAnyPassword(bytes, passwords))
-  },
-}
-
-/** Tries each password. If none works, throws the error of the first one, which is the one that the user typed. */
-async function openWithAnyPassword(bytes: Buffer, passwords: readonly string[]): Promise<StoreContents> {
-  let failure: unknown
-  // Without any password, try once with none (null).
-  for (const password of passwords.length === 0 ? [null] : passwords) {
-    try {
-      return await readKeyStore(bytes, password)
-    } catch (error) {
-      failure ??= error
-    }
-  }
-  throw failure ?? badInput('the file contains no certificate and no key')
-}
-
-function toKeyStoreView({ trusted, chain, keyPem }: StoreContents): KeyStoreContents {
-  const subject = chain[0] === undefined ? '' : ` of ${readCommonName(chain[0])}`
-  const parts = [
-    ...(keyPem === null ? [] : [`the private key${subject}`]),
-    ...(trusted.length === 0 ? [] : [`${trusted.length} ${trusted.length === 1 ? 'certificate' : 'certificates'} to trust`]),
-  ]
-  return {
-    trustedPem: trusted.length === 0 ? null : trusted.join(''),
-    certificatePem: chain.length === 0 ? null : chain.join(''),
-    keyPem,
-    summary: parts.join(', '),
-  }
-}
-
-const readCommonName = (pem: string): string =>
-  /^CN=(.+)$/m.exec(new X509Certificate(pem).subject)?.[1] ?? 'a certificate without a name'
-
+/** The practice cluster is a temporary second cluster that the app runs for learning. */
 const isPractice = (connection: string): boolean => connection.startsWith(practiceConnectionPrefix)
 
 /**
@@ -249,7 +126,6 @@ function favouriteAndNoteHandlers(
   }
 }
 
-/** The unsent content of each topic's produce form. */
 function draftHandlers(getDrafts: () => ProduceDrafts, getClusterName: (connection: string) => string): HandlersOf<'drafts'> {
   return {
     'drafts.read': ({ connection, topic }) => Promise.resolve(getDrafts().read(getClusterName(connection), topic)),

@@ -1,4 +1,7 @@
-import { randomUUID } from 'node:crypto'
+// Handlers for searching and transferring records. Each job that decodes records or runs a filter gets its own worker process. The
+// histogram, the scan cache, uploads and downloads run in the main process.
+// `workers.stream` runs a job in a worker, and yields its results. It takes the job's request as a function, which it calls again for the
+// next worker if one crashes. `streamWithinLimit` holds one of a limited number of slots while such a stream runs.
 import { once } from 'node:events'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { jobsMax, tailsMax } from '../../contract/limits.ts'
@@ -20,30 +23,29 @@ import { computeHistogram, createHistogramCache } from '../../records/search/his
 import { checkExpression } from '../../records/search/javascript-filter.ts'
 import type { Workbench } from '../workbench.ts'
 import { getWorkerPool, streamWithinLimit } from '../worker-pool.ts'
-import { cancelled, notFound, refused } from '../../base/failures.ts'
-import type { CopyProgress } from '../../contract/views/copy.ts'
-import type { Connections } from '../../connections/connections.ts'
-import type { WorkerPort } from '../workers/worker-link.ts'
+import { RunningCopies } from './running-copies.ts'
 
-type SearchHandlers = HandlersOf<'transfer'> &
-  Pick<Handlers, `records.${'scan' | 'cacheScans' | 'stats' | 'compare' | 'testFilter' | 'tail' | 'histogram'}`>
+type RecordSearchHandlers = Pick<
+  Handlers,
+  `records.${'scan' | 'cacheScans' | 'stats' | 'compare' | 'testFilter' | 'tail' | 'histogram'}`
+>
+
+/** Takes one of a limited number of slots, or throws if none is free. Returns the function that releases the slot. */
+type AcquireSlot = () => () => void
 
 /** Stream options with which a slow UI gets the newest item instead of a backlog. */
 const oneItemAtATime = { bufferedItemsMax: 1 }
 
-/**
- * Handlers for searching and transferring records. Each job that decodes records or runs a filter gets its own worker process. The
- * histogram, the scan cache, uploads and downloads run in the main process.
- * `streamWithinLimit` holds one of a limited number of slots while its stream runs. `workers.stream` runs a job in a worker, and yields its
- * results. It takes the job's request as a function, which it calls again for the next worker if one crashes.
- */
-export function searchHandlers(workbench: Workbench): SearchHandlers {
-  const { connections, monitors } = workbench
-  const { dedicatedWorkers: workers, resolvePath, scanOptions } = getWorkerPool(workbench)
-  const files = openUiFiles(workbench.dataDirectory)
+export function searchHandlers(workbench: Workbench): RecordSearchHandlers & HandlersOf<'transfer'> {
   const acquireJobSlot = limitConcurrency(jobsMax, `${jobsMax} searches, imports, exports and copies are already running`)
+  return { ...recordSearchHandlers(workbench, acquireJobSlot), ...transferHandlers(workbench, acquireJobSlot) }
+}
+
+function recordSearchHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot): RecordSearchHandlers {
+  const { monitors } = workbench
+  // `scanOptions` gives a worker the call's signal, and access to the records that earlier scans have cached.
+  const { dedicatedWorkers: workers, scanOptions } = getWorkerPool(workbench)
   const acquireTailSlot = limitConcurrency(tailsMax, `${tailsMax} live views are already open`)
-  const copies = trackCopies(connections, workers)
   const histograms = createHistogramCache(Date.now)
   return {
     'records.scan': (request, context) =>
@@ -71,6 +73,17 @@ export function searchHandlers(workbench: Workbench): SearchHandlers {
       workers.prepare()
       return histogram
     },
+  }
+}
+
+function transferHandlers(workbench: Workbench, acquireJobSlot: AcquireSlot): HandlersOf<'transfer'> {
+  const { connections } = workbench
+  // `resolvePath` turns a plain file name into an absolute path.
+  const { dedicatedWorkers: workers, resolvePath } = getWorkerPool(workbench)
+  // A browser cannot name files on this computer, so it uploads and downloads them in chunks.
+  const files = openUiFiles(workbench.dataDirectory)
+  const copies = new RunningCopies(connections, workers)
+  return {
     async *'transfer.export'(request, { signal }) {
       validateFilter(request.filter)
       const path = resolvePath(request.path)
@@ -113,8 +126,8 @@ function validateFilter(filter: ParsedOf<'records.scan'>['filter'] | null | unde
   if (filter?.kind === 'javascript') checkExpression(filter.expression)
 }
 
-/** Runs a call that counts against a limit of concurrent jobs. */
-async function callWithinLimit<Value>(acquireSlot: () => () => void, call: () => Promise<Value>): Promise<Value> {
+/** Holds a slot while the call runs. If its worker crashes, that is reported as an error in the user's filter. */
+async function callWithinLimit<Value>(acquireSlot: AcquireSlot, call: () => Promise<Value>): Promise<Value> {
   const releaseSlot = acquireSlot()
   try {
     return await call()
@@ -177,41 +190,5 @@ async function* streamTail(
   for await (const item of items) {
     const unsentItem = tail.take(item)
     if (unsentItem !== undefined) yield unsentItem
-  }
-}
-
-/** Runs each copy in its own worker, and tracks the workers by the copy's id (`run`), so that a copy can be stopped. */
-function trackCopies(connections: Pick<Connections, 'whileWritable'>, workers: DedicatedWorkers) {
-  const workersByRun = new Map<string, WorkerPort>()
-  const stop = async (runId: string, signal: AbortSignal): Promise<null> => {
-    const worker = workersByRun.get(runId)
-    if (worker === undefined) throw notFound('this copy is not running')
-    await worker.call('transfer.stopCopy', { run: runId }, signal)
-    return null
-  }
-  return {
-    stop,
-    async *run(request: ParsedOf<'transfer.copy'>, signal: AbortSignal): AsyncGenerator<CopyProgress, void> {
-      const { run: runId = randomUUID() } = request
-      if (workersByRun.has(runId)) throw refused(`a copy named ${runId} is already running`)
-      // This signal aborts when the target connection becomes read-only.
-      const untilReadOnly = connections.whileWritable(request.to.connection)
-      // The copy is then stopped in an orderly way instead of being aborted, so that the user can resume it later.
-      const onReadOnly = () => void stop(runId, signal).catch(() => undefined)
-      untilReadOnly.addEventListener('abort', onReadOnly)
-      try {
-        const options = { signal, writes: true, onWorker: (worker: WorkerPort) => void workersByRun.set(runId, worker) }
-        let isDone = false
-        for await (const progress of workers.stream('transfer.copy', () => ({ ...request, run: runId }), options)) {
-          isDone = progress.done
-          yield progress
-        }
-        // A READ_ONLY error would tell the caller that nothing was written. Some records may have been copied, so this is REFUSED instead.
-        if (untilReadOnly.aborted && !isDone) throw refused(`the copy was stopped: ${cancelled(untilReadOnly).message}`)
-      } finally {
-        untilReadOnly.removeEventListener('abort', onReadOnly)
-        workersByRun.delete(runId)
-      }
-    },
   }
 }

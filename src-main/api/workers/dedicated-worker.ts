@@ -1,9 +1,6 @@
-// Runs each long job, such as a scan or an export, in a worker process of its own. Decoding a bad value can crash or hang a worker, which
-// throws `WorkerLost`. A job that only reads then recovers like this:
-// 1. A second worker continues the job, and notes each value in a file before it decodes it.
-// 2. If that worker crashes too, the last value that it noted is the bad one.
-// 3. A third worker continues, and skips that value.
-// A worker's "guard" has these instructions: whether to note its values, and which ones to skip.
+// Runs each long job, such as a scan or an export, in a worker process of its own. A worker that crashes or hangs causes a `WorkerLost`
+// error. The cause is either a record value that cannot be decoded, or the user's filter. For a bad value, `retryAfterCrash` continues the
+// job in a new worker, and gives that worker a "guard": instructions on how to find and skip the value.
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
@@ -15,9 +12,12 @@ import type { WorkerStore } from './worker-process.ts'
 import { loadScaledLimits, fixedLimits, WorkerLost, type WatchLimits } from './worker-watch.ts'
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { hasRegex } from '../../shared/query/query-node.ts'
+import { retryAfterCrash } from './retry-after-crash.ts'
 
 /** How long a stream may take to finish cleanly after it was cancelled. */
 const finishTimeoutMs = 10_000
+/** The channel to a worker has one named port for each caller. A dedicated worker has only one caller. */
+const portName = 'run'
 
 export interface WorkerRunOptions {
   readonly signal: AbortSignal
@@ -84,31 +84,7 @@ export function createDedicatedWorkers(workerOptions: DedicatedWorkerOptions): D
   }
 }
 
-/** Retries after a crash, for as long as each crash reveals a new bad value. */
-async function* retryAfterCrash<Item>(
-  crashingValues: CrashingValues,
-  runAttempt: (guard: DecodeGuard) => AsyncIterable<Item>,
-): AsyncGenerator<Item, void> {
-  let hasCrashed = false
-  for (;;) {
-    // Noting each value is slow, so it starts only after a crash.
-    const shouldNoteValues = hasCrashed
-    const guard = crashingValues.guard(shouldNoteValues)
-    try {
-      yield* runAttempt(guard)
-      return
-    } catch (error) {
-      if (!(error instanceof WorkerLost)) throw error
-      const hasFoundBadValue = crashingValues.learn(guard)
-      // The first worker does not note its values, so the first crash reveals nothing and is always retried.
-      if (hasCrashed && !hasFoundBadValue) throw error
-      hasCrashed = true
-    } finally {
-      crashingValues.discard(guard)
-    }
-  }
-}
-
+/** One attempt at a job. `input` is the job's request. */
 interface WorkerRun extends WorkerRunOptions {
   readonly input: unknown
   readonly guard: DecodeGuard
@@ -123,7 +99,7 @@ async function* withWorker<Item>(
   const worker = workers.take()
   const { timers } = workers
   const cacheLease = leaseCache?.()
-  // The link carries the messages to and from the worker, and watches that it responds. Calls are made through one of its named ports.
+  // The link carries the messages to and from the worker, and watches that it responds.
   const link = workerLink(worker, {
     timers,
     guard,
@@ -134,7 +110,7 @@ async function* withWorker<Item>(
     bufferedItemsMax,
     cache: cacheLease?.access,
   })
-  const port = link.port('run')
+  const port = link.port(portName)
   onWorker?.(port)
   const clusterReplaced = AbortSignal.any(listCallConnections(input).flatMap(connection => untilReplaced?.(connection) ?? []))
   // If the cluster is replaced, the worker is killed. Cancelling the job is not enough:
@@ -148,12 +124,13 @@ async function* withWorker<Item>(
   } finally {
     clusterReplaced.removeEventListener('abort', kill)
     const isReusable = !clusterReplaced.aborted && !runsUserJavaScript(input) && (await link.waitUntilIdle(finishTimeoutMs))
-    link.closePort('run')
+    link.closePort(portName)
     link.detach()
     cacheLease?.release()
     if (isReusable) workers.giveBack(worker)
     else {
       await worker.end()
+      // Starts a spare worker for the next job.
       workers.prepare()
     }
   }
@@ -166,11 +143,15 @@ const runsUserJavaScript = (input: unknown): boolean => listFilters(input).some(
 function listFilters(input: unknown) {
   const { filter } = input as Partial<Pick<ParsedOf<'records.stats'>, 'filter'>>
   if (filter === undefined || filter === null) return []
+  // An `all` filter is a list of filters that must all match.
   return filter.kind === 'all' ? filter.filters : [filter]
 }
 
-const mayNeverReturn = (filter: ReturnType<typeof listFilters>[number]): boolean =>
-  filter.kind === 'query' ? hasRegex(parseQuery(filter.text).root) : filter.kind === 'javascript' || filter.kind === 'regex'
+/** JavaScript can loop forever, and a regular expression can backtrack almost forever. A query can contain a regular expression. */
+function mayNeverReturn(filter: ReturnType<typeof listFilters>[number]): boolean {
+  if (filter.kind === 'query') return hasRegex(parseQuery(filter.text).root)
+  return filter.kind === 'javascript' || filter.kind === 'regex'
+}
 
 /**
  * Returns the timeouts after which a worker counts as stuck. They are fixed if the user's filter may never return. Otherwise only our own

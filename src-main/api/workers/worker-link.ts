@@ -4,7 +4,7 @@
 import type { ClusterPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { cancelled } from '../../base/failures.ts'
-import { bridgeClient, type BridgeClient } from '../../contract/bridge-client.ts'
+import type { BridgeClient } from '../../contract/bridge-client.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { EncodedJson } from '../../contract/encoded-json.ts'
 import type { ToWindow } from '../../contract/messages.ts'
@@ -14,7 +14,8 @@ import type { DecodeGuard } from './decode-guard.ts'
 import { remember, type FromWorker, type RecordSource, type ToWorker } from './messages.ts'
 import type { WorkerProcess } from './worker-process.ts'
 import { watchWorker, type WatchLimits, type WorkerLost } from './worker-watch.ts'
-import { localConnection } from '../../connections/connections.ts'
+import { PortClients } from './port-clients.ts'
+import { SourceSync } from './source-sync.ts'
 
 /** A response without binary data stays JSON-encoded, so that a page of records is not parsed and serialized a second time. */
 export type WorkerResponse<N extends CallName> = OutputOf<N> | EncodedJson<OutputOf<N>>
@@ -62,61 +63,39 @@ export interface LinkOptions {
 /** Connects to a worker until it is lost or `detach` is called. */
 export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerLink {
   const { guard, survivingValues = new Map<string, unknown>(), onLost = (error: WorkerLost) => error } = options
-  const clientsByPort = new Map<string, BridgeClient>()
   const post = (message: ToWorker) => worker.post(message)
-  const sourceSender = createSourceSender(options, post)
-  const pendingCalls = trackPendingCalls(worker)
-  const deliverToPort = (port: string, message: ToWindow) => {
-    // Apart from the greeting and the items of a stream, every message is the final one of a call or stream.
-    const endsCall = message.kind !== 'hello' && message.kind !== 'item'
-    if (endsCall) pendingCalls.remove()
-    clientsByPort.get(port)?.receive(message)
-  }
-  let failure: Error | undefined
-  const fail = (error: WorkerLost) => {
-    failure = onLost(error)
-    for (const client of clientsByPort.values()) client.disconnected(failure)
-    pendingCalls.markWorkerLost()
-  }
+  const sources = new SourceSync(options, post)
+  const ports = new PortClients(worker, options.bufferedItemsMax)
   const handleMessage = (message: FromWorker) => {
-    if (message.kind === 'port') deliverToPort(message.port, message.message)
-    else if (message.kind === 'json') deliverToPort(message.port, toEncodedResponse(message))
+    if (message.kind === 'port') ports.deliver(message.port, message.message)
+    else if (message.kind === 'json') ports.deliver(message.port, toEncodedResponse(message))
     else if (message.kind === 'remember') remember(survivingValues, message.name, message.value)
-    else if (message.kind === 'cluster-id' || message.kind === 'mismatch') updatePin(message, options)
+    else if (message.kind === 'cluster-id' || message.kind === 'mismatch') sources.updatePin(message)
     else if (message.kind === 'throttled') options.onThrottle?.(message.connection, message.throttleTimeMs)
     // A busy worker is pinged regularly, so each pong is a chance to update its settings during a long call.
-    else if (message.kind === 'pong') sourceSender.refresh()
+    else if (message.kind === 'pong') sources.sendChanges()
   }
 
   // Listen to the worker, and send it what it needs before its first call.
+  const isBusy = () => ports.isBusy()
   const stopListeners = [
     worker.onMessage(message => handleMessage(message as FromWorker)),
-    watchWorker(worker, fail, { timers: options.timers, limits: options.limits, isBusy: pendingCalls.isBusy }),
+    watchWorker(worker, error => ports.failAll(onLost(error)), { timers: options.timers, limits: options.limits, isBusy }),
   ]
   if (options.cache !== undefined) stopListeners.push(serveCache(worker, options.cache))
   post({ kind: 'guard', guard, hasCache: options.cache !== undefined })
   for (const [name, value] of survivingValues) post({ kind: 'remembered', name, value })
 
-  // Each port has a client, which turns calls into messages. A `call` message starts a call, and an `open` message starts a stream.
-  const createClient = (port: string) =>
-    bridgeClient(message => {
-      if (message.kind === 'call' || message.kind === 'open') pendingCalls.add()
-      post({ kind: 'port', port, message })
-    }, options.bufferedItemsMax)
-  const prepareClient = (port: string, input: unknown): BridgeClient => {
-    if (failure !== undefined) throw failure
-    sourceSender.sendForCall(input)
-    const client = clientsByPort.get(port) ?? createClient(port)
-    clientsByPort.set(port, client)
-    return client
-  }
   return {
-    port: name => createPort(input => prepareClient(name, input)),
-    closePort(name) {
-      if (clientsByPort.delete(name)) post({ kind: 'closed', port: name })
-    },
-    isBusy: pendingCalls.isBusy,
-    waitUntilIdle: pendingCalls.waitUntilIdle,
+    port: name =>
+      createPort(input => {
+        ports.throwIfFailed()
+        sources.sendForCall(listCallConnections(input))
+        return ports.getClient(name)
+      }),
+    closePort: name => ports.close(name),
+    isBusy,
+    waitUntilIdle: withinMs => ports.waitUntilIdle(withinMs),
     detach() {
       for (const stop of stopListeners) stop()
     },
@@ -128,110 +107,18 @@ function toEncodedResponse({ id, text }: Extract<FromWorker, { kind: 'json' }>):
   return { kind: 'ok', id, value: new EncodedJson(text) }
 }
 
-const createPort = (clientFor: (input: unknown) => BridgeClient): WorkerPort => ({
+/** `prepareCall` runs before each call or stream, and returns the client that sends it. */
+const createPort = (prepareCall: (input: unknown) => BridgeClient): WorkerPort => ({
   async call(name, input, signal) {
     if (signal.aborted) throw cancelled(signal)
-    return await unlessAborted(clientFor(input).call(name, input as never, signal), signal)
+    return await unlessAborted(prepareCall(input).call(name, input as never, signal), signal)
   },
   async *stream(name, input, signal) {
-    if (!signal.aborted) yield* clientFor(input).stream(name, input as never, signal)
+    // A cancelled stream ends without an error, so the error is thrown here.
+    if (!signal.aborted) yield* prepareCall(input).stream(name, input as never, signal)
     if (signal.aborted) throw cancelled(signal)
   },
 })
-
-/** Counts the pending calls and streams. While there are any, `worker.hold` keeps the app from exiting. */
-function trackPendingCalls(worker: WorkerProcess) {
-  let count = 0
-  let isLost = false
-  let notifyWaiter = () => {}
-  const setCount = (newCount: number) => {
-    count = newCount
-    worker.hold(count > 0)
-    if (count === 0) notifyWaiter()
-  }
-  return {
-    isBusy: () => count > 0,
-    add: () => setCount(count + 1),
-    remove: () => setCount(count - 1),
-    /** Ends the wait in `waitUntilIdle`, because the calls of a lost worker will never finish. */
-    markWorkerLost() {
-      isLost = true
-      notifyWaiter()
-    },
-    waitUntilIdle: (withinMs: number): Promise<boolean> =>
-      new Promise(resolve => {
-        if (count === 0 || isLost) return resolve(count === 0)
-        const timer = setTimeout(() => resolve(false), withinMs)
-        notifyWaiter = () => {
-          clearTimeout(timer)
-          resolve(count === 0)
-        }
-      }),
-  }
-}
-
-/** The connections that a call reads from or writes to. */
-export function listCallConnections(input: unknown): string[] {
-  const { connection, to } = input as { readonly connection?: string; readonly to?: { readonly connection?: string } | null }
-  return [connection, to?.connection].filter(it => it !== undefined)
-}
-
-/** Sends the settings of connections to a worker, unless it already has the same ones. */
-function createSourceSender(options: LinkOptions, post: (message: ToWorker) => void) {
-  const { sourceOf, usedConnections = new Set<string>() } = options
-  const sentJsonByConnection = new Map<string, string>()
-  const sendIfChanged = (connection: string, source: RecordSource | null) => {
-    const json = JSON.stringify(source)
-    if (sentJsonByConnection.get(connection) !== json) post({ kind: 'source', connection, source })
-    sentJsonByConnection.set(connection, json)
-  }
-  const updateConnections = (connections: readonly string[]) => {
-    for (const connection of connections) sendIfChanged(connection, findSource(connection, sourceOf))
-  }
-  return {
-    /** Sends the connections that a call needs, and updates those of earlier calls. */
-    sendForCall(input: unknown): void {
-      const connectionsOfCall = listCallConnections(input)
-      for (const connection of connectionsOfCall) {
-        sendIfChanged(connection, sourceOf(connection))
-        usedConnections.add(connection)
-      }
-      updateConnections([...usedConnections].filter(it => !connectionsOfCall.includes(it)))
-    },
-    /** Sends the settings that have changed while a call is running. */
-    refresh(): void {
-      const connections = [...usedConnections]
-      if (connections.some(it => mayChangeDuringCall(it, sourceOf))) updateConnections(connections)
-    },
-  }
-}
-
-/** The local cluster's credentials can change at any time. So can a pin's list of clusters that had an unexpected id, if it has any. */
-function mayChangeDuringCall(connection: string, sourceOf: LinkOptions['sourceOf']): boolean {
-  if (connection === localConnection) return true
-  const wrongClusters = findSource(connection, sourceOf)?.pin.mismatches ?? []
-  return wrongClusters.length > 0
-}
-
-/** Records that a worker has learned a connection's cluster id, or has reached a cluster with another id than the expected one. */
-function updatePin(message: Extract<FromWorker, { kind: 'cluster-id' | 'mismatch' }>, { sourceOf, pinOf }: LinkOptions): void {
-  const { connection, edition } = message
-  // The edition goes up when the connection is edited, so this ignores what the worker has found with older settings.
-  const isOutdated = findSource(connection, sourceOf)?.edition !== edition
-  if (isOutdated) return
-  const pin = pinOf?.(connection)
-  if (message.kind === 'mismatch') pin?.mismatches?.add(message.mismatch)
-  else pin?.learn(message.clusterId)
-}
-
-/** Returns null if the connection has been removed. */
-function findSource(connection: string, sourceOf: LinkOptions['sourceOf']): RecordSource | null {
-  try {
-    return sourceOf(connection)
-  } catch {
-    return null
-  }
-}
 
 /** Rejects as soon as the call is cancelled. The worker is notified too, but may still be busy with the cancelled step. */
 function unlessAborted<T>(response: Promise<T>, signal: AbortSignal): Promise<T> {
@@ -240,4 +127,10 @@ function unlessAborted<T>(response: Promise<T>, signal: AbortSignal): Promise<T>
     signal.addEventListener('abort', abort, { once: true })
     response.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort))
   })
+}
+
+/** The connections that a call reads from or writes to. */
+export function listCallConnections(input: unknown): string[] {
+  const { connection, to } = input as { readonly connection?: string; readonly to?: { readonly connection?: string } | null }
+  return [connection, to?.connection].filter(it => it !== undefined)
 }

@@ -11,17 +11,19 @@ import {
   type Fault,
   FaultRefused,
   isSecurityFault,
-  kindOf,
 } from '../../../broker-core/traffic/faults/fault.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
 import { resultWithin } from '../../base/scheduling/time.ts'
-import type { BrokerEvent, BrokerHandle, RunBroker } from '../../local-cluster/brokers/broker-runner.ts'
-import { type ClusterShape, membersOf } from '../../local-cluster/cluster-shape.ts'
+import type { BrokerEvent, RunBroker } from '../../local-cluster/brokers/broker-runner.ts'
+import type { ClusterShape } from '../../local-cluster/cluster-shape.ts'
 import type { InjectedFaults, FaultInjector, FaultTarget, RegistryFault } from '../../local-cluster/fault-injector.ts'
 import { hasEnded } from '../../local-cluster/brokers/local-broker.ts'
+import { assertClusterSupports } from './cluster-support.ts'
+import { FaultSender } from './fault-sender.ts'
 
-// A broker that hangs or cannot start must not block `add` or `clear` forever.
-const updateTimeoutMs = 10_000
+// A broker that hangs or cannot start must not block `add` or `clear` forever. So they wait with `resultWithin`, which gives up after a
+// timeout and ignores errors.
+const securityTimeoutMs = 10_000
 const undoTimeoutMs = 30_000
 const stopTimeoutMs = 3_500
 /** A broker that cannot hand over its partitions within this time, for example without a quorum, is killed. */
@@ -44,19 +46,19 @@ class ClusterFaultInjector implements FaultInjector {
   readonly #members: () => Members
   /** Applies and undoes security faults. */
   readonly #security: FaultTarget['security']
-  readonly #runningBrokers = new Map<number, BrokerHandle>()
+  /** Sends the list of active faults to the running brokers. */
+  readonly #sender: FaultSender
   /** Each promise resolves with the undo function once the fault has taken effect. */
   readonly #undoByFaultId = new Map<number, Promise<Undo | undefined>>()
   /** Aborted when the whole cluster stops, which keeps the undo functions from restarting anything. */
   #lifetime = new AbortController()
   /** Becomes true when a schema registry asks for its hook. */
   #hasRegistry = false
-  /** The shared memory in which the brokers record client requests during a scenario. */
-  #journal: SharedArrayBuffer | undefined
 
   constructor({ members, security, log, traffic }: FaultTarget) {
     this.#members = members
     this.#security = security
+    this.#sender = new FaultSender({ listActiveFaults: () => this.#list.active(), getShape: () => members().shape })
     this.#list = new FaultList({
       ...this.#env,
       // The counters of a fault are shared with the brokers' threads.
@@ -67,7 +69,7 @@ class ClusterFaultInjector implements FaultInjector {
         return traffic.activity('all')
       },
       // The list calls these when a fault is added, when it begins and when it ends.
-      admit: (fault, otherFaults) => validateForCluster(fault, otherFaults, members(), this.#hasRegistry),
+      admit: (fault, otherFaults) => this.#validate(fault, otherFaults),
       begin: active => this.#begin(active),
       end: active => this.#end(active),
     })
@@ -75,10 +77,7 @@ class ClusterFaultInjector implements FaultInjector {
     // Callers get the list itself, extended by two methods.
     this.faults = Object.assign(this.#list, {
       forRegistry: () => this.#forRegistry(),
-      keepJournal: (memory: SharedArrayBuffer | undefined) => {
-        this.#journal = memory
-        return this.#sendFaultsToAll()
-      },
+      keepJournal: (memory: SharedArrayBuffer | undefined) => this.#sender.keepJournal(memory),
     })
   }
 
@@ -87,23 +86,9 @@ class ClusterFaultInjector implements FaultInjector {
     return (properties, ...callbacks) => {
       const brokerId = Number(properties.get('node.id'))
       const handle = run(properties, ...callbacks)
-      // A restarted broker has a new handle, which the end of this one must not remove.
-      const isCurrent = () => this.#runningBrokers.get(brokerId) === handle
-      const stop: BrokerHandle['stop'] = (...stopArguments) => {
-        const activeFaults = this.#list.active()
-        if (isCurrent()) {
-          this.#runningBrokers.delete(brokerId)
-          // A pause or a slow disk would hold up the shutdown, so the broker loses those faults first.
-          if (activeFaults.length > 0) void this.#sendFaults(brokerId, handle, activeFaults.filter(letsBrokerShutDown))
-        }
-        return handle.stop(...stopArguments)
-      }
-      this.#runningBrokers.set(brokerId, handle)
-      void handle.ended.then(() => {
-        if (isCurrent()) this.#runningBrokers.delete(brokerId)
-      })
-      this.#onBrokerStart(brokerId)
-      return { ...handle, stop }
+      const trackedHandle = this.#sender.addBroker(brokerId, handle)
+      this.#endOutagesOf(brokerId)
+      return trackedHandle
     }
   }
 
@@ -129,31 +114,34 @@ class ClusterFaultInjector implements FaultInjector {
     }
   }
 
-  #onBrokerStart(brokerId: number): void {
-    const activeFaults = this.#list.active()
-    // Each update includes the ports of all brokers. The others do not know those of a new broker yet, so all of them are updated.
-    if (activeFaults.length > 0 || this.#journal !== undefined) void this.#sendFaultsToAll()
-    // A fault that has killed or stopped this broker is over now that the broker is running again.
-    for (const { id, fault } of activeFaults) if (takesBrokerDown(fault) && fault.broker === brokerId) void this.#list.remove(id)
+  /** A fault that has killed or stopped a broker is over as soon as that broker is running again. */
+  #endOutagesOf(brokerId: number): void {
+    for (const { id, fault } of this.#list.active())
+      if (takesBrokerDown(fault) && fault.broker === brokerId) void this.#list.remove(id)
+  }
+
+  /** Throws FaultRefused unless the cluster supports this fault in addition to the active ones. */
+  #validate(fault: Fault, otherFaults: readonly Fault[]): void {
+    const members = this.#members()
+    if (isSecurityFault(fault)) validateSecurityFault(fault, members.shape.security)
+    assertClusterSupports(fault, { brokers: members.all(), hasRegistry: this.#hasRegistry, otherFaults })
   }
 
   async #begin(active: ActiveFault): Promise<void> {
     const pendingUndo = this.#carryOut(active, this.#lifetime.signal)
-    // If the fault fails to take effect, there is nothing to undo. The error reaches the caller through the last line.
-    this.#undoByFaultId.set(
-      active.id,
-      pendingUndo.catch(() => undefined),
-    )
-    await Promise.all([pendingUndo, this.#sendFaultsToAll()])
+    // If the fault fails to take effect, there is nothing to undo, and this method rejects.
+    const undoUnlessFailed = pendingUndo.catch(() => undefined)
+    this.#undoByFaultId.set(active.id, undoUnlessFailed)
+    await Promise.all([pendingUndo, this.#sender.sendToAll()])
   }
 
   async #end({ id, fault }: ActiveFault): Promise<void> {
     const pendingUndo = this.#undoByFaultId.get(id)
     this.#undoByFaultId.delete(id)
-    await this.#sendFaultsToAll()
-    if (isSecurityFault(fault)) await resultWithin(nodeTimers, updateTimeoutMs, this.#security.endFault(fault))
+    await this.#sender.sendToAll()
+    if (isSecurityFault(fault)) await resultWithin(nodeTimers, securityTimeoutMs, this.#security.endFault(fault))
     const undoing = pendingUndo?.then(undo => undo?.())
-    // `resultWithin` ignores errors. That is fine here, because a broker that fails to restart reports that itself.
+    // An error can be ignored here, because a broker that fails to restart reports that itself.
     await resultWithin(nodeTimers, undoTimeoutMs, undoing)
   }
 
@@ -161,15 +149,18 @@ class ClusterFaultInjector implements FaultInjector {
   async #carryOut(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
     if (isSecurityFault(active.fault)) {
       const injection = this.#security.injectFault(active.fault)
-      // A paused broker applies the fault only when it resumes, so the wait is limited. `resultWithin` swallows errors, so the injection
-      // itself is in the race too, to make its error reach the caller.
-      await Promise.race([injection, resultWithin(nodeTimers, updateTimeoutMs, injection)])
+      // A paused broker applies the fault only when it resumes, so the wait is limited.
+      const doneOrTimedOut = resultWithin(nodeTimers, securityTimeoutMs, injection)
+      // `injection` is part of the race so that its error reaches the caller.
+      await Promise.race([injection, doneOrTimedOut])
       // `#end` undoes a security fault.
       return undefined
     }
     const { coordinator: groupId, disk, kill, stop } = active.fault
     if (kill === true || stop === true || disk === 'full') return await this.#takeBrokerDown(active, signal)
-    return groupId === undefined ? undefined : await this.#moveCoordinator(groupId, signal)
+    if (groupId !== undefined) return await this.#moveCoordinator(groupId, signal)
+    // The brokers apply all other faults by themselves.
+    return undefined
   }
 
   /** Kills or stops a broker, or lets it fail on a full disk. The returned function restarts it. */
@@ -182,8 +173,14 @@ class ClusterFaultInjector implements FaultInjector {
       const isStillInCluster = !signal.aborted && listBrokers().includes(broker)
       if (isStillInCluster && hasEnded(broker)) await broker.start()
     }
-    if (kill === true) return await broker.kill().then(() => restart)
-    if (stop === true) return await broker.stop(handOverTimeoutMs).then(() => restart)
+    if (kill === true) {
+      await broker.kill()
+      return restart
+    }
+    if (stop === true) {
+      await broker.stop(handOverTimeoutMs)
+      return restart
+    }
     // What remains is a full disk, which the broker simulates itself. It needs a restart only if a write has failed.
     return async () => {
       const hasFailedWrite = countHits(active) !== 0
@@ -200,16 +197,6 @@ class ClusterFaultInjector implements FaultInjector {
     return async () => {
       if (!signal.aborted) await moveCoordinator(this.#members().shape, groupId, signal, originalBrokerId)
     }
-  }
-
-  async #sendFaultsToAll(): Promise<void> {
-    const faults = this.#list.active()
-    await Promise.all([...this.#runningBrokers].map(([brokerId, handle]) => this.#sendFaults(brokerId, handle, faults)))
-  }
-
-  async #sendFaults(brokerId: number, handle: BrokerHandle, faults: readonly ActiveFault[]): Promise<void> {
-    const ports = listPortsByBroker(this.#members().shape)
-    await resultWithin(nodeTimers, updateTimeoutMs, handle.setFaults({ brokerId, faults, ports, journal: this.#journal }))
   }
 }
 
@@ -229,49 +216,6 @@ export const toFaultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus):
 })
 
 const takesBrokerDown = ({ kill, stop }: Fault): boolean => (kill ?? stop) === true
-
-const letsBrokerShutDown = ({ fault }: ActiveFault): boolean => fault.pause === undefined && fault.disk !== 'slow'
-
-/** Returns each broker's client port, and its controller port and secured port if it has them. */
-const listPortsByBroker = (shape: ClusterShape): Map<number, number[]> =>
-  new Map(
-    membersOf(shape).map(({ brokerId, port }) => [
-      brokerId,
-      [port, shape.controllerPorts[brokerId - 1], shape.security?.ports[brokerId]].filter(it => it !== undefined),
-    ]),
-  )
-
-/** Throws FaultRefused unless the cluster supports this fault in addition to the active ones. */
-function validateForCluster(fault: Fault, otherFaults: readonly Fault[], members: Members, hasRegistry: boolean): void {
-  if (isSecurityFault(fault)) validateSecurityFault(fault, members.shape.security)
-  validateBrokers(fault, members)
-  if (kindOf(fault) === 'registry' && !hasRegistry) throw new FaultRefused('this cluster has no schema registry')
-  rejectConflicts(fault, otherFaults)
-}
-
-function validateBrokers(fault: Fault, members: Members): void {
-  const brokers = new Map(members.all().map(broker => [broker.view.brokerId, broker]))
-  // A `cut` fault disconnects `fault.broker` from the listed brokers, or from all others.
-  const disconnectedIds = fault.cut === 'all' ? [] : (fault.cut ?? [])
-  const unknownBrokerId = [fault.broker ?? [], disconnectedIds].flat().find(id => !brokers.has(id))
-  if (unknownBrokerId !== undefined)
-    throw new FaultRefused(`the cluster has no broker ${unknownBrokerId}, only ${[...brokers.keys()].join(', ')}`)
-  const kind = kindOf(fault)
-  // A `follower` fault slows down replication.
-  if (['cut', 'follower', 'coordinator'].includes(kind) && brokers.size === 1)
-    throw new FaultRefused(`"${kind}" needs a cluster with several brokers`)
-  const isRunning = fault.broker !== undefined && brokers.get(fault.broker)?.view.state === 'running'
-  if (kind === 'kill' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be killed`)
-  if (kind === 'stop' && !isRunning) throw new FaultRefused(`broker ${fault.broker} is not running, so it cannot be stopped`)
-}
-
-/** Rejects a second move of the same coordinator, and a second security fault: ending either fault would also undo the other. */
-function rejectConflicts(fault: Fault, otherFaults: readonly Fault[]): void {
-  if (kindOf(fault) === 'coordinator' && otherFaults.some(other => other.coordinator === fault.coordinator))
-    throw new FaultRefused(`another fault has already moved the coordinator of ${fault.coordinator}: remove it first`)
-  if (isSecurityFault(fault) && otherFaults.some(isSecurityFault))
-    throw new FaultRefused('a security fault is already active: remove it first')
-}
 
 /** Throws FaultRefused unless a cluster with this security supports the fault. */
 export function validateSecurityFault(fault: Fault, security: ClusterShape['security']): void {

@@ -63,6 +63,7 @@ export interface RunningProxy {
   close(): Promise<void>
 }
 
+/** The proxy's host is the code that starts it, such as the app or the CLI. */
 interface ProxyHost {
   /** The build folder that contains the thread's entry point. */
   readonly mainFolder: string
@@ -105,28 +106,25 @@ class ProxyThread implements RunningProxy {
   readonly ended: Promise<string | undefined>
   readonly #host: ProxyHost
   readonly #worker: Worker
-  readonly #thread: RpcClient<ProxyThreadMethods>
+  /** Calls the methods of the proxy's thread. */
+  readonly #rpc: RpcClient<ProxyThreadMethods>
   #addresses: readonly ProxyAddress[] = []
 
   constructor(host: ProxyHost) {
-    raiseHeapFloor()
     this.#host = host
+    // Both calls prepare for a new thread. The first tunes its garbage collection, and the second avoids a repeated warning about codecs.
+    raiseHeapFloor()
     shareFallbackWarning()
     this.#worker = new Worker(join(host.mainFolder, 'proxy-thread.js'), { name: 'proxy' })
     const exited = awaitExit(this.#worker)
-    this.#thread = rpcClient(
-      this.#worker,
-      exited.then(failure => failure ?? 'the proxy has ended'),
-    )
+    // When the thread exits, pending calls are rejected with this reason.
+    const exitReason = exited.then(failure => failure ?? 'the proxy has ended')
+    this.#rpc = rpcClient(this.#worker, exitReason)
     serveRpc<ProxyHostMethods>(this.#worker, {
       notice: sentence => host.notice(sentence),
       listening: addresses => this.#onListening(addresses),
       addMismatch: mismatch => host.pin.mismatches?.add(mismatch),
-      learnClusterId: clusterId => {
-        // Another client may have pinned a different id first. The thread must then adopt that one.
-        const pinnedId = host.pin.learn(clusterId)
-        if (pinnedId !== clusterId) this.followPin().catch(() => undefined)
-      },
+      learnClusterId: clusterId => this.#onClusterId(clusterId),
     })
     this.faults = this.#createFaultList()
     this.ended = exited.finally(() => this.faults.clear())
@@ -134,7 +132,7 @@ class ProxyThread implements RunningProxy {
 
   async start(target: ProxyTarget): Promise<void> {
     try {
-      await this.#thread.call('start', target, pinSnapshot(this.#host.pin))
+      await this.#rpc.call('start', target, pinSnapshot(this.#host.pin))
     } catch (error) {
       await this.close()
       throw error
@@ -149,7 +147,9 @@ class ProxyThread implements RunningProxy {
     // `expire` clears the cached activity, so that a full report is up to date.
     if (scope === 'all') this.traffic.expire()
     const activity = await this.traffic.activity(scope)
-    return doctorFindings(activity, await this.#thread.call('topics'), { seesAllClients: false })
+    const topics = await this.#rpc.call('topics')
+    // Other clients may connect to the cluster directly.
+    return doctorFindings(activity, topics, { seesAllClients: false })
   }
 
   async coverage(): Promise<DiagnosisScope> {
@@ -157,22 +157,29 @@ class ProxyThread implements RunningProxy {
   }
 
   setReadOnly(isReadOnly: boolean): Promise<void> {
-    return this.#thread.call('setReadOnly', isReadOnly)
+    return this.#rpc.call('setReadOnly', isReadOnly)
   }
 
   followPin(): Promise<void> {
-    return this.#thread.call('movePin', pinSnapshot(this.#host.pin))
+    return this.#rpc.call('movePin', pinSnapshot(this.#host.pin))
   }
 
   async close(): Promise<void> {
     await Promise.all([this.#worker.terminate(), this.ended])
   }
 
+  /** The thread has learned the cluster's id. If another client has pinned a different id first, the thread must adopt that one. */
+  #onClusterId(clusterId: ClusterId): void {
+    const pinnedId = this.#host.pin.learn(clusterId)
+    if (pinnedId !== clusterId) this.followPin().catch(() => undefined)
+  }
+
+  /** Registers each port as a broker in `traffic`, which queries the thread for the requests that the port has seen. */
   #onListening(addresses: readonly ProxyAddress[]): void {
     this.#addresses = addresses
     for (const { nodeId } of addresses)
       this.traffic.add(nodeId, {
-        queryTraffic: query => this.#thread.call('queryTraffic', nodeId, query),
+        queryTraffic: query => this.#rpc.call('queryTraffic', nodeId, query),
         recordsInFlight: () => Promise.reject(new Error('a proxy cannot see the records in flight')),
       })
     this.#host.listening?.(addresses)
@@ -182,15 +189,17 @@ class ProxyThread implements RunningProxy {
     return new FaultList({
       clock: nodeClock,
       timers: nodeTimers,
+      // The counters of a fault are shared with the proxy's thread.
       memory: sizeBytes => new SharedArrayBuffer(sizeBytes),
+      // For a fault that selects a client or a group, the list needs the current clients.
       activity: () => {
         this.traffic.expire()
         return this.traffic.activity('all')
       },
       admit: fault => validateProxyFault(fault, this.#addresses),
       // Whenever a fault begins or ends, the thread gets the full list of active faults.
-      begin: (_, activeFaults) => this.#thread.call('setFaults', activeFaults),
-      end: (_, activeFaults) => this.#thread.call('setFaults', activeFaults).catch(() => undefined),
+      begin: (_, activeFaults) => this.#rpc.call('setFaults', activeFaults),
+      end: (_, activeFaults) => this.#rpc.call('setFaults', activeFaults).catch(() => undefined),
     })
   }
 }

@@ -2,12 +2,10 @@
 // 1. It creates the scenario's topics, and then calls `prepared`. This file uses that to start the application, and waits until it works.
 // 2. It plays the timeline: feeds produce input records while faults are injected. A crashed application is restarted, or fails the run.
 // 3. It checks the scenario's expectations against the evidence that it has collected.
+// An "instance" is one process of the application. Some scenarios start a second instance beside the first.
 import { alterConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Guard } from '../../base/process/child-processes.ts'
-import { waitFor } from '../../base/scheduling/wait-for.ts'
-import { durationText } from '../../shared/text/amounts.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
@@ -19,6 +17,7 @@ import { clockText, type Report, withOutcome } from './report.ts'
 import { type RunOptions, ScenarioRun } from './scenario-run.ts'
 import { type Scenario, signalledFaults } from './scenario.ts'
 import { timedOut as failWithPossibleTimeout } from './verdicts/verdict.ts'
+import { waitUntilApplicationWorks } from './application-start.ts'
 
 interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 'registry' | 'loadSource'>, CommandOptions {
   readonly command: readonly string[]
@@ -33,9 +32,6 @@ interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 're
 }
 
 const restartsMax = 20
-/** Frameworks connect some time before they start working. After this long, a connected application is assumed to be working. */
-const workTimeoutMs = 10_000
-const workingApis = new Set(['Produce', 'Fetch', 'ShareFetch'])
 
 /** A scenario run that starts its own application, and reports how that application exited. */
 export class ApplicationRun {
@@ -78,7 +74,9 @@ export class ApplicationRun {
    */
   get observed(): BaselineRun | undefined {
     const { evidence } = this.#run
-    return evidence && { evidence, lines: this.#options.commands.result === undefined ? undefined : this.#commands.lines }
+    if (evidence === undefined) return undefined
+    const hasResultCommand = this.#options.commands.result !== undefined
+    return { evidence, lines: hasResultCommand ? this.#commands.lines : undefined }
   }
 
   /** True if a second instance of the application could not start, so that the scenario is skipped. */
@@ -127,61 +125,38 @@ export class ApplicationRun {
     await this.#commands.reset(tools.signal)
     this.#application.start(this.#options.instance ?? 1)
     this.wasStarted = true
-    await this.#waitUntilWorking(tools)
+    const { brokers, startTimeoutMs } = this.#options
+    await waitUntilApplicationWorks(tools, { traffic: brokers.traffic, startTimeoutMs, getExitText: () => this.#earlyExitText })
     this.#say('The application has connected.')
     // Before the scenario's feeds produce any input, check that --reset has left no results behind.
     if (scenario.feeds.length > 0) await this.#commands.checkEmpty(tools.signal)
   }
 
-  /** Waits until the application produces or fetches, or has been connected for `workTimeoutMs`. Throws if it exits or never connects. */
-  async #waitUntilWorking(tools: RunTools): Promise<void> {
-    const { startTimeoutMs } = this.#options
-    const startMs = Date.now()
-    let connectedAtMs: number | undefined
-    const isWorking = async (): Promise<boolean> => {
-      const earlyExitText = this.#earlyExitText
-      const nowMs = Date.now()
-      const clients = await this.#listApplicationClients()
-      if (earlyExitText !== undefined) throw new Error(`the application exited ${earlyExitText} before the timeline began`)
-      if (clients.length > 0) connectedAtMs ??= nowMs
-      else if (nowMs - startMs > startTimeoutMs)
-        throw new Error(
-          `the application did not connect within ${durationText(startTimeoutMs)}. It finds the brokers in KAFKA_BOOTSTRAP_SERVERS; --wait gives it more time`,
-        )
-      if (clients.some(it => it.apis.some(({ api }) => workingApis.has(api)))) return true
-      return connectedAtMs !== undefined && nowMs - connectedAtMs > workTimeoutMs
-    }
-    // `waitFor` polls until the result is defined. It needs no timeout, because `isWorking` has its own.
-    const noTimeoutMs = Number.POSITIVE_INFINITY
-    await waitFor(tools, 'the application', async () => ((await isWorking()) ? true : undefined), noTimeoutMs)
-  }
-
-  /** Lists the clients that the brokers have seen, except Brokerbench's own. */
-  async #listApplicationClients() {
-    const { clients } = await this.#options.brokers.traffic.activity('all')
-    // `matchesClient` without a pattern for the client id accepts all clients but Brokerbench's.
-    const noPattern = undefined
-    return clients.filter(it => matchesClient(noPattern, it.clientId))
-  }
-
-  /** Records an exit, and returns whether to restart the application. */
+  /** Called when an instance exits on its own. Records the exit, and returns true if `ScenarioApplication` should restart the instance. */
   #onExit(exit: ApplicationExit): boolean {
     const { phase, elapsedMs } = this.#run.view()
-    if (phase === 'preparing') this.#earlyExitText = exit.how
-    if (phase === 'preparing' || phase === 'ended') return false
+    if (phase === 'ended') return false
+    if (phase === 'preparing') {
+      this.#earlyExitText = exit.how
+      return false
+    }
     const sentence = describeExit(exit, elapsedMs)
     if (this.#shouldRestart(exit)) {
-      this.#say(`${sentence} Restarting it.`)
-      this.#restartCount += 1
-      // End the crashed process's group sessions now, so that the new process need not wait for their timeout.
-      this.#run.expireSessions()
-      this.#run.notes.push(sentence)
+      this.#prepareRestart(sentence)
       return true
     }
     this.#say(sentence)
     if (isApplicationCrash(exit)) this.#finalCrashSentence = sentence
     else this.#run.notes.push(sentence)
     return false
+  }
+
+  #prepareRestart(exitSentence: string): void {
+    this.#say(`${exitSentence} Restarting it.`)
+    this.#restartCount += 1
+    // End the crashed process's group sessions now, so that the new process need not wait for their timeout.
+    this.#run.expireSessions()
+    this.#run.notes.push(exitSentence)
   }
 
   #shouldRestart(exit: ApplicationExit): boolean {
@@ -194,7 +169,7 @@ export class ApplicationRun {
   }
 }
 
-/** A fenced zombie is right to exit with an error, so a crash counts only if no other instance is left. */
+/** A crash counts only if no other instance is left. An instance that another one has fenced is right to exit with an error. */
 const isApplicationCrash = ({ hasCrashed, wasLast }: ApplicationExit): boolean => hasCrashed && wasLast
 
 function describeExit(exit: ApplicationExit, elapsedMs: number): string {

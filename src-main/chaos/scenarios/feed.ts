@@ -9,6 +9,7 @@ import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
 import type { PoisonFeed, Scenario, SteadyFeed } from './scenario.ts'
+import { FeedInput } from './feed-input.ts'
 
 export type InputRecord = Pick<ProducerRecord, 'key' | 'value' | 'headers'>
 
@@ -35,7 +36,7 @@ const stepMs = 50
 const reserveSeconds = 15
 /** Like all rates here, in records per second. */
 const rateMin = 0.5
-/** A feed slows to this rate for an application that has fallen behind. It never stops, because lost records look like a backlog too. */
+/** The rate for an application that has fallen behind. It is not 0, because a backlog of lost records would stop the feed forever. */
 const rateDuringBacklog = 2
 
 interface FeedState {
@@ -46,9 +47,12 @@ interface FeedState {
   readonly isWaiting: boolean
 }
 
-/** Returns the planned rate, or a lower one if the source is running out or the application has fallen behind. */
+/**
+ * Returns the planned rate, or a lower one if the source is running out or the application has fallen behind. `feed.backlog` is the limit
+ * at which the application counts as behind.
+ */
 export function chooseRate(feed: Pick<SteadyFeed, 'rate' | 'backlog'>, { left, backlog, isWaiting }: FeedState): number {
-  // Time spent waiting is not part of the plan, so it must not leave a slow application with more than one second's records.
+  // Records that are sent while the timeline waits are not part of the plan. They may cause a backlog of at most one second's records.
   const backlogMaxWhileWaiting = isWaiting ? feed.rate : Number.POSITIVE_INFINITY
   const backlogMax = Math.min(feed.backlog ?? Number.POSITIVE_INFINITY, backlogMaxWhileWaiting)
   const rateForSource = Math.max(rateMin, left / reserveSeconds)
@@ -56,24 +60,43 @@ export function chooseRate(feed: Pick<SteadyFeed, 'rate' | 'backlog'>, { left, b
   return Math.min(feed.rate, rateForSource, rateForApplication)
 }
 
-/** Skips the first `count` records of a source. If fewer than `count` would be left, none are skipped. */
-const skipRecords = (source: InputSource, count: number): InputSource =>
-  source.size < 2 * count ? source : { size: source.size - count, recordAt: number => source.recordAt(count + number) }
+/** Measures how long a feed has been active: during its part of the timeline, and during every wait after it has begun. */
+class FeedStopwatch {
+  readonly #feed: SteadyFeed
+  readonly #clock: FeedClock
+  /** How much of the feed's planned duration had passed at the previous call. */
+  #lastProgressMs = 0
+  #lastCallEpochMs = Date.now()
+
+  constructor(feed: SteadyFeed, clock: FeedClock) {
+    this.#feed = feed
+    this.#clock = clock
+  }
+
+  /** Returns the active time since the previous call. */
+  takeElapsedMs(): number {
+    const { atMs: startMs, forMs: durationMs } = this.#feed
+    const { positionMs, isWaiting } = this.#clock
+    const progressMs = Math.min(durationMs, Math.max(0, positionMs - startMs))
+    const hasBegun = positionMs >= startMs
+    const waitedMs = isWaiting && hasBegun ? Date.now() - this.#lastCallEpochMs : 0
+    const elapsedMs = progressMs - this.#lastProgressMs + waitedMs
+    this.#lastProgressMs = progressMs
+    this.#lastCallEpochMs = Date.now()
+    return elapsedMs
+  }
+}
 
 /** Produces the records of a scenario's feeds. */
 export class Feeder {
   /** Whether there were no records left to produce before the faults were over. */
   ranOut = false
   readonly #tools: RunTools
-  readonly #source: InputSource | undefined
+  /** Supplies the records, and counts those that have been sent. */
+  readonly #input: FeedInput
   readonly #producer: Producer
   /** Counts the records that the brokers have acknowledged to any producer, and those that applications have fetched. */
   readonly #journal: Pick<Journal, 'produced' | 'consumed'>
-  readonly #inputSize: number | undefined
-  /** How many input records earlier runs have used. This run continues after them. */
-  readonly #usedRecords: number
-  #sentCount = 0
-  #abortedCount = 0
   #acknowledgedCount = 0
   #transactionalProducerCount = 0
 
@@ -81,20 +104,12 @@ export class Feeder {
     tools: RunTools,
     source: InputSource | undefined,
     journal: Pick<Journal, 'produced' | 'consumed'>,
-    { inputSize, usedRecords = 0 }: Pick<Scenario, 'inputSize' | 'usedRecords'>,
+    scenario: Pick<Scenario, 'inputSize' | 'usedRecords'>,
   ) {
-    this.#usedRecords = usedRecords
-    this.#inputSize = inputSize && Math.min(inputSize, source?.size ?? inputSize)
     this.#tools = tools
     this.#journal = journal
-    this.#source = source && skipRecords(source, usedRecords)
+    this.#input = new FeedInput(source, scenario)
     this.#producer = this.#createProducer()
-  }
-
-  /** Records that were sent in aborted transactions don't count towards a fixed input. */
-  get #recordsLeft(): number {
-    if (this.#inputSize !== undefined) return this.#inputSize - (this.#sentCount - this.#abortedCount)
-    return (this.#source?.size ?? Number.POSITIVE_INFINITY) - this.#sentCount
   }
 
   /** Sends a record that the application cannot parse to partition 0, and returns its offset. */
@@ -108,10 +123,9 @@ export class Feeder {
    */
   run(feed: SteadyFeed, clock: FeedClock): Promise<void> {
     return withTopicInErrors(feed.topic, async () => {
-      const producer = feed.isAborted
-        ? this.#createProducer(`${feedingClient}-${++this.#transactionalProducerCount}`)
-        : this.#producer
+      const producer = feed.isAborted ? this.#createTransactionalProducer() : this.#producer
       if (feed.isAborted) await producer.initTransactions()
+      // Holds only the first delivery error, which ends the feed.
       const failures: Error[] = []
       const onDelivery = (error: Error | null | undefined) => {
         if (error) failures[0] ??= error
@@ -119,7 +133,8 @@ export class Feeder {
       }
       for await (const count of this.#pace(feed, clock)) {
         if (feed.isAborted) producer.beginTransaction()
-        for (let sent = 0; sent < count && this.#recordsLeft > 0; sent += 1) producer.send(this.#nextRecord(feed), onDelivery)
+        for (let sent = 0; sent < count && this.#input.recordsLeft > 0; sent += 1)
+          producer.send(this.#input.takeNext(feed), onDelivery)
         // Without the flush, an abort would discard the records before they reach the log.
         if (feed.isAborted) await producer.flush().then(() => producer.abortTransaction())
         if (failures.length > 0) break
@@ -129,57 +144,38 @@ export class Feeder {
     })
   }
 
-  /** At each step, yields how many records are due: for the time by which the timeline has advanced, and for the time spent waiting. */
+  /** Yields the number of records to send at each step, until the timeline has ended. */
   async *#pace(feed: SteadyFeed, clock: FeedClock): AsyncGenerator<number> {
-    const { atMs: startMs, forMs: durationMs } = feed
-    let lastPlannedMs = 0
+    const stopwatch = new FeedStopwatch(feed, clock)
     // Fractions of a record carry over to the next step.
     let dueRecords = 0
-    let lastStepAtMs = Date.now()
-    for (let isLast = false; !isLast; await pause(stepMs, undefined, { signal: this.#tools.signal })) {
-      isLast = clock.hasEnded
-      // How much of the feed's planned duration has passed.
-      const plannedMs = Math.min(durationMs, Math.max(0, clock.positionMs - startMs))
-      const waitedMs = clock.isWaiting && clock.positionMs >= startMs ? Date.now() - lastStepAtMs : 0
-      const left = this.#recordsLeft
-      const isFixed = this.#inputSize !== undefined
-      // The application's outputs are all produced records minus the feeds' own.
-      const processedCount = isFixed ? this.#journal.consumed : this.#journal.produced - this.#acknowledgedCount
-      const backlog = this.#sentCount - this.#abortedCount - processedCount
-      this.ranOut ||= left === 0 && !clock.areFaultsOver
-      const rate = chooseRate(feed, { left, backlog, isWaiting: clock.isWaiting })
-      dueRecords += (rate * (plannedMs - lastPlannedMs + waitedMs)) / 1_000
-      lastPlannedMs = plannedMs
-      lastStepAtMs = Date.now()
-      const sendsRestAtOnce = isFixed && clock.areFaultsOver && !feed.isAborted
+    let isLastStep = false
+    while (!isLastStep) {
+      isLastStep = clock.hasEnded
+      const left = this.#input.recordsLeft
+      if (left === 0 && !clock.areFaultsOver) this.ranOut = true
+      const rate = chooseRate(feed, { left, backlog: this.#countBacklog(), isWaiting: clock.isWaiting })
+      dueRecords += (rate * stopwatch.takeElapsedMs()) / 1_000
+      // A fixed input has to be sent completely, and after the last fault there is no reason to spread it out.
+      const sendsRestAtOnce = this.#input.isFixed && clock.areFaultsOver && !feed.isAborted
       // The tiny subtraction keeps a floating-point error from being rounded up to a whole record.
       const count = sendsRestAtOnce ? left : Math.ceil(dueRecords - 1e-6)
       dueRecords -= count
       if (count > 0) yield count
+      await pause(stepMs, undefined, { signal: this.#tools.signal })
     }
   }
 
-  #nextRecord({ topic, keys: keyCount, value, isAborted }: SteadyFeed): ProducerRecord {
-    this.#sentCount += 1
-    if (isAborted) this.#abortedCount += 1
-    const number = this.#chooseRecordNumber(isAborted)
-    const keyNumber = keyCount === undefined ? number : ((number - 1) % keyCount) + 1
-    const key = this.#source?.recordAt(keyNumber).key ?? `${topic}-${this.#usedRecords + keyNumber}`
-    return {
-      topic,
-      ...(this.#source?.recordAt(number) ?? { value: value.replaceAll('{n}', String(this.#usedRecords + number)) }),
-      key,
-    }
+  /** Counts the input records that the application has not processed yet. */
+  #countBacklog(): number {
+    // The application's outputs are all produced records minus the feeds' own.
+    const processedCount = this.#input.isFixed ? this.#journal.consumed : this.#journal.produced - this.#acknowledgedCount
+    return this.#input.committedCount - processedCount
   }
 
-  /**
-   * Returns the number of the input record to send now. A fixed input must have the same records in every run, so aborted records are
-   * taken from after its end, and wrap around to the start of the source.
-   */
-  #chooseRecordNumber(isAborted: boolean): number {
-    if (this.#inputSize === undefined) return this.#sentCount
-    if (!isAborted) return this.#sentCount - this.#abortedCount
-    return ((this.#inputSize + this.#abortedCount - 1) % (this.#source?.size ?? Number.POSITIVE_INFINITY)) + 1
+  #createTransactionalProducer() {
+    this.#transactionalProducerCount += 1
+    return this.#createProducer(`${feedingClient}-${this.#transactionalProducerCount}`)
   }
 
   #createProducer(transactionalId?: string) {

@@ -10,35 +10,27 @@
 //
 // `YamlFields` wraps one YAML mapping. `whole(name, min, max, default)` reads an integer, `word` reads one of several words, and
 // `fields(name, label)` reads a nested mapping. `only` rejects all other fields, and `refuse(name, message)` throws an error for a field.
-import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
-import { topicConfigs } from '../../../broker-core/kafka/model/topic-configs.ts'
-import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
-import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
-import { faultMaxMs, FaultRefused, kindOf, faultDurationMs } from '../../../broker-core/traffic/faults/fault.ts'
-import { protocolEvents } from '../../../broker-core/traffic/journal/request-hold.ts'
+import { faultMaxMs } from '../../../broker-core/traffic/faults/fault.ts'
 import { messageOf } from '../../base/process/process-end.ts'
 import { parseYaml } from '../../base/yaml/yaml-document.ts'
-import { didYouMean, FieldError, YamlFields } from '../../base/yaml/yaml-fields.ts'
-import { topicName } from '../../contract/calls/common.ts'
-import { formatCount } from '../../shared/text/numbers.ts'
+import { FieldError, YamlFields } from '../../base/yaml/yaml-fields.ts'
 import type { ScenarioProblem } from '../../contract/views/scenarios.ts'
 import { brokersMax, defaultBrokers } from '../../local-cluster/cluster-shape.ts'
-import { serverProperties, serverPropertiesProblem } from '../../local-cluster/server-properties.ts'
 import { linkSyntax, parseLink } from './link-field.ts'
 import {
   type Expectation,
   type ScenarioFeed,
-  applicationFaults,
   flowProblems,
   type Guarantee,
   guarantees,
   producerProblems,
-  type Trigger,
   type PlannedFault,
-  recordsMax,
   type Scenario,
-  type ScenarioTopic,
 } from './scenario.ts'
+import { readDeclaredTopic, readDeclaredTopics, requireFormat2, type ScenarioDeclarations } from './declarations.ts'
+import { readScenarioTopics, readServerProperties } from './read-cluster-setup.ts'
+import { readFaultEntry } from './read-fault.ts'
+import { assertFeedSize, readFeedEntry } from './read-feed.ts'
 
 export type ReadScenario =
   | { readonly scenario: Scenario; readonly problems: readonly []; readonly warnings: readonly ScenarioProblem[] }
@@ -66,23 +58,10 @@ export function readScenario(text: string, defaultTitle = 'Scenario', requestedG
   return { scenario: undefined, problems: problems.toSorted((a, b) => a.line - b.line) }
 }
 
-/** What the top of the file declares, against which its feeds, faults and expectations are checked. */
-interface Declared {
-  readonly format: number
-  /** The guarantee that applies: the requested one, or else the file's. */
-  readonly guarantee: Guarantee
-  readonly brokers: number
-  readonly topics: readonly string[]
-}
-
 const newestFormat = 3
 const defaultFormat = 1
 /** Higher than `newestFormat`, so that a newer file is told to upgrade, instead of getting a range error. */
 const formatMax = 1_000
-const defaultPartitions = 3
-const partitionsMax = 1_000
-const defaultReplicas = 3
-const recordsPerSecondMax = 10_000
 const lagLimitMax = 1e9
 const defaultTimeoutMs = 30_000
 const fieldsOfFormat2 = ['correct', 'guarantee', 'catches', 'restart', 'link']
@@ -103,18 +82,14 @@ const topLevelFields = [
   'baseline',
 ]
 
-/** Older releases reject the field `format`, so they never misread a file that needs a newer one. */
-function requireFormat2(entry: YamlFields, format: number, fields: readonly string[]): void {
-  const usedField = fields.find(name => entry.has(name))
-  if (usedField !== undefined && format < 2) entry.refuse(usedField, `"${usedField}" needs "format: 2" at the top of the file.`)
-}
-
+/** Reads the format, and checks that the file has only top-level fields that this format allows. */
 function readFormat(file: YamlFields): number {
   const format = file.whole('format', 1, formatMax, defaultFormat)
   if (format > newestFormat) file.refuse('format', `This scenario has format ${format}, which needs a newer Brokerbench.`)
   for (const name of ['reset', 'result'])
     if (file.has(name)) file.refuse(name, `A scenario file cannot run commands. Pass --${name} on the command line.`)
-  requireFormat2(file.only(topLevelFields), format, fieldsOfFormat2)
+  file.only(topLevelFields)
+  requireFormat2(file, format, fieldsOfFormat2)
   if (file.has('baseline') && format < 3) file.refuse('baseline', '"baseline" needs "format: 3" at the top of the file.')
   return format
 }
@@ -129,21 +104,13 @@ function readScenarioFields(
   const format = readFormat(file)
   const fileGuarantee = file.word('guarantee', guarantees, 'at-least-once')
   const brokers = file.whole('brokers', 1, brokersMax, defaultBrokers)
-  const topics = readTopics(file.fields('topics', '"topics"'), brokers)
+  const topics = readScenarioTopics(file.fields('topics', '"topics"'), brokers)
+  // The entries of the three lists below are checked against what the top of the file has declared.
   const declared = { format, guarantee: requestedGuarantee ?? fileGuarantee, brokers, topics: topics.map(topic => topic.name) }
-  const readEach = <T>(listName: string, entryLabel: string, read: (entry: YamlFields, declared: Declared) => T): T[] =>
-    file.list(listName).flatMap((entry, index) => {
-      try {
-        return [read(new YamlFields(entry, [listName, index], entryLabel), declared)]
-      } catch (error) {
-        if (!(error instanceof FieldError)) throw error
-        errors.push(error)
-        return []
-      }
-    })
-  const feeds = readEach('feed', 'A feed', readFeed)
-  const faults = readEach('faults', 'A fault', readFault)
-  const expectations = readEach('expect', 'An expectation', readExpectation)
+  const lists = { file, declared, errors }
+  const feeds = readEntries(lists, 'feed', 'A feed', readFeedEntry)
+  const faults = readEntries(lists, 'faults', 'A fault', readFaultEntry)
+  const expectations = readEntries(lists, 'expect', 'An expectation', readExpectation)
   if (file.list('expect').length === 0) file.refuse('expect', 'A scenario needs "expect", with an entry such as "- never: lost".')
   assertFeedSize(file, feeds)
   const lengthMs = readLength(file, feeds, faults)
@@ -163,23 +130,39 @@ function readScenarioFields(
     restarts: file.flag('restart'),
     link: readLink(file),
     brokers,
-    properties: readSettings(file.fields('properties', '"properties"'), serverProperties, (key, value) =>
-      serverPropertiesProblem({ [key]: value }),
-    ),
+    properties: readServerProperties(file.fields('properties', '"properties"')),
     topics,
     feeds,
     faults: faults.map(it => extendIfUnlimited(it, lengthMs)).toSorted((a, b) => a.atMs - b.atMs),
     expectations: dropsStrictExpectations ? relaxToAtLeastOnce(expectations) : expectations,
     lengthMs,
+    // After the timeline, the wait for missing records ends when none has arrived for this long.
     timeoutMs: file.timeMs('patience', defaultTimeoutMs),
   }
 }
 
-function assertFeedSize(file: YamlFields, feeds: readonly ScenarioFeed[]): void {
-  // A feed has either a rate, or a single poison record.
-  const recordCount = feeds.reduce((sum, it) => sum + ('rate' in it ? (it.rate * it.forMs) / 1_000 : 1), 0)
-  if (recordCount > recordsMax)
-    file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
+interface ListContext {
+  readonly file: YamlFields
+  readonly declared: ScenarioDeclarations
+  readonly errors: FieldError[]
+}
+
+/** Reads the entries of a top-level list. An invalid entry is left out, and its error is appended to `errors`. */
+function readEntries<Entry>(
+  { file, declared, errors }: ListContext,
+  listName: string,
+  entryLabel: string,
+  readEntry: (entry: YamlFields, declared: ScenarioDeclarations) => Entry,
+): Entry[] {
+  return file.list(listName).flatMap((entry, index) => {
+    try {
+      return [readEntry(new YamlFields(entry, [listName, index], entryLabel), declared)]
+    } catch (error) {
+      if (!(error instanceof FieldError)) throw error
+      errors.push(error)
+      return []
+    }
+  })
 }
 
 /** A cluster fault without `for` lasts until the end of the scenario. `planned.fault` is set only for a cluster fault. */
@@ -225,151 +208,6 @@ function readLength(file: YamlFields, feeds: readonly ScenarioFeed[], faults: re
     : lengthMs
 }
 
-type FindSettingProblem = (name: string, value: string) => string | undefined
-
-function readSettings(
-  settings: YamlFields,
-  definitions: readonly { readonly name: string }[],
-  findProblem: FindSettingProblem,
-): Record<string, string> {
-  const knownNames = definitions.map(it => it.name)
-  const readSetting = (name: string) => {
-    const problem = findProblem(name, settings.text(name))
-    if (problem === undefined) return [name, settings.text(name)] as const
-    const suggestion = knownNames.includes(name) ? '' : didYouMean(name, knownNames)
-    return settings.refuse(name, `${problem.replace(/\.$/, '')}.${suggestion}`)
-  }
-  return Object.fromEntries(Object.keys(settings.values).map(readSetting))
-}
-
-function readTopics(topicsMapping: YamlFields, brokers: number): ScenarioTopic[] {
-  return Object.keys(topicsMapping.values).map(name => {
-    if (!topicName.safeParse(name).success || name.startsWith('_'))
-      topicsMapping.refuse(
-        name,
-        'The name of a topic has letters, digits, dots, hyphens and underscores, and no underscore first.',
-      )
-    const topic = topicsMapping.fields(name, 'A topic').only(['partitions', 'replicas', 'configs'])
-    return {
-      name,
-      partitions: topic.whole('partitions', 1, partitionsMax, defaultPartitions),
-      replicas: readReplicas(topic, brokers),
-      configs: readSettings(topic.fields('configs', '"configs"'), topicConfigs, topicConfigProblem),
-    }
-  })
-}
-
-function readReplicas(topic: YamlFields, brokers: number): ScenarioTopic['replicas'] {
-  if (!Array.isArray(topic.values['replicas'])) return topic.whole('replicas', 1, brokers, Math.min(defaultReplicas, brokers))
-  const listedReplicas = topic.list('replicas')
-  const ids = new Set(
-    listedReplicas.filter((id): id is number => Number.isInteger(id) && Number(id) >= 1 && Number(id) <= brokers),
-  )
-  if (ids.size > 0 && ids.size === listedReplicas.length) return [...ids]
-  return topic.refuse('replicas', `"replicas" must name different brokers from 1 to ${brokers}.`)
-}
-
-/** Reads a field that names one of the declared topics. */
-function readTopicName(entry: YamlFields, field: string, declared: Declared): string {
-  const topic = entry.text(field)
-  assertTopicDeclared(entry, field, topic, declared)
-  return topic
-}
-
-/** Reads a field that names one or several of the declared topics. */
-function readTopicNames(entry: YamlFields, field: string, declared: Declared): string[] {
-  const listedTopics = Array.isArray(entry.values[field]) ? entry.list(field).map(String) : [entry.text(field)]
-  if (listedTopics.length === 0) entry.refuse(field, `"${field}" must name a topic.`)
-  for (const topic of listedTopics) assertTopicDeclared(entry, field, topic, declared)
-  return listedTopics
-}
-
-function assertTopicDeclared(entry: YamlFields, field: string, topic: string, { topics }: Declared): void {
-  if (!topics.includes(topic)) entry.refuse(field, `"${topic}" is not among the "topics".${didYouMean(topic, topics)}`)
-}
-
-/** A feed produces records at a `rate`, or else a single `poison` record, which the application cannot parse. */
-function readFeed(entry: YamlFields, declared: Declared): ScenarioFeed {
-  entry.only(
-    entry.has('poison')
-      ? ['topic', 'at', 'poison']
-      : ['topic', 'at', 'rate', 'for', 'value', 'keys', 'aborted', 'backlog', 'poison'],
-  )
-  requireFormat2(entry, declared.format, ['keys', 'aborted', 'backlog'])
-  const commonFields = { topic: readTopicName(entry, 'topic', declared), atMs: entry.timeMs('at', 0) }
-  if (entry.has('poison')) return { ...commonFields, poison: entry.text('poison') }
-  return {
-    ...commonFields,
-    rate: entry.whole('rate', 1, recordsPerSecondMax),
-    forMs: entry.timeMs('for'),
-    value: entry.text('value', '{"id": {n}}'),
-    keys: entry.has('keys') ? entry.whole('keys', 1, recordsMax) : undefined,
-    isAborted: entry.flag('aborted'),
-    backlog: entry.has('backlog') ? entry.whole('backlog', 1, recordsMax) : undefined,
-  }
-}
-
-function readFault(entry: YamlFields, declared: Declared): PlannedFault {
-  const atMs = entry.timeMs('at')
-  requireFormat2(entry, declared.format, ['application', 'when'])
-  const trigger = readTrigger(entry, declared)
-  if (entry.has('application')) {
-    const application = readApplicationFault(entry, declared, trigger)
-    return { atMs, untilMs: atMs + entry.timeMs('for', 0), trigger, application }
-  }
-  const { fault, warning } = readClusterFault(entry)
-  assertTargetsDeclared(entry, fault, declared)
-  return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault, warning }
-}
-
-function readApplicationFault(entry: YamlFields, { format }: Declared, trigger: Trigger | undefined) {
-  const application = entry.word('application', applicationFaults)
-  if (application === 'replace' && format < 3) entry.refuse('application', '"replace" needs "format: 3" at the top of the file.')
-  const hasDuration = application !== 'start' && application !== 'replace'
-  entry.only(['at', 'application', 'when', ...(trigger ? ['topic'] : []), ...(hasDuration ? ['for'] : [])])
-  return application
-}
-
-/** Throws unless the scenario has the topic and the brokers that a cluster fault needs. */
-function assertTargetsDeclared(entry: YamlFields, fault: NormalizedFault['fault'], declared: Declared): void {
-  if (fault.topic !== undefined) assertTopicDeclared(entry, 'topic', entry.text('topic'), declared)
-  // The broker id is read again only to check its range.
-  if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
-  // `cut` is a network partition. It lists the brokers that `broker` cannot reach.
-  if (fault.cut !== 'all' && fault.cut?.some(id => id < 1 || id > declared.brokers) === true)
-    entry.refuse('cut', `"cut" must name brokers from 1 to ${declared.brokers}.`)
-  const kind = kindOf(fault)
-  if (declared.brokers === 1 && ['cut', 'follower', 'coordinator'].includes(kind))
-    entry.refuse(kind, `"${kind}" needs a cluster with several brokers.`)
-}
-
-/** With `when`, a fault waits for a protocol event, such as the application's next commit. */
-function readTrigger(entry: YamlFields, declared: Declared): Trigger | undefined {
-  if (!entry.has('when')) return undefined
-  const event = entry.word('when', protocolEvents)
-  // In an application fault, `topic` limits the event to that topic. In a cluster fault, it names the fault's target instead.
-  const hasTriggerTopic = entry.has('topic') && entry.has('application')
-  if (hasTriggerTopic && event.endsWith('transaction-end')) entry.refuse('topic', `"${event}" cannot be limited to a topic.`)
-  // With `at: 0`, the very first such event triggers the fault. Otherwise the application must have processed some records before.
-  const isFirst = declared.format >= 3 && entry.timeMs('at') === 0
-  return { event, topic: hasTriggerTopic ? readTopicName(entry, 'topic', declared) : undefined, isFirst }
-}
-
-function readClusterFault(entry: YamlFields): NormalizedFault {
-  const { at: _, when: __, ...faultFields } = entry.values
-  try {
-    return validateFault(faultFields)
-  } catch (error) {
-    if (!(error instanceof FaultRefused)) throw error
-    return entry.refuse(error.field ?? wholeEntry, toSentence(error.message))
-  }
-}
-
-function toSentence(message: string): string {
-  const capitalized = message.charAt(0).toUpperCase() + message.slice(1)
-  return /[.?]$/.test(message) ? capitalized : `${capitalized}.`
-}
-
 const fieldsByExpectationKind = {
   // `{ never: lost }`, or `{ never: reordered, from: orders, to: invoices }`.
   never: ['never', 'topic', 'from', 'to', 'group'],
@@ -381,7 +219,7 @@ const fieldsByExpectationKind = {
   writable: ['writable', 'within'],
 }
 
-function readExpectation(entry: YamlFields, declared: Declared): Expectation {
+function readExpectation(entry: YamlFields, declared: ScenarioDeclarations): Expectation {
   // Fields that no kind of expectation has are rejected first, and then those that this kind does not have.
   entry.only([...new Set(Object.values(fieldsByExpectationKind).flat())])
   const kinds = Object.keys(fieldsByExpectationKind) as (keyof typeof fieldsByExpectationKind)[]
@@ -391,27 +229,29 @@ function readExpectation(entry: YamlFields, declared: Declared): Expectation {
   if (kind === 'never') return readNeverExpectation(entry, declared)
   if (kind === 'group')
     return { kind, group: entry.text('group'), under: entry.whole('under', 1, lagLimitMax), withinMs: entry.timeMs('within') }
-  if (kind === 'writable')
-    return {
-      kind,
-      topics: entry.values[kind] === 'all' ? undefined : readTopicNames(entry, kind, declared),
-      withinMs: entry.timeMs('within'),
-    }
+  if (kind === 'writable') return readWritableExpectation(entry, declared)
   return readKeysExpectation(entry, declared)
 }
 
-function readKeysExpectation(entry: YamlFields, declared: Declared): Expectation {
+/** An expectation without `topics` applies to all topics. */
+function readWritableExpectation(entry: YamlFields, declared: ScenarioDeclarations): Expectation {
+  const topics = entry.values['writable'] === 'all' ? undefined : readDeclaredTopics(entry, 'writable', declared)
+  return { kind: 'writable', topics, withinMs: entry.timeMs('within') }
+}
+
+function readKeysExpectation(entry: YamlFields, declared: ScenarioDeclarations): Expectation {
   // Format 1 has no `guarantee`, and expects each key once by default.
   const defaultTimes = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
   const isExactlyOnce = entry.word('times', ['once', 'at-least-once'], defaultTimes) === 'once'
   return { kind: 'keys', ...readFlow(entry, 'keys', 'reach', declared), isExactlyOnce }
 }
 
-function readNeverExpectation(entry: YamlFields, declared: Declared): Expectation {
+function readNeverExpectation(entry: YamlFields, declared: ScenarioDeclarations): Expectation {
+  // Producer problems, such as `lost`, are checked on single topics. Flow problems are checked between an input and an output topic.
   const kind = entry.word('never', [...producerProblems, ...flowProblems])
   if (kind === 'lost' || kind === 'dropped' || kind === 'duplicated') {
     entry.only(['never', 'topic'])
-    return { kind, topics: entry.has('topic') ? readTopicNames(entry, 'topic', declared) : undefined }
+    return { kind, topics: entry.has('topic') ? readDeclaredTopics(entry, 'topic', declared) : undefined }
   }
   if (declared.format < 2) entry.refuse('never', `"${kind}" needs "format: 2" at the top of the file.`)
   entry.only(['never', 'from', 'to', ...(kind === 'committed-early' ? ['group'] : [])])
@@ -420,8 +260,13 @@ function readNeverExpectation(entry: YamlFields, declared: Declared): Expectatio
 }
 
 /** Reads the input and the output topic of an expectation, from the fields with these names. */
-function readFlow(entry: YamlFields, input: string, output: string, declared: Declared): { from: string; to: string } {
-  const from = readTopicName(entry, input, declared)
-  const to = readTopicName(entry, output, declared)
+function readFlow(
+  entry: YamlFields,
+  input: string,
+  output: string,
+  declared: ScenarioDeclarations,
+): { from: string; to: string } {
+  const from = readDeclaredTopic(entry, input, declared)
+  const to = readDeclaredTopic(entry, output, declared)
   return from === to ? entry.refuse(output, `"${output}" must name a different topic than "${input}".`) : { from, to }
 }

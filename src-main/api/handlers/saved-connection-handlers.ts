@@ -1,0 +1,101 @@
+// Handlers that list, add, change, remove and test connections. A connection is the app's entry for a cluster: its bootstrap servers, its
+// security settings, its tunnel (`route`), and the addresses of its schema registry, AWS Glue registry and Kafka Connect.
+// In the workbench, `connections` stores these settings and their secrets, and `clusters` holds the Kafka client of each connection.
+import { clientSecurity, mergeSecrets, noSecrets, withDecryptedKey } from '../../connections/connection-secrets.ts'
+import type { Connections } from '../../connections/connections.ts'
+import type { Handlers } from '../../base/calls/handlers.ts'
+import { glueAddress, testGlue } from '../../connections/registry/glue.ts'
+import { registryAddress, testRegistry } from '../../connections/registry/registry-settings.ts'
+import { connectAddress, testConnect } from '../../connections/kafka-connect/connect-client.ts'
+import { testConnection } from '../../connections/test-connection.ts'
+import { openTunnel } from '../../connections/tunnels/open-tunnel.ts'
+import type { Workbench } from '../workbench.ts'
+
+type SavedConnectionHandlers = Pick<
+  Handlers,
+  `connections.${'watch' | 'add' | 'update' | 'remove' | 'acceptCluster' | 'audit' | 'test'}`
+>
+
+/** `onRemoved` is called after a connection has been removed and its client has been closed. */
+export function savedConnectionHandlers(workbench: Workbench, onRemoved: (connection: string) => void): SavedConnectionHandlers {
+  const { connections, clusters } = workbench
+  return {
+    // The practice cluster is a temporary second cluster that the app runs for learning. It is listed only on request.
+    'connections.watch': (input, { signal }) =>
+      input?.includesPractice === true ? connections.list.read(signal) : watchWithoutPractice(connections, signal),
+    // `withDecryptedKey` replaces a password-protected private key in the secrets with the plain key.
+    'connections.add': async ({ secrets, isKept: outlastsRestart, ...profile }) =>
+      connections.add(profile, (await withDecryptedKey(secrets)) ?? null, outlastsRestart),
+    async 'connections.update'({ connection, secrets, ...patch }) {
+      const view = connections.update(connection, omitUndefined(patch), await withDecryptedKey(secrets))
+      const clientSettings = [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue]
+      const needsNewClient = changesClientSecrets(secrets) || clientSettings.some(it => it !== undefined)
+      // Closes the connection's client. The next call creates one with the new settings.
+      if (needsNewClient) await clusters.forget(connection)
+      return view
+    },
+    async 'connections.remove'({ connection }) {
+      connections.remove(connection)
+      await clusters.remove(connection)
+      onRemoved(connection)
+      return null
+    },
+    // A connection is blocked if its address leads to another cluster id than before. With this call, the user accepts the new cluster.
+    'connections.acceptCluster': ({ connection, clusterId }) => clusters.accept(connection, clusterId).then(() => null),
+    // Streams the log of the changes that the app has made to the connection's cluster.
+    async *'connections.audit'({ connection }, { signal }) {
+      yield* (await workbench.auditLog()).read(connection, signal)
+    },
+    async 'connections.test'(input, { signal }) {
+      // Testing a blocked connection lets it log in again. `connection` is null for settings that have not been saved yet.
+      if (input.connection !== null) await clusters.retry(input.connection)
+      return await testAllServices(input, connections, signal)
+    },
+  }
+}
+
+type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> }
+
+const omitUndefined = <T extends object>(patch: T): Defined<T> =>
+  Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== undefined)) as Defined<T>
+
+/**
+ * Whether the patch changes a secret of the Kafka client, which then has to be replaced. Kafka Connect's secrets don't count: the
+ * client doesn't use them, and replacing it would interrupt the charts and the sample applications.
+ */
+function changesClientSecrets(secretsPatch: object | null | undefined): boolean {
+  const removesAllSecrets = secretsPatch === null
+  return removesAllSecrets || Object.keys(secretsPatch ?? {}).some(name => !name.startsWith('connect'))
+}
+
+async function* watchWithoutPractice({ list }: Connections, signal: AbortSignal) {
+  for await (const all of list.read(signal)) yield all.filter(it => it.kind !== 'practice')
+}
+
+/** Tests the brokers, the registries and Kafka Connect. The test opens its own tunnel, because its settings may not be saved yet. */
+async function testAllServices(
+  input: Parameters<Handlers['connections.test']>[0],
+  connections: Connections,
+  signal: AbortSignal,
+) {
+  const { bootstrap, security, secrets, connection, registry, connect, glue } = input
+  const savedSecrets = connection === null ? noSecrets : connections.secrets(connection)
+  const allSecrets = mergeSecrets(savedSecrets, (await withDecryptedKey(secrets)) ?? undefined)
+  // `route` has the tunnel's settings. If the caller omits them, the saved ones apply, so that a saved password is never sent directly.
+  const savedTunnelSettings = connections.list.value.find(it => it.id === connection)?.route
+  const tunnelSettings = input.route === undefined ? savedTunnelSettings : input.route
+  const tunnel = tunnelSettings ? openTunnel(tunnelSettings, allSecrets, { bootstrap }) : undefined
+  try {
+    const registryEndpoint = registryAddress(registry ?? null, security, allSecrets, tunnel?.forClients)
+    const connectEndpoint = connectAddress(connect ?? null, security, allSecrets, tunnel?.forClients)
+    const stepsByService = await Promise.all([
+      testConnection(bootstrap, signal, clientSecurity(security, allSecrets), tunnel),
+      ...(registryEndpoint === null ? [] : [testRegistry(registryEndpoint, signal)]),
+      ...(glue ? [testGlue(glueAddress(glue, clientSecurity(security, allSecrets)), signal)] : []),
+      ...(connectEndpoint === null ? [] : [testConnect(connectEndpoint, signal)]),
+    ])
+    return stepsByService.flat()
+  } finally {
+    tunnel?.close()
+  }
+}

@@ -1,0 +1,88 @@
+// Runs a copy of records from one topic to another, or its preview, in a worker process. This file gathers what the copy needs from the
+// worker: a Kafka client for the source and one for the target, the decoders, and the secret for masking.
+import { setMaxListeners } from 'node:events'
+import { streamEmitted, newest } from '../../base/calls/emitted.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import type { CopyProgress } from '../../contract/views/copy.ts'
+import { describeWriteSide } from './write-checks.ts'
+import type { CopyContext } from '../../transfer/copy/copy-context.ts'
+import { copyRecords } from '../../transfer/copy/copy-records.ts'
+import { withMasking } from '../../transfer/copy/masked-copy.ts'
+import { previewCopy } from '../../transfer/copy/preview-copy.ts'
+import { loadSourceSecret } from './masking-calls.ts'
+import type { OpenSource } from './sources.ts'
+import { createRequestDecoding, scanClientId, type WorkerContext } from './worker-context.ts'
+
+interface CopyClients {
+  /** The request, with the clients of its source and its target. */
+  readonly copy: Omit<CopyContext, 'signal'> & { readonly request: ParsedOf<'transfer.copy'> }
+  readonly sourceSchemas: OpenSource['schemas']
+}
+
+interface CopySignals {
+  /** Ends the copy and its stream of progress reports. */
+  readonly cancelSignal: AbortSignal
+  /** Ends only the copy, so that the caller still gets the final report. */
+  readonly stopSignal: AbortSignal
+}
+
+/** Copies the records, and streams the progress. A newer report replaces one that has not been read yet. */
+export function runCopyJob(
+  context: WorkerContext,
+  request: ParsedOf<'transfer.copy'>,
+  { cancelSignal, stopSignal }: CopySignals,
+): AsyncGenerator<CopyProgress, void> {
+  return withBothClients(context, request, clients => {
+    const runCopy = async (emit: (progress: CopyProgress) => void, runSignal: AbortSignal) => {
+      const copy = await prepareCopy(context, clients, { signal: combineSignals(runSignal, stopSignal), isPreview: false })
+      await copyRecords(copy, { emit })
+    }
+    return streamEmitted<CopyProgress>(cancelSignal, runCopy, newest)
+  })
+}
+
+export async function runCopyPreview(context: WorkerContext, request: ParsedOf<'transfer.previewCopy'>, signal: AbortSignal) {
+  const unthrottledRequest = { ...request, ratePerSecond: null }
+  // The preview is wrapped as a stream with one item, because `withBothClients` only runs streams.
+  const previews = withBothClients(context, unthrottledRequest, async function* (clients) {
+    yield await previewCopy(await prepareCopy(context, clients, { signal, isPreview: true }))
+  })
+  for await (const preview of previews) return preview
+  throw new Error('the preview ended without a response')
+}
+
+/** Runs the stream `work` with dedicated clients for the source and the target of a copy. */
+function withBothClients<Item>(
+  context: WorkerContext,
+  request: ParsedOf<'transfer.copy'>,
+  work: (clients: CopyClients) => AsyncIterable<Item>,
+): AsyncGenerator<Item, void> {
+  const { sources } = context
+  // `sources.run` opens a client for a connection, with the given client id, and keeps it for as long as the stream runs.
+  return sources.run(request.connection, scanClientId, from =>
+    sources.run(request.to.connection, scanClientId, to => {
+      const decoding = createRequestDecoding(context, request, from.schemas)
+      // A "side" has the clients, the registry and the decoders of a connection. They are needed to check formats and schemas.
+      const source = describeWriteSide(context, request.connection, from)
+      const target = describeWriteSide(context, request.to.connection, to)
+      return work({ copy: { source, target, request, decoding }, sourceSchemas: from.schemas })
+    }),
+  )
+}
+
+/** Sets up masking if the request asks for it. Masking replaces sensitive values with pseudonyms, which are derived from a secret. */
+function prepareCopy(
+  context: WorkerContext,
+  { copy, sourceSchemas }: CopyClients,
+  { signal, isPreview }: { readonly signal: AbortSignal; readonly isPreview: boolean },
+): Promise<CopyContext> {
+  const secret = () => loadSourceSecret(context, copy.request.connection)
+  return withMasking({ ...copy, signal }, sourceSchemas, { secret, isPreview })
+}
+
+/** The combined signal has no limit on listeners, because each request to a broker adds one, which Node would report as a leak. */
+function combineSignals(...signals: AbortSignal[]): AbortSignal {
+  const combinedSignal = AbortSignal.any(signals)
+  setMaxListeners(0, combinedSignal)
+  return combinedSignal
+}
