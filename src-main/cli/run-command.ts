@@ -1,23 +1,28 @@
 // Runs one CLI command: loads it, parses its arguments, and gives it a context with which it connects to clusters. Afterwards, it closes
 // the command's clients and tunnels, and turns any error into a message and an exit status.
-import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { allowWrites, type WriteGuard } from '../../broker-core/client/write-guard.ts'
 import type { ClusterPin } from '../../broker-core/kafka/wire/cluster-pin.ts'
-import { FailureError } from '../contract/failure.ts'
-import { formatFailureCommand } from '../shared/wording/manual-links.ts'
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
 import type { Command, CommandContext } from './shell/command.ts'
 import { allCommandNames, commands, findsRunningApp, listOptions } from './commands.ts'
 import { type CommandTunnels, commandTunnels } from './connection/command-tunnels.ts'
 import { type ConnectionChoice, connect } from './connection/connect.ts'
 import { applyDataOption, hasAddress } from './connection/default-cluster.ts'
-import { CommandFailure, ConnectFailure, UsageFailure, permissionNotes } from './shell/failure.ts'
-import { type CommandIo, OutputClosed } from './shell/io.ts'
+import type { CommandIo } from './shell/io.ts'
 import { type Options, parseArguments } from './shell/options.ts'
+import { reportCommandError } from './command-error.ts'
+import { createCommandGuards } from './command-guards.ts'
 
 /** The release of Kafka that the commands correspond to. */
 const kafkaVersion = '4.4.0'
+
+/** Options that Kafka's tools once had or that we do not support, each with the rest of its error message. */
+const removedOptions = {
+  zookeeper: 'was removed with ZooKeeper: use --bootstrap-server with the address of a broker, such as localhost:9092',
+  'broker-list': 'is now called --bootstrap-server',
+  'bootstrap-controller': 'is not supported: give --bootstrap-server, since brokers pass such requests on',
+  'new-consumer': 'was removed: leave it out',
+}
 
 /** Runs a command and returns its exit status. Errors are printed as one line to standard error. */
 export async function runCommand([name = '', ...words]: readonly string[], io: CommandIo): Promise<number> {
@@ -34,7 +39,7 @@ export async function runCommand([name = '', ...words]: readonly string[], io: C
   try {
     return await runLoadedCommand(name, command, words, io, resources)
   } catch (error) {
-    return reportFailure(name, command, error, io)
+    return reportCommandError(name, command, error, io)
   } finally {
     await Promise.all(resources.clients.map(client => client.close().catch(() => undefined)))
     await resources.tunnels?.close()
@@ -71,7 +76,9 @@ async function runLoadedCommand(
   const wordsToParse = parsesArguments ? words : []
   const parsed = parseArguments(wordsToParse, options, { ...removedOptions, ...command.removedOptions })
   const { given: optionValues } = parsed
+  // `--data` names another data directory, in which the command then finds the running app and the saved connections.
   const io = applyDataOption(processIo, optionValues, command)
+  // The guards reject writes that a saved connection does not allow.
   const guards = createCommandGuards(io)
   // Without an address, Brokerbench's own commands use the cluster of the running app.
   const usesLocalCluster = findsRunningApp(name, command) && !hasAddress(optionValues)
@@ -80,7 +87,7 @@ async function runLoadedCommand(
   // A server keeps running after a rejected write.
   if (command.isServer === true) return (await exitStatus) ?? 0
   // Like Kafka's tools, many commands print a failed write and then continue, or exit with 0. But a write to a read-only connection must
-  // end the command with an error. So this throws as soon as a write guard has rejected a write, even if the command is still running.
+  // end the command with an error. So this throws as soon as a guard has rejected a write, even if the command is still running.
   return (await Promise.race([guards.rejected, exitStatus])) ?? 0
 }
 
@@ -126,88 +133,3 @@ function createContext(
     },
   }
 }
-
-/**
- * A write guard rejects the writes that a saved connection does not allow, for example because it is read-only. `load` returns
- * the guard of a saved connection. The promise `rejected` fails as soon as any of the loaded guards has rejected a write.
- */
-function createCommandGuards(io: CommandIo) {
-  let reject: (error: unknown) => void = () => undefined
-  const rejected = new Promise<never>((_, fail) => {
-    reject = fail
-  })
-  // Prevents an unhandled rejection if nobody awaits the promise.
-  rejected.catch(() => undefined)
-  async function load(connectionName: string | undefined): Promise<WriteGuard> {
-    if (connectionName === undefined) return allowWrites
-    const { createSavedGuard } = await import('./connection/saved-guard.ts')
-    const guard = createSavedGuard(connectionName, io)
-    return {
-      ...guard,
-      admit(write) {
-        try {
-          return guard.admit(write)
-        } catch (error) {
-          reject(error)
-          throw error
-        }
-      },
-    }
-  }
-  return { load, rejected }
-}
-
-const removedOptions = {
-  zookeeper: 'was removed with ZooKeeper: use --bootstrap-server with the address of a broker, such as localhost:9092',
-  'broker-list': 'is now called --bootstrap-server',
-  'bootstrap-controller': 'is not supported: give --bootstrap-server, since brokers pass such requests on',
-  'new-consumer': 'was removed: leave it out',
-}
-
-/** Prints the error to standard error, and returns the exit status. */
-function reportFailure(name: string, command: Command, error: unknown, io: CommandIo): number {
-  const { errorPrefix: prefix = '', errorStatus = 1, usageStatus = 1 } = command
-  // The reader of the output has had enough, as with `| head`.
-  if (error instanceof OutputClosed) return 0
-  if (error instanceof UsageFailure) {
-    io.printError(`${error.message} (brokerbench ${name} --help)`)
-    return error.status ?? usageStatus
-  }
-  for (const line of formatError(name, prefix, error)) io.printError(line)
-  // Scripts parse the error output, so only a terminal gets this line.
-  const manualCommand = io.isTerminal ? findManualCommand(error) : undefined
-  if (manualCommand !== undefined) io.printError(`See: ${manualCommand}`)
-  if (!(error instanceof CommandFailure)) return errorStatus
-  for (const note of error.notes) io.printError(note)
-  return error.status ?? errorStatus
-}
-
-function formatError(commandName: string, prefix: string, error: unknown): string[] {
-  if (error instanceof KafkaClientError)
-    return [`${prefix}${oneLine(describeClientError(error))}`, ...permissionNotes(error.code, error.context)]
-  if (error instanceof CommandFailure || error instanceof FailureError) return [`${prefix}${oneLine(error.message)}`]
-  return [`${commandName}: internal error: ${oneLine(error instanceof Error ? error.message : String(error))}`]
-}
-
-/** Returns the command that opens the manual at this error, if the manual covers it. */
-function findManualCommand(error: unknown): string | undefined {
-  if (error instanceof FailureError) return formatFailureCommand(error.failure)
-  const isUnreachable = error instanceof ConnectFailure || (error instanceof KafkaClientError && unreachableCodes.has(error.code))
-  return isUnreachable ? formatFailureCommand({ code: 'UNREACHABLE' }) : undefined
-}
-
-/**
- * Returns the error message, adding the topic, group or broker if it is missing. The API name is omitted, since it would not help users.
- */
-function describeClientError({ code, detail, context }: KafkaClientError): string {
-  const { broker, group, partition, topic, transactionalId } = context
-  const topicOrPartition = topic === undefined || partition === undefined ? topic : `${topic}-${partition}`
-  const missingNames = [topicOrPartition, group, transactionalId].filter(name => name !== undefined && !detail.includes(name))
-  const lacksUnreachableBroker = unreachableCodes.has(code) && broker !== undefined && !detail.includes(broker)
-  if (missingNames.length === 0 && lacksUnreachableBroker) missingNames.push(broker)
-  return missingNames.length === 0 ? detail : `${detail} (${missingNames.join(', ')})`
-}
-
-const unreachableCodes = new Set(['CONNECTION_FAILED', 'NOT_KAFKA', 'TIMED_OUT', 'REQUEST_TIMED_OUT'])
-
-const oneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, ' ')

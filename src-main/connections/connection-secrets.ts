@@ -1,21 +1,14 @@
 // Reads and writes the passwords, tokens and private keys of a saved connection, which are kept in the secret store, apart from its
 // other settings. Also combines both into the TLS and SASL options of the Kafka client.
 import { z } from 'zod'
-import { KafkaClientError } from '../../broker-core/client/client-error.ts'
-import {
-  type ConnectionSecurity,
-  type ConnectionView,
-  defaultKerberosSettings,
-  type OauthMethod,
-  type OauthSettings,
-} from '../contract/views/app.ts'
+import type { ConnectionSecurity, ConnectionView } from '../contract/views/app.ts'
 import { tunnelSecretNames } from '../contract/views/tunnels.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
 import { tidyPem } from '../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import { isEncrypted } from '../../broker-core/kafka/env/node/certificates/private-key.ts'
 import { decryptPemKey } from './key-store.ts'
-import type { ClientSecurity, SaslSettings } from './authentication/credentials.ts'
-import type { OauthCredentials } from './authentication/token-endpoint.ts'
+import type { ClientSecurity } from './authentication/credentials.ts'
+import { combineSaslSettings } from './authentication/saved-sasl.ts'
 
 /** The secrets of one connection, stored as JSON in the secret store. */
 const storedSecrets = z.object({
@@ -39,28 +32,36 @@ const storedSecrets = z.object({
   socksPassword: z.string().nullable().default(null),
 })
 export type ConnectionSecrets = z.output<typeof storedSecrets>
+/** Changes to the secrets of a connection: a string sets a secret, null deletes it, and undefined leaves it unchanged. */
 export type SecretsPatch = { readonly [K in keyof ConnectionSecrets]?: string | null | undefined }
 
 export const noSecrets: ConnectionSecrets = storedSecrets.parse({})
 
-// A connection has up to four entries in the store: one each for Kafka Connect, the tunnel and OAuth, and one for all other secrets.
-// They are separate because older releases drop the secrets that they don't know when they save the main entry.
-const connectEntry = (connection: string): string => `${connection}/connect`
-const isForConnect = ([name]: readonly [string, unknown]): boolean => name.startsWith('connect')
-const tunnelEntry = (connection: string): string => `${connection}/route`
-const isForTunnel = ([name]: readonly [string, unknown]): boolean => tunnelSecretNames.some(it => it === name)
-const oauthEntry = (connection: string): string => `${connection}/oauth`
-const isForOauth = ([name]: readonly [string, unknown]): boolean => name === 'oauthSecret'
+/**
+ * A connection has up to four entries in the store, whose keys are its id with one of these suffixes. The entries are separate because
+ * older releases drop the secrets that they don't know when they save the main entry, which has no suffix.
+ */
+const entrySuffixes = ['', '/connect', '/route', '/oauth'] as const
+
+function chooseEntrySuffix(secretName: string): (typeof entrySuffixes)[number] {
+  if (secretName.startsWith('connect')) return '/connect'
+  if (tunnelSecretNames.some(it => it === secretName)) return '/route'
+  return secretName === 'oauthSecret' ? '/oauth' : ''
+}
 
 export function readSecrets(store: SecretStore, connection: string): ConnectionSecrets {
-  const read = (entry: string) => JSON.parse(store.read(entry) ?? '{}') as object
-  const parsed = storedSecrets.safeParse({
-    ...read(connection),
-    ...read(connectEntry(connection)),
-    ...read(tunnelEntry(connection)),
-    ...read(oauthEntry(connection)),
-  })
+  const entries = entrySuffixes.map(suffix => JSON.parse(store.read(`${connection}${suffix}`) ?? '{}') as object)
+  const parsed = storedSecrets.safeParse(entries.reduce((merged, entry) => ({ ...merged, ...entry }), {}))
   return parsed.success ? parsed.data : noSecrets
+}
+
+export function writeSecrets(store: SecretStore, connection: string, secrets: ConnectionSecrets): void {
+  for (const suffix of entrySuffixes) {
+    const secretsOfEntry = Object.entries(secrets).filter(([name]) => chooseEntrySuffix(name) === suffix)
+    const hasSecret = secretsOfEntry.some(([, value]) => value !== null)
+    // Writing undefined deletes the entry.
+    store.write(`${connection}${suffix}`, hasSecret ? JSON.stringify(Object.fromEntries(secretsOfEntry)) : undefined)
+  }
 }
 
 /**
@@ -76,25 +77,11 @@ export async function withDecryptedKey<S extends SecretsPatch & { readonly keyPa
   return { ...others, keyPem: await decryptPemKey(others.keyPem, keyPassword ?? null) }
 }
 
-/** Changes only the secrets that the patch names. A null value deletes that secret, and a null patch deletes all. */
+/** Applies a patch. A null patch deletes all secrets, and an undefined patch changes nothing. */
 export function mergeSecrets(before: ConnectionSecrets, patch: SecretsPatch | null | undefined): ConnectionSecrets {
   if (patch === null) return noSecrets
   const changedSecrets = Object.entries(patch ?? {}).filter(([, value]) => value !== undefined)
   return { ...before, ...(Object.fromEntries(changedSecrets) as Partial<ConnectionSecrets>) }
-}
-
-export function writeSecrets(store: SecretStore, connection: string, secrets: ConnectionSecrets): void {
-  // Writing undefined deletes an entry that has no secrets left.
-  const write = (entry: string, part: readonly (readonly [string, string | null])[]) =>
-    store.write(entry, part.every(([, value]) => value === null) ? undefined : JSON.stringify(Object.fromEntries(part)))
-  const all = Object.entries(secrets)
-  write(
-    connection,
-    all.filter(it => !isForConnect(it) && !isForTunnel(it) && !isForOauth(it)),
-  )
-  write(connectEntry(connection), all.filter(isForConnect))
-  write(tunnelEntry(connection), all.filter(isForTunnel))
-  write(oauthEntry(connection), all.filter(isForOauth))
 }
 
 /** Lists the names of the stored tunnel secrets. The UI contract calls the tunnel `route`. */
@@ -129,7 +116,7 @@ export function clientSecurity(security: ConnectionSecurity | null, secrets: Con
   const isSasl = security.protocol === 'sasl-plaintext' || security.protocol === 'sasl-tls'
   return {
     ...(isTls ? { tls: tlsOptions(security, secrets) } : {}),
-    ...(isSasl ? { sasl: toSaslSettings(security, secrets) } : {}),
+    ...(isSasl ? { sasl: combineSaslSettings(security, secrets) } : {}),
   }
 }
 
@@ -144,61 +131,3 @@ function tlsOptions(security: ConnectionSecurity, secrets: ConnectionSecrets): N
     ...(secrets.keyPem === null ? {} : { keyPem: tidyPem(secrets.keyPem) }),
   }
 }
-
-const defaultOauthSettings = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null } as const
-
-function toSaslSettings(security: ConnectionSecurity, secrets: ConnectionSecrets): SaslSettings {
-  const { username, aws } = security
-  const mechanism = security.mechanism ?? 'PLAIN'
-  const { password } = secrets
-  if (mechanism === 'GSSAPI') return { ...(security.kerberos ?? defaultKerberosSettings), mechanism }
-  if (mechanism === 'OAUTHBEARER') return toOauthCredentials(security, secrets)
-  if (mechanism === 'AWS_MSK_IAM') {
-    const settings = aws ?? { credentials: 'profile', profile: null, region: null }
-    if (settings.credentials !== 'keys')
-      return { ...settings, mechanism, accessKeyId: null, secretAccessKey: null, sessionToken: null }
-    if (username === null || password === null) throw createMissingCredentialsError('an access key and its secret')
-    return { ...settings, mechanism, accessKeyId: username, secretAccessKey: password, sessionToken: secrets.sessionToken }
-  }
-  if (username === null || password === null) throw createMissingCredentialsError('a user and a password')
-  return { mechanism, username, password }
-}
-
-/** What `oauthSecret` holds for each method that needs it, worded for an error message. */
-const requiredSecretByMethod: Readonly<Partial<Record<OauthMethod, string>>> = {
-  'client-assertion': 'a private key or an assertion',
-  'jwt-bearer': 'a private key or an assertion',
-  'refresh-token': 'a refresh token',
-  password: 'the password of the OAuth user',
-  'access-token': 'an access token',
-}
-
-function toOauthCredentials({ protocol, username, oauth }: ConnectionSecurity, secrets: ConnectionSecrets): OauthCredentials {
-  const settings: OauthSettings = oauth ?? defaultOauthSettings
-  const { method, tokenUrl, file } = settings
-  const { password, oauthSecret } = secrets
-  const usesClientCredentials = method === undefined && tokenUrl?.startsWith('http')
-  if (usesClientCredentials && (username === null || password === null))
-    throw createMissingCredentialsError('a client id and a client secret for the token endpoint')
-  const usesCloudAccount = method === 'az' || method === 'gcloud' || method === 'managed-identity'
-  if (usesCloudAccount && protocol !== 'sasl-tls')
-    throw new KafkaClientError(
-      'SASL_AUTHENTICATION_FAILED',
-      {},
-      'the token of a cloud account is only sent over TLS: use SASL_SSL',
-    )
-  const requiredSecret = method === undefined ? undefined : requiredSecretByMethod[method]
-  // The secret may also come from a file.
-  if (requiredSecret !== undefined && file === undefined && oauthSecret === null)
-    throw new KafkaClientError(
-      'SASL_AUTHENTICATION_FAILED',
-      {},
-      `the connection needs ${requiredSecret}: enter it in its settings`,
-    )
-  // A public client has no secret, even if one is still stored for the connection.
-  const clientSecret = username === null ? null : password
-  return { ...settings, mechanism: 'OAUTHBEARER', clientId: username, clientSecret, ...(requiredSecret ? { oauthSecret } : {}) }
-}
-
-const createMissingCredentialsError = (what: string): KafkaClientError =>
-  new KafkaClientError('SASL_AUTHENTICATION_FAILED', {}, `the connection needs ${what}: enter them in its settings`)

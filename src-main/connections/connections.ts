@@ -8,7 +8,6 @@ import { isDeepStrictEqual } from 'node:util'
 import { FailureError } from '../contract/failure.ts'
 import type { ConnectionView } from '../contract/views/app.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
-import type { ServiceAddresses } from '../settings/service-addresses.ts'
 import type { Settings } from '../settings/settings.ts'
 import type { ConnectionProfile } from '../settings/settings-files.ts'
 import { directoryEndpoint } from '../log-files/opened-directory.ts'
@@ -17,14 +16,14 @@ import { storedSecretsView, mergeSecrets, noSecrets, readSecrets, writeSecrets }
 import type { ConnectionSecrets, SecretsPatch } from './connection-secrets.ts'
 import { notFound, refused } from '../base/failures.ts'
 import { watched, type Watched } from '../base/scheduling/watch.ts'
+import { ConnectionProfileStore, type ProfileWithKind } from './connection-profiles.ts'
+import { type ConnectionServiceStore, createConnectionServiceStore } from './connection-services.ts'
 
 export const localConnection = 'local'
 /** The id of the connection that the command line opened. The ids of all other temporary connections start with it. */
 export const openedConnection = 'opened'
 const connectionsMax = 1_000
 
-/** A connection without `secretsKept`, which tells the UI which secrets are stored for it. */
-type BaseConnection = Omit<ConnectionView, 'secretsKept'>
 type ConnectionSettings = Omit<ConnectionProfile, 'id'> & Pick<ConnectionView, 'connect' | 'glue'>
 
 /** All connections that the UI can use: the local cluster, then those from the command line, then the saved ones. */
@@ -63,140 +62,119 @@ export interface ConnectionsOptions {
   readonly opened: OpenTarget | undefined
 }
 
+/** Has one abort signal per connection, for work that keeps changing its cluster, such as a copy. */
+class WriteSignals {
+  readonly #controllers = new Map<string, AbortController>()
+
+  get({ id }: ConnectionView): AbortSignal {
+    const controller = this.#controllers.get(id) ?? new AbortController()
+    // Any number of tasks may listen to the signal. Zero turns off Node's warning about too many listeners.
+    setMaxListeners(0, controller.signal)
+    this.#controllers.set(id, controller)
+    return controller.signal
+  }
+
+  abort({ id, name }: ConnectionView): void {
+    this.#controllers.get(id)?.abort(refused(`the connection ${name} has been removed or made read-only in the meantime`))
+    this.#controllers.delete(id)
+  }
+}
+
 export function openConnections(options: ConnectionsOptions): Connections {
-  const { store } = options
-  const services = createServiceAddressStore(options.settings)
-  const listSaved = () => options.settings.profiles().map(profile => ({ ...profile, kind: 'foreign' as const }))
-  let unsaved = createStartupConnections(options)
-  let practice: BaseConnection[] = []
-  const listAll = () => [...unsaved, ...listSaved(), ...practice].map(view => withStoredSettings(view, services, store))
-  const list = watched<readonly ConnectionView[]>(listAll())
-  const publish = () => list.set(listAll())
+  const { settings, store: secretStore } = options
+  const services = createConnectionServiceStore(settings, id => id.startsWith(openedConnection))
+  const profiles = new ConnectionProfileStore(settings, createStartupConnections(options))
+  const readAll = () => profiles.list().map(profile => toConnectionView(profile, services, secretStore))
+  // Others subscribe to `list`, so every change to one of the three stores ends with `publish`.
+  const list = watched<readonly ConnectionView[]>(readAll())
+  const publish = () => list.set(readAll())
   const get = (id: string) => {
     const view = list.value.find(candidate => candidate.id === id)
     if (view === undefined) throw notFound(`there is no connection ${JSON.stringify(id)}`)
     return view
   }
-  const getWritable = (id: string) => requireWritable(get(id))
-  const writeSignals = createWriteSignals()
+  const writeSignals = new WriteSignals()
   return {
     list,
     get,
-    writable: getWritable,
-    whileWritable: id => writeSignals.signal(getWritable(id)),
-    secrets: id => (list.value.some(view => view.id === id) ? readSecrets(store, id) : noSecrets),
+    writable: id => requireWritable(get(id)),
+    whileWritable: id => writeSignals.get(requireWritable(get(id))),
+    secrets: id => (list.value.some(view => view.id === id) ? readSecrets(secretStore, id) : noSecrets),
     add({ connect, glue, ...profile }, secrets, isKept = true) {
       if (list.value.length >= connectionsMax)
         throw refused(`there are already ${connectionsMax} connections, which is the limit`)
       const id = `${isKept ? '' : `${openedConnection}-`}${randomBytes(9).toString('base64url')}`
       const added = { ...profile, id, bootstrap: [...profile.bootstrap] }
       services.write(id, { connect, glue })
-      writeSecrets(store, id, mergeSecrets(noSecrets, secrets))
-      // Saved last, because other processes show the connection from then on.
-      if (isKept) options.settings.changeProfiles(profiles => [...profiles.filter(other => other.id !== id), added])
-      else unsaved = [...unsaved, { ...added, kind: 'foreign' }]
+      writeSecrets(secretStore, id, mergeSecrets(noSecrets, secrets))
+      // The profile is saved last, because other processes show the connection from then on.
+      if (isKept) profiles.addSaved(added)
+      else profiles.addUnsaved(added)
       publish()
       return get(id)
     },
     update(id, { connect, glue, ...patch }, secrets) {
       rejectImmutableChanges(get(id), patch)
       services.write(id, { connect, glue })
-      if (secrets !== undefined) writeSecrets(store, id, mergeSecrets(readSecrets(store, id), secrets))
-      const changes = Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== undefined))
-      unsaved = unsaved.map(candidate => (candidate.id === id ? { ...candidate, ...changes } : candidate))
-      updateSavedProfile(options.settings, id, changes)
+      if (secrets !== undefined) writeSecrets(secretStore, id, mergeSecrets(readSecrets(secretStore, id), secrets))
+      profiles.update(id, patch)
       publish()
-      const next = get(id)
-      if (next.readOnly) writeSignals.end(next)
-      return next
+      const updated = get(id)
+      if (updated.readOnly) writeSignals.abort(updated)
+      return updated
     },
     remove(id) {
       const view = get(id)
       if (view.kind === 'local' || view.kind === 'practice') throw refused(`the ${view.kind} cluster cannot be removed`)
-      unsaved = unsaved.filter(candidate => candidate.id !== id)
-      options.settings.changeProfiles(profiles => profiles.filter(profile => profile.id !== id))
+      profiles.remove(id)
       services.write(id, { connect: null, glue: null })
-      writeSecrets(store, id, noSecrets)
+      writeSecrets(secretStore, id, noSecrets)
       publish()
-      writeSignals.end(view)
+      writeSignals.abort(view)
     },
     refresh() {
-      for (const shared of [store, options.settings.connectAddresses, options.settings.glueAddresses]) shared.refresh?.()
-      return replaceList(list, listAll(), writeSignals)
+      for (const store of [secretStore, settings.connectAddresses, settings.glueAddresses]) store.refresh?.()
+      return replaceList(list, readAll(), writeSignals)
     },
     setPractice(address) {
-      practice = address === undefined ? [] : [{ ...practiceSettings, ...address }]
+      profiles.setPractice(address)
       publish()
     },
     localMoved(bootstrap) {
-      unsaved = unsaved.map(it => (it.id === localConnection ? { ...it, bootstrap: bootstrap.split(',') } : it))
+      profiles.updateUnsaved(localConnection, { bootstrap: bootstrap.split(',') })
       publish()
     },
   }
 }
 
-function updateSavedProfile(settings: ConnectionsOptions['settings'], id: string, changes: object): void {
-  if (settings.profiles().some(profile => profile.id === id))
-    settings.changeProfiles(profiles => profiles.map(profile => (profile.id === id ? { ...profile, ...changes } : profile)))
-}
-
-const practiceSettings = {
-  name: 'Practice cluster',
-  kind: 'practice',
-  readOnly: true,
-  colour: null,
-  security: null,
-  registry: null,
-} as const
-
-type Services = Pick<ConnectionView, 'connect' | 'glue'>
-
-/** The addresses of Kafka Connect and AWS Glue, which are stored apart from the connections. `write` skips undefined ones. */
-function createServiceAddressStore(settings: ConnectionsOptions['settings']) {
-  const connectAddresses = withMemoryForUnsaved(settings.connectAddresses)
-  const glueAddresses = withMemoryForUnsaved(settings.glueAddresses)
-  return {
-    read(id: string): Services {
-      const glue = glueAddresses.read(id)
-      return { connect: connectAddresses.read(id), ...(glue === null ? {} : { glue }) }
-    },
-    write(id: string, { connect, glue }: Services): void {
-      if (connect !== undefined) connectAddresses.write(id, connect)
-      if (glue !== undefined) glueAddresses.write(id, glue)
-    },
-  }
-}
-
-const withStoredSettings = (
-  view: BaseConnection,
-  services: ReturnType<typeof createServiceAddressStore>,
-  store: SecretStore,
-): ConnectionView => ({
-  ...view,
-  ...services.read(view.id),
-  secretsKept: storedSecretsView(store, readSecrets(store, view.id)),
+/** Adds the service addresses to a profile, and `secretsKept`, which tells the UI which secrets are stored. */
+const toConnectionView = (profile: ProfileWithKind, services: ConnectionServiceStore, store: SecretStore): ConnectionView => ({
+  ...profile,
+  ...services.read(profile.id),
+  secretsKept: storedSecretsView(store, readSecrets(store, profile.id)),
 })
 
 /** Replaces the list and aborts writes that are no longer allowed. Returns the ids of connections that were removed or must reconnect. */
-function replaceList(
-  list: Connections['list'],
-  next: readonly ConnectionView[],
-  writeSignals: ReturnType<typeof createWriteSignals>,
-): string[] {
+function replaceList(list: Connections['list'], next: readonly ConnectionView[], writeSignals: WriteSignals): string[] {
   const before = list.value
   if (isDeepStrictEqual(before, next)) return []
   list.set(next)
   const nextById = new Map(next.map(view => [view.id, view]))
   for (const view of before) {
     const isStillWritable = nextById.get(view.id)?.readOnly === false
-    if (!isStillWritable) writeSignals.end(view)
+    if (!isStillWritable) writeSignals.abort(view)
   }
-  const pickClientSettings = (view?: ConnectionView) =>
-    view && withoutNulls([view.bootstrap, view.route, view.security, view.registry, view.glue, view.secretsKept])
-  return before
-    .filter(view => !isDeepStrictEqual(pickClientSettings(view), pickClientSettings(nextById.get(view.id))))
-    .map(view => view.id)
+  return before.filter(view => isClientOutdated(view, nextById.get(view.id))).map(view => view.id)
 }
+
+function isClientOutdated(before: ConnectionView, after: ConnectionView | undefined): boolean {
+  const wasRemoved = after === undefined
+  return wasRemoved || !isDeepStrictEqual(pickClientSettings(before), pickClientSettings(after))
+}
+
+/** The settings from which a connection's clients are created. `route` is the tunnel. */
+const pickClientSettings = (view: ConnectionView): unknown =>
+  withoutNulls([view.bootstrap, view.route, view.security, view.registry, view.glue, view.secretsKept])
 
 /** A field that was saved as null may be missing when it is read back. That does not count as a change. */
 const withoutNulls = (value: unknown): unknown => JSON.parse(JSON.stringify(value, (_key, part: unknown) => part ?? undefined))
@@ -210,15 +188,6 @@ function rejectImmutableChanges({ kind }: ConnectionView, patch: Partial<Connect
   if (kind === 'directory' && patch.readOnly === false) throw refused('a log directory is always read-only')
 }
 
-/** Keeps the service addresses of temporary connections in memory only, because such an id may mean another cluster next time. */
-function withMemoryForUnsaved<Address>(saved: ServiceAddresses<Address>): ServiceAddresses<Address> {
-  const unsaved = new Map<string, Address | null>()
-  return {
-    read: id => (id.startsWith(openedConnection) ? (unsaved.get(id) ?? null) : saved.read(id)),
-    write: (id, address) => (id.startsWith(openedConnection) ? void unsaved.set(id, address) : saved.write(id, address)),
-  }
-}
-
 function requireWritable(view: ConnectionView): ConnectionView {
   if (!view.readOnly) return view
   throw new FailureError({
@@ -228,28 +197,10 @@ function requireWritable(view: ConnectionView): ConnectionView {
   })
 }
 
-/** One abort signal per connection, for work that keeps changing its cluster. */
-function createWriteSignals() {
-  const controllers = new Map<string, AbortController>()
-  return {
-    signal({ id }: ConnectionView): AbortSignal {
-      const controller = controllers.get(id) ?? new AbortController()
-      // Any number of tasks may listen to the signal. Zero turns off Node's warning about too many listeners.
-      setMaxListeners(0, controller.signal)
-      controllers.set(id, controller)
-      return controller.signal
-    },
-    end({ id, name }: ConnectionView): void {
-      controllers.get(id)?.abort(refused(`the connection ${name} has been removed or made read-only in the meantime`))
-      controllers.delete(id)
-    },
-  }
-}
-
 /** Returns the connections that exist from the start without being saved: the local cluster and the target of `brokerbench open`. */
-function createStartupConnections(options: ConnectionsOptions): BaseConnection[] {
+function createStartupConnections(options: ConnectionsOptions): ProfileWithKind[] {
   const { localBootstrap, localRegistry, opened } = options
-  const views: BaseConnection[] = []
+  const views: ProfileWithKind[] = []
   if (localBootstrap !== undefined)
     views.push({
       id: localConnection,

@@ -4,35 +4,24 @@ import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { parseAddressMapping } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { faultMaxMs, parseFaultTimeMs } from '../../../broker-core/traffic/faults/fault.ts'
 import type { RequestedTopic, ServeOptions } from '../../app/serve-options.ts'
-import { linkSyntax, parseLink } from '../../chaos/scenarios/link-field.ts'
-import { guarantees } from '../../chaos/scenarios/scenario.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
 import { parseListenerOptions } from '../../local-cluster/security/listener-options.ts'
 import { ownCommands, type OwnCommand } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
-import { withAlias, flag, parseArguments, texts as repeatableOption } from '../shell/options.ts'
-import { parseWholeNumber } from '../../shared/text/typed-number.ts'
+import { parseApplicationOptions } from './application-options.ts'
+import { invalidFlagValue, type ParsedFlags, parseProgramFlags } from './parsed-flags.ts'
 
 const portMax = 65_535
 const brokersMax = 9
-
-interface ParsedFlags {
-  readonly positionals: readonly string[]
-  readonly has: (name: string) => boolean
-  /** Returns every value of a flag, in order. */
-  readonly allValues: (name: string) => readonly string[]
-  /** Returns the last value of a flag, and throws if it is empty. */
-  readonly lastValue: (name: string) => string | undefined
-  readonly integer: (name: string, min: number, max: number) => number | undefined
-}
 
 /** The flags that configure the secured listener of a test cluster. */
 const listenerFlags = ['secure-protocol', 'secure-mechanism']
 
 export function parseServeOptions(args: readonly string[], command: OwnCommand = ownCommands.serve): ServeOptions {
-  const flags = parseFlags(args, command)
+  const flags = parseProgramFlags(args, command)
   if (flags.has('ephemeral') && flags.has('data'))
     throw new UsageFailure('--ephemeral and --data cannot be combined: an ephemeral cluster deletes its files')
+  // A test cluster is a new, temporary cluster. Only such a cluster can be set up with these flags.
   const testClusterFlag = ['topic', 'topic-config', 'from', ...listenerFlags].find(flags.has)
   const startsTestCluster = flags.has('ephemeral') && !flags.has('open')
   if (testClusterFlag !== undefined && !startsTestCluster)
@@ -55,17 +44,27 @@ export function parseServeOptions(args: readonly string[], command: OwnCommand =
   }
 }
 
+function parseOverrides(pairs: readonly string[]): Readonly<Record<string, string>> {
+  const entries = pairs.map(pair => {
+    const equalsIndex = pair.indexOf('=')
+    if (equalsIndex <= 0) throw invalidFlagValue('override', 'look like name=value', pair)
+    return [pair.slice(0, equalsIndex).trim(), pair.slice(equalsIndex + 1).trim()]
+  })
+  return Object.fromEntries(entries)
+}
+
+/** Returns undefined if no flag requests a secured listener. */
 function parseSecurity(flags: ParsedFlags): ServeOptions['security'] {
   const names = flags.allValues('secure-name')
   const invalidName = names.find(name => !isHostName(name))
-  if (invalidName !== undefined) throw invalidValue('secure-name', 'be a host name or an address', invalidName)
+  if (invalidName !== undefined) throw invalidFlagValue('secure-name', 'be a host name or an address', invalidName)
   const choosesListener = listenerFlags.some(flags.has)
   const isSecured = choosesListener || flags.has('secure') || names.length > 0
   if (!isSecured) return undefined
   if (!choosesListener) return { names }
   const listenerTexts = { protocol: flags.lastValue('secure-protocol'), mechanism: flags.lastValue('secure-mechanism') }
   const listener = parseListenerOptions(listenerTexts, (name, requirement, value) =>
-    invalidValue(`secure-${name}`, requirement, value),
+    invalidFlagValue(`secure-${name}`, requirement, value),
   )
   return { names, listener }
 }
@@ -78,15 +77,15 @@ const topicConfigSpec = /^(?<name>[^:]+):(?<key>[^=]+)=(?<value>.*)$/s
 function parseTopics(specs: readonly string[], configs: readonly string[]): RequestedTopic[] {
   const topics = specs.map(spec => {
     const { name, partitions, replicas } = topicSpec.exec(spec)?.groups ?? {}
-    if (name === undefined) throw invalidValue('topic', 'look like orders, orders:3 or orders:3:1', spec)
+    if (name === undefined) throw invalidFlagValue('topic', 'look like orders, orders:3 or orders:3:1', spec)
     const toCount = (text: string | undefined) => (text === undefined ? undefined : Number(text))
     return { name, partitions: toCount(partitions), replicationFactor: toCount(replicas), configs: {} as Record<string, string> }
   })
   for (const config of configs) {
     const { name, key, value = '' } = topicConfigSpec.exec(config)?.groups ?? {}
-    if (key === undefined) throw invalidValue('topic-config', 'look like orders:cleanup.policy=compact', config)
+    if (key === undefined) throw invalidFlagValue('topic-config', 'look like orders:cleanup.policy=compact', config)
     const topic = topics.find(it => it.name === name)
-    if (topic === undefined) throw invalidValue('topic-config', 'name a topic from --topic', config)
+    if (topic === undefined) throw invalidFlagValue('topic-config', 'name a topic from --topic', config)
     topic.configs[key] = value
   }
   return topics
@@ -95,7 +94,7 @@ function parseTopics(specs: readonly string[], configs: readonly string[]): Requ
 export type ProxyCommandOptions = ReturnType<typeof parseProxyOptions>
 
 export function parseProxyOptions(args: readonly string[]) {
-  const flags = parseFlags(args, ownCommands.proxy)
+  const flags = parseProgramFlags(args, ownCommands.proxy)
   const [to, connection, configFile] = ['to', 'connection', 'command-config'].map(flags.lastValue)
   if ((to ?? connection ?? configFile) === undefined)
     throw new UsageFailure('proxy needs --to HOST:PORT, or -c with a saved connection')
@@ -108,8 +107,17 @@ export function parseProxyOptions(args: readonly string[]) {
   return { to, connection, configFile, port, mappings, isReadOnly: flags.has('read-only') }
 }
 
+/** Calls `parse`, and reports its error as a mistake in the flag with this name. */
+function parseValue<T>(name: string, text: string, parse: (text: string) => T): T {
+  try {
+    return parse(text)
+  } catch (error) {
+    throw new UsageFailure(`--${name}: ${(error as Error).message}`)
+  }
+}
+
 export function parseExportOptions(args: readonly string[]) {
-  const flags = parseFlags(args, ownCommands.export, { positionalsMax: 1 })
+  const flags = parseProgramFlags(args, ownCommands.export, { positionalsMax: 1 })
   const [folder] = flags.positionals
   if (flags.lastValue('for') !== 'kafka' || !folder)
     throw new UsageFailure('write export --for kafka DIR, where DIR is a new or empty folder')
@@ -123,8 +131,10 @@ export function parseExportOptions(args: readonly string[]) {
 
 export type BrokerOptions = ReturnType<typeof parseNodeOptions>
 
-export const parseBrokerOptions = (args: readonly string[]) => parseNodeOptions('broker', parseFlags(args, ownCommands.broker))
+export const parseBrokerOptions = (args: readonly string[]) =>
+  parseNodeOptions('broker', parseProgramFlags(args, ownCommands.broker))
 
+/** The options that `broker` and `format` share. */
 function parseNodeOptions(command: string, flags: ParsedFlags) {
   const configFile = flags.lastValue('config')
   if (configFile === undefined) throw new UsageFailure(`${command} needs --config FILE`)
@@ -132,7 +142,7 @@ function parseNodeOptions(command: string, flags: ParsedFlags) {
 }
 
 export function parseFormatOptions(args: readonly string[]) {
-  const flags = parseFlags(args, ownCommands.format)
+  const flags = parseProgramFlags(args, ownCommands.format)
   const nodeSettings = parseNodeOptions('format', flags)
   if (flags.has('standalone') && flags.has('initial-controllers'))
     throw new UsageFailure('--standalone and --initial-controllers cannot be combined')
@@ -149,14 +159,21 @@ export function parseFormatOptions(args: readonly string[]) {
   }
 }
 
+function parseFeatureLevel(pair: string): [name: string, level: number] {
+  const { name, level } = /^(?<name>[a-z.]+)=(?<level>\d{1,5})$/.exec(pair.trim())?.groups ?? {}
+  if (name === undefined) throw invalidFlagValue('feature', 'look like name=level', pair)
+  return [name, Number(level)]
+}
+
 export type ScenarioOptions = ReturnType<typeof parseScenarioOptions>
 
 export function parseScenarioOptions(args: readonly string[]) {
   const exampleHint = 'as in: brokerbench scenario lost-response -- node app.js'
   const { scenarioArgs, command } = splitOffApplicationCommand(args)
-  const flags = parseFlags(scenarioArgs, ownCommands.scenario, { positionalsMax: Number.POSITIVE_INFINITY })
+  const flags = parseProgramFlags(scenarioArgs, ownCommands.scenario, { positionalsMax: Number.POSITIVE_INFINITY })
   const [file = '', extraArgument] = flags.positionals
   if (extraArgument !== undefined) throw new UsageFailure(`write -- between the scenario and the application, ${exampleHint}`)
+  // The scenario is run unless a flag selects another action.
   const action = (['list', 'print', 'check'] as const).find(flags.has) ?? ('run' as const)
   if (action !== 'list' && file === '') throw new UsageFailure(`scenario needs a file or a name from --list, ${exampleHint}`)
   if (action === 'run' && !command[0]) throw new UsageFailure(`scenario needs the command of your application, ${exampleHint}`)
@@ -172,84 +189,4 @@ function splitOffApplicationCommand(args: readonly string[]): Record<'scenarioAr
   const separatorIndex = args.indexOf('--')
   if (separatorIndex === -1) return { scenarioArgs: args, command: [] }
   return { scenarioArgs: args.slice(0, separatorIndex), command: args.slice(separatorIndex + 1) }
-}
-
-/** A valid topic name that does not start with an underscore. */
-const applicationTopicName = /^(?!_|\.{1,2}$)[\w.-]{1,249}$/
-
-/** The options that adapt a scenario to the user's application. */
-function parseApplicationOptions({ lastValue }: ParsedFlags) {
-  const guaranteeText = lastValue('guarantee')
-  const guarantee = guarantees.find(it => it === guaranteeText)
-  if (guarantee === undefined && guaranteeText !== undefined)
-    throw invalidValue('guarantee', `be ${guarantees.join(' or ')}`, guaranteeText)
-  // `--link` names the field by which an output record is matched with its input record, such as `value.id=value.orderId`.
-  const linkText = lastValue('link')
-  const link = linkText === undefined ? undefined : parseLink(linkText)
-  if (link === undefined && linkText !== undefined) throw invalidValue('link', `be ${linkSyntax}`, linkText)
-  const names = { input: lastValue('input'), output: lastValue('output'), group: lastValue('group') }
-  for (const option of ['input', 'output'] as const) {
-    const topic = names[option]
-    if (topic !== undefined && !applicationTopicName.test(topic))
-      throw invalidValue(option, 'be a topic name that does not start with an underscore', topic)
-  }
-  // Without these options, the built-in scenarios use `orders` as their input and `payments` as their output.
-  if ((names.input ?? 'orders') === (names.output ?? 'payments'))
-    throw new UsageFailure('--input and --output must be different topics')
-  const inputData = { recordsFile: lastValue('records'), subject: lastValue('schema'), registryUrl: lastValue('registry') }
-  if (inputData.registryUrl !== undefined && inputData.subject === undefined)
-    throw new UsageFailure('--registry needs --schema SUBJECT')
-  return { guarantee, link, names, input: inputData, commands: { reset: lastValue('reset'), result: lastValue('result') } }
-}
-
-/** Parses the flags of a table in `flags.mjs`. Unlike in Kafka's tools, any flag may be repeated, and the last value wins. */
-function parseFlags(args: readonly string[], command: OwnCommand, { positionalsMax = 0 } = {}): ParsedFlags {
-  // `unused` has flags that are accepted but usually have no effect. A flag without a `value` placeholder is a switch.
-  const options = Object.entries({ ...command.unused, ...command.flags }).map(([name, { value, help, letter }]) => {
-    const option = value === undefined ? flag(help) : repeatableOption(value, help)
-    return [name, letter === undefined ? option : withAlias<unknown>(letter, option)] as const
-  })
-  const { given, rest: positionals } = parseArguments(args, Object.fromEntries(options))
-  if (positionals.length > positionalsMax) throw new UsageFailure(`unknown argument ${positionals[positionalsMax]}`)
-  const allValues = (name: string): readonly string[] => (Array.isArray(given[name]) ? given[name] : [])
-  const has = (name: string): boolean => given[name] === true || allValues(name).length > 0
-  function lastValue(name: string): string | undefined {
-    if (allValues(name).at(-1) === '') throw new UsageFailure(`--${name} needs a value`)
-    return allValues(name).at(-1)
-  }
-  function integer(name: string, min: number, max: number): number | undefined {
-    const text = lastValue(name)
-    if (text === undefined) return undefined
-    const { value, ambiguity } = parseWholeNumber(text)
-    if (ambiguity !== undefined) throw new UsageFailure(`--${name}: ${ambiguity}`)
-    if (value !== undefined && value >= min && value <= max) return value
-    throw invalidValue(name, `be a whole number from ${min} to ${max}`, text)
-  }
-  return { positionals, allValues, has, lastValue, integer }
-}
-
-const invalidValue = (name: string, requirement: string, text: string) =>
-  new UsageFailure(`--${name} must ${requirement}, not ${JSON.stringify(text)}`)
-
-function parseValue<T>(name: string, text: string, parse: (text: string) => T): T {
-  try {
-    return parse(text)
-  } catch (error) {
-    throw new UsageFailure(`--${name}: ${(error as Error).message}`)
-  }
-}
-
-function parseOverrides(pairs: readonly string[]): Readonly<Record<string, string>> {
-  const entries = pairs.map(pair => {
-    const equalsIndex = pair.indexOf('=')
-    if (equalsIndex <= 0) throw invalidValue('override', 'look like name=value', pair)
-    return [pair.slice(0, equalsIndex).trim(), pair.slice(equalsIndex + 1).trim()]
-  })
-  return Object.fromEntries(entries)
-}
-
-function parseFeatureLevel(pair: string): [name: string, level: number] {
-  const { name, level } = /^(?<name>[a-z.]+)=(?<level>\d{1,5})$/.exec(pair.trim())?.groups ?? {}
-  if (name === undefined) throw invalidValue('feature', 'look like name=level', pair)
-  return [name, Number(level)]
 }

@@ -5,13 +5,10 @@
 // 2. `resolveOauth` reads those options. It and its helpers write their results into the draft, and add errors to `draft.problems`.
 // Example: Strimzi's `oauth.token.endpoint.uri` and `oauth.refresh.token` result in the mechanism OAUTHBEARER, `oauth.tokenUrl`,
 // and the method `refresh-token`. An undefined `oauth.method` means the default, which is client credentials.
-import { toFailure } from '../../base/failures.ts'
-import { type AssertionSettings, defaultAssertionSettings, type OauthMethod } from '../../contract/views/app.ts'
-import { eventHubsAuthority as findEntraHost, isGoogleKafkaHost } from '../authentication/cloud-hosts.ts'
-import { decryptPemKey } from '../key-store.ts'
+import type { OauthMethod } from '../../contract/views/app.ts'
 import { type ConnectionDraft, type SettingHandler, createSetter } from './connection-draft.ts'
-
-const assertionPrefix = 'sasl.oauthbearer.assertion.'
+import { isCloudHost, isEventHubsHost, resolveAzureImds, resolveCloudOauth } from './cloud-oauth.ts'
+import { assertionOptionPrefix, resolveOauthAssertion } from './oauth-assertion.ts'
 
 const optionNames = [
   // Strimzi reads these from JAAS options, system properties and environment variables.
@@ -20,10 +17,11 @@ const optionNames = [
     client.credentials.grant.type ssl.truststore.location ssl.truststore.password ssl.truststore.certificates`
     .split(/\s+/)
     .map(name => `oauth.${name}`),
+  // The Java client and librdkafka have these below `sasl.oauthbearer.assertion.`.
   ...`algorithm file private.key.file private.key.pem private.key.passphrase template.file jwt.template.file
     claim.iss claim.sub claim.aud claim.exp.seconds claim.nbf.seconds claim.jti.include`
     .split(/\s+/)
-    .map(name => `${assertionPrefix}${name}`),
+    .map(name => `${assertionOptionPrefix}${name}`),
   'sasl.oauthbearer.jwt.retriever.class',
   'sasl.oauthbearer.grant.type',
   'sasl.oauthbearer.metadata.authentication.type',
@@ -50,8 +48,6 @@ export const oauthSettings: Readonly<Record<string, SettingHandler>> = {
   'azure.tenant.id': storeOption('azure.profile.tenant.id'),
 }
 
-const standardCallbackClass = /(?:OAuthBearerLogin|JaasClientOauthLogin)CallbackHandler$/
-
 /** Decides where tokens come from. An application's OAuth settings for other services are ignored if Kafka uses another mechanism. */
 export async function resolveOauth(draft: ConnectionDraft): Promise<void> {
   const { security } = draft
@@ -62,9 +58,6 @@ export async function resolveOauth(draft: ConnectionDraft): Promise<void> {
   if (security.mechanism === 'OAUTHBEARER' || hasNoLogin) await resolveTokenSource(draft, brokerHost)
   checkCallbackHandler(draft)
 }
-
-/** `findEntraHost` returns the host that issues the tokens for a broker of Azure Event Hubs, and undefined for any other broker. */
-const isEventHubsHost = (host: string): boolean => findEntraHost(host) !== undefined
 
 const hasAzureOptions = ({ oauthOptions }: ConnectionDraft): boolean =>
   [...oauthOptions.keys()].some(name => name.startsWith('azure.'))
@@ -85,36 +78,12 @@ async function resolveTokenSource(draft: ConnectionDraft, host: string): Promise
   const { oauth, oauthOptions, problems } = draft
   resolveEndpoint(draft)
   resolveStrimziMethod(draft)
-  await resolveAssertion(draft)
+  // The Java client and librdkafka can sign in with an assertion, which is a signed JWT.
+  await resolveOauthAssertion(draft)
   problems.push(...findUnsupported(oauthOptions))
   resolveLibrdkafkaConfig(draft, host)
   const hasTokenSource = Boolean(oauth.tokenUrl) || oauth.method !== undefined
-  if (!hasTokenSource) resolveCloud(draft, host)
-}
-
-/** librdkafka passes `sasl.oauthbearer.config` either to Azure's instance metadata service or to a callback of the application. */
-function resolveLibrdkafkaConfig(draft: ConnectionDraft, host: string): void {
-  const { oauth, oauthOptions, problems } = draft
-  const metadataService = oauthOptions.get('sasl.oauthbearer.metadata.authentication.type') ?? ''
-  if (/azure_imds$/i.test(metadataService)) {
-    resolveAzureImds(draft)
-    return
-  }
-  // The application's callback cannot be run here. It is not needed if tokens come from an endpoint, or from the login to a cloud.
-  const canReplaceCallback = Boolean(oauth.tokenUrl) || isCloudHost(host)
-  if (oauthOptions.has('sasl.oauthbearer.config') && !canReplaceCallback)
-    problems.push(
-      'sasl.oauthbearer.config is meant for a callback of the application. Enter a command that prints a token instead.',
-    )
-}
-
-/** An application's own callback class cannot be run here, so it is a problem unless a cloud login replaces it. */
-function checkCallbackHandler(draft: ConnectionDraft): void {
-  const { oauth, callbackHandlerClass: handler, problems } = draft
-  if (handler === undefined || standardCallbackClass.test(handler)) return
-  const usesCloudCli = oauth.method === 'az' || oauth.method === 'gcloud'
-  const usesAzureEndpoint = hasAzureOptions(draft) && Boolean(oauth.tokenUrl)
-  if (!usesCloudCli && !usesAzureEndpoint) problems.push(`The class ${handler} is not supported.`)
+  if (!hasTokenSource) resolveCloudOauth(draft, host)
 }
 
 /** Copies the token endpoint, the client's credentials and the trusted certificates from the options to their fields. */
@@ -157,58 +126,6 @@ function resolveStrimziMethod({ oauth, secrets, oauthOptions: options }: Connect
   if (method === 'password') oauth.user = options.get('oauth.password.grant.username')
 }
 
-const findGrantType = (options: ReadonlyMap<string, string>): string =>
-  options.get('sasl.oauthbearer.grant.type') ?? options.get('sasl.oauthbearer.jwt.retriever.class') ?? ''
-
-/**
- * An assertion is a signed JWT that the client exchanges for a token. It is read from a file, or created with a private key. As
- * in Kafka, an assertion file takes precedence over a private key, and both over a client secret.
- */
-async function resolveAssertion({ oauth, secrets, oauthOptions: options, problems }: ConnectionDraft): Promise<void> {
-  const getOption = (name: string) => options.get(`${assertionPrefix}${name}`)
-  const file = getOption('file') ?? getOption('private.key.file')
-  const keyPem = getOption('private.key.pem')
-  const passphrase = getOption('private.key.passphrase')
-  const isJwtBearerGrant = /jwt.?bearer/i.test(findGrantType(options))
-  if (file === undefined && keyPem === undefined) {
-    if (isJwtBearerGrant)
-      problems.push(`The jwt-bearer grant needs ${assertionPrefix}private.key.file or ${assertionPrefix}file.`)
-    return
-  }
-  oauth.method = isJwtBearerGrant ? 'jwt-bearer' : 'client-assertion'
-  oauth.file = file
-  oauth.assertion = readAssertionSettings(getOption, problems)
-  try {
-    // Without a file, the secret is the private key itself. With a file, it is the passphrase of the private key, if there is one.
-    const secret = file === undefined ? await decryptPemKey(keyPem ?? '', passphrase ?? null) : passphrase
-    if (secret !== undefined) secrets.oauthSecret = secret
-  } catch (error) {
-    problems.push(`${assertionPrefix}private.key.pem cannot be read: ${toFailure(error).message}.`)
-  }
-}
-
-function readAssertionSettings(getOption: (name: string) => string | undefined, problems: string[]): AssertionSettings {
-  const readSeconds = (name: string, fallback: number): number => {
-    const value = getOption(name) ?? String(fallback)
-    if (/^\d{1,10}$/.test(value)) return Number(value)
-    problems.push(`${assertionPrefix}${name} must be a number of seconds, not ${value}.`)
-    return fallback
-  }
-  const algorithm = getOption('algorithm')?.toUpperCase() ?? 'RS256'
-  if (algorithm !== 'RS256' && algorithm !== 'ES256')
-    problems.push(`${assertionPrefix}algorithm must be RS256 or ES256, not ${algorithm}.`)
-  return {
-    algorithm: algorithm === 'ES256' ? algorithm : 'RS256',
-    issuer: getOption('claim.iss') ?? null,
-    subject: getOption('claim.sub') ?? null,
-    audience: getOption('claim.aud') ?? null,
-    lifetimeSeconds: readSeconds('claim.exp.seconds', defaultAssertionSettings.lifetimeSeconds),
-    notBeforeSeconds: readSeconds('claim.nbf.seconds', defaultAssertionSettings.notBeforeSeconds),
-    includesId: getOption('claim.jti.include')?.toLowerCase() === 'true',
-    templateFile: getOption('template.file') ?? getOption('jwt.template.file') ?? null,
-  }
-}
-
 /** Options that select an implementation or a grant, each with the values that are supported. */
 const supportedValues: Readonly<Record<string, RegExp>> = {
   'sasl.oauthbearer.jwt.retriever.class': /\.(Default|ClientCredentials|JwtBearer|File)JwtRetriever$/,
@@ -223,74 +140,29 @@ const findUnsupported = (options: ReadonlyMap<string, string>): string[] =>
     .filter(([name, value]) => Object.hasOwn(supportedValues, name) && supportedValues[name]?.test(value) === false)
     .map(([name, value]) => `${name}=${value} is not supported. Enter a command that prints a token instead.`)
 
-const isCloudHost = (host: string): boolean => isGoogleKafkaHost(host) || isEventHubsHost(host)
-
-/** Azure's instance metadata service (IMDS). */
-const imdsUrl = 'http://169.254.169.254/metadata/identity/oauth2/token'
-
-/** librdkafka takes the parameters of the request from `query=…` in `sasl.oauthbearer.config`. */
-function resolveAzureImds({ oauth, oauthOptions: options, problems }: ConnectionDraft): void {
-  const config = options.get('sasl.oauthbearer.config') ?? ''
-  const query = /(?:^|,)\s*query=(?<query>[^,]+)/.exec(config)?.groups?.['query']?.trim()
-  if (query === undefined && !oauth.tokenUrl)
-    problems.push('azure_imds needs sasl.oauthbearer.config=query=… with the api-version and the resource.')
-  const url = oauth.tokenUrl ?? imdsUrl
-  oauth.method = 'managed-identity'
-  const separator = url.includes('?') ? '&' : '?'
-  oauth.tokenUrl = query === undefined ? url : `${url}${separator}${query}`
-}
-
-/**
- * Detects Google Cloud and Azure by the broker's domain, or else by the callback class. The domain matters because applications
- * often use a callback class of their own for these clouds.
- */
-function resolveCloud(draft: ConnectionDraft, host: string): void {
-  const { security, oauth, callbackHandlerClass: handler = '' } = draft
-  if (security.mechanism !== 'OAUTHBEARER') return
-  const isGoogle = isGoogleKafkaHost(host) || handler.endsWith('.GcpLoginCallbackHandler')
-  if (isGoogle) oauth.method = 'gcloud'
-  else if (isEventHubsHost(host) || azureCallbackClass.test(handler)) resolveAzure(draft, host)
-}
-
-const azureCallbackClass = /\.(AzureEntraLogin|KafkaOAuth2Authenticate)CallbackHandler$/
-
-/** Prefers a client secret to a managed identity, and falls back on the Azure CLI. */
-function resolveAzure(draft: ConnectionDraft, host: string): void {
-  const { oauthOptions: options } = draft
-  const secret = options.get('azure.credential.client.secret')
-  const enablesManagedIdentity = options.get('azure.credential.managed.identity.enabled')?.toLowerCase() === 'true'
-  if (secret !== undefined) applyAzureSecret(draft, host, secret)
-  else if (enablesManagedIdentity && isEventHubsHost(host)) applyManagedIdentity(draft, host)
-  else applyAzureCli(draft)
-}
-
-function applyAzureSecret(
-  { security, secrets, oauth, oauthOptions, problems }: ConnectionDraft,
-  host: string,
-  secret: string,
-): void {
-  const clientId = oauthOptions.get('azure.credential.client.id')
-  const tenant = oauthOptions.get('azure.profile.tenant.id')
-  const authority = findEntraHost(host)
-  if (clientId === undefined || tenant === undefined || authority === undefined) {
-    problems.push('An Azure client secret also needs the client id, the tenant id and the address of the Event Hubs namespace.')
+/** librdkafka passes `sasl.oauthbearer.config` either to Azure's instance metadata service or to a callback of the application. */
+function resolveLibrdkafkaConfig(draft: ConnectionDraft, host: string): void {
+  const { oauth, oauthOptions, problems } = draft
+  const metadataService = oauthOptions.get('sasl.oauthbearer.metadata.authentication.type') ?? ''
+  if (/azure_imds$/i.test(metadataService)) {
+    resolveAzureImds(draft)
     return
   }
-  security.username = clientId
-  secrets.password = secret
-  oauth.tokenUrl = `https://${authority}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`
-  oauth.scope = `https://${host}/.default`
+  // The application's callback cannot be run here. It is not needed if tokens come from an endpoint, or from the login to a cloud.
+  const canReplaceCallback = Boolean(oauth.tokenUrl) || isCloudHost(host)
+  if (oauthOptions.has('sasl.oauthbearer.config') && !canReplaceCallback)
+    problems.push(
+      'sasl.oauthbearer.config is meant for a callback of the application. Enter a command that prints a token instead.',
+    )
 }
 
-function applyManagedIdentity({ oauth, oauthOptions }: ConnectionDraft, host: string): void {
-  const clientId = oauthOptions.get('azure.credential.client.id')
-  const query = { 'api-version': '2018-02-01', resource: `https://${host}`, ...(clientId ? { client_id: clientId } : {}) }
-  oauth.method = 'managed-identity'
-  oauth.tokenUrl = `${imdsUrl}?${new URLSearchParams(query)}`
-}
+const standardCallbackClass = /(?:OAuthBearerLogin|JaasClientOauthLogin)CallbackHandler$/
 
-function applyAzureCli({ oauth, oauthOptions, problems }: ConnectionDraft): void {
-  oauth.method = 'az'
-  if (oauthOptions.has('azure.credential.client.certificate.path'))
-    problems.push('The client certificate is not used directly: pass it to “az login”, and get the token from the Azure CLI.')
+/** An application's own callback class cannot be run here, so it is a problem unless a cloud login replaces it. */
+function checkCallbackHandler(draft: ConnectionDraft): void {
+  const { oauth, callbackHandlerClass: handler, problems } = draft
+  if (handler === undefined || standardCallbackClass.test(handler)) return
+  const usesCloudCli = oauth.method === 'az' || oauth.method === 'gcloud'
+  const usesAzureEndpoint = hasAzureOptions(draft) && Boolean(oauth.tokenUrl)
+  if (!usesCloudCli && !usesAzureEndpoint) problems.push(`The class ${handler} is not supported.`)
 }

@@ -3,23 +3,21 @@
 // The property names of JSON objects can be private too: in `{"visits": {"ada": 3}}`, `visits` is a field name, but `ada` is data. So the
 // command also lists those names. `--confirm-names` saves the field names in the file, and any other name is then replaced.
 import { writeFileSync } from 'node:fs'
-import { leftOutText } from '../../../shared/wording/copy-text.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { Masking } from '../../../contract/masking.ts'
-import { formatSafeValues, howToMaskInCli, labelNameGroups, safeValuesCaution } from '../../../shared/wording/mask-report.ts'
 import { formatRulesFile } from '../../../shared/wording/rules-file.ts'
-import { formatCount, plural } from '../../../shared/text/numbers.ts'
-import type { MaskPreview, MaskProposal, NameGroup, SafeValues } from '../../../contract/views/masking.ts'
+import { plural } from '../../../shared/text/numbers.ts'
+import type { MaskPreview, NameGroup } from '../../../contract/views/masking.ts'
 import type { MaskSource } from '../../../transfer/masking/open-masker.ts'
 import { previewMasking, proposeMasking } from '../../../transfer/masking/preview-masking.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { findSourceRegistry } from '../../connection/command-registry.ts'
-import { row as formatRow, widthOf } from '../../shell/columns.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
 import { readMaskingOptions, maskOptions, proposedRules, readMaskingSecret } from './mask-options.ts'
+import { formatMaskPreview, formatMaskProposal } from './mask-lines.ts'
 
 const options = {
   topic: text('TOPIC', 'the topic to sample; can also be given without --topic'),
@@ -32,7 +30,6 @@ const options = {
 type Context = CommandContext<typeof options>
 
 const previewedRecords = 3
-const cellCharactersMax = 40
 
 export const mask = command({
   summary: 'Lists the fields of a topic and which look private. With rules, shows records before and after. Changes no record.',
@@ -65,14 +62,14 @@ function toCommandFailure({ failure: { message, hint } }: FailureError): Command
 
 async function propose(context: Context, source: MaskSource, topic: string): Promise<void> {
   const proposal = await proposeMasking(source, { name: topic })
-  await printJsonOrLines(context, proposal, formatProposal(proposal))
+  await printJsonOrLines(context, proposal, formatMaskProposal(proposal))
   saveRulesFile(context, { rules: proposedRules(topic, proposal) })
 }
 
 async function preview(context: Context, source: MaskSource, topic: string, masking: Masking): Promise<void> {
   const request = { topic, masking, otherTopics: [], records: previewedRecords }
   const maskPreview = await previewMasking(source, request, () => readMaskingSecret(context.io))
-  await printJsonOrLines(context, maskPreview, formatPreview(maskPreview))
+  await printJsonOrLines(context, maskPreview, formatMaskPreview(maskPreview))
   assertRequiredFieldsExist(masking, maskPreview)
   const confirmsNames = context.given['confirm-names']
   saveRulesFile(context, confirmsNames ? confirmNames(topic, masking, maskPreview.names) : masking)
@@ -81,16 +78,27 @@ async function preview(context: Context, source: MaskSource, topic: string, mask
 
 /** A rule that matches nothing is probably a typo, which would leave a private field unmasked. */
 function assertRequiredFieldsExist(masking: Masking, { unmatched: unmatchedFields }: MaskPreview): void {
+  // `rules` name the fields to mask, and `keep` the fields to leave unchanged.
   const requiredRules = [...masking.rules, ...(masking.keep ?? [])].filter(rule => !rule.isOptional)
   const missingFields = unmatchedFields.filter(field => requiredRules.some(rule => rule.field === field))
   if (missingFields.length > 0) throw new CommandFailure(`no sampled record has the field ${missingFields.join(', ')}`)
 }
 
-/**
- * Masking guesses what each property name is, and groups the names by that guess: a `field` name, `data`, `doubtful`, or `unconfirmed`
- * (replaced only because the user has not confirmed it).
- */
+/** Masking guesses whether each property name is a field name or data, and groups the names by that guess, which is their `kind`. */
 const mayBeFieldNames = (group: NameGroup): boolean => group.kind !== 'data'
+
+/** Adds the names that look like field names to those that are already confirmed. */
+function confirmNames(topic: string, masking: Masking, nameGroups: readonly NameGroup[]): Masking {
+  if (masking.version === 1) throw new CommandFailure('a rules file of version 1 cannot have names: give it "version": 2 first')
+  const { names: namesByTopic = [] } = masking
+  const newNames = new Set(nameGroups.filter(mayBeFieldNames).flatMap(it => it.names))
+  // `keep` has the confirmed names of a topic, which masking leaves unchanged.
+  const confirmedNames = namesByTopic.flatMap(it => (it.topic === topic ? it.keep : []))
+  return {
+    ...masking,
+    names: [...namesByTopic.filter(it => it.topic !== topic), { topic, keep: [...confirmedNames, ...newNames] }],
+  }
+}
 
 function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[]): void {
   if (given['confirm-names']) {
@@ -101,25 +109,13 @@ function adviseOnNames({ given, io }: Context, nameGroups: readonly NameGroup[])
     io.printError('To confirm the names, add --confirm-names --out FILE, and correct the list in that file.')
 }
 
-/** Adds the names that look like field names to those that are already confirmed. */
-function confirmNames(topic: string, masking: Masking, nameGroups: readonly NameGroup[]): Masking {
-  if (masking.version === 1) throw new CommandFailure('a rules file of version 1 cannot have names: give it "version": 2 first')
-  const { names: namesByTopic = [] } = masking
-  const newNames = new Set(nameGroups.filter(mayBeFieldNames).flatMap(it => it.names))
-  const confirmedNames = namesByTopic.flatMap(it => (it.topic === topic ? it.keep : []))
-  return {
-    ...masking,
-    names: [...namesByTopic.filter(it => it.topic !== topic), { topic, keep: [...confirmedNames, ...newNames] }],
-  }
-}
-
 const printJsonOrLines = ({ given, io }: Context, result: unknown, lines: readonly string[]) =>
   io.write(`${given.json ? JSON.stringify(result) : lines.map(withoutControls).join('\n')}\n`)
 
 function saveRulesFile({ given: { out }, io }: Context, masking: Masking): void {
   if (out === undefined) return
   const ruleCount = masking.rules.length + (masking.keep?.length ?? 0)
-  // Without any rule, `anonymize` still masks every field, and `proposed` masks those that look private.
+  // Two settings need no rules: `anonymize` masks every field, and `proposed` masks the fields that look private.
   const masksNothing = ruleCount === 0 && !masking.anonymize && !masking.proposed
   if (masksNothing) throw new CommandFailure(`no field looks private, so ${out} was not written`)
   try {
@@ -132,72 +128,4 @@ function saveRulesFile({ given: { out }, io }: Context, masking: Masking): void 
   io.printError(
     `Wrote ${plural(ruleCount, 'rule')}${nameCount === undefined ? '' : ` and ${plural(nameCount, 'confirmed name')}`} to ${out}.`,
   )
-}
-
-function formatTable(rows: readonly (readonly string[])[]): string[] {
-  const cells = rows.map(it => it.map(withoutControls))
-  const readColumn = (column: number) => cells.map(it => it[column] ?? '')
-  const headings = cells[0] ?? []
-  const gapWidth = 1
-  const widthMin = 0
-  const widths = headings.map((_, column) => gapWidth + widthOf(readColumn(column), widthMin))
-  return cells.map(it => formatRow(it, widths).trimEnd())
-}
-
-const truncateCell = (value: string): string =>
-  value.length > cellCharactersMax ? `${value.slice(0, cellCharactersMax - 1)}…` : value
-
-function formatNameLines(heading: string, nameGroups: readonly NameGroup[]): string[] {
-  const lines = labelNameGroups(nameGroups).flatMap(section => [`  ${section.label}:`, ...section.groups.map(formatNameGroup)])
-  return nameGroups.length === 0 ? lines : [heading, ...lines]
-}
-
-function formatNameGroup({ object, names, hasMore }: NameGroup): string {
-  const prefix = object === null ? '' : `${object}: `
-  return `    ${prefix}${names.join(', ')}${hasMore ? ', …' : ''}`
-}
-
-/** Safe values are those that seem harmless enough to stay unmasked when everything else is anonymized. */
-const formatSafeValueLines = (heading: string, safeValues: readonly SafeValues[]): string[] =>
-  safeValues.length === 0 ? [] : [heading, ...formatSafeValues(safeValues).map(line => `  ${line}`)]
-
-/** Matches a text in which the same separator occurs twice, as in a row of CSV. */
-const delimitedText = /(?<separator>[,;\t|])\S.*\k<separator>/
-
-function formatProposal({ records, fields, names, safeValues, unread: unreadable }: MaskProposal): string[] {
-  const isValueDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
-  const rows = fields.map(({ field, examples, as: kind, privateBecause }) => [
-    field,
-    truncateCell(examples[0] ?? ''),
-    privateBecause === null ? '' : kind,
-    privateBecause ?? '',
-  ])
-  return [
-    ...(rows.length === 0 ? [] : formatTable([['FIELD', 'EXAMPLE', 'KIND', 'LOOKS PRIVATE BECAUSE'], ...rows])),
-    `Sampled the newest ${plural(records, 'record')}.`,
-    ...formatSafeValueLines('With --anonymize, --keep-safe would guess that these values are safe to keep:', safeValues),
-    ...(isValueDelimited ? ['With --anonymize, this command lists the columns or segments of the value, and what to keep.'] : []),
-    ...formatNameLines('Names, with --anonymize:', names),
-    ...unreadable.map(it => `${formatCount(it.records)} could not be read because ${it.reason}.`),
-  ]
-}
-
-function formatPreview({ records, sampled, names, safeValues, leftOut, warnings, looksPrivate }: MaskPreview): string[] {
-  const rows = records.flatMap(({ partition, offset, fields }) =>
-    fields.map(({ field, before, after }, fieldIndex) => [
-      fieldIndex === 0 ? `${partition}:${offset}` : '',
-      field,
-      truncateCell(before),
-      after === null ? '(stays)' : truncateCell(after),
-    ]),
-  )
-  return [
-    ...(rows.length === 0 ? [] : formatTable([['RECORD', 'FIELD', 'BEFORE', 'AFTER'], ...rows])),
-    `Sampled the newest ${plural(sampled, 'record')}.`,
-    ...formatNameLines('Names:', names),
-    ...formatSafeValueLines(`${safeValuesCaution}. Records outside the sample may add others. ${howToMaskInCli}`, safeValues),
-    ...leftOut.map(leftOutText),
-    ...looksPrivate.map(it => `${it.field} would be kept, but looks private because ${it.reason}.`),
-    ...warnings,
-  ]
 }

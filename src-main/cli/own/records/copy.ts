@@ -4,12 +4,9 @@ import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { topicName } from '../../../contract/calls/common.ts'
 import { FailureError, type FailureReason } from '../../../contract/failure.ts'
-import { describeMissingRecords } from '../../../shared/wording/copy-text.ts'
-import { formatMasking } from '../../../shared/wording/mask-report.ts'
-import { formatCount, formatDuration, plural } from '../../../shared/text/numbers.ts'
-import type { CopyPosition, CopyPreview, CopyProgress } from '../../../contract/views/copy.ts'
+import { plural } from '../../../shared/text/numbers.ts'
+import type { CopyProgress } from '../../../contract/views/copy.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { copyRecords } from '../../../transfer/copy/copy-records.ts'
 import type { CopyContext, CopyRequest } from '../../../transfer/copy/copy-context.ts'
@@ -18,65 +15,42 @@ import { previewCopy } from '../../../transfer/copy/preview-copy.ts'
 import { damagedReason } from '../../../transfer/copy/check-records.ts'
 import { findSourceRegistry } from '../../connection/command-registry.ts'
 import { describeLocalTarget } from '../../connection/default-folder.ts'
-import {
-  announceSafeValues,
-  readMaskingOptions,
-  maskOptions,
-  readMaskingSecret,
-  suggestKeepSafe,
-} from '../masking/mask-options.ts'
+import { announceSafeValues, readMaskingSecret } from '../masking/mask-options.ts'
 import { withoutControls } from '../../../shared/text/shell-text.ts'
-import { command, type CommandContext } from '../../shell/command.ts'
-import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { flag, text } from '../../shell/options.ts'
-import { commandDecoders, schemaOptions } from './command-decoding.ts'
+import { command } from '../../shell/command.ts'
+import { CommandFailure } from '../../shell/failure.ts'
+import { commandDecoders } from './command-decoding.ts'
 import { maskedFileVersion, plainFileVersion, readResumeFile, type ResumeFile, writeResumeFile } from './resume-file.ts'
-import { parseRate, parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
-import { findTargetCluster, findTargetRegistry, requireExplicitSource, targetOptions } from './target-options.ts'
+import { parseSelection, selectDecoding } from './selection-options.ts'
+import { findTargetCluster, findTargetRegistry } from './target-options.ts'
+import { type CopyCommandContext, copyCommandOptions, formatIdentifyingOptions, parseCopyRequest } from './copy-options.ts'
+import { createCopyProgressPrinter, printCopyPreview, printCopyResult } from './copy-output.ts'
 
-const { topic: topicOption, ...rangeOptions } = selectionOptions
+/** The position that a resume file has once its copy is complete. */
+const completePosition = null
 
-/** A copy can only be resumed if these options are unchanged. Resume files store them in this order. */
-const identifyingOptions = {
-  topic: topicOption,
-  'to-topic': text('TOPIC', 'the target topic; default: the same name in the target cluster'),
-  ...rangeOptions,
-  ...maskOptions,
-  'by-key': flag('partition by key instead of keeping the source partition'),
-  'new-times': flag('use the current time instead of the source timestamps'),
-  'no-schemas': flag('copy schema ids unchanged, without registering schemas'),
-}
-
-const options = {
-  ...identifyingOptions,
-  ...targetOptions,
-  ...schemaOptions,
-  create: flag("create the target topic with the source's settings if it is missing"),
-  'skip-refused': flag('skip and count records that the target would reject'),
-  rate: text('RATE', 'the limit per second: a number of records, or a size such as 10MB'),
-  'dry-run': flag('read everything and report what would happen, without writing'),
-  resume: text('FILE', 'save the progress in this file, and resume from it if it exists'),
-}
-
-type Context = CommandContext<typeof options>
+/** Everything in a resume file that stays the same while the copy proceeds. */
+type ResumeFields = Omit<ResumeFile, 'position'>
 
 /** Creates an error with the command's default exit status. Each hint is printed on a line of its own after the message. */
 const createFailure = (message: string, hints: readonly string[]) => new CommandFailure(message, undefined, hints)
 
 export const copy = command({
   summary: 'Copies records with their headers, timestamps and schemas to a topic in any cluster.',
-  options,
+  options: copyCommandOptions,
   examples: [
     'orders --from -15m --to-topic orders-again --create',
     'orders -c staging --to-connection local --create --mask value.name',
   ],
   async run(context) {
+    // `given` has the values of the command-line options.
     const { given, io } = context
     const startedMs = Date.now()
     const request = parseCopyRequest(context, startedMs)
     const optionsText = formatIdentifyingOptions(context, request)
     const resumeFile = given.resume === undefined ? undefined : readResumeFile(given.resume, optionsText, io)
-    if (resumeFile?.position === null) return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
+    if (resumeFile?.position === completePosition)
+      return io.printError(`Nothing to do: ${given.resume} says that this copy is complete.`)
     // A resumed copy resolves relative times, such as `-15m`, as its first run did.
     const nowMs = resumeFile?.nowMs ?? startedMs
     const remainingRequest =
@@ -84,62 +58,35 @@ export const copy = command({
         ? request
         : { ...request, filter: parseSelection(given, { nowMs }).filter, ...resumeFile.times, continueFrom: resumeFile.position }
     const copyContext = await createCopyContext(context, remainingRequest)
-    if (given['dry-run']) {
-      const readsAllRecords = true
-      return await printPreview(context, await previewCopy(copyContext, readsAllRecords), request)
-    }
+    if (given['dry-run']) return await runDryRun(context, copyContext)
     // Prints the values that `--keep-safe` leaves unmasked, while the user can still stop the command.
     announceSafeValues(io, copyContext.masker?.summarize().reports ?? [])
-    const resumeFields: Omit<ResumeFile, 'position'> = {
-      version: request.masking === undefined ? plainFileVersion : maskedFileVersion,
-      choice: optionsText,
-      times: { start: remainingRequest.start, untilMs: remainingRequest.untilMs },
-      // A query can contain relative times too.
-      ...(given.query === undefined ? {} : { nowMs }),
-    }
-    return await runCopy(context, copyContext, resumeFields)
+    return await runCopy(context, copyContext, createResumeFields(context, remainingRequest, optionsText, nowMs))
   },
 })
 
-function parseCopyRequest(context: Context, nowMs: number): CopyRequest {
-  const { given } = context
-  const adviceIfSeveralTopics = ', and the target with --to-topic'
-  const topic = parseTopic(context, adviceIfSeveralTopics)
-  if (given['to-topic'] === undefined && findTargetCluster(given) === undefined)
-    throw new UsageFailure('name the target with --to-topic, --to-bootstrap-server or --to-connection')
-  requireExplicitSource(context)
-  const to = { topic: given['to-topic'] ?? topic }
-  if (!topicName.safeParse(to.topic).success) throw new UsageFailure(`${JSON.stringify(to.topic)} is not a valid topic name`)
-  const { recordsPerSecond, bytesPerSecond } = parseRate(given.rate, 'records')
+function createResumeFields(
+  { given }: CopyCommandContext,
+  request: CopyRequest,
+  optionsText: string,
+  nowMs: number,
+): ResumeFields {
   return {
-    topic,
-    to,
-    ...parseSelection(given, { nowMs }),
-    keepPartition: !given['by-key'],
-    keepTimestamp: !given['new-times'],
-    masking: readMaskingOptions(context),
-    withSchemas: !given['no-schemas'],
-    createsTopic: given.create,
-    skipsRefused: given['skip-refused'],
-    ratePerSecond: recordsPerSecond,
-    bytesPerSecond,
+    version: request.masking === undefined ? plainFileVersion : maskedFileVersion,
+    choice: optionsText,
+    times: { start: request.start, untilMs: request.untilMs },
+    // A query can contain relative times, which a resumed copy must count from the same moment.
+    ...(given.query === undefined ? {} : { nowMs }),
   }
 }
 
-const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0
-
-/** Formats the options that a resumed copy must repeat, for the resume file. */
-function formatIdentifyingOptions({ given }: Context, { topic, to }: CopyRequest): string {
-  const values = { ...given, topic, 'to-topic': to.topic }
-  const names = Object.keys(identifyingOptions) as (keyof typeof identifyingOptions)[]
-  const givenNames = names.filter(name => values[name] !== undefined && values[name] !== false && !isEmptyList(values[name]))
-  return givenNames.map(name => (values[name] === true ? `--${name}` : `--${name} ${values[name]}`)).join(' ')
-}
-
-async function createCopyContext(context: Context, request: CopyRequest): Promise<CopyContext> {
+/** Connects to both clusters, and sets up decoding and masking. */
+async function createCopyContext(context: CopyCommandContext, request: CopyRequest): Promise<CopyContext> {
   const { given, io } = context
-  const target = await context.connect(findTargetCluster(given))
-  if (context.usesLocalCluster && findTargetCluster(given) === undefined) io.printError(describeLocalTarget(io))
+  // Undefined if the target topic is in the source cluster.
+  const targetCluster = findTargetCluster(given)
+  const target = await context.connect(targetCluster)
+  if (context.usesLocalCluster && targetCluster === undefined) io.printError(describeLocalTarget(io))
   const source = await context.connect({ topics: [request.topic] })
   if (source.cluster().topics.get(request.topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new CommandFailure(`topic ${request.topic} does not exist`)
@@ -165,27 +112,6 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
   })
 }
 
-const previewRowsMax = 5
-
-async function printPreview({ given, io }: Context, preview: CopyPreview, { topic, to }: CopyRequest): Promise<number> {
-  const { records, target, warnings, schemas, rows, problem, masking } = preview
-  const targetText = `${target.exists ? '' : 'the new topic '}${to.topic} (${plural(target.partitionCount, 'partition')})`
-  const lines = [
-    `Would copy ${plural(records, 'record')} from ${topic} to ${targetText}, ${target.keepsPartitions ? 'to the same partitions' : 'by key'}.`,
-    ...(masking === undefined ? [] : formatMasking(masking)),
-    ...schemas,
-    ...warnings.map(warning => `Note: ${warning}`),
-    ...rows.slice(0, previewRowsMax).map(formatPreviewRow),
-  ]
-  await io.write(`${given.json ? JSON.stringify(preview) : lines.map(withoutControls).join('\n')}\n`)
-  if (problem !== null) throw createFailure(`The copy would be refused: ${problem}`, optionHintsFor(preview.problemReason))
-  return 0
-}
-
-function formatPreviewRow({ sourcePartition, line: offset, partition, key, value }: CopyPreview['rows'][number]): string {
-  return `${sourcePartition}:${offset} -> ${partition ?? 'any'}  ${key?.text ?? 'null'}  ${value?.text ?? 'null'}`
-}
-
 const optionHints: Readonly<Partial<Record<FailureReason, readonly string[]>>> = {
   TARGET_TOPIC_MISSING: ['--create creates it like the source.'],
   RECORDS_REJECTED: ['--skip-refused leaves them out.'],
@@ -193,28 +119,29 @@ const optionHints: Readonly<Partial<Record<FailureReason, readonly string[]>>> =
 }
 const optionHintsFor = (reason: FailureReason | undefined): readonly string[] => (reason && optionHints[reason]) ?? []
 
-const terminalProgressIntervalMs = 2_000
-const logProgressIntervalMs = 10_000
+/** Prints what the copy would do, and returns the exit status. */
+async function runDryRun(context: CopyCommandContext, copyContext: CopyContext): Promise<number> {
+  const readsAllRecords = true
+  const preview = await previewCopy(copyContext, readsAllRecords)
+  await printCopyPreview(context, preview, copyContext.request)
+  const { problem, problemReason } = preview
+  if (problem !== null) throw createFailure(`The copy would be refused: ${problem}`, optionHintsFor(problemReason))
+  return 0
+}
 
-/** Copies the records, and returns the exit status. `resumeFields` are saved in the resume file, together with the position. */
-async function runCopy(context: Context, copyContext: CopyContext, resumeFields: Omit<ResumeFile, 'position'>): Promise<number> {
+/** Copies the records, and returns the exit status. */
+async function runCopy(context: CopyCommandContext, copyContext: CopyContext, resumeFields: ResumeFields): Promise<number> {
   const { given, io } = context
-  const savePosition = (position: CopyPosition | null) => {
+  const savePosition = (position: ResumeFile['position']): void => {
     if (given.resume !== undefined) writeResumeFile(given.resume, { ...resumeFields, position })
   }
-  const progressPrinter = createProgressPrinter(context)
-  let copyError: unknown
-  try {
-    await copyRecords(copyContext, { emit: progressPrinter.emit, keep: savePosition })
-  } catch (error) {
-    copyError = error
-  }
-  const lastProgress = progressPrinter.last()
+  const { lastProgress, copyError } = await attemptCopy(copyContext, createCopyProgressPrinter(io), savePosition)
   if (lastProgress?.done === true) {
-    // Null marks the copy as complete.
-    savePosition(null)
-    return await printResult(context, lastProgress, copyContext.request)
+    savePosition(completePosition)
+    await printCopyResult(context, lastProgress, copyContext.request)
+    return hasLostRecords(lastProgress) ? 1 : 0
   }
+  // The copy was interrupted or has failed.
   const resumePosition = lastProgress?.rest
   const resumeHints =
     resumePosition === undefined ? [] : [saveForResuming(context, { ...resumeFields, position: resumePosition })]
@@ -224,48 +151,32 @@ async function runCopy(context: Context, copyContext: CopyContext, resumeFields:
   throw createFailure(message, [...(hint ? [hint] : []), ...optionHintsFor(reason), ...resumeHints])
 }
 
-/** Writes the resume file of an unfinished copy, to a temporary path if `--resume` names none. Returns the instruction for the user. */
-function saveForResuming({ given }: Context, resumeFile: ResumeFile): string {
-  const path = given.resume ?? join(tmpdir(), `brokerbench-copy-${randomUUID().slice(0, 8)}.json`)
-  writeResumeFile(path, resumeFile)
-  return `To copy the rest, run the same command ${given.resume === undefined ? `with --resume ${path}` : 'again'}`
-}
-
-/** Prints each note once, and the progress of a long copy. */
-function createProgressPrinter({ io }: Context) {
-  const printedNotes = new Set<string>()
+/** Returns an error instead of throwing it, because the last progress report is needed to resume a copy that has failed. */
+async function attemptCopy(
+  copyContext: CopyContext,
+  printProgress: (progress: CopyProgress) => void,
+  savePosition: (position: ResumeFile['position']) => void,
+): Promise<{ readonly lastProgress: CopyProgress | undefined; readonly copyError?: unknown }> {
   let lastProgress: CopyProgress | undefined
-  let printedAtMs = 0
-  return {
-    last: () => lastProgress,
-    emit(progress: CopyProgress) {
-      const { notes = [], records, scanned, recordsTotal, tookMs, done, rest: resumePosition } = progress
-      lastProgress = progress
-      for (const note of notes) {
-        if (!printedNotes.has(note)) io.printError(`Note: ${withoutControls(note)}`)
-        printedNotes.add(note)
-      }
-      const isFinalReport = done || resumePosition !== undefined
-      const intervalMs = io.isTerminal ? terminalProgressIntervalMs : logProgressIntervalMs
-      if (isFinalReport || tookMs - printedAtMs < intervalMs) return
-      printedAtMs = tookMs
-      io.printError(`${plural(records, 'record')} copied, at ${formatCount(scanned)} of ${formatCount(recordsTotal)} offsets`)
-    },
+  const onProgress = (progress: CopyProgress): void => {
+    lastProgress = progress
+    printProgress(progress)
+  }
+  try {
+    await copyRecords(copyContext, { emit: onProgress, keep: savePosition })
+    return { lastProgress }
+  } catch (copyError) {
+    return { lastProgress, copyError }
   }
 }
 
-/** Returns the exit code, which is 1 if records were damaged, or were deleted before they were copied. */
-async function printResult({ given, io }: Context, lastProgress: CopyProgress, request: CopyRequest): Promise<number> {
-  const { topic, to } = request
-  const { records, leftOut, expired, tookMs, masking, coverage } = lastProgress
-  const lines = [
-    `Copied ${plural(records, 'record')} from ${topic} to ${to.topic} in ${formatDuration(tookMs)}.`,
-    ...(masking === undefined ? [] : formatMasking(masking)),
-    ...describeMissingRecords(lastProgress),
-    ...suggestKeepSafe(request.masking),
-  ]
-  await io.write(
-    `${given.json ? JSON.stringify({ records, leftOut, expired, masking, coverage }) : lines.map(withoutControls).join('\n')}\n`,
-  )
-  return expired > 0 || leftOut.some(it => it.reason === damagedReason) ? 1 : 0
+/** True if records were damaged, or were deleted from the source before they were copied. */
+const hasLostRecords = ({ expired, leftOut }: CopyProgress): boolean =>
+  expired > 0 || leftOut.some(it => it.reason === damagedReason)
+
+/** Writes the resume file of an unfinished copy, to a temporary path if `--resume` names none. Returns the instruction for the user. */
+function saveForResuming({ given }: CopyCommandContext, resumeFile: ResumeFile): string {
+  const path = given.resume ?? join(tmpdir(), `brokerbench-copy-${randomUUID().slice(0, 8)}.json`)
+  writeResumeFile(path, resumeFile)
+  return `To copy the rest, run the same command ${given.resume === undefined ? `with --resume ${path}` : 'again'}`
 }

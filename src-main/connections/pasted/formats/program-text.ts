@@ -3,6 +3,7 @@
 // Example: `const config = { brokers: ['a:9092', 'b:9092'], sasl: { username: 'alice' } }` results in `brokers=a:9092,b:9092` and
 // `sasl.username=alice`, both in the section `config 1`. A section is a label for the settings that describe the same cluster.
 import { createLineFinder, type Setting } from '../connection-draft.ts'
+import { ProgramScopes } from './program-scopes.ts'
 import {
   closingBrackets,
   findExpressionEnd,
@@ -20,22 +21,6 @@ import {
  */
 export const readProgramSettings = (text: string): Setting[] => new ProgramScanner(text).scan()
 
-/** The top level, or an object, list or call whose closing bracket is still to come. */
-interface Scope {
-  /** The name that the scope is assigned to, such as `brokers`. Empty if there is none, in which case `items` are dropped. */
-  readonly name: string
-  /** The prefix for the names inside, such as `sasl`. It is empty for a top-level variable such as `config`. */
-  readonly prefix: string
-  /** The values without a name, as in `brokers: ['a:9092', 'b:9092']`. They are joined into one setting. */
-  readonly items: string[]
-  /** The section of the settings inside. Each variable or list element has its own, because each may describe another cluster. */
-  readonly section: string
-  /** True for square brackets, and for the top level. */
-  readonly isList: boolean
-  readonly line: number
-}
-
-const depthMax = 64
 /** A string that is followed by one of these characters is only a part of the value, as in `'a' + b`, `'%s' % b` or `'a'.trim()`. */
 const operatorsAfterString = '+%.'
 const nullLiteral = /^(?:null|none|nil|undefined)$/i
@@ -51,20 +36,14 @@ class ProgramScanner {
   readonly #text: string
   readonly #findLine: (offset: number) => number
   readonly #settings: Setting[] = []
-  /** The scopes around the current one, outermost first. */
-  readonly #outerScopes: Scope[] = []
-  /** The section and name of each nested block so far, to detect a repeated block. */
-  readonly #seenBlocks = new Set<string>()
-  /** The innermost open scope. Initially, this is the top level. */
-  #scope: Scope = { name: '', prefix: '', items: [], section: '', isList: true, line: 1 }
+  readonly #scopes = new ProgramScopes()
   /** The position in the text at which the next token is read. */
   #offset = 0
   /** The line of the latest name. */
   #line = 1
-  #sectionCount = 0
   /** The name whose value comes next. */
   #pendingName: string | undefined
-  /** True if the next bracket opens a block, as in HOCON's `kafka {`. Unlike a variable's name, a block's name is a prefix. */
+  /** True if the next bracket opens a block, as in HOCON's `kafka {`. */
   #nextBracketOpensBlock = false
   /** True if the next bracket opens the arguments of a constructor, whose unnamed strings are ignored. */
   #nextBracketOpensCall = false
@@ -86,10 +65,6 @@ class ProgramScanner {
     return readToken(this.#text, this.#offset)
   }
 
-  get #isAtTopLevel(): boolean {
-    return this.#outerScopes.length === 0
-  }
-
   /** A token is punctuation, a string or a word. Those that match no rule, such as commas and top-level keywords, are skipped. */
   #handleToken(token: Token, next: Token | undefined): void {
     if (token.kind === 'punctuation') this.#handlePunctuation(token)
@@ -107,25 +82,25 @@ class ProgramScanner {
   #handleWord(word: Token, next: Token | undefined): void {
     const expectsValue = this.#pendingName !== undefined
     if (!expectsValue && isPunctuation(next, '{') && blockName.test(word.value)) this.#startBlock(word)
-    else if (this.#isAtTopLevel && word.value === 'class') this.#startClass(next)
+    else if (this.#scopes.isAtTopLevel && word.value === 'class') this.#startClass(next)
     // Inside brackets, a word without a name may be an item of a list.
-    else if (expectsValue || !this.#isAtTopLevel) this.#readConstructorOrExpression(word, next)
+    else if (expectsValue || !this.#scopes.isAtTopLevel) this.#readConstructorOrExpression(word, next)
   }
 
   #startAssignment(name: Token, operator: Token): void {
-    this.#pendingName = this.#addPrefix(name.value)
+    this.#pendingName = this.#scopes.addPrefix(name.value)
     this.#line = this.#findLine(name.end)
     this.#offset = operator.end
   }
 
   #startBlock(name: Token): void {
-    this.#pendingName = this.#addPrefix(name.value)
+    this.#pendingName = this.#scopes.addPrefix(name.value)
     this.#nextBracketOpensBlock = true
   }
 
   /** Python's classes have no brackets, so a class's section lasts until the next class. */
   #startClass(name: Token | undefined): void {
-    this.#scope = { ...this.#scope, section: this.#createSection(`${name?.value}`) }
+    this.#scopes.startSection(`${name?.value}`)
   }
 
   /** Reads HOCON's `${NAME}`, and keeps that text as the value. The optional `${?NAME}` is skipped, as if its variable were unset. */
@@ -159,65 +134,31 @@ class ProgramScanner {
     this.#offset = findExpressionEnd(this.#text, firstWord.end)
     const code = this.#text.slice(start, this.#offset).trim()
     const path = readFileCall.exec(code)?.groups?.['path']
-    if (path !== undefined) this.#addSetting({ name: `${this.#pendingName ?? this.#scope.name}.location`, value: path })
+    if (path !== undefined) this.#addSetting({ name: `${this.#pendingName ?? this.#scopes.current.name}.location`, value: path })
     else if (!nullLiteral.test(code)) this.#addValue(code, { isExpression: !numberOrBoolean.test(code) })
     this.#pendingName = undefined
   }
 
   #openScope(bracket: string): void {
-    if (this.#outerScopes.length + 1 >= depthMax) return
-    const name = this.#chooseScopeName(bracket)
-    const prefix = this.#chooseScopePrefix()
-    const section = this.#assignSection(name)
-    this.#outerScopes.push(this.#scope)
-    this.#scope = { name, prefix, items: [], section, isList: bracket === '[', line: this.#line }
+    if (this.#scopes.isAtMaxDepth) return
+    this.#scopes.open({
+      bracket,
+      name: this.#pendingName,
+      isBlock: this.#nextBracketOpensBlock,
+      isArgumentList: this.#nextBracketOpensCall && bracket === '(',
+      line: this.#line,
+    })
     this.#nextBracketOpensCall = false
     this.#nextBracketOpensBlock = false
     this.#pendingName = undefined
   }
 
-  /**
-   * A scope gets the name that it is assigned to, or else that of the scope around it. A constructor's scope gets none, because its
-   * positional arguments are not settings.
-   */
-  #chooseScopeName(bracket: string): string {
-    const isArgumentList = this.#nextBracketOpensCall && bracket === '('
-    return isArgumentList ? '' : (this.#pendingName ?? this.#scope.name)
-  }
-
-  /** In `config = { user: … }`, the name of the variable is not part of the setting's name. In `kafka { user = … }`, `kafka` is. */
-  #chooseScopePrefix(): string {
-    const isVariable = this.#isAtTopLevel && !this.#nextBracketOpensBlock
-    return isVariable ? '' : (this.#pendingName ?? this.#scope.prefix)
-  }
-
-  /** Each variable, each element of a list and each repetition of a block may describe another cluster, and gets a new section. */
-  #assignSection(scopeName: string): string {
-    const { section, isList } = this.#scope
-    if (this.#isAtTopLevel) return this.#createSection(this.#pendingName ?? '')
-    if (isList) return this.#createSection(section)
-    if (!this.#nextBracketOpensBlock) return section
-    const block = `${section} ${scopeName}`
-    if (this.#seenBlocks.has(block)) return this.#createSection(section)
-    this.#seenBlocks.add(block)
-    return section
-  }
-
-  #createSection(label: string): string {
-    this.#sectionCount += 1
-    return `${label} ${this.#sectionCount}`
-  }
-
+  /** The unnamed items of the scope, as in `brokers: ['a:9092', 'b:9092']`, become one setting with the scope's name. */
   #closeScope(): void {
-    const outerScope = this.#outerScopes.pop()
-    if (outerScope === undefined) return
-    const { name, items, line } = this.#scope
-    this.#scope = outerScope
+    const closedScope = this.#scopes.close()
+    if (closedScope === undefined) return
+    const { name, items, line } = closedScope
     if (items.length > 0 && name !== '') this.#addSetting({ name, value: items.join(','), line })
-  }
-
-  #addPrefix(name: string): string {
-    return [this.#scope.prefix, name].filter(part => part !== '').join('.')
   }
 
   /**
@@ -226,10 +167,10 @@ class ProgramScanner {
    */
   #addValue(value: string, { isExpression }: { readonly isExpression: boolean }): void {
     if (this.#pendingName !== undefined) this.#addSetting({ name: this.#pendingName, value, isExpression })
-    else if (!isExpression) this.#scope.items.push(value)
+    else if (!isExpression) this.#scopes.current.items.push(value)
   }
 
   #addSetting(setting: Setting): void {
-    this.#settings.push({ line: this.#line, section: this.#scope.section, ...setting })
+    this.#settings.push({ line: this.#line, section: this.#scopes.current.section, ...setting })
   }
 }

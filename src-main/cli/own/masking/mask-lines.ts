@@ -1,0 +1,93 @@
+// Formats the two results of the `mask` command as lines of text. A proposal lists the sampled fields of a topic, and says which of them
+// look private. A preview shows a few records before and after masking. Both end with the guesses that the user should check.
+import { leftOutText } from '../../../shared/wording/copy-text.ts'
+import { formatSafeValues, howToMaskInCli, labelNameGroups, safeValuesCaution } from '../../../shared/wording/mask-report.ts'
+import { formatCount, plural } from '../../../shared/text/numbers.ts'
+import type { MaskPreview, MaskProposal, NameGroup, SafeValues } from '../../../contract/views/masking.ts'
+import { row as formatRow, widthOf } from '../../shell/columns.ts'
+import { withoutControls } from '../../../shared/text/shell-text.ts'
+
+const cellCharactersMax = 40
+
+/** Matches a text in which the same separator occurs twice, as in a row of CSV. */
+const delimitedText = /(?<separator>[,;\t|])\S.*\k<separator>/
+
+export function formatMaskProposal({ records, fields, names, safeValues, unread: unreadable }: MaskProposal): string[] {
+  const isValueDelimited = fields.some(it => it.field === 'value' && delimitedText.test(it.examples[0] ?? ''))
+  // `privateBecause` is null for a field that does not look private. `kind` is the kind of its data, such as an email address.
+  const rows = fields.map(({ field, examples, as: kind, privateBecause }) => [
+    field,
+    truncateCell(examples[0] ?? ''),
+    privateBecause === null ? '' : kind,
+    privateBecause ?? '',
+  ])
+  return [
+    ...(rows.length === 0 ? [] : formatTable([['FIELD', 'EXAMPLE', 'KIND', 'LOOKS PRIVATE BECAUSE'], ...rows])),
+    `Sampled the newest ${plural(records, 'record')}.`,
+    ...formatSafeValueLines('With --anonymize, --keep-safe would guess that these values are safe to keep:', safeValues),
+    ...(isValueDelimited ? ['With --anonymize, this command lists the columns or segments of the value, and what to keep.'] : []),
+    ...formatNameLines('Names, with --anonymize:', names),
+    ...unreadable.map(it => `${formatCount(it.records)} could not be read because ${it.reason}.`),
+  ]
+}
+
+export function formatMaskPreview({
+  records,
+  sampled,
+  names,
+  safeValues,
+  leftOut,
+  warnings,
+  looksPrivate,
+}: MaskPreview): string[] {
+  const rows = records.flatMap(({ partition, offset, fields }) =>
+    fields.map(({ field, before, after }, fieldIndex) => [
+      fieldIndex === 0 ? `${partition}:${offset}` : '',
+      field,
+      truncateCell(before),
+      after === null ? '(stays)' : truncateCell(after),
+    ]),
+  )
+  return [
+    ...(rows.length === 0 ? [] : formatTable([['RECORD', 'FIELD', 'BEFORE', 'AFTER'], ...rows])),
+    `Sampled the newest ${plural(sampled, 'record')}.`,
+    ...formatNameLines('Names:', names),
+    ...formatSafeValueLines(`${safeValuesCaution}. Records outside the sample may add others. ${howToMaskInCli}`, safeValues),
+    ...leftOut.map(leftOutText),
+    ...looksPrivate.map(it => `${it.field} would be kept, but looks private because ${it.reason}.`),
+    ...warnings,
+  ]
+}
+
+/**
+ * The property names of a JSON object can be private too: in `{"visits": {"ada": 3}}`, `visits` is a field name, but `ada` is data. Masking
+ * guesses which is which. Each group has the names for which it made the same guess.
+ */
+function formatNameLines(heading: string, nameGroups: readonly NameGroup[]): string[] {
+  const lines = labelNameGroups(nameGroups).flatMap(section => [`  ${section.label}:`, ...section.groups.map(formatNameGroup)])
+  return nameGroups.length === 0 ? lines : [heading, ...lines]
+}
+
+function formatNameGroup({ object, names, hasMore }: NameGroup): string {
+  // `object` is the path of the JSON object that has the names, or null if they come from several objects.
+  const prefix = object === null ? '' : `${object}: `
+  return `    ${prefix}${names.join(', ')}${hasMore ? ', …' : ''}`
+}
+
+/** Safe values are those that seem harmless enough to stay unmasked when everything else is anonymized. */
+const formatSafeValueLines = (heading: string, safeValues: readonly SafeValues[]): string[] =>
+  safeValues.length === 0 ? [] : [heading, ...formatSafeValues(safeValues).map(line => `  ${line}`)]
+
+/** The first row has the headings. */
+function formatTable(rows: readonly (readonly string[])[]): string[] {
+  const cells = rows.map(it => it.map(withoutControls))
+  const readColumn = (column: number) => cells.map(it => it[column] ?? '')
+  const headings = cells[0] ?? []
+  const gapWidth = 1
+  const widthMin = 0
+  const widths = headings.map((_, column) => gapWidth + widthOf(readColumn(column), widthMin))
+  return cells.map(it => formatRow(it, widths).trimEnd())
+}
+
+const truncateCell = (value: string): string =>
+  value.length > cellCharactersMax ? `${value.slice(0, cellCharactersMax - 1)}…` : value

@@ -1,0 +1,49 @@
+// How the CLI prints each part of a record: its timestamp, key, value and headers. `decoding` turns the bytes of a part into text, with
+// the decoder that suits them. Its method `whole` decodes everything, and `preview` returns the short text for a cell of the UI's table.
+import { isUtf8 } from 'node:buffer'
+import type { LogRecord } from '../../../formats/log-record.ts'
+import { hexOf } from '../../../base/hex.ts'
+import { extractHex } from '../../../formats/decoders/binary.ts'
+import type { Decoding } from '../../../formats/decoders/decoding.ts'
+import { formatInstant } from '../../../formats/decoders/value-text.ts'
+import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { tryParseJson } from '../../../shared/json/try-parse-json.ts'
+
+export function formatRecordTimestamp(timestampMs: number): string {
+  const seconds = Math.floor(timestampMs / 1_000)
+  const nanoseconds = (timestampMs % 1_000) * 1_000_000
+  return formatInstant(seconds, nanoseconds) ?? new Date(timestampMs).toISOString()
+}
+
+/** A windowed key of Kafka Streams is printed as the UI's table previews it, which is easier to read than its decoded JSON. */
+export function choosePrintedKey(record: LogRecord, decodedKey: string | null, decoding: Decoding): string | null {
+  if (record.key === null || !decoding.isBinary('key', record.key, record)) return decodedKey
+  const preview = decoding.preview('key', record.key, record)
+  const isCompleteStreamsKey = preview.streamsKey !== undefined && !preview.truncated
+  return isCompleteStreamsKey ? preview.text : decodedKey
+}
+
+/** Returns the decoded value of a record as a single line. */
+export function flattenValueText(valueText: string, record: LogRecord, decoding: Decoding): string {
+  // A hex dump has several lines, so only its bytes are printed.
+  if (isHexDump(valueText, record, decoding)) return `0x${extractHex(valueText)}`
+  // Indented JSON is joined into one line as text, because printing the parsed value would round large numbers. That is safe: in valid
+  // JSON, tabs and line breaks are never part of a string.
+  const isIndentedJson = /[\t\n\r]/.test(valueText) && tryParseJson(valueText) !== undefined
+  if (!isIndentedJson) return withoutControls(valueText)
+  const lines = valueText.split(/[\t\n\r]/).map(line => line.trim())
+  return withoutControls(lines.join(''))
+}
+
+/** A hex dump starts with the offset of its first line. */
+const hexDumpStart = '00000000  '
+
+/** An ordinary text could start like a hex dump too. So a value with that start is decoded again, to see which decoder was chosen. */
+function isHexDump(valueText: string, record: LogRecord, decoding: Decoding): boolean {
+  if (record.value === null || !valueText.startsWith(hexDumpStart)) return false
+  return decoding.whole('value', record.value, record).decoder === 'hex'
+}
+
+/** A header that isn't UTF-8 is decoded or printed in hex, because converting it to text would lose bytes. */
+export const formatHeaderBytes = (bytes: Uint8Array, decoding: Decoding): string =>
+  isUtf8(bytes) ? Buffer.from(bytes).toString('utf8') : (decoding.whole('header', bytes).text ?? `0x${hexOf(bytes)}`)

@@ -1,0 +1,45 @@
+// What the `slice` command prints: its progress, the report on the finished slice, and its errors.
+import type { FailureError } from '../../../contract/failure.ts'
+import { formatBytes, formatCount, plural } from '../../../shared/text/numbers.ts'
+import type { SliceProgress, SliceReport } from '../../../contract/views/slices.ts'
+import { formatMasking } from '../../../shared/wording/mask-report.ts'
+import { withoutControls } from '../../../shared/text/shell-text.ts'
+import { CommandFailure } from '../../shell/failure.ts'
+import { createProgressPrinter, formatProgressPercent } from '../../shell/progress.ts'
+import type { SliceCommand } from './slice-options.ts'
+
+export function createSliceProgressListener(context: SliceCommand): (progress: SliceProgress) => void {
+  const printer = createProgressPrinter(context)
+  return ({ phase, fraction, records, bytes }) => {
+    if (phase === 'reading')
+      printer.report(() => `${formatProgressPercent(fraction ?? 0)}: ${plural(records, 'record')}, ${formatBytes(bytes)} read`)
+  }
+}
+
+export function formatSliceReport(
+  { bundle, topics, groups, schemas: schemaCount, masked: maskedFields, leftOut, masking: maskingReports = [] }: SliceReport,
+  { isAnonymized }: { readonly isAnonymized: boolean },
+): string[] {
+  // Anonymizing masks every field, so a list of them would say nothing.
+  const listsMaskedFields = maskedFields.length > 0 && !isAnonymized
+  return [
+    bundle === null ? 'The slice is in the local cluster.' : `Wrote ${bundle.path} (${formatBytes(bundle.sizeBytes)}).`,
+    // Masking reports are matched to topics by index, not by name, because an import may have renamed the topics.
+    ...topics.flatMap(({ name, records, partitions }, index) => [
+      `${name}: ${plural(records, 'record')} in ${plural(partitions, 'partition')}`,
+      ...(maskingReports[index] === undefined ? [] : formatMasking(maskingReports[index])),
+    ]),
+    ...(groups.length === 0 ? [] : [`Positions of ${groups.map(it => it.name).join(', ')}`]),
+    ...(schemaCount === 0 ? [] : [plural(schemaCount, 'schema')]),
+    ...(listsMaskedFields ? [`Masked: ${maskedFields.join(', ')}`] : []),
+    ...leftOut.map(({ records, reason }) => `${formatCount(records)} left out because ${reason}`),
+  ]
+}
+
+export function toSliceFailure({ failure: { code, message, hint, reason } }: FailureError): CommandFailure {
+  if (code === 'CANCELLED') return new CommandFailure('stopped: nothing was kept')
+  if (hint === undefined) return new CommandFailure(withoutControls(message))
+  const advice = reason === 'FILE_EXISTS' ? 'Choose another name, or add --overwrite.' : hint
+  const defaultExitStatus = undefined
+  return new CommandFailure(withoutControls(message), defaultExitStatus, [advice])
+}
