@@ -1,6 +1,5 @@
 // The host runs the brokers of the local cluster, which are its *members*. The *shape* is the cluster's configuration: its brokers, ports
 // and properties. The *view* is the state that the UI shows. A reset, or a restore from a snapshot, *replaces* all members and their files.
-import { FailureError } from '../contract/failure.ts'
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { watched, type Watched } from '../base/scheduling/watch.ts'
 import { clusterMembers, type ClusterMembers, type MembersOptions } from './cluster-members.ts'
@@ -10,10 +9,10 @@ import type { InjectedFaults, CreateFaultInjector } from './fault-injector.ts'
 import { hostEvents, type HostEvents } from './host-events.ts'
 import { type HostTraffic, hostTraffic } from './host-traffic.ts'
 import { hasEnded, type LocalBroker } from './brokers/local-broker.ts'
-import { brokerReplacement, type HostParts, replacementGate, type ReplacementHost } from './brokers/broker-replacement.ts'
+import { replacementGate } from './brokers/broker-replacement.ts'
 import type { ClusterReplaced } from '../base/cluster-replaced.ts'
-import { type HostSnapshots, hostSnapshots } from './snapshots/host-snapshots.ts'
-import type { SnapshotStore } from './snapshots/snapshot-store.ts'
+import { createResetAndSnapshots, type ResetAndRestoreOptions } from './reset-and-restore.ts'
+import type { HostSnapshots } from './snapshots/host-snapshots.ts'
 import { startBarrier } from './brokers/start-barrier.ts'
 
 /** A broker that makes no progress in shutting down for this long is killed, so that the whole app ends within 5 s. */
@@ -61,13 +60,8 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
   measureDelays(): Promise<void>
 }
 
-export interface HostOptions extends MembersOptions, Pick<SecurityActions, 'createUsers'> {
-  /** Removes the files of all brokers, which must be stopped, and returns the shape of the new cluster. */
-  readonly renew: (shape: ClusterShape) => Promise<ClusterShape>
-  readonly snapshotStore: () => Promise<SnapshotStore>
+export interface HostOptions extends MembersOptions, ResetAndRestoreOptions, Pick<SecurityActions, 'createUsers'> {
   readonly createFaultInjector: CreateFaultInjector
-  /** Called when this many brokers are about to start, so that their threads can be preloaded. */
-  readonly prepare?: ((brokers: number) => void) | undefined
   /** Checks the server properties of the settings and saves them. Throws FailureError. */
   readonly saveProperties: (shape: ClusterShape) => void
 }
@@ -75,26 +69,25 @@ export interface HostOptions extends MembersOptions, Pick<SecurityActions, 'crea
 /** The local cluster: one broker per member, started, stopped and killed one by one or together. */
 export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const log = hostEvents(hostOptions.nowMs)
-  // The barrier, the traffic observer and the fault injector each wrap `run`, the function that starts a broker.
-  // The barrier delays client requests until all starting brokers are ready.
+  // `run` is the function that starts a broker. Three layers wrap it: the barrier delays client requests until all starting brokers are
+  // ready, the traffic observer collects each broker's client activity, and the injector applies faults.
   const barrier = startBarrier(hostOptions.run)
-  const { run, traffic } = hostTraffic(barrier.run, hostOptions.nowMs)
-  const security = hostSecurity({ ...hostOptions, members: () => requireMembers(), onChange: publish })
+  const { run: observedRun, traffic } = hostTraffic(barrier.run, hostOptions.nowMs)
+  const security = hostSecurity({ ...hostOptions, members: requireMembers, onChange: publish })
   const injector = hostOptions.createFaultInjector({ members: () => members, security, log, traffic })
-  const options = withEventLog({ ...hostOptions, run: injector.wrapRun(run) }, log, publish)
+  const options = withEventLog({ ...hostOptions, run: injector.wrapRun(observedRun) }, log, publish)
   let members: ClusterMembers = clusterMembers(options, publish)
-  // `gate.pass()` throws during a replacement, and after one that failed halfway.
+  // `gate.pass()` throws while the members are being replaced, and after a replacement has failed halfway.
   const gate = replacementGate()
+  // How long the last start of the cluster took.
   let readyAfterMs: number | null = null
   const view = watched(buildView(members, log, readyAfterMs))
 
   function publish(): void {
     view.set(buildView(members, log, readyAfterMs))
-    // Logs each broker whose state has changed.
-    log.compare(view.value)
+    log.compare(view.value) // Logs each broker whose state has changed.
   }
-  /** Returns the members, unless they are being replaced. */
-  const requireMembers = (): ClusterMembers => {
+  function requireMembers(): ClusterMembers {
     gate.pass()
     return members
   }
@@ -105,11 +98,10 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     publish()
   }
   function stop(): Promise<void> {
-    injector.abandon()
+    injector.abandon() // Ends all faults.
     return stopTogether(members.all())
   }
-  /** Replaces the members with new brokers of this shape. */
-  function adopt(shape: ClusterShape): void {
+  function replaceMembers(shape: ClusterShape): void {
     members = clusterMembers({ ...options, shape }, publish)
     publish()
   }
@@ -134,10 +126,10 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
       await start()
     },
     stop,
-    ...createResetAndSnapshots(options, { gate, members: () => members, stop, start, adopt, log, traffic }),
+    ...createResetAndSnapshots(options, { gate, members: () => members, stop, start, adopt: replaceMembers, log, traffic }),
     restartBroker: brokerId => restart(requireMembers().broker(brokerId)),
     ...security,
-    setProperties: chosen => setChosenProperties(requireMembers(), chosen, options),
+    setProperties: properties => setChosenProperties(requireMembers(), properties, options),
     brokersToRestart: () => members.brokersToRestart(),
     kill() {
       injector.abandon()
@@ -148,6 +140,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
   }
 }
 
+/** In a shape, `chosen` has the server properties that the user has set. They are applied only if they could be saved. */
 function setChosenProperties(
   members: ClusterMembers,
   chosen: Readonly<Record<string, string>>,
@@ -176,10 +169,15 @@ async function measureTogether(brokers: readonly LocalBroker[]): Promise<void> {
 }
 
 async function killTogether(brokers: readonly LocalBroker[]): Promise<void> {
-  await Promise.all(brokers.filter(broker => !hasEnded(broker) || broker.view.restart === 'pending').map(broker => broker.kill()))
+  // Killing a broker that has already ended cancels its pending restart.
+  const killable = brokers.filter(broker => !hasEnded(broker) || broker.view.restart === 'pending')
+  await Promise.all(killable.map(broker => broker.kill()))
 }
 
-/** Wraps the options, so that every event is also added to `log`. Publishes the view when the first outside client has connected. */
+/**
+ * Wraps the options, so that every event is also added to `log`. The log detects when a client other than this app has connected. The view
+ * shows that as `hasOtherClients`, so it is published whenever that flag changes.
+ */
 const withEventLog = (options: HostOptions, log: HostEvents, publish: () => void): HostOptions => ({
   ...options,
   onEvent(brokerId, event) {
@@ -192,12 +190,13 @@ const withEventLog = (options: HostOptions, log: HostEvents, publish: () => void
 
 function buildView(members: ClusterMembers, log: HostEvents, readyAfterMs: number | null): LocalClusterView {
   const views = members.all().map(broker => broker.view)
-  const secured = securedBootstrapOf(members.shape)
+  const securedBootstrap = securedBootstrapOf(members.shape)
+  const isPlaintextClosed = members.shape.security?.isPlainClosed === true
   return {
     state: clusterStateOf(views.map(broker => broker.state)),
     bootstrap: bootstrapOf(members.shape),
-    ...(secured === undefined ? {} : { secured }),
-    ...(members.shape.security?.isPlainClosed === true ? { onlySecured: secured ?? '' } : {}),
+    ...(securedBootstrap === undefined ? {} : { secured: securedBootstrap }),
+    ...(isPlaintextClosed ? { onlySecured: securedBootstrap ?? '' } : {}),
     dataDirectory: members.shape.dataDirectory,
     brokers: views,
     readyAfterMs,
@@ -205,49 +204,6 @@ function buildView(members: ClusterMembers, log: HostEvents, readyAfterMs: numbe
     hasOtherClients: log.hasOtherClients,
     ...(log.replacements === 0 ? {} : { replacements: log.replacements }),
   }
-}
-
-function createResetAndSnapshots(
-  options: HostOptions,
-  parts: HostParts,
-): Pick<ClusterHost, 'reset' | 'snapshots' | 'onReplaced'> {
-  const listeners = new Set<(event: ClusterReplaced) => void>()
-  const replace = brokerReplacement(parts, options.prepare, event => {
-    for (const listener of listeners) listener(event)
-  })
-  return {
-    onReplaced: listener => void listeners.add(listener),
-    reset: () => replace({ cause: 'reset', summary: 'the cluster was reset' }, host => emptyDirectory(host, options.renew)),
-    snapshots: hostSnapshots({
-      store: options.snapshotStore,
-      brokers() {
-        parts.gate.pass()
-        return parts.members().all()
-      },
-      replaceBrokers: (why, work) => replace(why, async host => await withSecuredPorts(await work(host), options)),
-    }),
-  }
-}
-
-async function emptyDirectory(host: ReplacementHost, renew: HostOptions['renew']): Promise<ClusterShape> {
-  // This is the point of no return: after a failure from here on, no broker starts until a reset succeeds.
-  host.commit()
-  try {
-    await host.stop()
-    return await renew(host.shape)
-  } catch (error) {
-    throw resetFailure(error)
-  }
-}
-
-/** Snapshots exclude security, so that a restore never disables authentication. A restored broker still needs a secured port. */
-const withSecuredPorts = async (shape: ClusterShape, { secure }: HostOptions): Promise<ClusterShape> =>
-  shape.security === undefined ? shape : { ...shape, security: await secure(shape, {}) }
-
-function resetFailure(error: unknown): FailureError {
-  const message = `the data directory could not be emptied, so no broker was started: ${(error as Error).message}`
-  const hint = 'Fix the cause, then reset again or restart Brokerbench.'
-  return new FailureError({ code: 'REFUSED', message, hint }, { cause: error })
 }
 
 /** The state of the whole cluster: the first of these states that any broker is in. */

@@ -1,5 +1,6 @@
 // Adds, removes and empties the brokers of the local cluster, and keeps the cluster's configuration (`ClusterShape`) up to date.
 // The original nodes are both brokers and KRaft voters. Nodes that are added later are brokers only.
+// To *empty* a broker is to delete its replicas, so that it has to copy them from the other brokers again.
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
@@ -24,6 +25,13 @@ import {
 } from './cluster-shape.ts'
 import type { ClusterSecurity, SecurityRequest } from './security/cluster-security.ts'
 import { localBroker, type LocalBroker } from './brokers/local-broker.ts'
+
+/** The files of the brokers in one data directory. Each broker has its own folder. */
+interface BrokerFiles {
+  has(brokerId: number): boolean
+  /** `replicas` keeps the files of the metadata quorum. The broker must not be running. */
+  remove(brokerId: number, what: 'all' | 'replicas'): Promise<void>
+}
 
 export interface MembersOptions {
   readonly shape: ClusterShape
@@ -84,15 +92,8 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
   }
   async function registerBroker(requestedId: number | null): Promise<LocalBroker> {
-    const voters = [...brokers.values()].filter(({ view }) => view.isVoter)
-    const runningVoters = voters.filter(({ view }) => view.state === 'running')
-    const hasMajority = runningVoters.length > voters.length / 2
-    if (!hasMajority)
-      throw createRefusedError(
-        'a broker can only be added while a majority of the controllers is running',
-        'Start the cluster first.',
-      )
-    const brokerId = newBrokerId(shape, files, requestedId)
+    requireControllerMajority([...brokers.values()])
+    const brokerId = chooseBrokerId(shape, files, requestedId)
     const added = [...shape.added, { brokerId, port: await freePort(shape) }]
     await setAdded(added.sort((a, b) => a.brokerId - b.brokerId))
     const broker = makeBroker(brokerId)
@@ -110,6 +111,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     brokersToRestart: () => [...brokers].flatMap(([brokerId, broker]) => (broker.needsRestart() ? brokerId : [])),
     broker: requireBroker,
     async add(requestedId) {
+      // The start is not part of the exclusive change, so that a slow start doesn't delay other changes.
       const broker = await runExclusively(() => registerBroker(requestedId))
       await broker.start().catch((error: Error) => {
         throw createRefusedError(`broker ${broker.view.brokerId} did not start: ${broker.view.failure ?? error.message}`)
@@ -118,7 +120,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     },
     remove: brokerId =>
       runExclusively(async () => {
-        refuseUnlessStopped(requireBroker(brokerId))
+        requireStopped(requireBroker(brokerId))
         if (isVoter(shape, brokerId))
           throw createRefusedError(`broker ${brokerId} is a controller of the cluster and cannot be removed`)
         await cancelRestart(requireBroker(brokerId))
@@ -129,7 +131,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
       }),
     empty: brokerId =>
       runExclusively(async () => {
-        refuseUnlessStopped(requireBroker(brokerId))
+        requireStopped(requireBroker(brokerId))
         await cancelRestart(requireBroker(brokerId))
         await files.remove(brokerId, isVoter(shape, brokerId) ? 'replicas' : 'all')
       }),
@@ -137,7 +139,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
 }
 
 /** Returns a function that runs one change at a time. A change also runs if the previous one has failed. */
-function createChangeQueue() {
+function createChangeQueue(): <T>(action: () => Promise<T>) => Promise<T> {
   let lastChange: Promise<unknown> = Promise.resolve()
   return <T>(action: () => Promise<T>): Promise<T> => {
     const result = lastChange.then(action)
@@ -146,21 +148,47 @@ function createChangeQueue() {
   }
 }
 
-/**
- * Returns a function that creates brokers. At each start, a broker gets an extra property with the addresses of all nodes.
- * A broker needs a restart whenever its regular properties change. The extra property is not one of them, so that adding a node does not
- * require a restart of all other brokers.
- */
-function createBrokerFactory(options: MembersOptions, shapeNow: () => ClusterShape, onChange: () => void) {
+function createBrokerFactory(
+  options: MembersOptions,
+  currentShape: () => ClusterShape,
+  onChange: () => void,
+): (brokerId: number) => LocalBroker {
+  // At each start, a broker gets an extra property with the addresses of all nodes, and with an id for this run of the cluster.
+  // It is kept out of `properties` below, because a change there requires a restart, and adding a node must not require one.
   const runId = createRunId(uuidFromRandom(randomBytes(16)))
   const runWithAddresses: RunBroker = (properties, ...callbacks) => {
-    const hostedNodes = JSON.stringify(describeHostedNodes(shapeNow(), runId))
+    const hostedNodes = JSON.stringify(describeHostedNodes(currentShape(), runId))
     return options.run(new Map(properties).set(hostedNodesProperty, hostedNodes), ...callbacks)
   }
-  return (brokerId: number): LocalBroker => newBroker({ ...options, run: runWithAddresses }, shapeNow, brokerId, onChange)
+  return brokerId => {
+    const shape = currentShape()
+    return localBroker({
+      brokerId,
+      host: shape.host,
+      port: membersOf(shape).find(member => member.brokerId === brokerId)?.port ?? 0,
+      isVoter: isVoter(shape, brokerId),
+      properties: () => nodeProperties(currentShape(), brokerId),
+      fault: () => currentShape().fault,
+      run: runWithAddresses,
+      onChange,
+      onEvent: event => options.onEvent(brokerId, event),
+      nowMs: options.nowMs,
+      restartEnv: options.restartEnv,
+    })
+  }
 }
 
-function refuseUnlessStopped({ view: { brokerId, state } }: LocalBroker): void {
+function requireControllerMajority(brokers: readonly LocalBroker[]): void {
+  const voters = brokers.filter(({ view }) => view.isVoter)
+  const runningVoters = voters.filter(({ view }) => view.state === 'running')
+  if (runningVoters.length > voters.length / 2) return
+  throw createRefusedError(
+    'a broker can only be added while a majority of the controllers is running',
+    'Start the cluster first.',
+  )
+}
+
+function requireStopped({ view: { brokerId, state } }: LocalBroker): void {
   if (state !== 'stopped' && state !== 'failed') throw createRefusedError(`broker ${brokerId} is ${state}`)
 }
 
@@ -170,25 +198,8 @@ function refuseUnlessStopped({ view: { brokerId, state } }: LocalBroker): void {
  */
 const cancelRestart = (broker: LocalBroker): Promise<void> => broker.stop(0)
 
-function newBroker(options: MembersOptions, shapeNow: () => ClusterShape, brokerId: number, onChange: () => void): LocalBroker {
-  const shape = shapeNow()
-  return localBroker({
-    brokerId,
-    host: shape.host,
-    port: membersOf(shape).find(member => member.brokerId === brokerId)?.port ?? 0,
-    isVoter: isVoter(shape, brokerId),
-    properties: () => nodeProperties(shapeNow(), brokerId),
-    fault: () => shapeNow().fault,
-    run: options.run,
-    onChange,
-    onEvent: event => options.onEvent(brokerId, event),
-    nowMs: options.nowMs,
-    restartEnv: options.restartEnv,
-  })
-}
-
-/** An id whose folder already exists is never used, so that leftover files stay untouched. */
-function newBrokerId(shape: ClusterShape, files: BrokerFiles, requestedId: number | null): number {
+/** Checks the requested id, or picks the lowest free one. An id whose folder exists is never used, so that leftover files stay intact. */
+function chooseBrokerId(shape: ClusterShape, files: BrokerFiles, requestedId: number | null): number {
   const members = membersOf(shape)
   if (members.length >= brokersMax) throw createRefusedError(`a local cluster can have at most ${brokersMax} brokers`)
   if (requestedId === null) return freeBrokerId(shape, files.has)
@@ -210,13 +221,6 @@ function createRefusedError(message: string, hint?: string): FailureError {
  * acknowledged could help elect a leader that lacks committed metadata.
  */
 const quorumFiles: ReadonlySet<string> = new Set(['__cluster_metadata-0', 'meta.properties'])
-
-/** The files of the brokers in one data directory. Each broker has its own folder. */
-interface BrokerFiles {
-  has(brokerId: number): boolean
-  /** `replicas` keeps the files of the metadata quorum. The broker must not be running. */
-  remove(brokerId: number, what: 'all' | 'replicas'): Promise<void>
-}
 
 export function brokerFiles(dataDirectory: string): BrokerFiles {
   return {

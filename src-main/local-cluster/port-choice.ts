@@ -1,5 +1,6 @@
 // Chooses the ports of the local cluster's brokers and controllers. The ports of the last run are preferred, so that clients can keep
 // their configuration. Chosen ports are also reserved, so that another Brokerbench on this machine does not take them.
+// Example: a cluster of three brokers prefers 9092 to 9094. If one of those is in use, it gets 9095 to 9097.
 import { randomInt } from 'node:crypto'
 import { createSocket, type Socket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
@@ -7,12 +8,8 @@ import { isFreeOnIpv6, loopback } from '../../broker-core/kafka/env/node/network
 
 export const defaultPort = 9092
 const portMax = 65_535
-/**
- * The first port that controllers use: above Kafka's usual ports, and below the range from which systems choose ports for outgoing
- * connections.
- */
-const firstControllerPort = 29_092
 
+/** The check that all searches use. Callers may pass one that also reserves the port: see `PortReservations`. */
 export type IsPortFree = (host: string, port: number) => Promise<boolean>
 
 export interface PortRequest {
@@ -31,6 +28,7 @@ export type PortChoice =
       /** Preferred ports that were in use, so that others were chosen. */
       readonly movedFrom: readonly number[]
     }
+  /** Some of the ports that the user chose are in use. */
   | { readonly ok: false; readonly taken: readonly number[] }
 
 /**
@@ -41,8 +39,9 @@ export async function chooseClientPorts(request: PortRequest, isFree: IsPortFree
   const { host, count } = request
   if (request.port === 0) return { ok: true, ports: await anyFreePorts(host, count, isFree), movedFrom: [] }
   if (request.port !== undefined) {
-    const taken = await findTaken(host, listConsecutive(request.port, count), isFree)
-    return taken.length === 0 ? { ok: true, ports: listConsecutive(request.port, count), movedFrom: [] } : { ok: false, taken }
+    const requested = listConsecutive(request.port, count)
+    const taken = await findTaken(host, requested, isFree)
+    return taken.length === 0 ? { ok: true, ports: requested, movedFrom: [] } : { ok: false, taken }
   }
   const preferred = request.remembered?.length === count ? request.remembered : listConsecutive(defaultPort, count)
   const taken = await findTaken(host, preferred, isFree)
@@ -62,16 +61,19 @@ export async function anyFreePorts(host: string, count: number, isFree: IsPortFr
 }
 
 /**
- * The range above `firstControllerPort` is divided into this many blocks. A cluster's first client port selects the block in which the
- * search for its controller ports starts. The number is a prime, so that client ports such as 9092 and 19092 select different blocks.
+ * The first port that controllers use: above Kafka's usual ports, and below the range from which systems choose ports for outgoing
+ * connections.
  */
-const blockCount = 907
+const firstControllerPort = 29_092
 /** A block has room for the three controllers of a usual cluster. */
 const portsPerBlock = 3
+/** A prime, so that client ports such as 9092 and 19092 select different blocks. */
+const blockCount = 907
 
 /**
- * Chooses controller ports: any free ones will do, since only brokers use them. Where the search starts depends on the first
- * client port, so that clusters that start at the same moment do not choose the same ones.
+ * Chooses controller ports. Any free ones will do, since only brokers use them, but clusters that start at the same moment should not
+ * try the same ones. So the controllers' range is divided into blocks, and a cluster's first client port selects the block in which its
+ * search starts.
  */
 export async function chooseControllerPorts(
   host: string,
@@ -96,11 +98,12 @@ export async function chooseAddedPorts(
 ): Promise<readonly number[]> {
   const chosenPorts: number[] = []
   for (const lastPort of lastPorts) {
-    const taken = [...fixedPorts, ...chosenPorts]
-    const isAvailable: IsPortFree = async (address, port) => !taken.includes(port) && (await isFree(address, port))
-    const isStillFree = lastPort !== undefined && (await isAvailable(host, lastPort))
-    const ports = isStillFree ? [lastPort] : await findNextFreePorts(host, Math.max(0, ...taken) + 1, 1, isAvailable)
-    chosenPorts.push(...ports)
+    const assignedPorts = [...fixedPorts, ...chosenPorts]
+    const isUnassignedAndFree: IsPortFree = async (address, port) =>
+      !assignedPorts.includes(port) && (await isFree(address, port))
+    const keepsLastPort = lastPort !== undefined && (await isUnassignedAndFree(host, lastPort))
+    if (keepsLastPort) chosenPorts.push(lastPort)
+    else chosenPorts.push(...(await findNextFreePorts(host, Math.max(0, ...assignedPorts) + 1, 1, isUnassignedAndFree)))
   }
   return chosenPorts
 }
@@ -112,10 +115,13 @@ async function findTaken(host: string, ports: readonly number[], isFree: IsPortF
   return ports.filter((_, index) => free[index] !== true)
 }
 
+/** Returns the first `count` consecutive free ports at or above `from`. */
 async function findNextFreePorts(host: string, from: number, count: number, isFree: IsPortFree): Promise<number[]> {
-  for (let first = from; first + count - 1 <= portMax; ) {
-    const taken = await findTaken(host, listConsecutive(first, count), isFree)
-    if (taken.length === 0) return listConsecutive(first, count)
+  let first = from
+  while (first + count - 1 <= portMax) {
+    const ports = listConsecutive(first, count)
+    const taken = await findTaken(host, ports, isFree)
+    if (taken.length === 0) return ports
     first = Math.max(...taken) + 1
   }
   throw new Error(`cannot find ${count} free ports from ${from} upward`)
@@ -127,56 +133,6 @@ async function findNextFreePorts(host: string, from: number, count: number, isFr
  */
 export const isPortUsable: IsPortFree = async (host, port) =>
   !(await acceptsConnections(host, port)) && (await canListen(host, port))
-
-/** A port that we choose must also be free on `::1`, or clients of `localhost` could reach another program. */
-export const isPortFree: IsPortFree = async (host, port) => (await isPortUsable(host, port)) && (await isFreeOnIpv6(port))
-
-export interface PortReservations {
-  /** Like `isPortFree`, but also reserves the port, and fails if another cluster has reserved it. */
-  readonly reserve: IsPortFree
-  /** Like `reserve`, for a port that the user chose. That port does not have to be free on `::1`. */
-  readonly reserveChosen: IsPortFree
-  /** Releases all ports except these. */
-  readonly keepOnly: (ports: readonly number[]) => void
-  readonly release: () => void
-}
-
-/**
- * Keeps clusters that run side by side from taking the ports of each other's stopped or starting brokers. For example, a data
- * directory and its copy prefer the same ports, and their nodes would mistake each other for members of their own cluster.
- * To reserve a TCP port, this binds the UDP port with the same number. The system releases that even after a crash. A TCP
- * listener would not do, because it would accept the connections that a stopped broker must refuse.
- */
-export function createPortReservations(): PortReservations {
-  const sockets = new Map<number, Socket>()
-  const bind = (port: number) =>
-    new Promise<boolean>(resolve => {
-      const socket = createSocket('udp4').unref()
-      socket.on('error', (error: NodeJS.ErrnoException) => {
-        socket.close()
-        // Where UDP is not allowed at all, ports are used without a reservation.
-        resolve(error.code !== 'EADDRINUSE')
-      })
-      socket.bind({ address: loopback, port, exclusive: true }, () => {
-        sockets.set(port, socket)
-        resolve(true)
-      })
-    })
-  const reserveIf =
-    (isFree: IsPortFree): IsPortFree =>
-    async (host, port) => {
-      const isReserved = sockets.has(port) || (await bind(port))
-      return isReserved && (await isFree(host, port))
-    }
-  function keepOnly(ports: readonly number[]): void {
-    for (const [port, socket] of sockets) {
-      if (ports.includes(port)) continue
-      socket.close()
-      sockets.delete(port)
-    }
-  }
-  return { reserve: reserveIf(isPortFree), reserveChosen: reserveIf(isPortUsable), keepOnly, release: () => keepOnly([]) }
-}
 
 function acceptsConnections(host: string, port: number): Promise<boolean> {
   return new Promise(resolve => {
@@ -199,4 +155,62 @@ function canListen(host: string, port: number): Promise<boolean> {
     server.once('error', () => resolve(false))
     server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(true)))
   })
+}
+
+/** A stricter check for ports that are chosen automatically. They must also be free on `::1`, where clients of `localhost` may connect. */
+export const isPortFree: IsPortFree = async (host, port) => (await isPortUsable(host, port)) && (await isFreeOnIpv6(port))
+
+export interface PortReservations {
+  /** Like `isPortFree`, but also reserves the port, and fails if another cluster has reserved it. */
+  readonly reserve: IsPortFree
+  /** Like `reserve`, for a port that the user chose. That port does not have to be free on `::1`. */
+  readonly reserveChosen: IsPortFree
+  /** Releases all ports except these. */
+  readonly keepOnly: (ports: readonly number[]) => void
+  readonly release: () => void
+}
+
+/**
+ * Keeps clusters that run side by side from taking the ports of each other's stopped or starting brokers. For example, a data
+ * directory and its copy prefer the same ports, and their nodes would mistake each other for members of their own cluster.
+ *
+ * To reserve a TCP port, this binds the UDP port with the same number. The system releases that even after a crash. A TCP
+ * listener would not do, because it would accept the connections that a stopped broker must refuse.
+ */
+export function createPortReservations(): PortReservations {
+  const sockets = new Map<number, Socket>()
+  /** Resolves to false if another process has reserved the port. */
+  const bindUdpPort = (port: number) =>
+    new Promise<boolean>(resolve => {
+      const socket = createSocket('udp4').unref()
+      socket.on('error', (error: NodeJS.ErrnoException) => {
+        socket.close()
+        // Where UDP is not allowed at all, ports are used without a reservation.
+        resolve(error.code !== 'EADDRINUSE')
+      })
+      socket.bind({ address: loopback, port, exclusive: true }, () => {
+        sockets.set(port, socket)
+        resolve(true)
+      })
+    })
+  // A port that fails the check stays reserved until `keepOnly` or `release` is called.
+  const reserveAndCheck =
+    (isFree: IsPortFree): IsPortFree =>
+    async (host, port) => {
+      const isReserved = sockets.has(port) || (await bindUdpPort(port))
+      return isReserved && (await isFree(host, port))
+    }
+  function keepOnly(ports: readonly number[]): void {
+    for (const [port, socket] of sockets) {
+      if (ports.includes(port)) continue
+      socket.close()
+      sockets.delete(port)
+    }
+  }
+  return {
+    reserve: reserveAndCheck(isPortFree),
+    reserveChosen: reserveAndCheck(isPortUsable),
+    keepOnly,
+    release: () => keepOnly([]),
+  }
 }

@@ -1,5 +1,6 @@
-// Generates the records of the sample shop, which fills a cluster with realistic data in several formats: orders, page views, log lines,
-// shipments, customer profiles and payments. `random` returns a number from 0 to 1.
+// Generates the records of the sample shop, a demo workload that fills a cluster with realistic data in several formats. Each order
+// results in an order record (JSON), page views (MessagePack), a log line (text) and a payment (Avro). Some orders also result in a
+// shipment or a customer profile (JSON). Throughout this file, `random` returns a number from 0 to 1.
 import { encode } from '@msgpack/msgpack'
 import type { NextFraction } from '../../base/random.ts'
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
@@ -7,66 +8,13 @@ import { AvroOutput } from '../../formats/decoders/avro/avro-output.ts'
 import { parseAvroType } from '../../formats/decoders/avro/avro-schema.ts'
 import { writeAvro } from '../../formats/decoders/avro/avro-write.ts'
 
-const paymentRecord = {
-  type: 'record',
-  name: 'Payment',
-  namespace: 'shop',
-  fields: [
-    { name: 'order', type: 'string' },
-    { name: 'amountCents', type: 'long' },
-    { name: 'method', type: { type: 'enum', name: 'Method', symbols: ['CARD', 'INVOICE', 'WALLET'] } },
-    { name: 'at', type: { type: 'long', logicalType: 'timestamp-millis' } },
-  ],
-}
-const paymentType = parseAvroType(paymentRecord)
-const paymentSchema: string = JSON.stringify(paymentRecord)
-const earlierMethod = { name: 'method', type: { type: 'enum', name: 'Method', symbols: ['CARD', 'INVOICE'] } }
-/** The versions of the payment schema to register. Only the last is used. The first lacks WALLET, so that there are two to compare. */
-export const paymentSchemas: readonly string[] = [
-  JSON.stringify({
-    ...paymentRecord,
-    fields: paymentRecord.fields.map(field => (field.name === 'method' ? earlierMethod : field)),
-  }),
-  paymentSchema,
-]
-/** In an Avro container file, this marker follows the header and each block. */
-const syncMarker = new Uint8Array(16).fill(0xb5)
-const containerHeader = buildContainerHeader()
-
-/**
- * Serializes a payment in Confluent's wire format, with its schema id. Without a registry, writes an Avro container file with one record,
- * which embeds the schema.
- */
-export function serializePayment({ order, amountCents, method, atMs }: Payment, schemaId?: number): Uint8Array {
-  const record = writeAvro(paymentType, JSON.stringify({ order, amountCents, method, at: atMs }))
-  if (schemaId !== undefined) return Buffer.concat([buildIdHeader(schemaId), record])
-  const out = new AvroOutput()
-  out.bytes(containerHeader)
-  // A block has its number of records, its size, and the records.
-  out.long(1)
-  out.long(record.length)
-  out.bytes(record)
-  out.bytes(syncMarker)
-  return out.written()
-}
-
-/** Confluent's wire format starts with the magic byte 0 and the schema id. */
-function buildIdHeader(schemaId: number): Uint8Array {
-  const header = Buffer.alloc(5)
-  header.writeUInt32BE(schemaId, 1)
-  return header
-}
-
-function buildContainerHeader(): Uint8Array {
-  const metadata = writeAvro(
-    parseAvroType({ type: 'map', values: 'string' }),
-    JSON.stringify({ 'avro.schema': paymentSchema, 'avro.codec': 'null' }),
-  )
-  return Uint8Array.from([...Buffer.from('Obj\u0001'), ...metadata, ...syncMarker])
-}
-
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
+/** Returns a random integer from 0 to `count - 1`. */
+const randomInt = (count: number, random: NextFraction): number => Math.floor(random() * count)
+const randomHex = (digits: number, random: NextFraction): string =>
+  Array.from({ length: digits }, () => randomInt(16, random).toString(16)).join('')
 
+/** SKU, title and price. */
 const goods = [
   ['KB-104', 'Mechanical keyboard', 129.9],
   ['LP-022', 'Desk lamp, warm', 39.5],
@@ -78,6 +26,7 @@ const goods = [
   ['MS-077', 'Mouse', 59.9],
 ] as const
 
+/** Name, city and locale. */
 const customers = [
   ['Ada Winter', 'Berlin', 'de-DE'],
   ['Grace Okafor', 'Lagos', 'en-NG'],
@@ -89,7 +38,7 @@ const customers = [
   ['Sam 🚲 Carter', 'Leeds', 'en-GB'],
 ] as const
 
-/** More than there are names, so that the keys are spread over the partitions. */
+/** The number of customer ids. Several ids share a name, because it takes many keys to spread the records over the partitions. */
 const customerCount = 120
 
 const pages = ['/', '/search?q=keyboard', '/p/KB-104', '/p/HP-871', '/cart', '/checkout'] as const
@@ -99,6 +48,7 @@ export type ShopRecord = ProducerRecord<Uint8Array, Uint8Array>
 /** One order and the records that follow from it. */
 export interface ShopEvents {
   readonly records: readonly ShopRecord[]
+  /** Not a record yet, because its encoding depends on the schema registry. See `serializePayment`. */
   readonly payment: Payment
 }
 
@@ -110,12 +60,12 @@ export interface Payment {
   readonly atMs: number
 }
 
-/** Creates the next order. `number` increases with each order and determines the ids. */
-export function shopEvents(number: number, nowMs: number, random: NextFraction): ShopEvents {
+/** Creates the next order. `orderNumber` increases with each order and determines its id. */
+export function shopEvents(orderNumber: number, nowMs: number, random: NextFraction): ShopEvents {
   const customerIndex = randomInt(customerCount, random)
   const [name, city, locale] = customers[customerIndex % customers.length] as (typeof customers)[number]
   const customer = `C-${1_000 + customerIndex}`
-  const order = `A-${1_000 + number}`
+  const order = `A-${1_000 + orderNumber}`
   const lines = createOrderLines(random)
   const total = Math.round(lines.reduce((sum, line) => sum + line.price * line.quantity, 0) * 100) / 100
   const value = { id: order, customer, name, city, total, currency: 'EUR', lines, createdAt: new Date(nowMs).toISOString() }
@@ -129,8 +79,8 @@ export function shopEvents(number: number, nowMs: number, random: NextFraction):
       timestamp: nowMs,
     },
   ]
-  if (number % 3 === 0) records.push(createShipment(order, { nowMs, random }))
-  if (number % 5 === 0) records.push(createProfile({ customer, name, city, locale, number, nowMs }))
+  if (orderNumber % 3 === 0) records.push(createShipment(order, nowMs, random))
+  if (orderNumber % 5 === 0) records.push(createProfile({ customer, name, city, locale }, orderNumber, nowMs))
   const method = (['CARD', 'INVOICE', 'WALLET'] as const)[randomInt(3, random)] ?? 'CARD'
   return { records, payment: { key: utf8(order), order, amountCents: Math.round(total * 100), method, atMs: nowMs } }
 }
@@ -142,7 +92,7 @@ function createOrderLines(random: NextFraction) {
   })
 }
 
-/** Page views have no record timestamp here. They are sent one by one, and get it then. Their values are MessagePack. */
+/** Page views may be queued before they are sent, so their record timestamp is left to the producer. */
 function createPageViews(customer: string, nowMs: number, random: NextFraction): ShopRecord[] {
   return Array.from({ length: 1 + randomInt(2, random) }, () => ({
     topic: 'page-views',
@@ -156,7 +106,7 @@ function createPageViews(customer: string, nowMs: number, random: NextFraction):
   }))
 }
 
-function createShipment(order: string, { nowMs, random }: { nowMs: number; random: NextFraction }): ShopRecord {
+function createShipment(order: string, nowMs: number, random: NextFraction): ShopRecord {
   const carrier = ['dhl', 'ups', 'gls'][randomInt(3, random)] ?? 'dhl'
   const parcel = `${carrier.toUpperCase()}${100_000_000 + randomInt(899_999_999, random)}`
   return {
@@ -185,21 +135,80 @@ export const unprintableShipment = (order: string, nowMs: number): ShopRecord =>
 export const isUnprintable = (value: Uint8Array | null): boolean =>
   value !== null && Buffer.from(value.buffer, value.byteOffset, value.length).includes(noWeight)
 
-/** For a compacted topic, in which the last record of a customer counts. Now and then a customer is deleted with a tombstone. */
-function createProfile(details: {
-  customer: string
-  name: string
-  city: string
-  locale: string
-  number: number
-  nowMs: number
-}): ShopRecord {
-  const { customer, number, nowMs, ...rest } = details
-  const value = number % 200 === 0 ? null : utf8(JSON.stringify({ customer, ...rest, version: number }))
-  return { topic: 'profiles', key: utf8(customer), value, timestamp: nowMs }
+interface CustomerProfile {
+  readonly customer: string
+  readonly name: string
+  readonly city: string
+  readonly locale: string
 }
 
-/** Returns a random integer from 0 to `count - 1`. */
-const randomInt = (count: number, random: NextFraction): number => Math.floor(random() * count)
-const randomHex = (digits: number, random: NextFraction): string =>
-  Array.from({ length: digits }, () => randomInt(16, random).toString(16)).join('')
+/** The topic `profiles` is compacted. Now and then a customer is deleted with a tombstone. */
+function createProfile(profile: CustomerProfile, orderNumber: number, nowMs: number): ShopRecord {
+  const isDeleted = orderNumber % 200 === 0
+  const value = isDeleted ? null : utf8(JSON.stringify({ ...profile, version: orderNumber }))
+  return { topic: 'profiles', key: utf8(profile.customer), value, timestamp: nowMs }
+}
+
+// The rest of this file encodes payments with Avro.
+
+const paymentDefinition = {
+  type: 'record',
+  name: 'Payment',
+  namespace: 'shop',
+  fields: [
+    { name: 'order', type: 'string' },
+    { name: 'amountCents', type: 'long' },
+    { name: 'method', type: { type: 'enum', name: 'Method', symbols: ['CARD', 'INVOICE', 'WALLET'] } },
+    { name: 'at', type: { type: 'long', logicalType: 'timestamp-millis' } },
+  ],
+}
+const paymentType = parseAvroType(paymentDefinition)
+const paymentSchema: string = JSON.stringify(paymentDefinition)
+const methodWithoutWallet = { name: 'method', type: { type: 'enum', name: 'Method', symbols: ['CARD', 'INVOICE'] } }
+/** The schema versions to register. Payments use only the second. The first exists so that users have two versions to compare. */
+export const paymentSchemas: readonly string[] = [
+  JSON.stringify({
+    ...paymentDefinition,
+    fields: paymentDefinition.fields.map(field => (field.name === 'method' ? methodWithoutWallet : field)),
+  }),
+  paymentSchema,
+]
+/** In an Avro container file, this marker follows the header and each block. */
+const syncMarker = new Uint8Array(16).fill(0xb5)
+const containerHeader = buildContainerHeader()
+
+/**
+ * Serializes a payment in Confluent's wire format, with its schema id. Without a registry, writes an Avro container file with one record,
+ * which embeds the schema.
+ */
+export function serializePayment({ order, amountCents, method, atMs }: Payment, schemaId?: number): Uint8Array {
+  const record = writeAvro(paymentType, JSON.stringify({ order, amountCents, method, at: atMs }))
+  return schemaId === undefined ? buildContainerFile(record) : Buffer.concat([buildIdHeader(schemaId), record])
+}
+
+function buildContainerFile(record: Uint8Array): Uint8Array {
+  const out = new AvroOutput()
+  out.bytes(containerHeader)
+  // A block has its number of records, its size, and the records.
+  out.long(1)
+  out.long(record.length)
+  out.bytes(record)
+  out.bytes(syncMarker)
+  return out.written()
+}
+
+/** Confluent's wire format starts with the magic byte 0 and the schema id. */
+function buildIdHeader(schemaId: number): Uint8Array {
+  const header = Buffer.alloc(5)
+  header.writeUInt32BE(schemaId, 1)
+  return header
+}
+
+function buildContainerHeader(): Uint8Array {
+  const metadata = writeAvro(
+    parseAvroType({ type: 'map', values: 'string' }),
+    JSON.stringify({ 'avro.schema': paymentSchema, 'avro.codec': 'null' }),
+  )
+  const magicBytes = Buffer.from('Obj\u0001')
+  return Uint8Array.from([...magicBytes, ...metadata, ...syncMarker])
+}

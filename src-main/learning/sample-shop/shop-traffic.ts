@@ -1,93 +1,21 @@
-// The traffic of the sample shop, which is the built-in demo application. It generates orders at a given rate, and each order results in
-// records for several topics and a payment, which is produced in a transaction. One service, the click tracker, is misconfigured on
-// purpose, so that the doctor (the app's diagnosis of clusters and clients) has something to report.
+// Runs the traffic of the sample shop, which is the built-in demo application. It generates orders at a given rate. Each order results in
+// records for several topics, and in a payment, which is produced in a transaction. This file also starts and stops the shop's consumers.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { closeQuietly } from '../../base/scheduling/async.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { SampleShopView } from '../../contract/views/cluster.ts'
-import { serializePayment, shopEvents, unprintableShipment, type Payment, type ShopRecord } from './shop-records.ts'
+import { type ShopPayments, startShopPayments } from './shop-payments.ts'
+import { type ShopProducers, startShopProducers } from './shop-producers.ts'
+import { shopEvents, unprintableShipment, type ShopRecord } from './shop-records.ts'
 import type { ShopNames } from './shop-topics.ts'
 import { startShopConsumers, type ShopConsumers } from './shop-consumers.ts'
-import { seededRandom } from '../../base/random.ts'
+import { type NextFraction, seededRandom } from '../../base/random.ts'
 import type { ShopShareGroup } from './shop-share-group.ts'
-
-/** The services that produce without transactions, each with its own client id. */
-interface ShopProducers {
-  /** Passes the record to the service that owns its topic. Resolves to false if that service dropped it. */
-  send(record: ShopRecord): Promise<boolean>
-  stop(): Promise<void>
-}
-
-const goodConfig = { 'linger.ms': 50 } as const
-/** The click tracker's config. It has no retries, so it never writes duplicates: the doctor should report risks, but no actual harm. */
-const riskyConfig = { acks: 1, 'enable.idempotence': false, retries: 0, 'linger.ms': 0 } as const
-
-/** The tracker also keeps refreshing its topic's metadata, which is cheap and triggers a hint from the doctor on any machine. */
-const metadataRefreshIntervalMs = 200
-
-/** From this many orders per second, batches are large enough for compression to pay off. */
-const compressionRateMin = 100
-
-function startShopProducers(
-  serviceClient: (clientId: string) => KafkaClient,
-  names: ShopNames,
-  rate: () => number,
-): ShopProducers {
-  const web = serviceClient('shop-web')
-  const warehouse = serviceClient('warehouse')
-  const tracker = serviceClient('click-tracker')
-  const createProducers = (client: KafkaClient) => ({
-    plain: new KafkaProducer(goodConfig, client),
-    compressing: new KafkaProducer({ ...goodConfig, 'compression.type': 'gzip', 'compression.gzip.level': 1 }, client),
-  })
-  const webProducers = createProducers(web)
-  const warehouseProducers = createProducers(warehouse)
-  const trackerProducer = new KafkaProducer(riskyConfig, tracker)
-  const sendInTurn = createSerialSender()
-  const refreshMetadata = () => tracker.refresh([names.topic('page-views')], { timeoutMs: 1_000 }).catch(() => undefined)
-  const refreshTimer = setInterval(() => void refreshMetadata(), metadataRefreshIntervalMs)
-  return {
-    async send(record) {
-      // `names` maps the shop's topics to their names in this cluster, which may have a prefix.
-      const recordInCluster = { ...record, topic: names.topic(record.topic) }
-      if (record.topic === 'page-views') return await sendInTurn(() => trackerProducer.send(recordInCluster))
-      const { plain, compressing } = record.topic === 'shipments' ? warehouseProducers : webProducers
-      await (rate() < compressionRateMin ? plain : compressing).send(recordInCluster)
-      return true
-    },
-    async stop() {
-      clearInterval(refreshTimer)
-      await Promise.allSettled(
-        [...Object.values(webProducers), ...Object.values(warehouseProducers), trackerProducer].map(it => it.close()),
-      )
-      await Promise.all([web, warehouse, tracker].map(client => closeQuietly(client)))
-    },
-  }
-}
-
-/** When this many of the tracker's records are queued, further ones are dropped, so that a high order rate causes no flood of requests. */
-const queuedMax = 30
-
-/** Returns a function that runs each send only after the previous one has ended. It resolves to whether the record was written. */
-function createSerialSender(): (send: () => Promise<unknown>) => Promise<boolean> {
-  let lastSend = Promise.resolve(true)
-  let queued = 0
-  return async send => {
-    if (queued >= queuedMax) return false
-    queued += 1
-    lastSend = lastSend.then(send).then(
-      () => true,
-      () => false,
-    )
-    return await lastSend.finally(() => (queued -= 1))
-  }
-}
 
 const orderIntervalMs = 100
 const statusIntervalMs = 500
 const poisonRecordIntervalMs = 300_000
-/** The number of records in flight. Beyond it, the shop waits for the cluster instead of filling the memory. */
+/** With this many records in flight, the shop waits for the cluster instead of filling the memory. */
 const inFlightMax = 20_000
 
 export interface ShopTraffic {
@@ -105,6 +33,7 @@ interface TrafficSources {
   readonly serviceClient: (clientId: string) => KafkaClient
   readonly names: ShopNames
   readonly shareGroup: ShopShareGroup | undefined
+  /** The id of the payment schema. Resolves to undefined if there is no schema registry. */
   readonly schemaId: Promise<number | undefined>
   readonly nowMs: () => number
 }
@@ -118,6 +47,13 @@ interface TrafficControl {
   readonly change: (patch: Partial<SampleShopView>) => void
 }
 
+/** Updated by all of the shop's services, and reported to the UI at regular intervals. */
+interface TrafficStatus {
+  recordsProduced: number
+  /** The latest error. It is cleared when a record of an order has been written. */
+  failure: unknown
+}
+
 /** Starts the shop's producers and consumers. */
 export function openTraffic(sources: TrafficSources, control: TrafficControl): ShopTraffic {
   const { nowMs, nextOrder, names, shareGroup, schemaId } = sources
@@ -128,34 +64,34 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): S
     return client
   }
   const producers = startShopProducers(serviceClient, names, control.rate)
-  const counts = { produced: 0, inFlight: 0, failure: undefined as unknown }
+  const status: TrafficStatus = { recordsProduced: 0, failure: undefined }
+  const failed = (error: unknown) => {
+    status.failure = error
+  }
   const paymentClient = serviceClient('payment-service')
-  const payments = startPayments({
+  const payments = startShopPayments({
     client: paymentClient,
     topic: names.topic('payments'),
     schemaId,
     onProduced: count => {
-      counts.produced += count
+      status.recordsProduced += count
     },
-    failed: error => {
-      counts.failure = error
-    },
+    failed,
   })
-  const orders = createOrderSource({ producers, payments, nowMs, nextOrder }, counts)
-  const timers = [
-    setInterval(() => orders.make(control.rate()), orderIntervalMs),
-    setInterval(() => {
-      const failure = counts.failure === undefined ? null : toFailure(counts.failure)
-      control.change({ recordsProduced: counts.produced, failure })
-    }, statusIntervalMs),
-  ]
-  const failed = (error: unknown) => {
-    counts.failure = error
+  const orders = new OrderGenerator({ producers, payments, nowMs, nextOrder }, status)
+  const reportStatus = () => {
+    const { recordsProduced, failure } = status
+    control.change({ recordsProduced, failure: failure === undefined ? null : toFailure(failure) })
   }
+  const timers = [
+    setInterval(() => orders.produceDueOrders(control.rate()), orderIntervalMs),
+    setInterval(reportStatus, statusIntervalMs),
+  ]
   // A poison record is one that the share group can never process. It is sent only if the group has a dead-letter topic, because it
   // would otherwise be lost.
   const sendPoisonRecord = () => producers.send(unprintableShipment(`R-${nextOrder()}`, nowMs())).catch(failed)
   if (shareGroup?.deadLetterTopic !== undefined) timers.push(setInterval(() => void sendPoisonRecord(), poisonRecordIntervalMs))
+
   const startConsumers = () => startShopConsumers({ serviceClient, names, shareGroup, ordersPerSecond: control.rate, failed })
   let consumers: ShopConsumers | undefined = control.isReading ? startConsumers() : undefined
   async function stop(): Promise<void> {
@@ -171,142 +107,70 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): S
       stop().catch(() => undefined)
     },
     async read(isReading) {
+      if (isReading) {
+        consumers ??= startConsumers()
+        return
+      }
+      const leavingConsumers = consumers
+      consumers = undefined
       // Stopping `in order` gives the consumers time to commit and leave their groups.
-      const leavingConsumers = isReading ? undefined : consumers
-      if (isReading) consumers ??= startConsumers()
-      else consumers = undefined
       await leavingConsumers?.stop('in order')
     },
   }
 }
 
-interface OrderTools {
+interface OrderServices {
   readonly producers: ShopProducers
   readonly payments: ShopPayments
   readonly nextOrder: () => number
   readonly nowMs: () => number
 }
 
-/** Each call of `make` produces the orders that have become due since the last call. The results of the sends update `counts`. */
-function createOrderSource(
-  { producers, payments, nowMs, nextOrder }: OrderTools,
-  counts: { produced: number; inFlight: number; failure: unknown },
-) {
-  const random = seededRandom(nowMs())
-  let dueOrders = 0
-  let lastMs = performance.now()
-  return {
-    make(ordersPerSecond: number) {
-      const atMs = performance.now()
-      // At most one second's worth of orders can accumulate.
-      dueOrders = Math.min(dueOrders + ((atMs - lastMs) / 1_000) * ordersPerSecond, ordersPerSecond)
-      lastMs = atMs
-      for (; dueOrders >= 1 && counts.inFlight < inFlightMax; dueOrders -= 1) {
-        const { records, payment } = shopEvents(nextOrder(), nowMs(), random)
-        payments.add(payment)
-        for (const record of records) {
-          counts.inFlight += 1
-          producers.send(record).then(
-            isWritten => {
-              if (isWritten) counts.produced += 1
-              counts.inFlight -= 1
-              if (isWritten) counts.failure = undefined
-            },
-            (error: unknown) => {
-              counts.failure = error
-              counts.inFlight -= 1
-            },
-          )
-        }
-      }
-    },
+/** Generates orders at a given rate, and sends their records and payments. */
+class OrderGenerator {
+  readonly #services: OrderServices
+  readonly #status: TrafficStatus
+  readonly #random: NextFraction
+  /** The orders that are due but not yet produced. A fraction carries over to the next call. */
+  #dueOrders = 0
+  #lastCallMs = performance.now()
+  #recordsInFlight = 0
+
+  constructor(services: OrderServices, status: TrafficStatus) {
+    this.#services = services
+    this.#status = status
+    this.#random = seededRandom(services.nowMs())
   }
-}
 
-const transactionIntervalMs = 1_000
-const paymentsPerTransactionMax = 200
-/** The number of waiting payments. Beyond it, the oldest are dropped to limit the memory. */
-const waitingMax = 5_000
-/** One in this many transactions is aborted. */
-const abortEvery = 8
-const retryDelayMs = 5_000
-
-/** Produces payments in transactions. Some are aborted, to show what read_committed consumers do not see. */
-interface ShopPayments {
-  add(payment: Payment): void
-  stop(): Promise<void>
-}
-
-interface PaymentsOptions {
-  readonly client: KafkaClient
-  readonly topic: string
-  /** The id of their schema, if there is a registry. Payments wait for it, so that all are written alike. */
-  readonly schemaId: Promise<number | undefined>
-  readonly onProduced: (count: number) => void
-  readonly failed: (error: unknown) => void
-}
-
-function startPayments(options: PaymentsOptions): ShopPayments {
-  let waiting: Payment[] = []
-  const stopping = new AbortController()
-  /** Ends the current pause early. */
-  let wake = () => {}
-  const pause = (ms: number) =>
-    new Promise<void>(resolve => {
-      const timer = setTimeout(resolve, ms)
-      wake = () => {
-        clearTimeout(timer)
-        resolve()
-      }
-    })
-  const loop = async () => {
-    const schemaId = await options.schemaId
-    let producer: KafkaProducer | undefined
-    for (let round = 1; !stopping.signal.aborted; round += 1) {
-      await pause(transactionIntervalMs)
-      const payments = waiting.splice(0, paymentsPerTransactionMax)
-      if (payments.length === 0) continue
-      try {
-        producer ??= new KafkaProducer({ 'transactional.id': 'shop-payments', 'compression.type': 'gzip' }, options.client)
-        const isAborted = round % abortEvery === 0
-        await produceInTransaction(producer, { topic: options.topic, schemaId }, payments, isAborted)
-        options.onProduced(payments.length)
-      } catch (error) {
-        options.failed(error)
-        // A new producer of the same id fences the old one and aborts what it left open.
-        await producer?.close().catch(() => undefined)
-        producer = undefined
-        await pause(retryDelayMs)
-      }
+  /** Produces the orders that have become due since the last call. */
+  produceDueOrders(ordersPerSecond: number): void {
+    const { payments, nextOrder, nowMs } = this.#services
+    const callMs = performance.now()
+    const elapsedSeconds = (callMs - this.#lastCallMs) / 1_000
+    this.#lastCallMs = callMs
+    // At most one second's worth of orders can accumulate.
+    this.#dueOrders = Math.min(this.#dueOrders + elapsedSeconds * ordersPerSecond, ordersPerSecond)
+    while (this.#dueOrders >= 1 && this.#recordsInFlight < inFlightMax) {
+      const { records, payment } = shopEvents(nextOrder(), nowMs(), this.#random)
+      payments.add(payment)
+      for (const record of records) this.#send(record)
+      this.#dueOrders -= 1
     }
-    await producer?.close().catch(() => undefined)
   }
-  const running = loop()
-  return {
-    add(payment) {
-      waiting.push(payment)
-      if (waiting.length > waitingMax) waiting = waiting.slice(-waitingMax / 2)
-    },
-    async stop() {
-      stopping.abort()
-      wake()
-      await running
-    },
-  }
-}
 
-async function produceInTransaction(
-  producer: KafkaProducer,
-  { topic, schemaId }: { readonly topic: string; readonly schemaId: number | undefined },
-  payments: readonly Payment[],
-  isAborted: boolean,
-): Promise<void> {
-  producer.beginTransaction()
-  await Promise.all(
-    payments.map(payment =>
-      producer.send({ topic, key: payment.key, value: serializePayment(payment, schemaId), timestamp: payment.atMs }),
-    ),
-  )
-  if (isAborted) await producer.abortTransaction()
-  else await producer.commitTransaction()
+  #send(record: ShopRecord): void {
+    this.#recordsInFlight += 1
+    this.#services.producers.send(record).then(
+      isWritten => {
+        this.#recordsInFlight -= 1
+        if (!isWritten) return
+        this.#status.recordsProduced += 1
+        this.#status.failure = undefined
+      },
+      (error: unknown) => {
+        this.#recordsInFlight -= 1
+        this.#status.failure = error
+      },
+    )
+  }
 }

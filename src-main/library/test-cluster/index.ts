@@ -1,4 +1,11 @@
 // The public test API: `startCluster` and its types. The cluster runs in a worker thread, and each method is a call to that thread.
+//
+//   const cluster = await startCluster({ topics: ['orders'] })
+//   beforeEach(cluster.reset)
+//   afterAll(cluster.stop)
+//
+// Applications connect to `cluster.bootstrap`. Between two tests, `reset()` removes all records and restores the *baseline*: the ACLs,
+// users, quotas and settings that every test begins with. A *finding* is a mistake that the cluster has detected, such as weak acks.
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -55,7 +62,7 @@ export interface ResetOptions {
    * that a running application has cached stay valid. Default: false.
    */
   readonly schemas?: boolean
-  /** Topics for the next test only, in addition to those from the options or in their place. */
+  /** Additional topics for the next test only. Each replaces a topic with the same name in the options of `startCluster`. */
   readonly topics?: readonly (string | TopicOptions)[]
 }
 
@@ -78,7 +85,7 @@ export interface RecordToProduce {
   readonly timestampMs?: number
 }
 
-/** Keys, values and header values are strings in the encoding of the request. */
+/** A record that `waitForRecords` returns. Its key, value and header values are strings in the requested `encoding`. */
 export interface TopicRecord {
   readonly topic: string
   readonly partition: number
@@ -110,7 +117,7 @@ export interface RecordsOptions extends WaitOptions {
 export interface SavedBundle {
   /** Null if there is no topic, or if the bundle could not be written. */
   readonly path: string | null
-  /** The findings, and the command that opens the bundle or the reason why there is none. */
+  /** A report to print. It lists the findings, followed by the command that opens the bundle or by the reason why none was saved. */
   readonly text: string
 }
 
@@ -125,9 +132,9 @@ export interface SecuredListener {
   readonly bootstrap: string
   /** The certificate of the authority that clients have to trust, as PEM. */
   readonly ca: string
-  /** Authenticates with SCRAM-SHA-512, SCRAM-SHA-256 or the chosen mechanism, and may use all topics, groups and transactions. */
+  /** May use all topics, groups and transactions. This user authenticates with SCRAM-SHA-512, SCRAM-SHA-256 or the chosen mechanism. */
   readonly application: Login
-  /** May do everything. */
+  /** A user that may do everything. */
   readonly administrator: Login
   /** The folder with trust stores and with settings for Java and librdkafka. */
   readonly clientFolder: string
@@ -136,7 +143,7 @@ export interface SecuredListener {
 /** A `problem` is harm that the brokers observed. A `risk` may do harm, or is inferred from timing. A `hint` only wastes resources. */
 export type FindingLevel = 'problem' | 'risk' | 'hint'
 
-/** Something that is wrong in the cluster or in one of its clients. The three texts may change between releases. */
+/** Something that is wrong in the cluster or in one of its clients. `sentence`, `evidence` and `cure` may change between releases. */
 export interface Finding {
   /** The kind of finding, such as `weak-acks`. It never changes. */
   readonly id: string
@@ -149,7 +156,7 @@ export interface Finding {
   readonly error?: { readonly api: string; readonly name: string; readonly count: number }
   /** The headline, with at most 80 characters. */
   readonly sentence: string
-  /** The numbers that prove it, and what follows from it. */
+  /** The measurements behind the finding, and its consequences. */
   readonly evidence: string
   /** What to do, with the setting for the client's library if that is known. */
   readonly cure: string
@@ -164,7 +171,8 @@ export interface FindingsOptions {
 
 /**
  * A fault, with the same field names in tests, on the command line, over HTTP and in the UI. `client`, `topic`, `api` and `broker` select
- * what it affects, one other field says what happens, and `for` and `count` limit it.
+ * what it affects, one other field says what happens, and `for` and `count` limit it. For example,
+ * `{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 3 }` makes the next three Produce requests fail.
  */
 export interface Fault {
   /** A `client.id`. `*` is a wildcard. */
@@ -189,6 +197,7 @@ export interface Fault {
   /** Produced records are written twice, so that every consumer gets them twice. */
   readonly duplicate?: boolean
 
+  /** Makes the disk of `broker` slow or full. */
   readonly disk?: 'slow' | 'full'
   /** The brokers that `broker` can no longer talk to. Clients still reach all of them. */
   readonly cut?: readonly number[] | 'all'
@@ -198,6 +207,7 @@ export interface Fault {
   readonly kill?: boolean
   /** A controlled shutdown: the broker first hands its partitions over. */
   readonly stop?: boolean
+  /** Makes `broker` replicate slowly. */
   readonly follower?: 'slow'
   /** A group id: another broker becomes its coordinator. */
   readonly coordinator?: string
@@ -232,7 +242,7 @@ export interface FaultStatus {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
-  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves this way. */
+  /** Warns that no known client matched the fault when it was added, or that Kafka never behaves this way. The first hit clears it. */
   readonly warning?: string
 }
 
@@ -248,7 +258,7 @@ export interface ClusterFaults {
   list(): Promise<FaultStatus[]>
   /** Ends a fault. If the fault stopped a broker, this resolves when the broker is running again. */
   remove(id: number): Promise<void>
-  /** Ends all faults in the same way. */
+  /** Ends all faults, as `remove` does. */
   clear(): Promise<void>
   /** The URL of the HTTP API for faults, for tests in other languages. It contains a secret. */
   readonly url: string
@@ -289,10 +299,13 @@ export interface Cluster extends AsyncDisposable {
   /** Starts a broker on the same port, with its data. A running broker is stopped first. */
   restartBroker(id: number): Promise<void>
   /**
-   * Prepares the cluster for the next test: removes all topics, records, groups and transactions, and creates the topics from the
-   * options again. An application may keep running: topics that it consumes are emptied but keep their offsets, and all others restart
-   * at 0. Stopped brokers are started, and ACLs, users, quotas and the settings of brokers and groups return to the baseline.
-   * Unless `setBaseline()` was called before, the first reset keeps them and makes them the baseline.
+   * Prepares the cluster for the next test: starts stopped brokers, removes all topics, records, groups and transactions, and creates the
+   * topics from the options again.
+   *
+   * An application may keep running. The topics that it consumes are emptied but keep their offsets. All other topics restart at 0.
+   *
+   * ACLs, users, quotas and the settings of brokers and groups return to the baseline. If `setBaseline()` has not been called, the first
+   * reset leaves them unchanged and makes them the baseline.
    */
   reset(): Promise<void>
   // There are two overloads so that `beforeEach(cluster.reset)` compiles: the argument that a hook gets is not a `ResetOptions`.
@@ -323,6 +336,9 @@ export interface Cluster extends AsyncDisposable {
   stop(): Promise<void>
 }
 
+// The thread offers the app's API, which identifies each cluster by a connection id. `local` is the cluster that runs in the thread.
+const connection = 'local'
+
 /**
  * Starts a Kafka cluster inside this process. Resolves when every broker accepts requests and the topics exist. The cluster runs until
  * `stop()`, the end of an `await using` block, or the end of this process. It keeps a script alive, but not a test runner, which would
@@ -334,14 +350,13 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   // Ensures that the warning about a slower fallback codec is printed only once, rather than by every thread.
   shareFallbackWarning()
   const thread = new Worker(findThreadEntry(), { workerData, name: 'brokerbench', ...threadOptions(process) })
-  const client = await connectThread(thread, () => isTestRun(process, globalThis))
+  const mayExitWhileIdle = () => isTestRun(process, globalThis)
+  const client = await connectThread(thread, mayExitWhileIdle)
   const { call } = client
   const { faultsUrl, ...addresses } = client.addresses
-  // The app's API can manage several clusters, each by its connection id. `local` is the cluster that runs in the thread.
-  const connection = 'local'
-  let stopPromise: Promise<void> | undefined
   // Warns about faults that matched no client and end without a hit, which usually means a mistake in the test.
   const unmatchedFaults = trackUnmatchedFaults(() => call('faults.list', { connection }))
+  let stopPromise: Promise<void> | undefined
   const stop = () => {
     stopPromise ??= unmatchedFaults.warnOfAll().then(() => client.stop())
     return stopPromise
@@ -371,7 +386,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
       await unmatchedFaults.warnOfEnded()
     },
     async setBaseline() {
-      await call('testCluster.setBaseline', { topics: (arguments[0] as BaselineOptions | null | undefined)?.topics === true })
+      const { topics } = (arguments[0] ?? {}) as BaselineOptions
+      await call('testCluster.setBaseline', { topics: topics === true })
     },
     snapshot: async name => void (await call('snapshots.save', { name, replaces: true })),
     restore: async name => void (await call('snapshots.restore', { name })),
@@ -439,8 +455,8 @@ function requireSupportedNode(): void {
 }
 
 /**
- * Finds the thread's entry among the built files, from both builds of this file: `out/main/library.js` and
- * `out/preload/library.cjs`.
+ * Returns the path of the script that the thread runs. This file is built twice, as `out/main/library.js` and as
+ * `out/preload/library.cjs`, and the relative path works from both.
  */
 function findThreadEntry(): string {
   const entry = join(dirname(fileURLToPath(import.meta.url)), '..', 'main', 'cluster-thread.cjs')

@@ -7,14 +7,12 @@ import type { RecoveryProgress } from '../../../broker-core/broker/cluster/broke
 import { shareFallbackWarning } from '../../../broker-core/kafka/env/node/codecs/fallback-warning.ts'
 import type { Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
-import { deferred } from '../../base/scheduling/async.ts'
-import { refused } from '../../base/failures.ts'
 import { raiseHeapFloor } from '../../base/process/heap-floor.ts'
-import { postponeForcedExit } from '../../base/process/process-end.ts'
 import { type RpcClient, rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
-import { resultWithin, startRestartableTimer } from '../../base/scheduling/time.ts'
+import { resultWithin } from '../../base/scheduling/time.ts'
 import type { FaultCalls, HoldCalls } from './broker-blocking.ts'
-import type { BrokerCalls, BrokerEvent, BrokerExit, BrokerHandle, FailureCause, RunBroker } from './broker-runner.ts'
+import type { BrokerCalls, BrokerEvent, BrokerHandle, RunBroker } from './broker-runner.ts'
+import { type BrokerThreadFailure, ThreadSupervisor } from './thread-supervisor.ts'
 import { brokersMax } from '../cluster-shape.ts'
 import type { InternalConnections } from '../security/internal-connections.ts'
 
@@ -30,15 +28,17 @@ export interface BrokerStart {
 export interface BrokerThreadMethods extends BrokerCalls {
   /** Called once, before any other method. Faults arrive on `faultPort`, and holds on `holdPort`. */
   start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void>
-  /** Exits the thread. With `handsOver`, other brokers take over its partitions first, which is pointless if all of them stop. */
+  /** Stops the broker and exits the thread. With `handsOver` (a controlled shutdown), other brokers first take over its partitions. */
   stop(handsOver: boolean): Promise<void>
   /** Lets clients in once the broker has applied the metadata log up to this offset. */
   admitClients(metadataOffset: number): void
+  /** The time until it returns is the delay of the thread's event loop. */
   ping(): true
 }
 
 /** What a broker's thread calls on its host. */
 export interface BrokerHostMethods {
+  /** The broker has started, and has applied the metadata log up to this offset. */
   ready(metadataOffset: number): void
   log(event: BrokerEvent): void
   /** Reports the progress of log recovery, before `ready`. The host cannot poll for it, because the thread is blocked meanwhile. */
@@ -46,13 +46,7 @@ export interface BrokerHostMethods {
   /** The broker waits for this call before it changes feature levels, and leaves them unchanged if it throws. */
   beforeLevels(levels: ReadonlyMap<string, number>): void
   /** The last call before the thread exits: the broker could not start, or has failed. */
-  failed(error: {
-    readonly message: string
-    /** Empty unless the failure is a bug. */
-    readonly stack: string
-    readonly isPortInUse: boolean
-    readonly cause: FailureCause | undefined
-  }): void
+  failed(failure: BrokerThreadFailure): void
 }
 
 const pingTimeoutMs = 1_000
@@ -92,12 +86,20 @@ export function brokersInThreads(
       const worker = takePrepared(preparedWorkers) ?? newThread()
       const { threadId } = worker
       worker.once('exit', () => internalConnections?.forgetThread(threadId))
-      const start = {
+      const supervisor = new ThreadSupervisor(worker, timers, onEvent)
+      serveRpc<BrokerHostMethods>(worker, {
+        ready: metadataOffset => supervisor.onReady(metadataOffset),
+        recovering: onRecovery,
+        beforeLevels: beforeLevels ?? (() => undefined),
+        log: event => supervisor.onLog(event),
+        failed: failure => supervisor.onFailed(failure),
+      })
+      const start: BrokerStart = {
         properties,
         asksBeforeChangingLevels: beforeLevels !== undefined,
         internalConnections: internalConnections?.memory,
       }
-      return startInThread(worker, start, superviseThread(worker, timers, onEvent, onRecovery, beforeLevels))
+      return startInThread(worker, start, supervisor)
     },
     prepare(count) {
       // A count above the limit is only capped here. The user gets an error for it later, when the cluster is opened.
@@ -120,93 +122,13 @@ function takePrepared(prepared: Set<Worker>): Worker | undefined {
   const [worker] = prepared
   if (worker === undefined) return undefined
   prepared.delete(worker)
+  // Removes the listeners that `prepare` has added.
   worker.removeAllListeners('error').removeAllListeners('exit')
   return worker
 }
 
-function createPortError(message: string): Error {
-  const hint = undefined
-  return refused(message, hint, 'PORT_UNAVAILABLE')
-}
-
-interface Supervisor extends Pick<BrokerHandle, 'ready' | 'ended' | 'kill'> {
-  /** Waits for the thread to exit. Terminates it if it makes no progress in closing its logs for `timeoutMs`. */
-  awaitExit(timeoutMs: number): Promise<void>
-}
-
-/** Serves the thread's calls to its host, and tracks when and why the thread exits. */
-function superviseThread(
-  worker: Worker,
-  timers: Timers,
-  onEvent: BrokerHostMethods['log'],
-  onRecovery: BrokerHostMethods['recovering'],
-  beforeLevels: BrokerHostMethods['beforeLevels'] = () => undefined,
-): Supervisor {
-  // The handlers below set these, and the `exit` listener reports them through `ready` and `ended`.
-  let failure: string | undefined
-  let failureCause: FailureCause | undefined
-  let portInUseError: Error | undefined
-  let isExitExpected = false
-  let hasLoggedFailure = false
-  // One timer for each call of `awaitExit`, so the list is empty until the broker is asked to stop.
-  const exitTimers: { restart(): void }[] = []
-  const ready = deferred<number>()
-  // Avoids an unhandled rejection: `ended` reports the failure as well.
-  ready.promise.catch(() => undefined)
-  const reportFailure = (message: string, stack: string | undefined) => {
-    failure = message
-    onEvent({ level: 'error', event: 'broker.failed', fields: { message, stack: stack || undefined } })
-  }
-  serveRpc<BrokerHostMethods>(worker, {
-    ready: ready.resolve,
-    recovering: onRecovery,
-    beforeLevels,
-    log(event) {
-      hasLoggedFailure ||= event.event === 'broker.failed'
-      onEvent(event)
-      // A stopping broker that is still closing its logs gets more time, both from `awaitExit` and from the process's shutdown.
-      const isStopProgressing = event.event === 'broker.closing-logs' && exitTimers.length > 0
-      if (!isStopProgressing) return
-      for (const timer of exitTimers) timer.restart()
-      postponeForcedExit()
-    },
-    failed({ message, stack, isPortInUse, cause }) {
-      failureCause = cause
-      if (isPortInUse) portInUseError = createPortError(message)
-      // A failure that the broker has logged itself is reported again only for a bug, to add the stack trace.
-      const isBug = stack !== ''
-      if (isBug || !hasLoggedFailure) reportFailure(message, stack)
-      else failure = message
-    },
-  })
-  worker.on('error', error => {
-    if (failure === undefined) reportFailure(error.message, error.stack)
-  })
-  const ended = new Promise<BrokerExit>(resolve => {
-    worker.once('exit', code => {
-      if (!isExitExpected) failure ??= `its thread ended unexpectedly (exit code ${code})`
-      ready.reject(new Error(failure ?? 'stopped before it was ready', { cause: portInUseError }))
-      resolve({ failure, cause: failureCause })
-    })
-  })
-  return {
-    ready: ready.promise,
-    ended,
-    async awaitExit(timeoutMs) {
-      isExitExpected = true
-      const timer = startRestartableTimer(timers, timeoutMs, () => void worker.terminate())
-      exitTimers.push(timer)
-      await ended
-      timer.cancel()
-    },
-    async kill() {
-      isExitExpected = true
-      await worker.terminate()
-    },
-  }
-}
-
-function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...supervisor }: Supervisor): BrokerHandle {
+/** Tells the thread to start its broker, and returns the handle through which the host controls it. */
+function startInThread(worker: Worker, start: BrokerStart, supervisor: ThreadSupervisor): BrokerHandle {
   // Once the thread has exited, calls to it fail with this reason.
   const exitReason = supervisor.ended.then(({ failure }) => failure ?? 'the broker was stopped')
   const thread = rpcClient<BrokerThreadMethods>(worker, exitReason)
@@ -215,11 +137,13 @@ function startInThread(worker: Worker, start: BrokerStart, { awaitExit, ...super
   const [holds, holdPort] = openChannel<HoldCalls>(exitReason)
   thread.notify('start', start, faultPort, holdPort)
   return {
-    ...supervisor,
+    ready: supervisor.ready,
+    ended: supervisor.ended,
+    kill: () => supervisor.kill(),
     admitClients: metadataOffset => thread.notify('admitClients', metadataOffset),
     stop(withinMs, { handsOver }) {
       thread.notify('stop', handsOver)
-      return awaitExit(withinMs)
+      return supervisor.awaitExit(withinMs)
     },
     async delayMs() {
       const startMs = performance.now()

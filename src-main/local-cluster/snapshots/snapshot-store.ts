@@ -6,19 +6,18 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import { badInput, refused } from '../../base/failures.ts'
-import { messageOf } from '../../base/process/process-end.ts'
-import { discardPath, removePath, renamePath } from '../../base/files/file-operations.ts'
+import { discardPath, renamePath } from '../../base/files/file-operations.ts'
 import { describeCaseConflict, findCaseConflict } from '../../base/files/letter-case.ts'
 import type { SnapshotView } from '../../contract/views/snapshots.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
-import type { DataDirectory } from '../data/data-directory.ts'
-import { brokersFitFirstFormat as checkFeatureLevels } from '../data/directory-format.ts'
-import { chooseAddedPorts, type IsPortFree } from '../port-choice.ts'
+import type { ClusterFile, DataDirectory } from '../data/data-directory.ts'
+import type { IsPortFree } from '../port-choice.ts'
 import { carryOverMetadata } from './forward-metadata.ts'
 import { type BrokerFile, brokerFilesIn, sumFileBytes, copyFiles, requireSpace, type Volume } from './linked-copy.ts'
 import { brokersFolderOf, validateSnapshotName, writeDescription, descriptionOf, newSnapshotId } from './saved-snapshots.ts'
 import { savedSnapshots, type SnapshotDescription, snapshotFormat, findSnapshot, snapshotsFolderOf } from './saved-snapshots.ts'
-import { writeSizes, verifySnapshotFiles } from './snapshot-check.ts'
+import { writeSizes } from './snapshot-check.ts'
+import { stageSnapshotFiles } from './stage-snapshot.ts'
 import { restorePaths, swapBrokers } from './swap-brokers.ts'
 
 /** At this limit, saving fails. */
@@ -34,9 +33,19 @@ export type WhileBrokersBlocked = (copy: (stopFiles: ReadonlyMap<string, StopFil
 
 /**
  * Applies a restore whose files are ready, and returns the new shape and the name of the automatic snapshot. The brokers must be stopped.
- * If this throws before it has called `onReplaced`, nothing has changed. After that, the next start of the app completes the restore.
+ * It calls `onReplaced` at the point of no return. If it throws before that call, nothing has changed. If it throws later, the next start
+ * of the app completes the restore.
  */
 export type StagedRestore = (onReplaced: () => void) => Promise<{ readonly shape: ClusterShape; readonly replaced: string }>
+
+interface RestorePlan {
+  /** The shape before the restore. */
+  readonly shape: ClusterShape
+  /** The content of `cluster.json` after the restore. */
+  readonly restoredClusterFile: ClusterFile
+  /** The name of the automatic snapshot that will keep the replaced files. */
+  readonly automaticName: string
+}
 
 /** The snapshots in a data directory. Callers make one change at a time. */
 export class SnapshotStore {
@@ -76,22 +85,11 @@ export class SnapshotStore {
     const replacedSnapshot = snapshots.find(({ view }) => view.name === name)
     if (replacedSnapshot === undefined && snapshots.length >= snapshotsMax)
       throw refused(`the limit of ${snapshotsMax} snapshots has been reached: delete one first`)
-    const folder = join(snapshotsFolderOf(this.#path), newSnapshotId())
-    const unfinishedFolder = `${folder}.unfinished`
-    try {
-      this.#requireDiskNotFull()
-      const brokersFolder = brokersFolderOf(unfinishedFolder)
-      await whileBrokersBlocked(stopFiles => this.#copyBrokerFiles(brokersFolder, stopFiles))
-      await this.#writeDescriptionFiles(unfinishedFolder, brokerFilesIn(brokersFolder), { name, isAutomatic: false })
-      await renamePath(unfinishedFolder, folder)
-    } catch (error) {
-      await discardPath(unfinishedFolder, { recursive: true })
-      throw error
-    }
+    const folder = await this.#writeSnapshot(name, whileBrokersBlocked)
     try {
       if (replacedSnapshot !== undefined) await this.#discardSnapshot(replacedSnapshot.folder)
     } catch (error) {
-      // Two snapshots must not have the same name.
+      // The old snapshot could not be removed. Two snapshots must not have the same name, so the new one is discarded.
       await this.#discardSnapshot(folder)
       throw error
     }
@@ -111,34 +109,35 @@ export class SnapshotStore {
 
   /** Prepares a restore while the brokers may still be running. Call `unstage` if it fails without having changed anything. */
   async stage(name: string, shape: ClusterShape): Promise<StagedRestore> {
-    const snapshot = findSnapshot(this.#path, name)
-    // A cluster's initial brokers are also its controllers, so their number is fixed. The brokers that came later are listed in `added`.
-    const { brokers: controllerCount, ...savedCluster } = descriptionOf(snapshot).cluster
-    // The restore works in `paths.folder`. The snapshot's files go to `paths.incoming`, and the current ones later to `paths.replaced`.
-    const paths = restorePaths(this.#path)
-    await removePath(paths.folder, { recursive: true })
-    const files = this.#listRestorableFiles(snapshot.folder, name, controllerCount)
-    copyFiles(files, brokersFolderOf(snapshot.folder), paths.incoming, this.#volume)
-    const restoredClusterFile = {
-      ...this.#directory.file,
-      ...savedCluster,
-      added: await assignPortsToAddedBrokers(savedCluster.added, shape, this.#isPortFree),
-    }
-    const builtInUsers = shape.security === undefined ? [] : [shape.security.administrator.name, shape.security.application.name]
+    const env = { directory: this.#directory, volume: this.#volume, isPortFree: this.#isPortFree }
+    const restoredClusterFile = await stageSnapshotFiles(name, shape, env)
     const automaticName = this.#nextAutomaticName()
     return async onReplaced => {
-      // Leader epochs, producer ids and the passwords of the built-in users must not be rolled back to their values in the snapshot.
-      await carryOverMetadata(paths.incoming, this.#path, builtInUsers)
-      // The current files are described before the swap, which then turns them into the automatic snapshot.
-      await this.#writeDescriptionFiles(paths.replaced, brokerFilesIn(this.#path), { name: automaticName, isAutomatic: true })
-      await swapBrokers(this.#path, this.#directory.file, restoredClusterFile, onReplaced)
-      // The swap has rewritten `cluster.json`, so update the cached content.
-      this.#directory.adopt(restoredClusterFile)
-      await this.#discardOldestAutomatic(automaticName)
+      await this.#applyRestore({ shape, restoredClusterFile, automaticName }, onReplaced)
       const { clusterId, voterDirectoryIds, added, properties } = restoredClusterFile
       // In a shape, `chosen` has the server properties that the user has set.
       return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen: properties }, replaced: automaticName }
     }
+  }
+
+  /** Deletes the files that `stage` has prepared. */
+  async unstage(): Promise<void> {
+    await discardPath(restorePaths(this.#path).folder, { recursive: true })
+  }
+
+  /** Swaps the staged files with the current ones, which become an automatic snapshot. */
+  async #applyRestore({ shape, restoredClusterFile, automaticName }: RestorePlan, onReplaced: () => void): Promise<void> {
+    const { incoming: stagedFolder, replaced: automaticFolder } = restorePaths(this.#path)
+    const { security } = shape
+    const builtInUsers = security === undefined ? [] : [security.administrator.name, security.application.name]
+    // Leader epochs, producer ids and the passwords of the built-in users must not be rolled back to their values in the snapshot.
+    await carryOverMetadata(stagedFolder, this.#path, builtInUsers)
+    // The automatic snapshot gets its description first. The swap then moves the current files into it.
+    await this.#writeDescriptionFiles(automaticFolder, brokerFilesIn(this.#path), { name: automaticName, isAutomatic: true })
+    await swapBrokers(this.#path, this.#directory.file, restoredClusterFile, onReplaced)
+    // The swap has rewritten `cluster.json`, so update the cached content.
+    this.#directory.adopt(restoredClusterFile)
+    await this.#discardOldestAutomatic(automaticName)
   }
 
   /** Leaves `automaticMax` automatic snapshots. If one is locked by another program, the next restore removes it. */
@@ -148,32 +147,32 @@ export class SnapshotStore {
     for (const { folder } of otherSnapshots.slice(automaticMax - 1)) await this.#discardSnapshot(folder).catch(() => undefined)
   }
 
-  /** Deletes the files that `stage` has prepared. */
-  async unstage(): Promise<void> {
-    await discardPath(restorePaths(this.#path).folder, { recursive: true })
+  /** Writes a snapshot under a temporary name, so that an incomplete one is never listed. Returns its final folder. */
+  async #writeSnapshot(name: string, whileBrokersBlocked: WhileBrokersBlocked): Promise<string> {
+    const folder = join(snapshotsFolderOf(this.#path), newSnapshotId())
+    const unfinishedFolder = `${folder}.unfinished`
+    try {
+      this.#requireDiskNotFull()
+      const brokersFolder = brokersFolderOf(unfinishedFolder)
+      await whileBrokersBlocked(stopFiles => this.#copyBrokerFiles(brokersFolder, stopFiles))
+      await this.#writeDescriptionFiles(unfinishedFolder, brokerFilesIn(brokersFolder), { name, isAutomatic: false })
+      await renamePath(unfinishedFolder, folder)
+    } catch (error) {
+      await discardPath(unfinishedFolder, { recursive: true })
+      throw error
+    }
+    return folder
   }
 
   /** Brokers write a little while they are being blocked, so some space must be free. `copyFiles` checks the space for the copy itself. */
   #requireDiskNotFull(): void {
+    // `requireSpace` adds a safety margin of its own, which is enough here.
     const bytesBeyondSafetyMargin = 0
     requireSpace(this.#path, bytesBeyondSafetyMargin, this.#volume)
   }
 
-  #listRestorableFiles(folder: string, name: string, controllerCount: number): BrokerFile[] {
-    try {
-      if (controllerCount !== this.#directory.file.brokers)
-        throw new Error(`it has ${controllerCount} controllers, but this cluster has ${this.#directory.file.brokers}`)
-      const files = verifySnapshotFiles(folder, this.#volume)
-      // Throws if the snapshot needs a newer release.
-      checkFeatureLevels(brokersFolderOf(folder))
-      return files
-    } catch (error) {
-      throw refused(`the snapshot “${name}” cannot be restored: ${messageOf(error)}. Nothing was changed`)
-    }
-  }
-
   #copyBrokerFiles(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
-    // The index files of an active segment are copied only if they are finalized. A broker does that when it provides its shutdown files.
+    // The index files of an active segment are copied only if they are finalized. A broker that has provided `stopFiles` has done that.
     const hasFinalizedIndexes = (broker: string) => (stopFiles.get(broker)?.size ?? 0) > 0
     const files = brokerFilesIn(this.#path, hasFinalizedIndexes)
     const inMemory = new Map<string, string | Uint8Array>()
@@ -223,22 +222,4 @@ export class SnapshotStore {
     await renamePath(folder, removedPath)
     this.#removals = Promise.all([this.#removals, discardPath(removedPath, { recursive: true })]).then(() => undefined)
   }
-}
-
-/**
- * Assigns ports to the brokers that had been added to the snapshot's cluster. A broker that still exists keeps its current port.
- * One that was removed since gets its old port, if that is free.
- */
-async function assignPortsToAddedBrokers(snapshotBrokers: ClusterShape['added'], shape: ClusterShape, isPortFree: IsPortFree) {
-  const findCurrentPort = (id: number) => shape.added.find(({ brokerId }) => brokerId === id)?.port
-  const returningBrokers = snapshotBrokers.filter(({ brokerId }) => findCurrentPort(brokerId) === undefined)
-  const takenPorts = [...shape.ports, ...shape.added.map(({ port }) => port), ...Object.values(shape.security?.ports ?? {})]
-  const isFree = async (host: string, port: number) => !shape.controllerPorts.includes(port) && (await isPortFree(host, port))
-  const oldPorts = returningBrokers.map(({ port }) => port)
-  const ports = await chooseAddedPorts(shape.host, takenPorts, oldPorts, isFree)
-  const newPortsById = new Map(returningBrokers.map(({ brokerId }, index) => [brokerId, ports[index]]))
-  return snapshotBrokers.map(({ brokerId }) => ({
-    brokerId,
-    port: findCurrentPort(brokerId) ?? (newPortsById.get(brokerId) as number),
-  }))
 }

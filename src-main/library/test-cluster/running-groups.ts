@@ -1,0 +1,43 @@
+// When a test cluster is reset between two tests, the application under test may keep running. This file finds the groups in which it
+// still has members, and the topics that those groups need. The reset must keep both.
+import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
+import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+
+export interface GroupWithMembers {
+  readonly groupId: string
+  readonly isShareGroup: boolean
+  /** The topics that its members subscribe to or are assigned. */
+  readonly topics: ReadonlySet<string>
+}
+
+/** Returns the groups that have members, with the topics that they consume. Deletes the groups without members. */
+export async function pruneAndListGroups(client: KafkaClient): Promise<readonly GroupWithMembers[]> {
+  const { groups, silentBrokers } = await listGroups(client, { timeoutMs: client.settings.apiTimeoutMs })
+  // If a broker did not respond, the list may lack running groups.
+  if (silentBrokers[0] !== undefined) throw silentBrokers[0].error
+  const responses = await Promise.all(
+    groups.map(group => describeGroup(client, group.groupId, { type: group.type }).catch(ignoreMissingGroup)),
+  )
+  const descriptions = responses.filter(group => group !== undefined)
+  const runningGroups = descriptions.filter(group => group.members.length > 0)
+  const emptyGroupIds = descriptions.filter(group => group.members.length === 0).map(group => group.groupId)
+  // If no group is running, the reset deletes `__consumer_offsets`, and the empty groups disappear with it.
+  if (emptyGroupIds.length > 0 && runningGroups.length > 0) await deleteGroups(client, emptyGroupIds)
+  return runningGroups.map(({ groupId, members, type }) => {
+    const topics = members.flatMap(member => [...member.subscribedTopics, ...member.assignment.map(it => it.topic)])
+    return { groupId, isShareGroup: type === 'share', topics: new Set(topics) }
+  })
+}
+
+/** A group may disappear at any moment, when its last member leaves. */
+function ignoreMissingGroup(error: unknown): undefined {
+  if (!(error instanceof KafkaClientError) || error.code !== 'GROUP_ID_NOT_FOUND') throw error
+}
+
+export function needsTopic({ groupId, topics }: GroupWithMembers, topic: string): boolean {
+  // Kafka Streams restores its state from changelog topics, without subscribing to them.
+  const isChangelog = topic.startsWith(`${groupId}-`) && topic.endsWith('-changelog')
+  return topics.has(topic) || isChangelog
+}

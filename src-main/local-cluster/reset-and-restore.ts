@@ -1,0 +1,69 @@
+// The two operations that replace all brokers of the local cluster and their files: a reset, which starts an empty cluster, and a restore
+// from a snapshot. Each operation exchanges the files and returns the new cluster's *shape*, which is its configuration: its id, brokers
+// and ports. `brokerReplacement` does the rest: it blocks other operations meanwhile, notifies the listeners, and starts the new brokers.
+import type { ClusterReplaced } from '../base/cluster-replaced.ts'
+import { FailureError } from '../contract/failure.ts'
+import { brokerReplacement, type HostParts, type ReplacementHost } from './brokers/broker-replacement.ts'
+import type { MembersOptions } from './cluster-members.ts'
+import type { ClusterShape } from './cluster-shape.ts'
+import { type HostSnapshots, hostSnapshots } from './snapshots/host-snapshots.ts'
+import type { SnapshotStore } from './snapshots/snapshot-store.ts'
+
+export interface ResetAndRestoreOptions extends Pick<MembersOptions, 'secure'> {
+  /** Removes the files of all brokers, which must be stopped, and returns the shape of the new cluster. */
+  readonly renew: (shape: ClusterShape) => Promise<ClusterShape>
+  readonly snapshotStore: () => Promise<SnapshotStore>
+  /** Called when this many brokers are about to start, so that their threads can be preloaded. */
+  readonly prepare?: ((brokers: number) => void) | undefined
+}
+
+interface ResetAndSnapshots {
+  onReplaced(listener: (event: ClusterReplaced) => void): void
+  reset(): Promise<void>
+  readonly snapshots: HostSnapshots
+}
+
+export function createResetAndSnapshots(options: ResetAndRestoreOptions, parts: HostParts): ResetAndSnapshots {
+  const listeners = new Set<(event: ClusterReplaced) => void>()
+  const replace = brokerReplacement(parts, options.prepare, event => {
+    for (const listener of listeners) listener(event)
+  })
+  return {
+    onReplaced: listener => void listeners.add(listener),
+    reset: () => replace({ cause: 'reset', summary: 'the cluster was reset' }, host => emptyDirectory(host, options.renew)),
+    snapshots: hostSnapshots({
+      store: options.snapshotStore,
+      brokers() {
+        // Throws while the brokers are being replaced.
+        parts.gate.pass()
+        return parts.members().all()
+      },
+      replaceBrokers: (why, restoreFiles) =>
+        replace(why, async host => await withSecuredPorts(await restoreFiles(host), options)),
+    }),
+  }
+}
+
+async function emptyDirectory(host: ReplacementHost, renew: ResetAndRestoreOptions['renew']): Promise<ClusterShape> {
+  // This is the point of no return: after a failure from here on, no broker starts until a reset succeeds.
+  host.commit()
+  try {
+    await host.stop()
+    return await renew(host.shape)
+  } catch (error) {
+    throw resetFailure(error)
+  }
+}
+
+/**
+ * Snapshots exclude the security settings, so that a restore never disables authentication. A broker that the restore brings back
+ * therefore has no secured port yet. Calling `secure` with an empty request assigns one, and changes nothing else.
+ */
+const withSecuredPorts = async (shape: ClusterShape, { secure }: ResetAndRestoreOptions): Promise<ClusterShape> =>
+  shape.security === undefined ? shape : { ...shape, security: await secure(shape, {}) }
+
+function resetFailure(error: unknown): FailureError {
+  const message = `the data directory could not be emptied, so no broker was started: ${(error as Error).message}`
+  const hint = 'Fix the cause, then reset again or restart Brokerbench.'
+  return new FailureError({ code: 'REFUSED', message, hint }, { cause: error })
+}

@@ -1,0 +1,72 @@
+// The first step of restoring a snapshot of the local cluster. It checks the snapshot, copies its files to a staging folder, and works out
+// the configuration of the restored cluster. The brokers may keep running meanwhile, because their own files are not touched.
+// A cluster's initial brokers are also its controllers, so their number is fixed. The brokers that came later are listed in `added`.
+import { refused } from '../../base/failures.ts'
+import { removePath } from '../../base/files/file-operations.ts'
+import { messageOf } from '../../base/process/process-end.ts'
+import type { ClusterShape } from '../cluster-shape.ts'
+import type { ClusterFile, DataDirectory } from '../data/data-directory.ts'
+import { brokersFitFirstFormat as checkFeatureLevels } from '../data/directory-format.ts'
+import { chooseAddedPorts, type IsPortFree } from '../port-choice.ts'
+import { type BrokerFile, copyFiles, type Volume } from './linked-copy.ts'
+import { brokersFolderOf, descriptionOf, findSnapshot } from './saved-snapshots.ts'
+import { verifySnapshotFiles } from './snapshot-check.ts'
+import { restorePaths } from './swap-brokers.ts'
+
+interface StagingEnv {
+  /** Its `file` is the content of `cluster.json`, the stored part of the cluster's configuration. */
+  readonly directory: DataDirectory
+  /** The file system that holds the data directory. */
+  readonly volume: Volume
+  readonly isPortFree: IsPortFree
+}
+
+/** `shape` is the current configuration of the cluster. Returns the content that `cluster.json` must have after the restore. */
+export async function stageSnapshotFiles(name: string, shape: ClusterShape, env: StagingEnv): Promise<ClusterFile> {
+  const { directory, volume, isPortFree } = env
+  const snapshot = findSnapshot(directory.path, name)
+  const { brokers: controllerCount, ...savedCluster } = descriptionOf(snapshot).cluster
+  const { folder: workingFolder, incoming: stagingFolder } = restorePaths(directory.path)
+  // Removes whatever an earlier attempt has left behind.
+  await removePath(workingFolder, { recursive: true })
+  const files = listRestorableFiles(snapshot.folder, name, controllerCount, env)
+  copyFiles(files, brokersFolderOf(snapshot.folder), stagingFolder, volume)
+  return { ...directory.file, ...savedCluster, added: await assignPortsToAddedBrokers(savedCluster.added, shape, isPortFree) }
+}
+
+/** Throws FailureError if the snapshot is damaged, or doesn't fit this cluster or this release. */
+function listRestorableFiles(
+  folder: string,
+  name: string,
+  controllerCount: number,
+  { directory, volume }: StagingEnv,
+): BrokerFile[] {
+  try {
+    if (controllerCount !== directory.file.brokers)
+      throw new Error(`it has ${controllerCount} controllers, but this cluster has ${directory.file.brokers}`)
+    const files = verifySnapshotFiles(folder, volume)
+    // Throws if the snapshot needs a newer release.
+    checkFeatureLevels(brokersFolderOf(folder))
+    return files
+  } catch (error) {
+    throw refused(`the snapshot “${name}” cannot be restored: ${messageOf(error)}. Nothing was changed`)
+  }
+}
+
+/**
+ * Assigns ports to the brokers that had been added to the snapshot's cluster. A broker that still exists keeps its current port.
+ * One that was removed since gets its old port, if that is free.
+ */
+async function assignPortsToAddedBrokers(snapshotBrokers: ClusterShape['added'], shape: ClusterShape, isPortFree: IsPortFree) {
+  const findCurrentPort = (id: number) => shape.added.find(({ brokerId }) => brokerId === id)?.port
+  const returningBrokers = snapshotBrokers.filter(({ brokerId }) => findCurrentPort(brokerId) === undefined)
+  const takenPorts = [...shape.ports, ...shape.added.map(({ port }) => port), ...Object.values(shape.security?.ports ?? {})]
+  const isFree = async (host: string, port: number) => !shape.controllerPorts.includes(port) && (await isPortFree(host, port))
+  const oldPorts = returningBrokers.map(({ port }) => port)
+  const ports = await chooseAddedPorts(shape.host, takenPorts, oldPorts, isFree)
+  const newPortsById = new Map(returningBrokers.map(({ brokerId }, index) => [brokerId, ports[index]]))
+  return snapshotBrokers.map(({ brokerId }) => ({
+    brokerId,
+    port: findCurrentPort(brokerId) ?? (newPortsById.get(brokerId) as number),
+  }))
+}
