@@ -1,8 +1,8 @@
-// Detects three problems of group members from the requests that they send:
-// - A "late poll": a member exceeds `max.poll.interval.ms`, which it sends as its rebalance timeout. Java gives that as its reason for
-//   leaving. For other libraries it is inferred, if a member leaves after a whole poll interval without commits, and its client rejoins.
-// - A member exceeds its session timeout, and gets UNKNOWN_MEMBER_ID.
-// - An eager rebalance stops a member from consuming.
+// Counts three kinds of incidents for each client and group, from the requests that the group's members send:
+// - A *late poll*: a member exceeds `max.poll.interval.ms` and leaves. Java gives that as its reason for leaving. For other libraries, a
+//   late poll is only *suspected* when the member leaves, and is counted when its client joins again.
+// - A *silence*: a member exceeds its session timeout, and gets UNKNOWN_MEMBER_ID.
+// - A *stop*: an eager rebalance takes all partitions from a member, from its JoinGroup until its SyncGroup.
 // A timeout is not counted if this process itself was suspended meanwhile, as when the computer slept.
 // An `Exchange` is one request with its client and connection. An observer's `answered` is called once the response is known.
 
@@ -17,7 +17,8 @@ import type { Client } from './clients.ts'
 import { type Connection, type Exchange, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Heartbeat, type HeartbeatExchange, observeHeartbeats } from './heartbeats.ts'
-import type { Eviction, MemberTracker } from './members.ts'
+import { findLastProgressMs, isResubscription, type PollTimes, reportsLatePoll, wasIdleForPollInterval } from './late-polls.ts'
+import type { MemberTracker } from './members.ts'
 import type { PauseDetector } from './pause-detector.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
@@ -53,19 +54,18 @@ type IncidentRow = { -readonly [Name in keyof IncidentFields]: IncidentFields[Na
 }
 
 /** The most recent group membership on a connection. */
-interface Membership {
+interface Membership extends PollTimes {
   readonly groupId: string
   readonly memberId: string
   readonly sessionTimeoutMs: number
-  readonly pollIntervalMs: number
-  readonly joinedMs: number
+  /** False once the member has left, or the coordinator has removed it. */
+  isInGroup: boolean
+  /** When the coordinator last responded to the member. */
   lastContactMs: number
-  /** The time of its last commit; 0 if there was none. */
-  lastCommitMs: number
-  /** When the member gave up its partitions in the current rebalance. */
+  /** When the member gave up its partitions in the current rebalance. Null outside a rebalance. */
   stoppedSinceMs: number | null
-  /** Null while the member is in the group. A likely late poll is counted only when the client rejoins. */
-  end: { readonly atMs: number; readonly isLikelyLatePoll: boolean } | null
+  /** Set from the member's leaving until its client joins again. */
+  suspectedLatePoll: { readonly leftMs: number } | null
 }
 
 type GroupApi = Api<{ readonly groupId: string; readonly memberId: string }>
@@ -73,10 +73,6 @@ type GroupApi = Api<{ readonly groupId: string; readonly memberId: string }>
 const rowsMax = 2_000
 /** With these assignors, every rebalance revokes all partitions. `RoundRobinAssigner` is that of KafkaJS. */
 const eagerAssignors = new Set(['range', 'roundrobin', 'sticky', 'RoundRobinAssigner'])
-/** An auto-commit can happen this long after the last poll. */
-const autoCommitDelayMs = 5_500
-/** An application that merely resubscribes commits, leaves and rejoins within this time. */
-const resubscribeMs = 200
 /** No silence can exceed this. */
 const unknownSessionTimeoutMs = Number.POSITIVE_INFINITY
 /** Unlike LeaveGroup, a heartbeat has no field for the reason. */
@@ -91,7 +87,7 @@ export class GroupIncidentTracker {
       answered: (exchange, response, nowMs) => this.#onSyncResponse(exchange, response?.errorCode ?? 0, nowMs),
     }),
     observe(heartbeat, {
-      answered: (exchange, response, nowMs) => void this.#recordContact(exchange, response?.errorCode ?? 0, nowMs),
+      answered: (exchange, response, nowMs) => this.#recordContact(exchange, response?.errorCode ?? 0, nowMs),
     }),
     observe(offsetCommit, { answered: (...args) => this.#onCommitResponse(...args) }),
     observe(leaveGroup, {
@@ -121,9 +117,10 @@ export class GroupIncidentTracker {
 
   #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request, startedMs } = exchange
-    this.#confirmInferredLatePoll(exchange, nowMs)
-    const membership = this.#recordContact(exchange, response?.errorCode ?? 0, nowMs)
+    this.#resolveSuspectedLatePoll(exchange, nowMs)
+    this.#recordContact(exchange, response?.errorCode ?? 0, nowMs)
     if (response?.errorCode !== 0) return
+    const membership = this.#findActiveMembership(exchange)
     if (membership === undefined) {
       this.#startMembership(exchange, response.memberId, request.sessionTimeoutMs, request.rebalanceTimeoutMs, nowMs)
     } else if (eagerAssignors.has(response.protocolName ?? '')) {
@@ -133,7 +130,8 @@ export class GroupIncidentTracker {
   }
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, responseCode: number, nowMs: number): void {
-    const membership = this.#recordContact(exchange, responseCode, nowMs)
+    this.#recordContact(exchange, responseCode, nowMs)
+    const membership = this.#findActiveMembership(exchange)
     if (membership === undefined || membership.stoppedSinceMs === null || responseCode !== 0) return
     const row = this.#countIncident(exchange, 'stops', nowMs)
     row.tallies.stoppedMs.add(nowMs, nowMs - membership.stoppedSinceMs)
@@ -146,7 +144,8 @@ export class GroupIncidentTracker {
     nowMs: number,
   ): void {
     const responseCode = response?.topics[0]?.partitions[0]?.errorCode ?? 0
-    const membership = this.#recordContact(exchange, responseCode, nowMs)
+    this.#recordContact(exchange, responseCode, nowMs)
+    const membership = this.#findActiveMembership(exchange)
     if (membership !== undefined) membership.lastCommitMs = nowMs
   }
 
@@ -167,55 +166,51 @@ export class GroupIncidentTracker {
     if (isLeaving) return this.#onLeave(exchange, noLeaveReason, nowMs)
     const hasJoined = memberEpoch === 0 && responseCode === 0
     if (!hasJoined) return
-    this.#confirmInferredLatePoll(exchange, nowMs)
+    this.#resolveSuspectedLatePoll(exchange, nowMs)
     this.#startMembership(exchange, memberId, unknownSessionTimeoutMs, rebalanceTimeoutMs, nowMs)
   }
 
-  #onLeave(exchange: Exchange<GroupApi>, reason: string | null | undefined, atMs: number): void {
+  #onLeave(exchange: Exchange<GroupApi>, reason: string | null | undefined, nowMs: number): void {
     const membership = this.#findMembership(exchange)
-    const reportsLatePoll = /poll timeout|max\.poll\.interval/i.test(reason ?? '')
-    const wasSuspended = this.#wasSuspendedSince(findLastProgressMs(membership) ?? atMs)
-    if (reportsLatePoll && !wasSuspended) {
-      const row = this.#countIncident(exchange, 'latePolls', atMs)
+    const wasSuspended = this.#wasSuspendedSince(findLastProgressMs(membership) ?? nowMs)
+    const isReported = reportsLatePoll(reason)
+    if (isReported && !wasSuspended) {
+      const row = this.#countIncident(exchange, 'latePolls', nowMs)
       row.limitMs = membership?.pollIntervalMs ?? 0
     }
-    if (membership === undefined || membership.end !== null) return
+    if (membership === undefined || !membership.isInGroup) return
+    membership.isInGroup = false
     this.#lastLeftMemberships.set(exchange.client, membership)
-    const isLikelyLatePoll = !reason && !wasSuspended && wasIdleForPollInterval(membership, atMs)
-    membership.end = { atMs, isLikelyLatePoll }
-    if (reportsLatePoll || isLikelyLatePoll)
-      this.#markEvicted(membership, { limit: 'poll-interval', limitMs: membership.pollIntervalMs, isInferred: !reportsLatePoll })
+    const isSuspected = !reason && !wasSuspended && wasIdleForPollInterval(membership, nowMs)
+    if (isSuspected) membership.suspectedLatePoll = { leftMs: nowMs }
+    if (isReported || isSuspected) {
+      const { groupId, memberId, pollIntervalMs } = membership
+      this.#members.markEvicted(groupId, memberId, { limit: 'poll-interval', limitMs: pollIntervalMs, isInferred: isSuspected })
+    }
   }
 
-  #markEvicted({ groupId, memberId }: Membership, eviction: Eviction): void {
-    this.#members.markEvicted(groupId, memberId, eviction)
-  }
-
-  /** Called when a client joins. Counts a late poll if one was likely when it last left, unless it is back at once after resubscribing. */
-  #confirmInferredLatePoll(exchange: Exchange<GroupApi>, nowMs: number): void {
+  /** Called when a client joins. If a late poll was suspected when it left, that is counted now, unless it has merely resubscribed. */
+  #resolveSuspectedLatePoll(exchange: Exchange<GroupApi>, nowMs: number): void {
     const membership = this.#findMembership(exchange) ?? this.#lastLeftMemberships.get(exchange.client)
     if (membership === undefined || membership.groupId !== exchange.request.groupId) return
-    if (!membership.end?.isLikelyLatePoll) return
-    const leftMs = membership.end.atMs
-    if (exchange.startedMs - leftMs >= resubscribeMs) {
-      const row = this.#countIncident(exchange, 'absences', nowMs)
-      row.limitMs = membership.pollIntervalMs
-    }
-    // The next join must not count it again.
-    membership.end = { atMs: leftMs, isLikelyLatePoll: false }
+    const { suspectedLatePoll } = membership
+    if (suspectedLatePoll === null) return
+    membership.suspectedLatePoll = null
+    if (isResubscription(suspectedLatePoll.leftMs, exchange.startedMs)) return
+    const row = this.#countIncident(exchange, 'absences', nowMs)
+    row.limitMs = membership.pollIntervalMs
   }
 
-  /** Records that the member has sent a request. Returns its membership, or undefined if it is unknown or no longer in the group. */
-  #recordContact(exchange: Exchange<GroupApi>, responseCode: number, nowMs: number): Membership | undefined {
-    const membership = this.#findMembership(exchange)
-    if (membership?.memberId !== exchange.request.memberId || membership.end !== null) return undefined
+  /** Records that the coordinator has responded to a member. UNKNOWN_MEMBER_ID ends the membership. */
+  #recordContact(exchange: Exchange<GroupApi>, responseCode: number, nowMs: number): void {
+    const membership = this.#findActiveMembership(exchange)
+    if (membership === undefined) return
     if (responseCode === unknownMemberCode) {
       this.#countIfSessionExpired(exchange, membership, nowMs)
-      membership.end = { atMs: nowMs, isLikelyLatePoll: false }
-      return undefined
+      membership.isInGroup = false
+    } else {
+      membership.lastContactMs = nowMs
     }
-    membership.lastContactMs = nowMs
-    return membership
   }
 
   #countIfSessionExpired(exchange: Exchange<GroupApi>, membership: Membership, nowMs: number): void {
@@ -225,7 +220,7 @@ export class GroupIncidentTracker {
     const row = this.#countIncident(exchange, 'silences', nowMs)
     row.silentMs = silentMs
     row.limitMs = limitMs
-    this.#markEvicted(membership, { limit: 'session-timeout', limitMs, isInferred: false })
+    this.#members.markEvicted(membership.groupId, membership.memberId, { limit: 'session-timeout', limitMs, isInferred: false })
   }
 
   #wasSuspendedSince(sinceMs: number): boolean {
@@ -240,10 +235,28 @@ export class GroupIncidentTracker {
     nowMs: number,
   ): void {
     const { connection, request } = exchange
-    const initialState = { joinedMs: nowMs, lastContactMs: nowMs, lastCommitMs: 0, stoppedSinceMs: null, end: null }
-    this.#memberships.set(connection, { groupId: request.groupId, memberId, sessionTimeoutMs, pollIntervalMs, ...initialState })
+    this.#memberships.set(connection, {
+      groupId: request.groupId,
+      memberId,
+      sessionTimeoutMs,
+      pollIntervalMs,
+      isInGroup: true,
+      joinedMs: nowMs,
+      lastContactMs: nowMs,
+      lastCommitMs: 0,
+      stoppedSinceMs: null,
+      suspectedLatePoll: null,
+    })
   }
 
+  /** Returns the membership of the request's member id, if that member is still in the group. */
+  #findActiveMembership(exchange: Exchange<GroupApi>): Membership | undefined {
+    const membership = this.#findMembership(exchange)
+    if (membership === undefined || !membership.isInGroup) return undefined
+    return membership.memberId === exchange.request.memberId ? membership : undefined
+  }
+
+  /** Returns the connection's latest membership in the request's group, even if it has ended. */
   #findMembership({ connection, request }: Exchange<GroupApi>): Membership | undefined {
     const membership = this.#memberships.get(connection)
     return membership?.groupId === request.groupId ? membership : undefined
@@ -260,16 +273,4 @@ export class GroupIncidentTracker {
     row.tallies[name].add(lastMs)
     return row
   }
-}
-
-/** The time of the member's last commit, or of its join if it has never committed. */
-const findLastProgressMs = (membership: Membership | undefined): number | undefined =>
-  membership?.lastCommitMs || membership?.joinedMs || undefined
-
-/** Whether the member has been in its group for a whole poll interval, and has not committed during it. */
-function wasIdleForPollInterval({ lastCommitMs, joinedMs, pollIntervalMs }: Membership, atMs: number): boolean {
-  if (pollIntervalMs <= 0 || atMs - joinedMs < pollIntervalMs) return false
-  // The last commit may have come somewhat later than the last poll, so a slightly shorter time without commits is enough.
-  const idleMinMs = Math.max(resubscribeMs, pollIntervalMs - autoCommitDelayMs)
-  return atMs - lastCommitMs >= idleMinMs
 }

@@ -1,13 +1,12 @@
 // Tracks group members from the requests that they send: their settings, subscriptions, assignments, and how they left their group.
 // It needs no access to the coordinator, so a proxy can use it too. Its table has one row for each group and member id.
 // An `Exchange` is a request together with the client and the connection that it came from.
+// A member *departs* when it leaves its group or is expelled. A member whose connection closes before it has departed is *lost*.
 
 import { unlessMalformed } from '../kafka/base/bytes/wire-format-error.ts'
-import { partitionName, type TopicPartition } from '../kafka/model/ids.ts'
 import { errorCode } from '../kafka/model/kafka-errors.ts'
-import type { Api, RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
-import { consumerProtocolAssignment, consumerProtocolSubscription } from '../kafka/protocol/embedded/consumer-protocol.ts'
-import type { HeartbeatProtocol } from '../kafka/protocol/group-heartbeats.ts'
+import type { Api, ResponseOf } from '../kafka/protocol/api.ts'
+import { consumerProtocolAssignment } from '../kafka/protocol/embedded/consumer-protocol.ts'
 import { decodeVersioned, type Message } from '../kafka/protocol/message.ts'
 import { joinGroup } from '../kafka/protocol/messages/11-join-group.ts'
 import { heartbeat } from '../kafka/protocol/messages/12-heartbeat.ts'
@@ -24,34 +23,28 @@ import {
   observeHeartbeats,
   type StreamsTopologies,
 } from './heartbeats.ts'
+import {
+  applyHeartbeatSettings,
+  applyJoinSettings,
+  applySubscription,
+  newMemberSettings,
+  type ObservedMemberSettings,
+  readSubscribedTopics,
+} from './member-settings.ts'
+import { changeOwnership, flattenAssignment, type OwnedPartition, type RevokedPartition } from './partition-ownership.ts'
 import { readCounts, newTallies, type Scope, type Tallies, type Counts } from './tally.ts'
 
 const memberCountNames = ['joins', 'heartbeats'] as const
 
 /**
  * A group member, as seen in its own requests. The coordinator may no longer count it as a member.
- * A member sends its settings only when it joins. They are null if its join was not observed, for example because it went to the
- * previous coordinator.
+ * It also has the settings that the member has sent: its `protocol`, `instanceId`, timeouts, `assignors` and subscribed `topics`.
  */
-export interface ObservedMember {
+export interface ObservedMember extends Readonly<ObservedMemberSettings> {
   readonly client: string
   readonly groupId: string
   readonly memberId: string
-  readonly instanceId: string | null
-  readonly protocol: 'classic' | HeartbeatProtocol
-  /** `consumer`, `connect`, … */
-  readonly protocolType: string | null
-  /** Null outside the classic protocol, where the broker sets it. */
-  readonly sessionTimeoutMs: number | null
-  /** Java and librdkafka send their `max.poll.interval.ms` here. */
-  readonly rebalanceTimeoutMs: number | null
-  /** The assignors that the member supports, in order of preference. */
-  readonly assignors: readonly string[]
-  /** The subscribed topics. Null if unknown, or if the broker resolves a pattern subscription. */
-  readonly topics: readonly string[] | null
-  /** When the subscription last changed. */
-  readonly topicsSinceMs: number
-  /** The assigned partitions, each with the time of its assignment. */
+  /** The assigned partitions, each with the time of its assignment. Null until an assignment has been observed. */
   readonly assigned: readonly OwnedPartition[] | null
   /** In a streams group, the statuses in the last successful heartbeat response, each with the time it first appeared. */
   readonly statuses?: readonly { readonly code: number; readonly detail: string; readonly sinceMs: number }[]
@@ -69,13 +62,6 @@ export interface ObservedMember {
   /** `left`: the member left the group, possibly with a reason. `expelled`: it sent a request after the coordinator had removed it. */
   readonly end: { readonly how: 'left' | 'expelled'; readonly reason: string | null; readonly atMs: number } | null
   readonly counts: Counts<(typeof memberCountNames)[number]>
-}
-
-/** In a streams group, `changelogs` lists the changelog topics of the task that reads this partition. */
-type AssignedPartition = TopicPartition & Pick<AssignedTopic, 'changelogs'>
-
-interface OwnedPartition extends AssignedPartition {
-  readonly sinceMs: number
 }
 
 /** When a member was in its group, and which partitions it had. From this, a record's history page can tell who consumed the record. */
@@ -124,6 +110,17 @@ type MemberRow = { -readonly [Name in keyof MemberFields]: MemberFields[Name] } 
   client: Client
   connection: Connection
   readonly tallies: Tallies<(typeof memberCountNames)[number]>
+  readonly history: MemberHistory
+}
+
+/** What has happened to a member so far. It is not part of an ObservedMember. */
+interface MemberHistory {
+  /** The partitions that the member has most recently given up. */
+  revoked: readonly RevokedPartition[]
+  /** In the newer protocols, a member keeps its id when it rejoins, and so can depart several times. */
+  departures: readonly Departure[]
+  /** True if `takeDisconnected` has returned the member, and it has sent no request since. */
+  isReportedAsLost: boolean
 }
 
 type GroupApi = Api<{ readonly groupId: string }>
@@ -134,33 +131,25 @@ export type LostMember = Pick<ObservedMember, 'groupId' | 'memberId' | 'protocol
 /** The table limits its memory by the total "weight" of its rows. A row weighs this much, plus 1 for each topic and partition in it. */
 const rowWeight = 20
 const weightMax = 10_000 * rowWeight
-const assignorsMax = 8
-const revokedMax = 64
 const departuresMax = 16
 const statusesMax = 8
 const detailLengthMax = 1_000
-const topicNameLengthMax = 249
 /** A member is assumed to keep its partitions for this long after a request, which covers the usual heartbeat intervals. */
 const assumedOwnershipMs = 6_000
 /** A silent member stays in its group until its session expires. By default, Kafka allows session timeouts of up to 30 minutes. */
 const silentRetentionMsMax = 1_800_000
 /** How long a member is still reported after it has left its group. */
 const leftRetentionMs = 300_000
+const memberIdRequiredCode = errorCode('MEMBER_ID_REQUIRED')
 const expelledCodes = new Set([errorCode('UNKNOWN_MEMBER_ID'), errorCode('FENCED_MEMBER_EPOCH'), errorCode('FENCED_INSTANCE_ID')])
 
 export class MemberTracker {
   readonly table: ActivityTable<MemberRow> = new ActivityTable<MemberRow>(
     weightMax,
-    row => rowWeight + (row.topics?.length ?? 0) + (row.assigned?.length ?? 0) + (this.#revokedOwnerships.get(row)?.length ?? 0),
+    row => rowWeight + (row.topics?.length ?? 0) + (row.assigned?.length ?? 0) + row.history.revoked.length,
   )
   readonly observers: readonly ApiObserver[]
   readonly #topicNames: TopicNames
-  /** The members that `takeDisconnected` has already returned. */
-  readonly #reportedAsDisconnected = new WeakSet<MemberRow>()
-  /** The partitions that each member has most recently given up. */
-  readonly #revokedOwnerships = new WeakMap<MemberRow, readonly Ownership[]>()
-  /** In the newer protocols, a member keeps its id when it rejoins, and so can depart several times. */
-  readonly #departures = new WeakMap<MemberRow, readonly Departure[]>()
 
   constructor(names: TopicNames, topologies: StreamsTopologies) {
     this.#topicNames = names
@@ -180,7 +169,7 @@ export class MemberTracker {
   /** Lists the members. The scope `recent` leaves out those whose last request is older than their retention time. */
   activity(scope: Scope, nowMs: number): ObservedMember[] {
     const isWithinRetention = (row: MemberRow) => nowMs - row.lastMs < getRetentionMs(row)
-    return this.table.rows(scope, nowMs, isWithinRetention).map(({ client, connection, tallies, ...row }) => ({
+    return this.table.rows(scope, nowMs, isWithinRetention).map(({ client, connection, tallies, history: _history, ...row }) => ({
       ...row,
       client: client.identity.key,
       disconnectedMs: connection.closedMs,
@@ -190,7 +179,7 @@ export class MemberTracker {
 
   memberships(): ObservedMembership[] {
     return this.table.allRows().map(row => {
-      const { groupId, memberId, instanceId, topics, firstMs, rebalanceTimeoutMs, connection } = row
+      const { groupId, memberId, instanceId, topics, firstMs, rebalanceTimeoutMs, connection, history } = row
       const untilMs = row.end?.atMs ?? connection.closedMs
       return {
         groupId,
@@ -203,8 +192,8 @@ export class MemberTracker {
         firstMs,
         untilMs,
         disconnectedMs: connection.closedMs,
-        departures: this.#departures.get(row) ?? [],
-        ownerships: [...(this.#revokedOwnerships.get(row) ?? []), ...listCurrentOwnerships(row, untilMs)],
+        departures: history.departures,
+        ownerships: [...history.revoked, ...listCurrentOwnerships(row, untilMs)],
       }
     })
   }
@@ -212,23 +201,21 @@ export class MemberTracker {
   /** Records why the member has just departed. */
   markEvicted(groupId: string, memberId: string, eviction: Eviction): void {
     const row = this.table.get(toRowKey(groupId, memberId))
-    const departure = row && this.#departures.get(row)?.at(-1)
+    const departure = row?.history.departures.at(-1)
     if (departure !== undefined) departure.eviction = eviction
   }
 
-  /** Returns the members that disconnected without leaving their group. Each is returned only once. */
+  /** Returns the lost members. Each is returned only once. */
   takeDisconnected(): LostMember[] {
-    const disconnectedRows = this.table
-      .allRows()
-      .filter(row => row.connection.closedMs !== null && row.end === null && !this.#reportedAsDisconnected.has(row))
-    for (const row of disconnectedRows) this.#reportedAsDisconnected.add(row)
-    return disconnectedRows.map(({ groupId, memberId, protocol }) => ({ groupId, memberId, protocol }))
+    const lostRows = this.table.allRows().filter(row => mayBeInGroup(row) && row.connection.closedMs !== null)
+    for (const row of lostRows) row.history.isReportedAsLost = true
+    return lostRows.map(({ groupId, memberId, protocol }) => ({ groupId, memberId, protocol }))
   }
 
   /** Resets the counters. Members that may still be in their group are kept, because they send their settings only when they join. */
   resetCounts(): void {
     for (const row of this.table.allRows())
-      if (row.end === null && !this.#reportedAsDisconnected.has(row)) Object.assign(row.tallies, newTallies(memberCountNames))
+      if (mayBeInGroup(row)) Object.assign(row.tallies, newTallies(memberCountNames))
       else this.table.delete(toRowKey(row.groupId, row.memberId))
   }
 
@@ -243,23 +230,21 @@ export class MemberTracker {
   #onJoinResponse(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request } = exchange
     const responseCode = response?.errorCode ?? 0
-    // MEMBER_ID_REQUIRED accepts a new member too: it gives the member the id with which to join again.
-    const isAccepted = responseCode === 0 || responseCode === errorCode('MEMBER_ID_REQUIRED')
-    const assignedId = isAccepted ? response?.memberId : undefined
-    const row = this.#updateSender(exchange, assignedId || request.memberId, responseCode, nowMs, isAccepted)
+    const assignedId = acceptsMember(exchange, responseCode) ? response?.memberId : undefined
+    const row = this.#updateSender(exchange, assignedId || request.memberId, responseCode, nowMs)
     if (row === undefined) return
     row.joiningSinceMs = null
     row.heartbeatMs = null
     if (responseCode === 0) row.tallies.joins.add(nowMs)
-    recordJoinSettings(row, request)
+    applyJoinSettings(row, request)
     this.#updateSubscription(row, readSubscribedTopics(request), nowMs)
   }
 
   #onSyncResponse(exchange: Exchange<typeof syncGroup>, response: ResponseOf<typeof syncGroup> | undefined, nowMs: number): void {
     const row = this.#updateSender(exchange, exchange.request.memberId, response?.errorCode ?? 0, nowMs)
-    if (response?.errorCode !== 0) return
+    if (row === undefined || response?.errorCode !== 0) return
     // Other protocol types, such as Kafka Connect's, don't assign partitions.
-    if (row?.protocolType !== 'consumer') return
+    if (row.protocolType !== 'consumer') return
     const topics = tryDecode(consumerProtocolAssignment, response.assignment)?.assignedPartitions ?? []
     this.#updateAssignment(row, topics, nowMs)
   }
@@ -279,27 +264,25 @@ export class MemberTracker {
     const leavingMembers = request.members.length > 0 ? request.members : [{ memberId: request.memberId, reason: null }]
     for (const { memberId, reason } of leavingMembers) {
       const row = this.table.get(toRowKey(request.groupId, memberId))
-      if (row !== undefined) this.#recordDeparture(row, { how: 'left', reason: reason && truncateText(reason), atMs })
+      if (row !== undefined) recordDeparture(row, { how: 'left', reason: reason && truncateText(reason), atMs })
     }
   }
 
   /** Handles ConsumerGroupHeartbeat, ShareGroupHeartbeat and StreamsGroupHeartbeat. */
   #onGroupHeartbeat(exchange: HeartbeatExchange, groupHeartbeat: Heartbeat, responseCode: number, nowMs: number): void {
     const { memberEpoch } = exchange.request
-    const { protocol, instanceId, rebalanceTimeoutMs = -1, assignor, topics, assigned, statuses } = groupHeartbeat
+    const { protocol, topics, assigned, statuses } = groupHeartbeat
     const row = this.#updateSender(exchange, groupHeartbeat.memberId, responseCode, nowMs)
     if (row === undefined) return
     row.protocol = protocol
     row.protocolType = protocol
     const isLeaving = memberEpoch < 0
-    if (isLeaving) return this.#recordDeparture(row, { how: 'left', reason: null, atMs: nowMs })
+    if (isLeaving) return recordDeparture(row, { how: 'left', reason: null, atMs: nowMs })
     const isJoining = memberEpoch === 0
     if (isJoining) row.tallies.joins.add(nowMs)
     countHeartbeat(row, nowMs)
+    applyHeartbeatSettings(row, groupHeartbeat)
     // A heartbeat omits the fields that have not changed.
-    if (instanceId !== undefined) row.instanceId = truncateText(instanceId)
-    if (rebalanceTimeoutMs >= 0) row.rebalanceTimeoutMs = rebalanceTimeoutMs
-    if (assignor !== undefined) row.assignors = [truncateText(assignor)]
     if (topics !== undefined) this.#updateSubscription(row, topics, nowMs)
     // Assignments of share groups are not recorded, because the code that reads them assumes one consumer per partition and group.
     if (assigned !== undefined && protocol !== 'share') this.#updateAssignment(row, assigned, nowMs)
@@ -317,70 +300,58 @@ export class MemberTracker {
     }))
   }
 
-  /**
-   * Updates and returns the row of the member that sent a request. A row is created only if the coordinator accepted the member.
-   * Returns undefined if there is no row, or if the response shows that the member was expelled.
-   */
-  #updateSender(
-    exchange: Exchange<GroupApi>,
-    memberId: string,
-    responseCode: number,
-    nowMs: number,
-    isAccepted = responseCode === 0,
-  ) {
+  /** Updates and returns the row of the member that sent a request. Returns undefined if it has no row, or has just been expelled. */
+  #updateSender(exchange: Exchange<GroupApi>, memberId: string, responseCode: number, nowMs: number): MemberRow | undefined {
     const key = toRowKey(exchange.request.groupId, memberId)
-    const isNew = this.table.get(key) === undefined
-    const mayCreateRow = isAccepted && memberId !== ''
-    if (isNew && !mayCreateRow) return undefined
-    const row = this.table.get(key) ?? this.table.add(key, newRow(exchange, memberId, nowMs))
+    const isNewMember = this.table.get(key) === undefined && memberId !== '' && acceptsMember(exchange, responseCode)
+    const row = isNewMember ? this.table.add(key, newRow(exchange, memberId, nowMs)) : this.table.get(key)
+    if (row === undefined) return undefined
     if (expelledCodes.has(responseCode)) {
       // Leave `lastMs` unchanged: it shows how long the member was silent.
-      this.#recordDeparture(row, { how: 'expelled', reason: null, atMs: nowMs })
+      recordDeparture(row, { how: 'expelled', reason: null, atMs: nowMs })
       row.joiningSinceMs = null
       return undefined
     }
+    // A successful response shows that the member is in the group, even if it had departed before.
     if (responseCode === 0) row.end = null
-    this.#reportedAsDisconnected.delete(row)
-    return recordRequest(row, exchange, nowMs)
-  }
-
-  #recordDeparture(row: MemberRow, end: NonNullable<ObservedMember['end']>): void {
-    if (row.end !== null) return
-    row.end = end
-    const departure = { how: end.how, atMs: end.atMs, eviction: null }
-    this.#departures.set(row, [...(this.#departures.get(row) ?? []), departure].slice(-departuresMax))
+    row.history.isReportedAsLost = false
+    recordRequest(row, exchange, nowMs)
+    return row
   }
 
   #updateSubscription(row: MemberRow, topics: readonly string[] | null, nowMs: number): void {
-    const previousCount = row.topics?.length ?? 0
-    if (row.topics?.toSorted().join() !== topics?.toSorted().join()) row.topicsSinceMs = nowMs
-    row.topics = topics?.map(topic => (topic.length > topicNameLengthMax ? truncateText(topic) : topic)) ?? null
-    const addedWeight = Math.max(0, (topics?.length ?? 0) - previousCount)
+    const addedWeight = Math.max(0, (topics?.length ?? 0) - (row.topics?.length ?? 0))
+    applySubscription(row, topics, nowMs)
     this.table.grew(addedWeight)
   }
 
   #updateAssignment(row: MemberRow, topics: readonly AssignedTopic[], nowMs: number): void {
-    const partitions = topics.flatMap(topic => this.#listPartitions(topic))
-    // Counting the assignments lets the code that observes OffsetFetch recognize the first such request after each of them.
+    const partitions = flattenAssignment(topics, this.#topicNames)
+    // Counting the assignments lets the code that observes OffsetFetch recognize a member's first OffsetFetch after each of them.
     row.connection.assignments += 1
-    const previousPartitions = row.assigned ?? []
-    const ownedSinceMs = new Map(previousPartitions.map(owned => [toPartitionName(owned), owned.sinceMs]))
-    const assignedNames = new Set(partitions.map(toPartitionName))
-    const revoked = previousPartitions
-      .filter(owned => !assignedNames.has(toPartitionName(owned)))
-      .map(owned => ({ ...owned, untilMs: nowMs, isRevoked: true }))
-    const revokedEarlier = this.#revokedOwnerships.get(row) ?? []
-    this.#revokedOwnerships.set(row, [...revokedEarlier, ...revoked].slice(-revokedMax))
-    row.assigned = partitions.map(partition => ({ ...partition, sinceMs: ownedSinceMs.get(toPartitionName(partition)) ?? nowMs }))
-    const addedWeight = Math.max(0, partitions.length - ownedSinceMs.size) + revoked.length
-    this.table.grew(addedWeight)
+    const { owned, revoked, addedCount } = changeOwnership(
+      { owned: row.assigned ?? [], revoked: row.history.revoked },
+      partitions,
+      nowMs,
+    )
+    row.assigned = owned
+    row.history.revoked = revoked
+    this.table.grew(addedCount)
   }
+}
 
-  /** A topic whose name is unknown is listed under its id. */
-  #listPartitions({ topic: name, topicId = '', partitions, changelogs }: AssignedTopic): AssignedPartition[] {
-    const topic = name ?? this.#topicNames(topicId) ?? topicId
-    return partitions.map(partition => ({ topic, partition, ...(changelogs && { changelogs }) }))
-  }
+/** MEMBER_ID_REQUIRED accepts a new member too: it gives the member the id with which to join again. */
+function acceptsMember({ api }: Exchange, responseCode: number): boolean {
+  return responseCode === 0 || (api.key === joinGroup.key && responseCode === memberIdRequiredCode)
+}
+
+const mayBeInGroup = ({ end, history }: MemberRow): boolean => end === null && !history.isReportedAsLost
+
+function recordDeparture(row: MemberRow, end: NonNullable<ObservedMember['end']>): void {
+  if (row.end !== null) return
+  row.end = end
+  const departure: Departure = { how: end.how, atMs: end.atMs, eviction: null }
+  row.history.departures = [...row.history.departures, departure].slice(-departuresMax)
 }
 
 /** A member owns its current partitions until shortly after its last request, or until its membership ended if that was earlier. */
@@ -389,8 +360,6 @@ function listCurrentOwnerships({ assigned, lastMs }: MemberRow, membershipEndMs:
   return (assigned ?? []).map(partition => ({ ...partition, untilMs, isRevoked: false }))
 }
 
-const toPartitionName = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
-
 function getRetentionMs({ end, sessionTimeoutMs }: MemberRow): number {
   if (end !== null) return leftRetentionMs
   return Math.min(silentRetentionMsMax, (sessionTimeoutMs ?? 0) + leftRetentionMs)
@@ -398,26 +367,10 @@ function getRetentionMs({ end, sessionTimeoutMs }: MemberRow): number {
 
 const toRowKey = (groupId: string, memberId: string): string => `${memberId} ${groupId}`
 
-function recordRequest(row: MemberRow, { client, connection }: Exchange, nowMs: number): MemberRow {
+function recordRequest(row: MemberRow, { client, connection }: Exchange, nowMs: number): void {
   row.client = client
   row.connection = connection
   row.lastMs = nowMs
-  return row
-}
-
-function recordJoinSettings(row: MemberRow, request: RequestOf<typeof joinGroup>): void {
-  row.instanceId = request.groupInstanceId && truncateText(request.groupInstanceId)
-  row.protocolType = truncateText(request.protocolType)
-  row.sessionTimeoutMs = request.sessionTimeoutMs
-  row.rebalanceTimeoutMs = request.rebalanceTimeoutMs < 0 ? null : request.rebalanceTimeoutMs
-  row.assignors = request.protocols.slice(0, assignorsMax).map(({ name }) => truncateText(name))
-}
-
-/** Returns null if the member is not a consumer, or if its subscription cannot be decoded. */
-function readSubscribedTopics({ protocolType, protocols }: RequestOf<typeof joinGroup>): readonly string[] | null {
-  const [preferredProtocol] = protocols
-  if (protocolType !== 'consumer' || preferredProtocol === undefined) return null
-  return tryDecode(consumerProtocolSubscription, preferredProtocol.metadata)?.topics ?? null
 }
 
 function countHeartbeat(row: MemberRow, nowMs: number): void {
@@ -435,14 +388,7 @@ const newRow = ({ client, connection, request }: Exchange<GroupApi>, memberId: s
   connection,
   groupId: request.groupId,
   memberId,
-  instanceId: null,
-  protocol: 'classic',
-  protocolType: null,
-  sessionTimeoutMs: null,
-  rebalanceTimeoutMs: null,
-  assignors: [],
-  topics: null,
-  topicsSinceMs: nowMs,
+  ...newMemberSettings(nowMs),
   assigned: null,
   firstMs: nowMs,
   lastMs: nowMs,
@@ -451,4 +397,5 @@ const newRow = ({ client, connection, request }: Exchange<GroupApi>, memberId: s
   joiningSinceMs: null,
   end: null,
   tallies: newTallies(memberCountNames),
+  history: { revoked: [], departures: [], isReportedAsLost: false },
 })

@@ -11,6 +11,14 @@ import type { Records } from '../kafka/protocol/api.ts'
 import type { Connection } from './exchange.ts'
 import type { Tallies } from './tally.ts'
 import { type CodecBits, codecNames, DeliveredBatches } from './delivered-batches.ts'
+import {
+  hasClosedConnectionAt,
+  listRepeats,
+  type RepeatCounts,
+  type RepeatEntry,
+  withRepeat,
+  withStartOffset,
+} from './repeat-log.ts'
 
 /** A consumer's fetch position. Client libraries prefetch, so the application may be far behind it. */
 export interface Position {
@@ -42,28 +50,11 @@ export interface Position {
   readonly startAtEnd: { readonly offset: number; readonly atMs: number } | null
 }
 
-/** The offset that a consumer last rewound to, and how many times in a row its records were redelivered. */
-export interface Repeat {
-  readonly offset: number
-  readonly times: number
-  /** How many of the redeliveries went to a new connection, as after a crash and restart. */
-  readonly reconnects: number
-  /** The largest number of consumers that were repeating this offset at the same time. `times` is the total over all of them. */
-  readonly consumers: number
+/** The `offset` that a consumer last rewound to, and how many `times` in a row its records were redelivered. */
+export interface Repeat extends RepeatCounts {
   /** How often a single consumer has received these records without moving on. It is the maximum over those still at this offset. */
   readonly deliveriesInPlace: number
-  readonly sinceMs: number
-  readonly lastMs: number
 }
-
-interface RepeatRow extends Omit<Repeat, 'deliveriesInPlace'> {
-  /** The connections that were still open at the most recent delivery. */
-  readonly connections: readonly Connection[]
-}
-
-const repeatsMax = 8
-const repeatConnectionsMax = 16
-const noRepeats: readonly never[] = []
 
 /** The most recent forward offset reset after OFFSET_OUT_OF_RANGE. */
 interface Jump {
@@ -76,12 +67,22 @@ interface Jump {
   readonly atMs: number
 }
 
-/** The mutable state behind a `Position`. */
-export interface PositionRow {
+/** The fields of a `PositionRow` that belong to one consumer, and that `switchConsumer` swaps. */
+interface ConnectionProgress {
   offset: number
   sinceMs: number
-  requestedMs: number
   deliveries: number
+  /** All records before this offset are known to have been delivered. -1 if none were. */
+  deliveredUpTo: number
+  /** True if the consumer reached `offset` by consuming, not by seeking or by a reset. */
+  wasReading: boolean
+  /** True if `deliveredUpTo` may come from another consumer with the same client id. A lower offset then does not prove a seek back. */
+  followsOtherConsumer: boolean
+}
+
+/** The mutable state behind a `Position`. Fields with the same name have the same meaning. */
+export interface PositionRow extends ConnectionProgress {
+  requestedMs: number
   deliveredMs: number | null
   firstDelivery: Position['firstDelivery']
   receivingSinceMs: number
@@ -91,28 +92,17 @@ export interface PositionRow {
   connection: Connection
   /** Reads the headers of delivered batches. It knows their codecs and end offset, and tracks transactions to count aborted records. */
   readonly batches: DeliveredBatches
-  /** All records before this offset are known to have been delivered. -1 if none were. */
-  deliveredUpTo: number
-  /** True if `deliveredUpTo` may come from another consumer with the same client id. A lower offset then does not prove a seek back. */
-  followsOtherConsumer: boolean
   /** The progress of other open connections with the same client id. Undefined until there is one. */
   savedProgress: WeakMap<Connection, ConnectionProgress> | undefined
   /** The id of the connection that received the most recent delivery. */
   lastReceiverId: number
   startAtEnd: Position['startAtEnd']
-  /** True if the consumer reached `offset` by consuming, not by seeking or by a reset. */
-  wasReading: boolean
   /** Set after OFFSET_OUT_OF_RANGE, until the consumer fetches another offset. `isToEnd` is set if it looks up the latest offset. */
   pendingReset: { isToEnd: boolean } | null
-  /** An entry with `times` 0 is not a repeat yet: it only remembers the offset at which a connection started. */
-  repeats: readonly RepeatRow[]
+  /** The repeats, and the offsets at which connections have started. */
+  repeats: readonly RepeatEntry[]
   jump: Jump | null
 }
-
-type ConnectionProgress = Pick<
-  PositionRow,
-  'offset' | 'sinceMs' | 'deliveries' | 'deliveredUpTo' | 'wasReading' | 'followsOtherConsumer'
->
 
 /** The state that all positions of one client in one topic share. */
 interface TopicRow {
@@ -122,6 +112,30 @@ interface TopicRow {
   readonly tallies: Tallies<'offsets' | 'aborted' | 'rewinds' | 'repeats' | 'jumps'>
   readonly positions: ReadonlyMap<number, PositionRow>
 }
+
+const noRepeats: readonly RepeatEntry[] = []
+
+export const newPosition = (offset: number, isInSession: boolean, connection: Connection, nowMs: number): PositionRow => ({
+  offset,
+  sinceMs: nowMs,
+  requestedMs: nowMs,
+  deliveries: 0,
+  deliveredMs: null,
+  firstDelivery: null,
+  receivingSinceMs: 0,
+  isInSession,
+  connection,
+  batches: new DeliveredBatches(),
+  deliveredUpTo: -1,
+  followsOtherConsumer: false,
+  savedProgress: undefined,
+  lastReceiverId: -1,
+  startAtEnd: null,
+  wasReading: false,
+  pendingReset: null,
+  repeats: noRepeats,
+  jump: null,
+})
 
 /** Call this when a request names another offset than the current one. */
 export function movePosition(topicRow: TopicRow, position: PositionRow, to: number, connection: Connection, atMs: number): void {
@@ -167,7 +181,7 @@ export function switchConsumer(position: PositionRow, connection: Connection): v
   })
   const progress = position.savedProgress.get(connection)
   if (progress === undefined) {
-    // The consumer is new, so the row keeps the previous one's progress. The caller then updates its offset and connection.
+    // The consumer is new, so the row keeps the progress of the previous consumer. The caller then sets the row's offset and connection.
     position.followsOtherConsumer = true
   } else {
     Object.assign(position, progress)
@@ -177,6 +191,7 @@ export function switchConsumer(position: PositionRow, connection: Connection): v
   position.batches.forgetTransactions()
 }
 
+/** Call this when a Fetch response has OFFSET_OUT_OF_RANGE for the partition. */
 export function markOutOfRange(position: PositionRow | undefined): void {
   if (position !== undefined) position.pendingReset ??= { isToEnd: false }
 }
@@ -192,8 +207,8 @@ export function recordDelivery(
   const position = topicRow.positions.get(partition)
   if (position === undefined) return
   const lastRequester = position.connection
-  // Another consumer with the same client id may have sent a request while this one was waiting for its response. The row then holds
-  // the other one's progress, so it is switched for this delivery, and switched back afterwards.
+  // While the receiver was waiting for this response, another consumer with the same client id may have sent a request. The row then
+  // holds the progress of that last requester, so it is switched to the receiver for this delivery, and switched back afterwards.
   const mustSwitch = connection !== lastRequester && hasSavedProgress(position, connection)
   if (mustSwitch) switchConsumer(position, connection)
   applyDelivery(topicRow, position, records, connection, nowMs)
@@ -212,7 +227,7 @@ function applyDelivery(topicRow: TopicRow, position: PositionRow, records: Recor
   if (isNewConnection || isFirstDelivery) position.receivingSinceMs = nowMs
   // A fetch session also delivers partitions that the request did not name. The row's `offset` may then be that of another consumer.
   const isOwnOffset = connection === position.connection
-  if (isOwnOffset) detectRepeat(topicRow, position, isNewConnection, nowMs)
+  if (isOwnOffset) updateRepeats(topicRow, position, isNewConnection, nowMs)
   position.followsOtherConsumer = !isOwnOffset
   position.lastReceiverId = connection.id
   position.deliveredUpTo = Math.max(position.deliveredUpTo, offset + 1)
@@ -221,76 +236,29 @@ function applyDelivery(topicRow: TopicRow, position: PositionRow, records: Recor
   position.firstDelivery ??= { offset, atMs: nowMs }
 }
 
-/** Counts a delivery as a repeat if the same consumer, or one that has disconnected, has received these records before. */
-function detectRepeat(topicRow: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
-  const hasOwnProgress = !position.followsOtherConsumer
-  if (hasOwnProgress) {
-    if (hasRewound(position)) countRepeat(topicRow, position, isNewConnection, nowMs)
-  } else if (isNewConnection) {
-    // A new connection with the same client id is either a restarted consumer, or an unrelated one, for example from another group.
-    // It is taken for a restart if an earlier connection fetched the same offset and has closed since.
-    const isRestart = hasClosedConnectionAtOffset(position)
-    if (isRestart) countRepeat(topicRow, position, isNewConnection, nowMs)
-    else rememberStartOffset(position, nowMs)
+/** Counts a delivery as a repeat if the same consumer has received these records before, or has done so before it restarted. */
+function updateRepeats(topicRow: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
+  const { offset, connection, followsOtherConsumer } = position
+  // A new connection that follows another consumer is either that consumer after a restart, or an unrelated one, for example from another
+  // group. It is taken for a restart if an earlier connection fetched the same offset and has closed since.
+  const mayBeRestart = followsOtherConsumer && isNewConnection
+  const isRepeat = mayBeRestart ? hasClosedConnectionAt(position.repeats, offset) : hasRewound(position)
+  if (isRepeat) {
+    position.repeats = withRepeat(position.repeats, { offset, connection, isNewConnection, nowMs })
+    topicRow.tallies.repeats.add(nowMs)
+  } else if (mayBeRestart) {
+    position.repeats = withStartOffset(position.repeats, offset, connection, nowMs)
   }
 }
 
 /**
- * Whether the consumer has gone back to records that it had already received. It may need several responses to get through them again.
- * Only the first counts as a rewind. The others are recognized because the consumer has reached their offsets by consuming.
+ * Whether the consumer has gone back to records that it had already received. Example: it has received 100 to 299, seeks to 100, and gets
+ * 100 to 199 and then 200 to 299. Only the delivery at 100 is a rewind, because the consumer has reached 200 by consuming.
  */
-function hasRewound({ offset, deliveredUpTo, deliveries, wasReading }: PositionRow): boolean {
+function hasRewound({ offset, deliveredUpTo, deliveries, wasReading, followsOtherConsumer }: PositionRow): boolean {
+  if (followsOtherConsumer) return false
   const hasJustAdvancedHere = wasReading && deliveries === 0
   return offset < deliveredUpTo && !hasJustAdvancedHere
-}
-
-const hasClosedConnectionAtOffset = ({ repeats, offset }: PositionRow): boolean =>
-  repeats.some(repeat => repeat.offset === offset && repeat.connections.some(connection => connection.closedMs !== null))
-
-/** Adds an entry with `times` 0, so that a later restart at this offset can be recognized. */
-function rememberStartOffset(position: PositionRow, nowMs: number): void {
-  const { connection, offset, repeats } = position
-  if (repeats.some(repeat => repeat.offset === offset)) return
-  storeRepeat(position, {
-    offset,
-    times: 0,
-    reconnects: 0,
-    consumers: 1,
-    connections: [connection],
-    sinceMs: nowMs,
-    lastMs: nowMs,
-  })
-}
-
-function countRepeat(topicRow: TopicRow, position: PositionRow, isNewConnection: boolean, nowMs: number): void {
-  const { connection, offset, repeats } = position
-  const previousRepeat = repeats.find(repeat => repeat.offset === offset)
-  const isFirstRepeat = previousRepeat === undefined || previousRepeat.times === 0
-  const otherOpenConnections = isFirstRepeat
-    ? []
-    : previousRepeat.connections.filter(other => other !== connection && other.closedMs === null)
-  const connections = [...otherOpenConnections, connection].slice(-repeatConnectionsMax)
-  storeRepeat(position, {
-    offset,
-    times: (previousRepeat?.times ?? 0) + 1,
-    reconnects: (previousRepeat?.reconnects ?? 0) + (isNewConnection ? 1 : 0),
-    consumers: Math.max(previousRepeat?.consumers ?? 0, connections.length),
-    connections,
-    sinceMs: isFirstRepeat ? nowMs : previousRepeat.sinceMs,
-    lastMs: nowMs,
-  })
-  topicRow.tallies.repeats.add(nowMs)
-}
-
-/**
- * Stores a repeat in place of an entry for the same offset. Entries at other offsets that involve only the current connection are
- * dropped, because that consumer has moved on.
- */
-function storeRepeat(position: PositionRow, repeat: RepeatRow): void {
-  const otherRepeats = position.repeats.filter(
-    ({ offset, connections }) => offset !== repeat.offset && connections.some(other => other !== position.connection),
-  )
-  position.repeats = [...otherRepeats, repeat].slice(-repeatsMax)
 }
 
 /** Takes back the most recent delivery, because its response never reached the consumer. */
@@ -306,7 +274,7 @@ export function retractDelivery(position: PositionRow): void {
 
 /** Call this when a request removes the partition from its fetch session, which ends the implicit fetches. */
 export function leaveSession(position: PositionRow | undefined, connection: Connection): void {
-  if (position?.connection !== connection) return
+  if (position === undefined || position.connection !== connection) return
   position.requestedMs = connection.lastFetchMs
   position.isInSession = false
 }
@@ -323,12 +291,12 @@ export function toPosition(partition: number, position: PositionRow): Position {
     receivingSinceMs: position.receivingSinceMs,
     deliveredEnd: batches.endOffset,
   }
-  const repeats = position.repeats.filter(it => it.times > 0).map(it => toRepeat(position, it))
+  const repeats = listRepeats(position.repeats).map(it => toRepeat(position, it))
   const repeat = repeats.at(-1) ?? null
   return { partition, offset, sinceMs, requestedMs, ...deliveryFields, isConnected, codecs, repeat, repeats, jump, startAtEnd }
 }
 
-function toRepeat(position: PositionRow, { connections, ...repeat }: RepeatRow): Repeat {
+function toRepeat(position: PositionRow, { connections, ...repeat }: RepeatEntry): Repeat {
   const otherConnections = connections.filter(connection => connection !== position.connection)
   const consumers: ConnectionProgress[] = [
     position,
@@ -337,25 +305,3 @@ function toRepeat(position: PositionRow, { connections, ...repeat }: RepeatRow):
   const stillAtOffset = consumers.filter(({ offset }) => offset === repeat.offset)
   return { ...repeat, deliveriesInPlace: Math.max(0, ...stillAtOffset.map(({ deliveries }) => deliveries)) }
 }
-
-export const newPosition = (offset: number, isInSession: boolean, connection: Connection, nowMs: number): PositionRow => ({
-  offset,
-  sinceMs: nowMs,
-  requestedMs: nowMs,
-  deliveries: 0,
-  deliveredMs: null,
-  firstDelivery: null,
-  receivingSinceMs: 0,
-  isInSession,
-  connection,
-  batches: new DeliveredBatches(),
-  deliveredUpTo: -1,
-  followsOtherConsumer: false,
-  savedProgress: undefined,
-  lastReceiverId: -1,
-  startAtEnd: null,
-  wasReading: false,
-  pendingReset: null,
-  repeats: noRepeats,
-  jump: null,
-})

@@ -11,16 +11,14 @@ import {
   batchHeaderBytes,
   batchProducerId,
   batchRecordCount,
-  batchBaseTimestamp,
-  batchCrc,
   batchMaxTimestamp,
 } from '../kafka/records/batch-header.ts'
 import type { Client } from './clients.ts'
-import { type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver, type Connection } from './exchange.ts'
+import { type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 import { SampleBudget, type SampledRecords, RecordSampler } from './record-sampler.ts'
-import { crc32 } from '../kafka/base/bytes/hashes.ts'
+import { RetryDetector } from './retry-detector.ts'
 
 const countNames = [
   'batches',
@@ -59,8 +57,12 @@ type ProduceRow = { -readonly [Name in keyof Settings]: Settings[Name] } & {
   readonly topic: string
   readonly tallies: Tallies<(typeof countNames)[number]>
   readonly sample: RecordSampler
-  readonly repeats: RetryDetector
+  readonly retries: RetryDetector
 }
+
+type TopicData = RequestOf<typeof produce>['topicData'][number]
+type TopicResult = ResponseOf<typeof produce>['responses'][number]
+type PartitionResult = TopicResult['partitionResponses'][number]
 
 /** The table limits its memory by weight: each row weighs `rowWeight` plus its sampled records. That allows at most 5,000 rows. */
 const weightMax = 50_000
@@ -69,6 +71,8 @@ const grownTopicsMax = 1_000
 
 /** A batch only counts as old beyond this age. Hardly any topic has a shorter retention time, and clocks can differ by this much. */
 const oldTimestampMs = 10_000
+/** A batch replaces the `oldestBatch` only if it is this many times as old. */
+const olderFactor = 1.1
 /** Errors after which the batch is in the leader's log, because only the wait for replication failed. */
 const errorsAfterAppend = [errorCode('REQUEST_TIMED_OUT'), errorCode('NOT_ENOUGH_REPLICAS_AFTER_APPEND')]
 
@@ -107,28 +111,41 @@ export class ProduceTracker {
       }))
   }
 
+  /** With acks=0 there is no response, and all batches count as appended. */
   #onProduceResponse(exchange: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, nowMs: number): void {
-    const { client, request } = exchange
     let topicIndex = 0
-    for (const { name, topicId, partitionData } of request.topicData) {
-      const topic = resolveTopicName(name, topicId, this.#topicNames)
-      const results = findPartitionResults(response, topicIndex++, name, topicId)
-      let row: ProduceRow | undefined
-      let position = 0
-      for (const { index: partition, records } of partitionData) {
-        const resultAtPosition = results?.[position++]
-        const result = resultAtPosition?.index === partition ? resultAtPosition : results?.find(it => it.index === partition)
-        const code = result?.errorCode ?? 0
-        // A request has one batch for each partition (PROD-03).
-        const batch = records?.chunks[0]
-        if (topic === undefined || batch === undefined || batch.length < batchHeaderBytes) continue
-        if (code !== 0 && !errorsAfterAppend.includes(code)) continue
-        row ??= this.#getOrCreateRow(client, topic, nowMs)
-        this.#countBatch(row, request, partition, batch, nowMs)
-        const keepsProducerTimestamps = (result?.logAppendTimeMs ?? -1) < 0
-        if (keepsProducerTimestamps) noteOldBatch(row, partition, result?.baseOffset ?? -1, batch, nowMs)
-        if (!row.isIdempotent && request.acks !== 0) detectRetry(row, exchange, partition, batch, code, nowMs)
-      }
+    for (const topicData of exchange.request.topicData) {
+      const result = response && findTopicResult(response.responses, topicData, topicIndex)
+      this.#observeTopic(exchange, topicData, result, nowMs)
+      topicIndex += 1
+    }
+  }
+
+  #observeTopic(
+    exchange: Exchange<typeof produce>,
+    topicData: TopicData,
+    topicResult: TopicResult | undefined,
+    nowMs: number,
+  ): void {
+    const { client, request } = exchange
+    const topic = resolveTopicName(topicData.name, topicData.topicId, this.#topicNames)
+    if (topic === undefined) return
+    let row: ProduceRow | undefined
+    let position = 0
+    for (const { index: partition, records } of topicData.partitionData) {
+      const result = topicResult && findPartitionResult(topicResult.partitionResponses, partition, position)
+      position += 1
+      const code = result?.errorCode ?? 0
+      const wasAppended = code === 0 || errorsAfterAppend.includes(code)
+      // A request has one batch for each partition (PROD-03).
+      const batch = records?.chunks[0]
+      if (!wasAppended || batch === undefined || batch.length < batchHeaderBytes) continue
+      row ??= this.#getOrCreateRow(client, topic, nowMs)
+      this.#countBatch(row, request, partition, batch, nowMs)
+      updateOldestBatch(row, partition, result, batch, nowMs)
+      // The broker discards the retries of an idempotent producer, and with acks=0 a producer does not retry.
+      const canDuplicate = !row.isIdempotent && request.acks !== 0
+      if (canDuplicate) countDuplicates(row, exchange, partition, batch, code, nowMs)
     }
   }
 
@@ -163,17 +180,25 @@ export class ProduceTracker {
   }
 }
 
-function noteOldBatch(row: ProduceRow, partition: number, offset: number, batch: Uint8Array, atMs: number): void {
+function updateOldestBatch(
+  row: ProduceRow,
+  partition: number,
+  result: PartitionResult | undefined,
+  batch: Uint8Array,
+  atMs: number,
+): void {
+  const hasBrokerTimestamps = result !== undefined && result.logAppendTimeMs >= 0
   const timestampMs = batchMaxTimestamp(batch, 0)
+  if (hasBrokerTimestamps || timestampMs < 0) return
   const ageMs = atMs - timestampMs
-  // A batch must be 10% older to replace the noted one. If a producer always sends the same timestamp, every batch is a little older, but
-  // keeping the first one shows sooner that retention has deleted it.
-  if (timestampMs >= 0 && ageMs > Math.max(oldTimestampMs, 1.1 * (row.oldestBatch?.ageMs ?? 0)))
-    row.oldestBatch = { partition, offset, ageMs, atMs }
+  // If a producer always sends the same timestamp, every batch is a little older than the one before. Keeping an early batch shows sooner
+  // that retention has deleted it.
+  const ageMinMs = Math.max(oldTimestampMs, olderFactor * (row.oldestBatch?.ageMs ?? 0))
+  if (ageMs > ageMinMs) row.oldestBatch = { partition, offset: result?.baseOffset ?? -1, ageMs, atMs }
 }
 
-/** Counts the records that a retry has appended again, in the row's `duplicates`. */
-function detectRetry(
+/** Counts the records that a retry has appended again. */
+function countDuplicates(
   row: ProduceRow,
   exchange: Exchange,
   partition: number,
@@ -182,18 +207,30 @@ function detectRetry(
   nowMs: number,
 ): void {
   // The producer misses the acknowledgement if it gets an error, if an injected fault withholds the response, or if it has disconnected.
-  const isUnconfirmed = code !== 0 || exchange.isFaulted || exchange.connection.closedMs !== null
-  if (isUnconfirmed) return row.repeats.unconfirmed(partition, batch, nowMs)
-  const duplicates = row.repeats.confirmed(exchange, partition, batch)
+  const isUnacknowledged = code !== 0 || exchange.isFaulted || exchange.connection.closedMs !== null
+  if (isUnacknowledged) return row.retries.recordUnacknowledged(partition, batch, nowMs)
+  const duplicates = row.retries.recordAcknowledged(exchange, partition, batch)
   if (duplicates > 0) row.tallies.duplicates.add(nowMs, duplicates)
 }
 
-/** Returns a topic's partition results. A response usually keeps the order of its request, so the same position is tried first. */
-function findPartitionResults(response: ResponseOf<typeof produce> | undefined, position: number, name: string, topicId: string) {
-  const matches = (it: { name: string; topicId: string } | undefined) =>
-    name === '' ? it?.topicId === topicId : it?.name === name
-  const topicAtPosition = response?.responses[position]
-  return (matches(topicAtPosition) ? topicAtPosition : response?.responses.find(matches))?.partitionResponses
+/** A response usually keeps the order of its request, so the topic's position in the request is tried first. */
+function findTopicResult(
+  results: readonly TopicResult[],
+  { name, topicId }: TopicData,
+  position: number,
+): TopicResult | undefined {
+  const matches = (it: TopicResult | undefined): boolean => (name === '' ? it?.topicId === topicId : it?.name === name)
+  return matches(results[position]) ? results[position] : results.find(matches)
+}
+
+/** Tries the partition's position in the request first, because a response usually keeps that order. */
+function findPartitionResult(
+  results: readonly PartitionResult[],
+  partition: number,
+  position: number,
+): PartitionResult | undefined {
+  const resultAtPosition = results[position]
+  return resultAtPosition?.index === partition ? resultAtPosition : results.find(it => it.index === partition)
 }
 
 const newRow = (client: Client, topic: string, lastMs: number, sample: RecordSampler): ProduceRow => ({
@@ -207,86 +244,5 @@ const newRow = (client: Client, topic: string, lastMs: number, sample: RecordSam
   lastMs,
   tallies: newTallies(countNames),
   sample,
-  repeats: new RetryDetector(),
+  retries: new RetryDetector(),
 })
-
-interface AcknowledgedBatch {
-  partition: number
-  crc: number
-  startedMs: number
-  connection: Connection
-}
-
-interface UnconfirmedBatch {
-  readonly partition: number
-  readonly sizeBytes: number
-  readonly contentHash: number
-  readonly atMs: number
-}
-
-/** How many acknowledged and how many unconfirmed batches a `RetryDetector` remembers. The oldest batch is dropped first. */
-const batchesMax = 8
-const hashedBytesMax = 4_096
-/** Clients either retry a batch within this time, or give up. */
-const retriedWithinMs = 60_000
-/** A timestamp that is further off than this was set by the application, so an identical batch is not necessarily a retry. */
-const timestampSkewMaxMs = 300_000
-
-/**
- * Detects the retries of one non-idempotent producer on one topic. Identical records alone prove nothing, because applications send those
- * too.
- */
-class RetryDetector {
-  /** A ring buffer of the latest acknowledged batches. */
-  readonly #acknowledged: AcknowledgedBatch[] = []
-  #nextSlot = 0
-  #unconfirmed: UnconfirmedBatch[] = []
-
-  /** Call this when the batch was appended, but the producer received a timeout or had already disconnected. */
-  unconfirmed(partition: number, batch: Uint8Array, nowMs: number): void {
-    const entry = { partition, sizeBytes: batch.length, contentHash: hashContent(batch), atMs: nowMs }
-    this.#unconfirmed = [...this.#unconfirmed, entry].slice(-batchesMax)
-  }
-
-  /** Call this when the batch was appended and acknowledged. Returns how many records are now known to be duplicates. */
-  confirmed(exchange: Exchange, partition: number, batch: Uint8Array): number {
-    const copies =
-      this.#takeUnconfirmed(partition, batch, exchange.startedMs) +
-      (this.#checkForLostResponse(exchange, partition, batch) ? 1 : 0)
-    return copies * batchRecordCount(batch, 0)
-  }
-
-  /**
-   * Removes the unconfirmed batches that this one repeats, and returns their number. The comparison ignores the batch header, because
-   * kafkajs gives the records new timestamps when it retries.
-   */
-  #takeUnconfirmed(partition: number, batch: Uint8Array, nowMs: number): number {
-    if (this.#unconfirmed.length === 0) return 0
-    const recentBatches = this.#unconfirmed.filter(it => nowMs - it.atMs < retriedWithinMs)
-    const isCandidate = (it: UnconfirmedBatch): boolean => it.partition === partition && it.sizeBytes === batch.length
-    const contentHash = recentBatches.some(isCandidate) ? hashContent(batch) : -1
-    this.#unconfirmed = recentBatches.filter(it => !isCandidate(it) || it.contentHash !== contentHash)
-    return recentBatches.length - this.#unconfirmed.length
-  }
-
-  /**
-   * Remembers the batch, and returns whether it repeats one whose response was lost. In that case the same batch arrives again, with the
-   * same timestamps, on a connection that replaces the first.
-   */
-  #checkForLostResponse({ connection, startedMs }: Exchange, partition: number, batch: Uint8Array): boolean {
-    const crc = batchCrc(batch, 0) | 0
-    for (const earlier of this.#acknowledged) {
-      if (earlier.crc !== crc || earlier.partition !== partition) continue
-      const isConnectionReplaced = earlier.connection.closedMs !== null && connection.openedMs > earlier.startedMs
-      const isRetry = isConnectionReplaced && Math.abs(earlier.startedMs - batchBaseTimestamp(batch, 0)) < timestampSkewMaxMs
-      earlier.connection = connection
-      earlier.startedMs = startedMs
-      return isRetry
-    }
-    this.#acknowledged[this.#nextSlot] = { partition, crc, startedMs, connection }
-    this.#nextSlot = (this.#nextSlot + 1) % batchesMax
-    return false
-  }
-}
-
-const hashContent = (batch: Uint8Array): number => crc32(batch, batchHeaderBytes, Math.min(batch.length, hashedBytesMax))

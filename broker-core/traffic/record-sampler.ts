@@ -1,10 +1,12 @@
 // Samples the records that one client produces to one topic, so that the app can diagnose the producer. It finds out three things:
 // - How the records are spread over the partitions, and whether one key dominates a partition.
 // - Some keys with their partitions and hashes, which show which partitioner the client uses.
-// - How much gzip would save. For this *gzip trial*, the start of one uncompressed batch is copied and later compressed.
-import { type Compression, CompressionError } from '../kafka/env/codec.ts'
-import { batchCompression, batchHeaderBytes, batchRecordCount } from '../kafka/records/batch-header.ts'
-import { CorruptRecords, openRecords } from '../kafka/records/record-reader.ts'
+// - How much gzip would save, by a trial on one uncompressed batch.
+// Every batch is counted, but only a few are opened to *sample* their records.
+import type { Compression } from '../kafka/env/codec.ts'
+import { batchCompression, batchRecordCount } from '../kafka/records/batch-header.ts'
+import { formatKeyStart, readFirstKeys } from './batch-keys.ts'
+import { GzipTrial, type GzipTrialResult } from './gzip-trial.ts'
 import { type Count, recentMs, type Scope, Tally } from './tally.ts'
 import { crc32, murmur2 } from '../kafka/base/bytes/hashes.ts'
 
@@ -18,24 +20,6 @@ export const hashKey = (key: Uint8Array): Readonly<Record<PartitionerName, numbe
   'FNV-1a': Math.abs(key.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5 | 0)),
   'legacy murmur2': legacyMurmur2(key) & 0x7fffffff,
 })
-
-/**
- * The faulty murmur2 of kafkajs 1, later its `LegacyPartitioner`. Its bugs are reproduced on purpose: it multiplies in floating point,
- * which loses low bits, and it hashes the bytes after the last complete word twice.
- */
-function legacyMurmur2(key: Uint8Array): number {
-  const multiply = (value: number): number => (value * 0x5bd1e995) | 0
-  const readLittleEndianWord = (at: number): number =>
-    key.subarray(at, at + 4).reduce((word, byte, index) => word | (byte << (8 * index)), 0)
-  let hash = 0x9747b28c ^ key.length
-  for (let at = 0; at < key.length; at += 4) {
-    const word = multiply(readLittleEndianWord(at))
-    hash = multiply(hash) ^ multiply(word ^ (word >>> 24))
-  }
-  if (key.length % 4 !== 0) hash = multiply(hash ^ readLittleEndianWord(key.length & ~3))
-  hash = multiply(hash ^ (hash >>> 13))
-  return hash ^ (hash >>> 15)
-}
 
 /** A key that was seen in a partition. */
 export interface SampledKey {
@@ -65,7 +49,7 @@ export interface SampledRecords {
   readonly partitions: readonly PartitionWrites[]
   readonly keys: readonly SampledKey[]
   /** The size of the start of one uncompressed batch, before and after gzip. */
-  readonly gzipTrial: { readonly bytes: number; readonly gzipBytes: number } | null
+  readonly gzipTrial: GzipTrialResult | null
 }
 
 interface PartitionState {
@@ -79,19 +63,13 @@ interface PartitionState {
 /** The first batches of a client in a partition are all sampled, which covers a short test. Later ones are sampled periodically. */
 const initialBatchCount = 8
 const sampleIntervalMs = 500
-const sampledRecordsPerBatchMax = 8
 /** Larger compressed batches are not sampled, because decompressing them would cost too much. */
 const compressedBytesMax = 32 * 1024
-const decompressedBytesMax = 256 * 1024
-const keyBytesMax = 512
-const keyTextMax = 40
 const keysMax = 32
 /** Further partitions are not counted. */
 const partitionsMax = 256
-const trialBytesMax = 16 * 1024
-const trialEveryMs = 5_000
-/** Compression is not worth evaluating for a client that has produced less. */
-const trialAfterBytes = 32 * 1024
+/** When this many records have been counted for a common key, its counts are halved, so that recent records weigh more. */
+const countedRecordsMax = 128
 /** The memory that each item takes, in units of about 200 bytes. The owner of the samplers limits their total `weight`. */
 const weights = { key: 1, partition: 2, trial: 80 } as const
 
@@ -128,9 +106,8 @@ export class RecordSampler {
   readonly #budget: SampleBudget
   readonly #partitions = new Map<number, PartitionState>()
   readonly #keys: SampledKey[] = []
+  readonly #gzipTrial = new GzipTrial()
   #producedBytes = 0
-  /** `bytes` includes the batch header. `content` has the copied records, until `#runGzipTrial` replaces them by their compressed size. */
-  #trial: { readonly atMs: number; readonly bytes: number; content: Uint8Array | number } | undefined
 
   constructor(compression: Compression, budget: SampleBudget) {
     this.#compression = compression
@@ -138,34 +115,21 @@ export class RecordSampler {
   }
 
   get weight(): number {
-    const trial = this.#trial === undefined ? 0 : weights.trial
+    const trial = this.#gzipTrial.hasCopy ? weights.trial : 0
     return this.#keys.length * weights.key + this.#partitions.size * weights.partition + trial
   }
 
   /** Counts a batch that the client has produced, and samples it if that is due and within the budget. */
   wrote(partition: number, batch: Uint8Array, nowMs: number): void {
-    let state = this.#partitions.get(partition)
-    if (state === undefined) {
-      if (this.#partitions.size === partitionsMax) return
-      state = { records: new Tally(), batches: 0, openedMs: 0, commonKey: null }
-      this.#partitions.set(partition, state)
-    }
+    const state = this.#partitions.get(partition) ?? this.#addPartition(partition)
+    if (state === undefined) return
     state.records.add(nowMs, batchRecordCount(batch, 0))
     state.batches += 1
     this.#producedBytes += batch.length
-    const isInitialBatch = state.batches <= initialBatchCount
-    if (!isInitialBatch && Math.abs(nowMs - state.openedMs) < sampleIntervalMs) return
-    const isUncompressed = batchCompression(batch, 0) === 'none'
-    if (!isUncompressed && batch.length > compressedBytesMax) return
-    const bucket = isInitialBatch ? this.#budget.first : this.#budget.later
-    if (!bucket.take(nowMs)) return
-    state.openedMs = nowMs
-    if (isUncompressed) this.#copyForTrial(batch, nowMs)
-    for (const key of readFirstKeys(batch, this.#compression)) {
-      const sampled = key === null ? null : { text: formatKey(key), hashes: hashKey(key), partition, lastMs: nowMs }
-      state.commonKey = updateCommonKey(state.commonKey, sampled)
-      if (sampled !== null) this.#storeKey(sampled)
-    }
+    if (!shouldSample(state, batch, nowMs)) return
+    const bucket = isInitialBatch(state) ? this.#budget.first : this.#budget.later
+    const isWithinBudget = bucket.take(nowMs)
+    if (isWithinBudget) this.#sample(partition, state, batch, nowMs)
   }
 
   /** Returns the results. `scope` selects either the recent past or everything since the start. */
@@ -178,7 +142,25 @@ export class RecordSampler {
     return {
       partitions: partitions.filter(it => it.count.total > 0),
       keys: this.#keys.filter(key => scope === 'all' || nowMs - key.lastMs < recentMs),
-      gzipTrial: this.#runGzipTrial(),
+      gzipTrial: this.#gzipTrial.run(this.#compression),
+    }
+  }
+
+  /** Returns undefined if the limit of partitions has been reached. */
+  #addPartition(partition: number): PartitionState | undefined {
+    if (this.#partitions.size === partitionsMax) return undefined
+    const state: PartitionState = { records: new Tally(), batches: 0, openedMs: 0, commonKey: null }
+    this.#partitions.set(partition, state)
+    return state
+  }
+
+  #sample(partition: number, state: PartitionState, batch: Uint8Array, nowMs: number): void {
+    state.openedMs = nowMs
+    if (isUncompressed(batch)) this.#gzipTrial.offer(batch, this.#producedBytes, nowMs)
+    for (const key of readFirstKeys(batch, this.#compression)) {
+      const sampled = key === null ? null : { text: formatKeyStart(key), hashes: hashKey(key), partition, lastMs: nowMs }
+      state.commonKey = updateCommonKey(state.commonKey, sampled)
+      if (sampled !== null) this.#storeKey(sampled)
     }
   }
 
@@ -199,67 +181,48 @@ export class RecordSampler {
     const highestHash = Math.max(...keys.map(it => it.hashes.murmur2))
     return highestHash > key.hashes.murmur2 ? keys.findIndex(it => it.hashes.murmur2 === highestHash) : -1
   }
+}
 
-  /** Replaces the copy if it is old, or if this batch provides a much larger one. */
-  #copyForTrial(batch: Uint8Array, nowMs: number): void {
-    const bytes = Math.min(batch.length, trialBytesMax)
-    const last = this.#trial
-    const isDue = last === undefined || nowMs - last.atMs >= trialEveryMs || bytes > 2 * last.bytes
-    if (isDue && this.#producedBytes >= trialAfterBytes)
-      this.#trial = { atMs: nowMs, bytes, content: new Uint8Array(batch.subarray(batchHeaderBytes, bytes)) }
-  }
+const isInitialBatch = (state: PartitionState): boolean => state.batches <= initialBatchCount
+const isUncompressed = (batch: Uint8Array): boolean => batchCompression(batch, 0) === 'none'
 
-  #runGzipTrial(): SampledRecords['gzipTrial'] {
-    const trial = this.#trial
-    if (trial === undefined) return null
-    if (typeof trial.content !== 'number') trial.content = this.#compression.compress('gzip', trial.content).length
-    return { bytes: trial.bytes, gzipBytes: batchHeaderBytes + trial.content }
-  }
+function shouldSample(state: PartitionState, batch: Uint8Array, nowMs: number): boolean {
+  const isDue = isInitialBatch(state) || Math.abs(nowMs - state.openedMs) >= sampleIntervalMs
+  return isDue && (isUncompressed(batch) || batch.length <= compressedBytesMax)
 }
 
 export const isSameKey = (one: SampledKey, other: SampledKey): boolean =>
   one.hashes.murmur2 === other.hashes.murmur2 && one.hashes.CRC32 === other.hashes.CRC32
 
-/** Returns the keys of the first records in a batch, with null for a missing or very long key. */
-function readFirstKeys(batch: Uint8Array, compression: Compression): (Uint8Array | null)[] {
-  const keys: (Uint8Array | null)[] = []
-  try {
-    const cursor = openRecords(batch, 0, compression, decompressedBytesMax)
-    while (keys.length < sampledRecordsPerBatchMax && cursor.next())
-      keys.push(cursor.keyLength > keyBytesMax ? null : cursor.key())
-  } catch (error) {
-    // A malformed batch is ignored. It can get here with acks=0, where no response shows that the broker has rejected it.
-    if (!(error instanceof CorruptRecords || error instanceof CompressionError)) throw error
-  }
-  return keys
-}
-
-/** When this many records have been counted, both counts are halved, so that recent records weigh more. */
-const countedRecordsMax = 128
-
-/** Counts one more record. The common key stays while at least half of the records have it. Otherwise this record's key replaces it. */
+/**
+ * Counts one more record, whose `key` is null if it has none. The common key stays while at least half of the records have it. Otherwise
+ * the count starts again with this record's key.
+ */
 function updateCommonKey(common: CommonKey | null, key: SampledKey | null): CommonKey | null {
-  if (common !== null) {
-    const matches = common.matches + (key !== null && isSameKey(common.key, key) ? 1 : 0)
-    const total = common.of + 1
-    if (2 * matches >= total) {
-      if (total < countedRecordsMax) return { key: common.key, matches, of: total }
-      return { key: common.key, matches: matches >> 1, of: countedRecordsMax / 2 }
-    }
-  }
-  return key === null ? null : { key, matches: 1, of: 1 }
+  if (common === null) return startCommonKey(key)
+  const matches = common.matches + (key !== null && isSameKey(common.key, key) ? 1 : 0)
+  const total = common.of + 1
+  if (2 * matches < total) return startCommonKey(key)
+  if (total < countedRecordsMax) return { key: common.key, matches, of: total }
+  return { key: common.key, matches: Math.floor(matches / 2), of: countedRecordsMax / 2 }
 }
 
-const decoder = new TextDecoder()
+const startCommonKey = (key: SampledKey | null): CommonKey | null => (key === null ? null : { key, matches: 1, of: 1 })
 
-/** Returns the start of the key as text if it is printable UTF-8, and in hexadecimal otherwise. */
-function formatKey(key: Uint8Array): string {
-  const start = key.subarray(0, keyTextMax)
-  const isTruncated = key.length > keyTextMax
-  // Truncation may split the last character.
-  const text = isTruncated ? decoder.decode(start).replace(/\uFFFD$/, '') : decoder.decode(start)
-  const hasControlOrInvalidCharacter = /[\p{Cc}\uFFFD]/u.test(text)
-  if (!hasControlOrInvalidCharacter) return isTruncated ? `${text}…` : text
-  const digits = [...key.subarray(0, keyTextMax / 2)].map(byte => byte.toString(16).padStart(2, '0'))
-  return `0x${digits.join('')}${key.length > digits.length ? '…' : ''}`
+/**
+ * The faulty murmur2 of kafkajs 1, later its `LegacyPartitioner`. Its bugs are reproduced on purpose: it multiplies in floating point,
+ * which loses low bits, and it hashes the bytes after the last complete word twice.
+ */
+function legacyMurmur2(key: Uint8Array): number {
+  const multiply = (value: number): number => (value * 0x5bd1e995) | 0
+  const readLittleEndianWord = (at: number): number =>
+    key.subarray(at, at + 4).reduce((word, byte, index) => word | (byte << (8 * index)), 0)
+  let hash = 0x9747b28c ^ key.length
+  for (let at = 0; at < key.length; at += 4) {
+    const word = multiply(readLittleEndianWord(at))
+    hash = multiply(hash) ^ multiply(word ^ (word >>> 24))
+  }
+  if (key.length % 4 !== 0) hash = multiply(hash ^ readLittleEndianWord(key.length & ~3))
+  hash = multiply(hash ^ (hash >>> 13))
+  return hash ^ (hash >>> 15)
 }

@@ -1,48 +1,38 @@
 // Observes the client requests and responses of one broker or proxy, for the views of client activity and for findings. The server calls
 // `requested` and `answered` for each request. `Traffic` identifies the client, and passes the request on to a set of trackers. Each
 // tracker follows one subject, such as commits or group members, in a bounded table. The app reads the results through `TrafficQueries`.
-// A `Peer` is the server's handle for a client's connection. For each peer, this file keeps its own `Connection`, with what it has learned.
+// A `Peer` is the server's handle for a client's connection. For each peer, a `Connection` holds what has been learned about it.
 // A "fault" is a failure that the user has injected, such as an error or a delay for certain requests.
 
 import type { Clock } from '../kafka/env/clock.ts'
 import type { Compression } from '../kafka/env/codec.ts'
-import type { Api, RequestOf } from '../kafka/protocol/api.ts'
+import type { RequestOf } from '../kafka/protocol/api.ts'
 import type { DecodedRequest } from '../kafka/protocol/frames.ts'
 import { apiVersions } from '../kafka/protocol/messages/18-api-versions.ts'
 import type { ReplyChunks } from '../kafka/wire/reply-slots.ts'
-import type { ConnectionEnd } from '../kafka/wire/inbound-connection.ts'
 import type { Author, RecordCoordinates } from './record-history/authors.ts'
-import { type HistoryQuery, HistoryTracker, selectHistory, type TrafficHistory } from './record-history/history-tracker.ts'
+import { type HistoryQuery, selectHistory, type TrafficHistory } from './record-history/history-tracker.ts'
 import type { TopicLookup } from './record-history/offset-runs.ts'
-import { ClientTracker } from './clients.ts'
 import { errorCode } from '../kafka/model/kafka-errors.ts'
 import { produce } from '../kafka/protocol/messages/00-produce.ts'
 import { fetch } from '../kafka/protocol/messages/01-fetch.ts'
 import { endTxn } from '../kafka/protocol/messages/26-end-txn.ts'
-import { ErrorTracker } from './client-errors.ts'
-import { FaultHitTracker, replacesResponse } from './fault-hits.ts'
+import { replacesResponse } from './fault-hits.ts'
 import { fetchSessionErrors } from './faults/api-errors.ts'
 import type { Fault } from './faults/fault.ts'
 import type { HitRequest } from './faults/matched-request.ts'
-import { PauseDetector } from './pause-detector.ts'
-import { CommitTracker } from './commits.ts'
-import type { Connection, Exchange, Peer, ApiObserver } from './exchange.ts'
-import { readPage, type TablePage, truncateText } from './activity-table.ts'
-import { GroupIncidentTracker } from './group-incidents.ts'
-import { StreamsTopologies } from './heartbeats.ts'
-import { MetadataTracker } from './metadata-requests.ts'
-import { type LostMember, MemberTracker } from './members.ts'
-import { OffsetTracker } from './offsets.ts'
-import { ProducerTracker } from './producers.ts'
-import { FetchTracker } from './consumed-topics.ts'
+import type { Connection, Exchange, Peer } from './exchange.ts'
+import { readPage, type TablePage } from './activity-table.ts'
+import type { StreamsTopologies } from './heartbeats.ts'
+import type { LostMember } from './members.ts'
+import { nodeConnection, ObservedConnections, recordClientSoftware } from './observed-connections.ts'
 import { Recording } from './recording/recording.ts'
 import type { RecordedRequests } from './recording/watcher.ts'
-import { AuthenticationTracker } from './authentications.ts'
+import type { AuthenticationTracker } from './authentications.ts'
 import type { Scope } from './tally.ts'
 import type { ClientActivity } from './client-activity.ts'
-import { TransactionalIdTracker } from './transactional-ids.ts'
-import { ProduceTracker } from './produced-topics.ts'
-import { WrongPortTracker } from './wrong-ports.ts'
+import { TrafficTrackers } from './traffic-trackers.ts'
+import type { WrongPortTracker } from './wrong-ports.ts'
 
 interface TrafficOptions extends TopicLookup {
   readonly clock: Clock
@@ -86,20 +76,13 @@ export const runTrafficQuery = (traffic: TrafficQueries, { name, args }: Traffic
 const rowsPerPage = 1_000
 const unsupportedVersion = errorCode('UNSUPPORTED_VERSION')
 
-/** Is stored in place of a `Connection` for a peer that is another node, so that its client id is checked only once. */
-const nodeConnection = null
-
 /** Tracks client activity in bounded memory. It never modifies a request or a response. */
 export class Traffic implements TrafficQueries {
   /** Records individual requests while a view lists them (see `recorded`). */
   readonly recording: Recording
-  readonly #options: TrafficOptions
-  readonly #connections = new WeakMap<Peer, Connection | typeof nodeConnection>()
-  readonly #history: HistoryTracker
-  readonly #clients = new ClientTracker()
-  readonly signIns = new AuthenticationTracker(this.#clients)
-  readonly topologies = new StreamsTopologies()
-  readonly wrongPorts = new WrongPortTracker()
+  readonly signIns: AuthenticationTracker
+  readonly topologies: StreamsTopologies
+  readonly wrongPorts: WrongPortTracker
   /** The controller listener calls these two methods instead of the class's own. They only note clients that connect there by mistake. */
   readonly ofController: Pick<Traffic, 'requested' | 'answered'> = {
     requested: (_, decoded, peer) => {
@@ -109,48 +92,21 @@ export class Traffic implements TrafficQueries {
     },
     answered: () => undefined,
   }
-  readonly #commits = new CommitTracker()
-  readonly #transactionalIds = new TransactionalIdTracker()
-  readonly #metadata = new MetadataTracker()
-  readonly #pauses = new PauseDetector()
-  readonly #incidents: GroupIncidentTracker
-  readonly #errors: ErrorTracker
-  readonly #faultHits = new FaultHitTracker()
-  readonly #offsets: OffsetTracker
-  readonly #members: MemberTracker
-  readonly #producers = new ProducerTracker()
-  readonly #consumed: FetchTracker
-  readonly #produced: ProduceTracker
-  /** The trackers' callbacks for requests and responses, by API key. */
-  readonly #observers = new Map<number, ApiObserver[]>()
+  readonly #options: TrafficOptions
+  readonly #trackers: TrafficTrackers
+  /** For a peer that is another node of the cluster, the marker `nodeConnection` is stored instead of a connection. */
+  readonly #connections: ObservedConnections
   #sinceMs: number
 
   constructor(options: TrafficOptions) {
     this.#options = options
-    this.recording = new Recording({ ...options, connectionOf: peer => this.#connections.get(peer) })
     this.#sinceMs = options.sinceMs ?? options.clock.nowMs()
-    this.#members = new MemberTracker(options.topicNames, this.topologies)
-    this.#incidents = new GroupIncidentTracker(this.#pauses, this.#members)
-    this.#history = new HistoryTracker(options, this.#members, this.#commits)
-    this.#errors = new ErrorTracker(options.topicNames)
-    this.#consumed = new FetchTracker(options.topicNames)
-    this.#offsets = new OffsetTracker(options.topicNames, this.#consumed)
-    this.#produced = new ProduceTracker(options.topicNames, options.compression)
-    const observingTrackers = [
-      this.#produced,
-      this.#producers,
-      this.#consumed,
-      this.#commits,
-      this.#members,
-      this.#transactionalIds,
-      this.#offsets,
-      this.#incidents,
-      this.#metadata,
-      this.#history,
-    ]
-    for (const tracker of observingTrackers)
-      for (const observer of tracker.observers)
-        this.#observers.set(observer.api.key, [...(this.#observers.get(observer.api.key) ?? []), observer])
+    this.#trackers = new TrafficTrackers(options)
+    this.#connections = new ObservedConnections(options, this.#trackers.clients)
+    this.recording = new Recording({ ...options, connectionOf: peer => this.#connections.find(peer) })
+    this.signIns = this.#trackers.signIns
+    this.topologies = this.#trackers.topologies
+    this.wrongPorts = this.#trackers.wrongPorts
   }
 
   /**
@@ -159,32 +115,32 @@ export class Traffic implements TrafficQueries {
    */
   requested(frame: Uint8Array, decoded: DecodedRequest, peer: Peer): Exchange | undefined {
     const { apiVersion: version, clientId, correlationId } = decoded.header
-    const connection = this.#findOrAddConnection(peer, clientId)
+    const connection = this.#connections.findOrAdd(peer, clientId)
     if (connection === nodeConnection || decoded.kind === 'unknown-api') return undefined
     const { api } = decoded
     // ApiVersions names the client library, which is part of a client's identity. It is only read for that, and is not counted.
     if (api === apiVersions) {
-      if (decoded.kind === 'request') recordSoftware(connection, decoded.body, clientId)
+      if (decoded.kind === 'request') recordClientSoftware(connection, decoded.body, clientId)
       return undefined
     }
     const startedMs = this.#options.clock.nowMs()
-    const client = this.#clients.identify(connection, clientId, peer, startedMs)
+    const client = this.#trackers.clients.identify(connection, clientId, peer, startedMs)
     client.countRequest(api, version, frame.length, startedMs)
     connection.requests += 1
     connection.lastRequestMs = startedMs
     // A request may be the first sign that this process has resumed after being suspended (see `tick`).
-    this.#pauses.check(startedMs)
+    this.#trackers.pauses.check(startedMs)
     const request = decoded.kind === 'request' ? decoded.body : undefined
     // True if an injected fault will keep the response from reaching the client (see `faultHit`).
     const isFaulted = connection.faultedRequest === correlationId
     const exchange: Exchange = { api, version, request, connection, client, startedMs, isFaulted }
     // The body could not be decoded, because the broker does not support its version.
     if (request === undefined) {
-      this.#errors.failed(exchange, { code: unsupportedVersion }, startedMs)
+      this.#trackers.errors.failed(exchange, { code: unsupportedVersion }, startedMs)
       return undefined
     }
     connection.requestsInFlight += 1
-    for (const observer of this.#listObservers(api)) observer.requested?.(exchange)
+    for (const observer of this.#trackers.listObservers(api)) observer.requested?.(exchange)
     return exchange
   }
 
@@ -196,14 +152,14 @@ export class Traffic implements TrafficQueries {
     const { api, client, connection } = exchange
     connection.requestsInFlight -= 1
     const nowMs = this.#options.clock.nowMs()
-    if (this.#shouldCountErrors(exchange, nowMs)) this.#errors.answered(exchange, response, nowMs)
+    if (this.#shouldCountErrors(exchange, nowMs)) this.#trackers.errors.answered(exchange, response, nowMs)
     if (closesConnection) return
     let sizeBytes = 0
     for (const chunk of reply ?? []) sizeBytes += chunk.length
     // Gives the recording the decoded response too, so that it need not decode a large reply again.
     this.recording.encoded(reply, response, sizeBytes)
     client.tallies.bytesOut.add(nowMs, sizeBytes)
-    for (const observer of this.#listObservers(api)) observer.answered?.(exchange, response, nowMs)
+    for (const observer of this.#trackers.listObservers(api)) observer.answered?.(exchange, response, nowMs)
   }
 
   /**
@@ -212,11 +168,11 @@ export class Traffic implements TrafficQueries {
    * - For all other requests, call it before `requested`. It marks the request, so that the trackers know that its response is lost.
    */
   faultHit(peer: Peer, { api, header, body }: HitRequest, fault: Fault): void {
-    const connection = this.#findOrAddConnection(peer, header.clientId)
+    const connection = this.#connections.findOrAdd(peer, header.clientId)
     if (connection === nodeConnection || api === apiVersions) return
     const nowMs = this.#options.clock.nowMs()
-    const client = this.#clients.identify(connection, header.clientId, peer, nowMs)
-    this.#faultHits.hit(client, api.name, fault, nowMs)
+    const client = this.#trackers.clients.identify(connection, header.clientId, peer, nowMs)
+    this.#trackers.faultHits.hit(client, api.name, fault, nowMs)
     // After a mere delay, for example, the client still receives the broker's own response.
     if (!replacesResponse(fault)) return
     // With `applied`, the request takes effect although the client gets an error, so it is not really rejected.
@@ -224,7 +180,7 @@ export class Traffic implements TrafficQueries {
     const isRejected = rejectionError !== undefined
     if (isRejected && api === produce && body !== undefined) {
       const rejection = { client: client.identity, error: rejectionError, atMs: nowMs }
-      this.#history.rejections.add(body as RequestOf<typeof produce>, rejection, fault.topic)
+      this.#trackers.history.rejections.add(body as RequestOf<typeof produce>, rejection, fault.topic)
     }
     if (api === fetch) return this.#retractFetch(connection, fault)
     // An error for one topic leaves the response for the other topics intact.
@@ -234,14 +190,15 @@ export class Traffic implements TrafficQueries {
 
   /** Call this every `tickIntervalMs`. A gap between two calls shows that the process was suspended, as when the computer slept. */
   tick(): void {
-    this.#pauses.tick(this.#options.clock.nowMs())
+    this.#trackers.pauses.tick(this.#options.clock.nowMs())
   }
 
   /** Call this after authentication, when `peer` has its new principal. SASL requests are not observed, because they hold secrets. */
   signedIn(peer: Peer, clientId: string): void {
-    const connection = this.#findOrAddConnection(peer, clientId)
+    const connection = this.#connections.findOrAdd(peer, clientId)
     const nowMs = this.#options.clock.nowMs()
-    if (connection !== nodeConnection) this.signIns.signedIn(this.#clients.identify(connection, clientId, peer, nowMs), nowMs)
+    if (connection !== nodeConnection)
+      this.signIns.signedIn(this.#trackers.clients.identify(connection, clientId, peer, nowMs), nowMs)
   }
 
   activity(scope: Scope): ClientActivity {
@@ -251,49 +208,21 @@ export class Traffic implements TrafficQueries {
       // These two times differ only after the activities of several brokers are merged.
       sinceMs: this.#sinceMs,
       startedMs: this.#sinceMs,
-      resumedMs: this.#pauses.resumedMs,
-      // The number of rows that full tables have evicted.
-      forgotten: this.#listTables().reduce((sum, table) => sum + table.forgotten, 0),
-      clients: this.#clients.activity(scope, nowMs),
-      produced: this.#produced.activity(scope, nowMs),
-      producers: this.#producers.activity(scope, nowMs),
-      errors: this.#errors.activity(scope, nowMs),
-      faultHits: this.#faultHits.activity(scope, nowMs),
-      grownTopics: [...this.#produced.grownTopics],
-      consumed: this.#consumed.activity(scope, nowMs),
-      members: this.#members.activity(scope, nowMs),
-      topologies: this.topologies.activity(),
-      offsets: this.#offsets.activity(scope, nowMs),
-      groupIncidents: this.#incidents.activity(scope, nowMs),
-      metadataRequests: this.#metadata.activity(scope, nowMs),
-      commits: this.#commits.activity(scope, nowMs),
-      transactionalIds: this.#transactionalIds.activity(scope, nowMs),
-      access: [this.signIns.activity()],
-      wrongPorts: this.wrongPorts.activity(scope, nowMs),
+      ...this.#trackers.activity(scope, nowMs),
     }
   }
 
   author(record: RecordCoordinates): Author | null {
-    return this.#history.authors.of(record)
+    return this.#trackers.history.authors.of(record)
   }
 
   history(query: HistoryQuery | null): TrafficHistory {
-    const fullHistory = this.#history.read(this.#sinceMs)
+    const fullHistory = this.#trackers.history.read(this.#sinceMs)
     return query === null ? fullHistory : selectHistory(fullHistory, query)
   }
 
   pageCount(): number {
-    const largeTrackers = [
-      this.#clients,
-      this.#produced,
-      this.#consumed,
-      this.#commits,
-      this.#members,
-      this.#transactionalIds,
-      this.#offsets,
-      this.#errors,
-    ]
-    return 1 + Math.floor(largeTrackers.reduce((sum, { table }) => sum + table.size, 0) / rowsPerPage)
+    return 1 + Math.floor(this.#trackers.countRowsOfLargeTables() / rowsPerPage)
   }
 
   activityPage(scope: Scope, page: TablePage): ClientActivity {
@@ -304,19 +233,8 @@ export class Traffic implements TrafficQueries {
   }
 
   forget(): void {
-    this.#history.clear()
     this.#sinceMs = this.#options.clock.nowMs()
-    // Members and transactional producers send their settings only once. So their tables are not cleared. Only the count of evicted
-    // rows (`forgotten`) is reset here, and `resetCounts` below keeps the rows of the clients that are still active.
-    const retainedTables: readonly object[] = [this.#members.table, this.#transactionalIds.table]
-    for (const table of this.#listTables())
-      if (retainedTables.includes(table)) table.forgotten = 0
-      else table.clear()
-    this.#produced.grownTopics.clear()
-    this.signIns.beginAgain()
-    this.wrongPorts.table.clear()
-    this.#members.resetCounts()
-    this.#transactionalIds.resetCounts()
+    this.#trackers.reset()
   }
 
   recorded(watcherId: number, keys: readonly string[] | null): RecordedRequests {
@@ -329,11 +247,11 @@ export class Traffic implements TrafficQueries {
 
   /** Returns each member that disconnected without leaving its group, once. A coordinator notices that only at the session timeout. */
   takeLostMembers(): LostMember[] {
-    return this.#members.takeDisconnected()
+    return this.#trackers.members.takeDisconnected()
   }
 
   connectedTransactionalIds(): string[] {
-    return this.#transactionalIds.connected()
+    return this.#trackers.transactionalIds.connected()
   }
 
   /** Undoes the deliveries that were recorded for a Fetch response which a fault has kept from the client. */
@@ -341,8 +259,8 @@ export class Traffic implements TrafficQueries {
     // A fault without an error drops the response, and the error of a fetch session applies to all topics in it.
     const affectsWholeResponse = error === undefined || fetchSessionErrors.some(it => it === error)
     const affectedTopic = affectsWholeResponse ? undefined : topic
-    this.#consumed.retract(connection, affectedTopic)
-    this.#history.deliveries.retract(connection.fetches, affectedTopic)
+    this.#trackers.consumed.retract(connection, affectedTopic)
+    this.#trackers.history.deliveries.retract(connection.fetches, affectedTopic)
   }
 
   /**
@@ -351,64 +269,8 @@ export class Traffic implements TrafficQueries {
    */
   #shouldCountErrors({ api, request, connection, isFaulted }: Exchange, nowMs: number): boolean {
     const neverReachesClient = isFaulted || connection.closedMs !== null
-    if (neverReachesClient || this.#pauses.isRecovering(nowMs)) return false
+    if (neverReachesClient || this.#trackers.pauses.isRecovering(nowMs)) return false
     const isAbort = api === endTxn && !(request as RequestOf<typeof endTxn>).committed
     return !isAbort
   }
-
-  #listTables() {
-    const producerTrackers = [this.#produced, this.#producers, this.#transactionalIds]
-    const consumerTrackers = [this.#consumed, this.#commits, this.#members, this.#offsets, this.#incidents]
-    return [this.#clients, this.#errors, this.#faultHits, this.#metadata, ...producerTrackers, ...consumerTrackers].map(
-      ({ table }) => table,
-    )
-  }
-
-  #listObservers(api: Api): readonly ApiObserver[] {
-    return this.#observers.get(api.key) ?? noObservers
-  }
-
-  #findOrAddConnection(peer: Peer, clientId: string | null): Connection | typeof nodeConnection {
-    const knownConnection = this.#connections.get(peer)
-    if (knownConnection !== undefined) return knownConnection
-    const connection = this.#options.isNode(clientId ?? '') ? nodeConnection : newConnection(peer, this.#options.clock.nowMs())
-    this.#connections.set(peer, connection)
-    if (connection !== nodeConnection) peer.whenClosed?.(end => this.#onClosed(connection, peer, end))
-    return connection
-  }
-
-  #onClosed(connection: Connection, peer: Peer, end: ConnectionEnd): void {
-    const nowMs = this.#options.clock.nowMs()
-    connection.closedMs = nowMs
-    connection.fetches.closedMs = nowMs
-    this.#clients.identify(connection, connection.clientId, peer, nowMs).countClosedConnection(connection, end, nowMs)
-  }
 }
-
-const noObservers: readonly ApiObserver[] = []
-
-/** Stores the client library from ApiVersions on the connection, unless its client has already been identified. */
-function recordSoftware(connection: Connection, request: unknown, clientId: string | null): void {
-  if (connection.client !== undefined) return
-  const { clientSoftwareName: name, clientSoftwareVersion: version } = request as RequestOf<typeof apiVersions>
-  connection.clientId = clientId
-  if (name !== '') connection.software = { name: truncateText(name), version: truncateText(version) }
-}
-
-const newConnection = ({ connectionId, principal }: Peer, nowMs: number): Connection => ({
-  id: connectionId,
-  openedMs: nowMs,
-  software: null,
-  client: undefined,
-  clientId: null,
-  principal,
-  requestsInFlight: 0,
-  requests: 0,
-  assignments: 0,
-  lastRequestMs: nowMs,
-  lastFetchMs: 0,
-  emptyFetchSecondStartMs: 0,
-  closedMs: null,
-  faultedRequest: null,
-  fetches: { id: connectionId, count: 0, closedMs: null },
-})

@@ -1,5 +1,7 @@
 // Tracks transactional producers from their requests and responses: when each instance got its epoch, and when one was fenced. This
-// reveals two producers that share a transactional id. The table has one row for each client and transactional id.
+// reveals two producers that share a transactional id. Example: instance A *claims* the id with InitProducerId, and gets epoch 5. Instance
+// B claims the same id, and gets epoch 6. A's next request is rejected with PRODUCER_FENCED, which is recorded as a *fencing* of epoch 5.
+// The table has one row for each client and transactional id.
 // Its counts can be read for a scope, which is either the last few seconds (`recent`) or `all` time.
 import { errorCode } from '../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../kafka/protocol/api.ts'
@@ -14,6 +16,7 @@ import { type Connection, type Exchange, observe, type ApiObserver } from './exc
 import { ActivityTable } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
+/** `inits` counts InitProducerId requests, and `fenced` the requests that were rejected as fenced. */
 const countNames = ['inits', 'fenced'] as const
 
 /** A client that has claimed a transactional id with InitProducerId, or that was fenced. */
@@ -25,7 +28,7 @@ export interface TransactionalIdActivity {
   /** The producer's `transaction.timeout.ms`. Null if this broker has not seen its InitProducerId. */
   readonly timeoutMs: number | null
   readonly counts: Counts<(typeof countNames)[number]>
-  /** The most recent epochs that were assigned to new instances, in any scope. Epoch bumps of a running instance are not included. */
+  /** The most recent epochs that were assigned to new instances, whatever the scope. Epoch bumps of a running instance are not included. */
   readonly claims: readonly EpochUse[]
   /**
    * The most recent times at which a new instance had to wait for an open transaction to be aborted. The coordinator fences the old
@@ -60,8 +63,6 @@ interface TransactionalIdRow {
 const rowsMax = 10_000
 /** The length limit of `claims`, `abortsMs` and `fencings`. */
 const epochsMax = 8
-/** Listing the rows of the scope `all` does not depend on the time. */
-const unusedNowMs = 0
 const fencedCodes = [errorCode('PRODUCER_FENCED'), errorCode('INVALID_PRODUCER_EPOCH')]
 const concurrentTransactions = errorCode('CONCURRENT_TRANSACTIONS')
 const isFenced = (result: { readonly errorCode: number } | undefined): boolean => fencedCodes.includes(result?.errorCode ?? 0)
@@ -85,6 +86,7 @@ export class TransactionalIdTracker {
     }),
   ]
 
+  /** The scope `recent` lists the producers that were active recently or are still connected. */
   activity(scope: Scope, nowMs: number): TransactionalIdActivity[] {
     return this.table.rows(scope, nowMs, isConnected).map(row => {
       const counts = readCounts(row.tallies, scope, nowMs)
@@ -105,12 +107,13 @@ export class TransactionalIdTracker {
 
   /** Returns the transactional ids of connected producers. */
   connected(): string[] {
-    return [...new Set(this.table.rows('all', unusedNowMs).flatMap(row => (isConnected(row) ? [row.transactionalId] : [])))]
+    const connectedRows = this.table.allRows().filter(isConnected)
+    return [...new Set(connectedRows.map(row => row.transactionalId))]
   }
 
   /** Resets the counters. Connected producers are kept, because they send InitProducerId only once. */
   resetCounts(): void {
-    for (const row of this.table.rows('all', unusedNowMs))
+    for (const row of this.table.allRows())
       if (isConnected(row)) Object.assign(row.tallies, newTallies(countNames))
       else this.table.delete(toRowKey(row.client, row.transactionalId))
   }
@@ -127,16 +130,15 @@ export class TransactionalIdTracker {
     row.timeoutMs = request.transactionTimeoutMs
     row.tallies.inits.add(nowMs)
     // A running instance sends its producer id to bump its epoch. A new instance sends -1.
-    if (request.producerId >= 0) return
-    if (response?.errorCode === 0) row.claims = appendEpoch(row.claims, response, nowMs)
-    // The instance retries until the open transaction is aborted. Only its first attempt is recorded.
-    else if (response?.errorCode === concurrentTransactions && !isWaitingForAbort(row))
-      row.abortsMs = [...row.abortsMs, nowMs].slice(-epochsMax)
+    const isNewInstance = request.producerId < 0
+    if (isNewInstance && response !== undefined) recordClaim(row, response, nowMs)
   }
 
   #onProduce(exchange: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, nowMs: number): void {
     const { topicData, transactionalId } = exchange.request
-    if (transactionalId === null || !response?.responses.some(it => it.partitionResponses.some(isFenced))) return
+    if (transactionalId === null || response === undefined) return
+    const hasFencedPartition = response.responses.some(it => it.partitionResponses.some(isFenced))
+    if (!hasFencedPartition) return
     // The producer id and epoch are not fields of the request, but of each batch header.
     const batch = topicData[0]?.partitionData[0]?.records?.chunks[0]
     if (batch === undefined || batch.length < batchHeaderBytes) return
@@ -149,6 +151,7 @@ export class TransactionalIdTracker {
     response: ResponseOf<typeof addPartitionsToTxn> | undefined,
     nowMs: number,
   ): void {
+    // Producers send at most version 3 of this request. Later versions are sent only by brokers.
     const results = response?.resultsByTopicV3AndBelow.flatMap(it => it.resultsByPartition) ?? []
     if (!results.some(it => fencedCodes.includes(it.partitionErrorCode))) return
     const { v3AndBelowProducerEpoch: producerEpoch, v3AndBelowProducerId: producerId } = exchange.request
@@ -176,11 +179,26 @@ export class TransactionalIdTracker {
   }
 }
 
-const toRowKey = (client: Client, transactionalId: string): string => `${client.id} ${transactionalId}`
+/** Records the response to the InitProducerId of a new instance. */
+function recordClaim(row: TransactionalIdRow, response: ResponseOf<typeof initProducerId>, nowMs: number): void {
+  if (response.errorCode === 0) {
+    row.claims = appendEpoch(row.claims, response, nowMs)
+  } else if (response.errorCode === concurrentTransactions && !isWaitingForAbort(row)) {
+    // The new instance retries until the old instance's open transaction is aborted. Only its first attempt is recorded.
+    row.abortsMs = [...row.abortsMs, nowMs].slice(-epochsMax)
+  }
+}
+
 /** Whether a new instance has begun to wait for an abort, and has not been assigned an epoch since. */
-const isWaitingForAbort = ({ abortsMs, claims }: TransactionalIdRow): boolean =>
-  (abortsMs.at(-1) ?? -1) > (claims.at(-1)?.atMs ?? -1)
-const isConnected = (row: TransactionalIdRow): boolean => row.connection?.closedMs === null
+function isWaitingForAbort({ abortsMs, claims }: TransactionalIdRow): boolean {
+  const lastAbortMs = abortsMs.at(-1)
+  if (lastAbortMs === undefined) return false
+  const lastClaim = claims.at(-1)
+  return lastClaim === undefined || lastAbortMs > lastClaim.atMs
+}
+
+const toRowKey = (client: Client, transactionalId: string): string => `${client.id} ${transactionalId}`
+const isConnected = (row: TransactionalIdRow): boolean => row.connection !== null && row.connection.closedMs === null
 
 const appendEpoch = (
   uses: readonly EpochUse[],

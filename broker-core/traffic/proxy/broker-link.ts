@@ -1,3 +1,7 @@
+// The proxy's connection to a broker, which serves one client connection. It carries the client's requests and a few of the proxy's
+// *own* requests, such as Metadata and SASL. Responses are matched to requests by order, so two requests may have the same correlation id.
+// The client's requests are *held* back while the proxy authenticates or checks the cluster id. Example: a Produce request arrives during
+// re-authentication. It waits in a queue, and is written when the proxy's SASL exchange has finished.
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import { Fifo } from '../../kafka/base/fifo.ts'
 import { endpointText } from '../../kafka/env/address-mapping.ts'
@@ -18,7 +22,9 @@ export const proxyClientId = 'brokerbench-proxy'
 export const responseBytesMax = 256 * 1024 * 1024
 /** The socket is destroyed if the peer has not closed its side this long after we closed ours. */
 export const lingerMs = 30_000
+const correlationIdBytes = 4
 
+/** The client was too slow to read a large response, whose memory other connections were waiting for. */
 export class SlowClientEvicted extends Error {}
 
 interface BrokerResponse {
@@ -50,11 +56,7 @@ export const metadataRequest = (version: number, topics: MetadataTopics): Reques
 
 type LinkEnv = Pick<Env, 'timers' | 'random' | 'digest'>
 
-/**
- * The proxy's connection to a broker, which serves one client connection. It carries the client's requests and a few of the proxy's own,
- * such as Metadata. Responses are matched to requests by order, so it does not matter if both use the same correlation id.
- * The queues need no limit here, because those of the client connection have one.
- */
+/** The queues need no limit here, because the client's connection limits its requests in flight. */
 export class BrokerLink {
   readonly endpoint: Endpoint
   /** Resolves when the connection has closed, with the error if it failed. */
@@ -69,8 +71,8 @@ export class BrokerLink {
   readonly #reader: FrameReader
   readonly #awaitingResponse = new Fifo<PendingRequest>()
   /** Requests without a response (`acks=0`) that the socket has not flushed yet. */
-  readonly #unsent = new Set<PendingRequest>()
-  /** The client's requests are queued here during authentication, and while the cluster id is being checked. */
+  readonly #unflushed = new Set<PendingRequest>()
+  /** The client's requests that are being held back. Undefined while requests are written at once. */
   #heldRequests: PendingRequest[] | undefined
   /** Why this side has aborted the connection. */
   #failure: Error | undefined
@@ -78,7 +80,9 @@ export class BrokerLink {
   #closedError: ConnectionLost | undefined
   #nextOwnId: number
   #ranges: Promise<ApiRanges> | undefined
+  /** The check that waits for the client to authenticate. */
   #pendingCheck: (() => Promise<unknown>) | undefined
+  /** True once `end` has been called. */
   #isEnding = false
 
   constructor(socket: Socket, endpoint: Endpoint, budget: FrameBudget, env: LinkEnv) {
@@ -92,6 +96,7 @@ export class BrokerLink {
       frameBytesMax: responseBytesMax,
       allocate: replyMemory,
       take: (frame, reservation) => this.#onResponse(frame, reservation),
+      // The memory budget has revoked the reservation of a response that the client is not reading.
       evicted: () => this.giveUp(new SlowClientEvicted('the client has not read a large response, and has kept others waiting')),
     })
     this.closed = new Promise(resolve =>
@@ -106,23 +111,21 @@ export class BrokerLink {
   send({ chunks, expects }: Outgoing, isOwnRequest = false): Promise<BrokerResponse | undefined> {
     return new Promise((resolve, reject) => {
       const entry = { chunks, expects, resolve, reject }
-      if (this.#heldRequests === undefined || isOwnRequest) this.#write(entry)
+      if (isOwnRequest || this.#heldRequests === undefined) this.#write(entry)
       else this.#heldRequests.push(entry)
     })
   }
 
-  /** Authenticates, and re-authenticates before each session expires. Rejects like `openConnection`. */
+  /** Authenticates, and re-authenticates before each session expires. Rejects if the first authentication fails. */
   async signIn(credentials: SaslCredentials): Promise<void> {
-    const call = <A extends Api>(api: A, version: number, request: RequestOf<A>) => this.#call(api, version, request)
-    const { newest: findNewestVersion } = await this.apiRanges()
-    const { endpoint, closed } = this
-    const giveUp = (reason: Error) => this.giveUp(reason)
+    const ranges = await this.apiRanges()
+    // The SASL client uses this link through the following interface.
     const connection = {
-      endpoint,
-      closed,
-      call,
-      giveUp,
-      negotiatedVersion: findNewestVersion,
+      endpoint: this.endpoint,
+      closed: this.closed,
+      call: <A extends Api>(api: A, version: number, request: RequestOf<A>) => this.#call(api, version, request),
+      giveUp: (reason: Error) => this.giveUp(reason),
+      negotiatedVersion: ranges.newest,
       hold: () => this.#holdClientRequests(),
     }
     await openSession(connection, credentials, this.#env)
@@ -149,7 +152,7 @@ export class BrokerLink {
     this.#pendingCheck = check
   }
 
-  /** Runs the postponed check. The client's requests are held back until it has passed, and never sent if it fails. */
+  /** Runs the postponed check, if there is one. The client's requests are held back until it has passed, and never sent if it fails. */
   authenticated(): void {
     const check = this.#pendingCheck
     if (check === undefined) return
@@ -157,6 +160,7 @@ export class BrokerLink {
     const release = this.#holdClientRequests()
     check().then(release, (error: Error) => {
       this.giveUp(error)
+      // Releasing the requests after the connection has closed rejects them.
       void this.closed.then(release)
     })
   }
@@ -170,6 +174,7 @@ export class BrokerLink {
   end(): void {
     this.#reader.want(true)
     this.#isEnding = true
+    // If requests are being held back, the socket is closed when they have been written.
     if (this.#heldRequests === undefined) this.#socket.end()
     const cancelLingerTimer = this.#env.timers.after(lingerMs, () => this.#socket.destroy())
     void this.closed.then(cancelLingerTimer)
@@ -192,7 +197,8 @@ export class BrokerLink {
 
   /** Queues the client's requests until the returned function is called. */
   #holdClientRequests(): () => void {
-    const held: PendingRequest[] = (this.#heldRequests = [])
+    const held: PendingRequest[] = []
+    this.#heldRequests = held
     return () => {
       this.#heldRequests = undefined
       for (const entry of held) this.#write(entry)
@@ -202,13 +208,15 @@ export class BrokerLink {
 
   #write(entry: PendingRequest): void {
     if (this.#closedError !== undefined) return entry.reject(this.#closedError)
-    if (entry.expects !== 'nothing') {
-      this.#awaitingResponse.push(entry)
-      return void this.#socket.write(entry.chunks)
-    }
-    this.#unsent.add(entry)
+    if (entry.expects === 'nothing') return this.#writeWithoutResponse(entry)
+    this.#awaitingResponse.push(entry)
+    this.#socket.write(entry.chunks)
+  }
+
+  #writeWithoutResponse(entry: PendingRequest): void {
+    this.#unflushed.add(entry)
     this.#socket.write(entry.chunks, () => {
-      this.#unsent.delete(entry)
+      this.#unflushed.delete(entry)
       entry.resolve(undefined)
     })
   }
@@ -224,19 +232,27 @@ export class BrokerLink {
 
   #onResponse(frame: Uint8Array, reservation: Reservation | undefined): void {
     const entry = this.#awaitingResponse.first()
-    const isExpected = entry?.expects === 'token' || (frame.length >= 4 && entry?.expects === correlationIdOf(frame))
-    if (isExpected) return this.#awaitingResponse.shift()?.resolve({ frame, reservation })
-    reservation?.release()
-    throw new WireFormatError('the broker has sent a response that nobody asked for')
+    if (entry === undefined || !isResponseTo(entry, frame)) {
+      reservation?.release()
+      throw new WireFormatError('the broker has sent a response that nobody asked for')
+    }
+    this.#awaitingResponse.shift()
+    entry.resolve({ frame, reservation })
   }
 
   #onClosed(error: NetworkError | undefined): Error | undefined {
     const cause = this.#failure ?? error
     this.#closedError = new ConnectionLost(cause?.message ?? 'the broker has closed the connection', { cause })
     this.#reader.stop()
-    for (const entry of [...this.#awaitingResponse.clear(), ...this.#unsent]) entry.reject(this.#closedError)
+    for (const entry of [...this.#awaitingResponse.clear(), ...this.#unflushed]) entry.reject(this.#closedError)
     return cause
   }
+}
+
+/** A raw SASL token has no header, so any frame is accepted for it. Other responses begin with their correlation id. */
+function isResponseTo({ expects }: Outgoing, frame: Uint8Array): boolean {
+  if (expects === 'token') return true
+  return frame.length >= correlationIdBytes && expects === correlationIdOf(frame)
 }
 
 /** Closes the socket with a TCP reset, if it supports that. */

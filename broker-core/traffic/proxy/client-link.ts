@@ -1,16 +1,18 @@
 // The proxy's end of one client connection. It splits the incoming bytes into requests, passes them to a `ClientServer`, and writes the
-// replies. All connections share a memory budget for large frames: each such frame holds a reservation until it has been forwarded.
+// replies. A request is *waiting* until it is started, and then *in flight* until its reply has been written.
+// All connections share a memory budget for large frames. A large request or response holds a `Reservation` until it has been passed on.
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import { Fifo } from '../../kafka/base/fifo.ts'
 import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
 import { NetworkError, type Socket } from '../../kafka/env/network.ts'
-import { frameBytesMaxDefault, speaksTls } from '../../kafka/wire/frame-splitter.ts'
+import { frameBytesMaxDefault } from '../../kafka/wire/frame-splitter.ts'
 import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import type { ConnectionEnd } from '../../kafka/wire/inbound-connection.ts'
 import { frameMemory, giveBackFrame, giveBackReply } from '../../kafka/wire/inbound-memory.ts'
 import { resetSocket, lingerMs } from './broker-link.ts'
 import type { FrameBudget, Reservation } from './frame-budget.ts'
 import { FrameReader } from './frame-reader.ts'
+import { detectOtherProtocol, type OtherProtocol } from './other-protocols.ts'
 
 /** Handles the requests of one client connection. */
 export interface ClientServer {
@@ -28,11 +30,19 @@ export interface ClientServer {
 
 interface PendingRequest {
   readonly frame: Uint8Array
+  /** Undefined for a small request. */
   readonly reservation: Reservation | undefined
   /** The reservations for the response. */
   replyReservations?: readonly Reservation[]
+  /** Set when the server has finished with the request. */
   outcome?: { readonly reply: ReplyChunks } | { readonly error: unknown }
 }
+
+/**
+ * - `client-left`: the client has disconnected. Its last requests are still being forwarded, and their replies are discarded.
+ * - `closing`: the proxy is ending the connection. No further request is read, but the replies to earlier ones are still sent.
+ */
+type LinkState = 'open' | 'client-left' | 'closing' | 'closed'
 
 // At either limit, no further request is started, and the client's socket is paused.
 const inFlightMax = 64
@@ -50,12 +60,11 @@ export class ClientLink {
   readonly #waiting = new Fifo<PendingRequest>()
   readonly #inFlight = new Fifo<PendingRequest>()
   /** The reservations of responses that have not been sent yet. */
-  readonly #reservations = new Set<Reservation>()
+  readonly #replyReservations = new Set<Reservation>()
   #inFlightBytes = 0
   #isWritable = true
   #isFirstRead = true
-  /** `left`: the client has disconnected, and its last requests are still being forwarded. `ending`: the proxy is closing the link. */
-  #state: 'open' | 'left' | 'ending' | 'closed' = 'open'
+  #state: LinkState = 'open'
   #endCause: ConnectionEnd = { by: 'client' }
   /** Cancels the timeout for the first request, or later the one for closing the connection. */
   #cancelTimer: CancelTimer
@@ -83,10 +92,10 @@ export class ClientLink {
 
   /** Closes the connection after replying to the requests in progress. */
   finish(error: unknown): void {
-    if (this.#state === 'left') this.#tearDown(undefined)
+    if (this.#state === 'client-left') return this.#tearDown(undefined)
     if (this.#state !== 'open') return
-    this.#stopReading()
-    this.#state = 'ending'
+    this.#stopTakingRequests()
+    this.#state = 'closing'
     // A failed placeholder request at the end of the queue closes the connection once the earlier replies have been sent.
     this.#inFlight.push({ frame: new Uint8Array(0), reservation: undefined, outcome: { error } })
     this.#advance()
@@ -103,47 +112,64 @@ export class ClientLink {
     if (this.#state !== 'open') return
     const otherProtocol = this.#isFirstRead ? detectOtherProtocol(bytes) : undefined
     this.#isFirstRead = false
+    if (otherProtocol !== undefined) return this.#rejectOtherProtocol(otherProtocol)
     try {
-      if (otherProtocol?.reply !== undefined) this.#socket.write([otherProtocol.reply])
-      if (otherProtocol !== undefined) throw new WireFormatError(otherProtocol.reason)
+      // The reader appends each complete frame to `#waiting`.
       this.#reader.push(bytes)
       this.#advance()
     } catch (error) {
       if (!(error instanceof WireFormatError)) throw error
-      this.#server.refused(error.message)
-      this.finish(error)
+      this.#rejectInput(error)
     }
+  }
+
+  /** Handles a client that speaks TLS or HTTP. */
+  #rejectOtherProtocol({ reason, reply }: OtherProtocol): void {
+    if (reply !== undefined) this.#socket.write([reply])
+    this.#rejectInput(new WireFormatError(reason))
+  }
+
+  #rejectInput(error: WireFormatError): void {
+    this.#server.refused(error.message)
+    this.finish(error)
   }
 
   /** Sends the replies that are ready, and starts as many requests as possible. */
   #advance(): void {
-    do this.#sendReplies()
-    while (this.#tryStartNext())
+    this.#sendReplies()
+    while (this.#canStartNext()) {
+      this.#startNext()
+      this.#sendReplies()
+    }
     // More bytes are read only while no request is waiting.
     if (this.#state === 'open') this.#reader.want(this.#waiting.length === 0)
-    else if (this.#state === 'left' && this.#waiting.length === 0) this.#tearDown(undefined)
+    else if (this.#state === 'client-left' && this.#waiting.length === 0) this.#tearDown(undefined)
   }
 
-  #tryStartNext(): boolean {
+  #canStartNext(): boolean {
     if (this.#waiting.length === 0 || !this.#isWritable) return false
-    const inFlightCount = this.#inFlight.length
-    const isAtLimit = inFlightCount >= inFlightMax || this.#inFlightBytes >= inFlightBytesMax
-    if (inFlightCount > 0 && (isAtLimit || this.#server.isOneAtATime())) return false
+    if (this.#inFlight.length === 0) return true
+    const isAtLimit = this.#inFlight.length >= inFlightMax || this.#inFlightBytes >= inFlightBytesMax
+    return !isAtLimit && !this.#server.isOneAtATime()
+  }
+
+  #startNext(): void {
     const request = this.#waiting.shift() as PendingRequest
+    // While the connection is open, the timer is the one that waits for the first request.
     if (this.#state === 'open') this.#cancelTimer()
     this.#inFlight.push(request)
     this.#inFlightBytes += request.frame.length
     this.#serve(request)
-    return true
   }
 
+  /** Passes the request to the server, and stores its outcome. */
   #serve(request: PendingRequest): void {
     const onReply = (reply: ReplyChunks) => void (request.outcome = { reply })
     const onError = (error: unknown): void => {
       request.outcome = { error }
       // Later requests must not take effect without this one.
-      if (this.#state === 'open') this.#state = 'ending'
-      this.#stopReading()
+      if (this.#state === 'open') this.#state = 'closing'
+      this.#stopTakingRequests()
     }
     try {
       const reply = this.#server.serve(request.frame, reservation => this.#keepUntilReplied(request, reservation))
@@ -156,17 +182,18 @@ export class ClientLink {
 
   #keepUntilReplied(request: PendingRequest, reservation: Reservation): void {
     if (this.#state === 'closed') return reservation.release()
-    this.#reservations.add(reservation)
+    this.#replyReservations.add(reservation)
     request.replyReservations = [...(request.replyReservations ?? []), reservation]
   }
 
+  /** Sends replies in request order, up to the first request that is unfinished or has failed. */
   #sendReplies(): void {
     for (let request = this.#inFlight.first(); request?.outcome !== undefined; request = this.#inFlight.first()) {
       if ('error' in request.outcome) return this.#fail(request.outcome.error)
       this.#inFlight.shift()
       this.#inFlightBytes -= request.frame.length
       request.reservation?.release()
-      // Returns the frame's buffer to its pool.
+      // `giveBackFrame` and `giveBackReply` return buffers to their pools.
       giveBackFrame(request.frame)
       this.#send(request.outcome.reply, request.replyReservations)
     }
@@ -175,10 +202,11 @@ export class ClientLink {
   #send(reply: ReplyChunks, reservations: readonly Reservation[] | undefined): void {
     const onSent = (): void => {
       giveBackReply(reply ?? [])
-      for (const reservation of reservations ?? []) if (this.#reservations.delete(reservation)) reservation.release()
+      for (const reservation of reservations ?? []) if (this.#replyReservations.delete(reservation)) reservation.release()
     }
-    if (reply === undefined || this.#state === 'left') onSent()
-    else if (!this.#socket.write(reply, onSent)) this.#setWritable(false)
+    if (reply === undefined || this.#state === 'client-left') return onSent()
+    const hasRoom = this.#socket.write(reply, onSent)
+    if (!hasRoom) this.#setWritable(false)
   }
 
   #setWritable(isWritable: boolean): void {
@@ -189,10 +217,10 @@ export class ClientLink {
 
   /** Closes the connection after a failed request. A broker's TCP reset is passed on, unless that would discard unsent replies. */
   #fail(error: unknown): void {
-    if (this.#state === 'left') return this.#tearDown(undefined)
+    if (this.#state === 'client-left') return this.#tearDown(undefined)
     this.#endCause = { by: 'broker', reason: error instanceof Error ? error.message : String(error) }
-    this.#state = 'ending'
-    this.#stopReading()
+    this.#state = 'closing'
+    this.#stopTakingRequests()
     this.#dropInFlight()
     if (isReset(error) && this.#socket.bufferedBytes() === 0) resetSocket(this.#socket)
     else this.#socket.end()
@@ -203,9 +231,9 @@ export class ClientLink {
     if (this.#state !== 'open') return this.#tearDown(undefined)
     if (error !== undefined) return this.#tearDown(error)
     // A producer with `acks=0` can disconnect right after writing, and its last requests must still reach the broker.
-    this.#state = 'left'
+    this.#state = 'client-left'
     this.#reader.stop()
-    this.#releaseReservations()
+    this.#releaseReplyReservations()
     this.#scheduleForcedClose()
     // Replies are discarded from now on, so a full socket must no longer hold up the waiting requests.
     this.#setWritable(true)
@@ -216,22 +244,19 @@ export class ClientLink {
     this.#cancelTimer = this.#timers.after(lingerMs, () => this.close('it did not end in time'))
   }
 
+  /** Releases everything, and tells the server. `closeError` is undefined for a clean close. */
   #tearDown(closeError: Error | undefined): void {
     if (this.#state === 'closed') return
     this.#state = 'closed'
     this.#cancelTimer()
-    this.#stopReading()
+    this.#stopTakingRequests()
     this.#dropInFlight()
-    this.#releaseReservations()
+    this.#releaseReplyReservations()
     this.#server.ended(this.#endCause, closeError)
   }
 
-  #stopReading(): void {
+  #stopTakingRequests(): void {
     this.#reader.stop()
-    this.#dropWaiting()
-  }
-
-  #dropWaiting(): void {
     for (const request of this.#waiting.clear()) request.reservation?.release()
   }
 
@@ -239,29 +264,14 @@ export class ClientLink {
     for (const request of this.#inFlight.clear()) request.reservation?.release()
   }
 
-  #releaseReservations(): void {
-    for (const reservation of this.#reservations) reservation.release()
-    this.#reservations.clear()
+  #releaseReplyReservations(): void {
+    for (const reservation of this.#replyReservations) reservation.release()
+    this.#replyReservations.clear()
   }
 }
 
-const isReset = (error: unknown): boolean =>
-  error instanceof NetworkError ? error.kind === 'reset' : error instanceof Error && isReset(error.cause)
-
-interface OtherProtocol {
-  readonly reason: string
-  /** An error message in the client's own protocol. */
-  readonly reply?: Uint8Array
-}
-
-const httpText = 'This port is a proxy of Brokerbench for Kafka clients. It does not speak HTTP.\n'
-const httpHeaders = ['Content-Type: text/plain', `Content-Length: ${httpText.length}`, 'Connection: close']
-const httpReply = new TextEncoder().encode(['HTTP/1.1 400 Bad Request', ...httpHeaders, '', httpText].join('\r\n'))
-
-/** Detects TLS and HTTP from the first bytes of a connection. As a frame size, each of these prefixes would mean hundreds of megabytes. */
-function detectOtherProtocol(bytes: Uint8Array): OtherProtocol | undefined {
-  // A TLS handshake record starts with its type, 0x16, and the major version 3.
-  if (bytes[0] === 0x16 && bytes[1] === 0x03) return { reason: speaksTls }
-  if (!/^(GET |POST|PUT |HEAD|DELE|OPTI|PATC|CONN|PRI )/.test(String.fromCharCode(...bytes.subarray(0, 4)))) return undefined
-  return { reason: 'the client speaks HTTP, and this port is for Kafka clients', reply: httpReply }
+/** Whether the error, or one of its causes, is a TCP reset. */
+function isReset(error: unknown): boolean {
+  if (error instanceof NetworkError) return error.kind === 'reset'
+  return error instanceof Error && isReset(error.cause)
 }

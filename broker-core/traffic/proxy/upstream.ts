@@ -5,27 +5,26 @@
 // A connection to a broker is called a link (`BrokerLink`).
 
 import { setNewest } from '../../kafka/base/newest-entries.ts'
-import { endpointText } from '../../kafka/env/address-mapping.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { type Endpoint, isSameEndpoint, type TlsOptions } from '../../kafka/env/network.ts'
-import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
-import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
+import type { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
 import {
   describeClusterId,
   type ClusterPin,
   ClusterReplacedError,
-  findMismatch,
   memoryPin,
   type Mismatch,
 } from '../../kafka/wire/cluster-pin.ts'
-import { ClosedAtFirstRequest, ConnectionLost } from '../../kafka/wire/connection-errors.ts'
-import { openConnection } from '../../kafka/wire/outbound-connection.ts'
 import type { SaslCredentials } from '../../kafka/wire/sasl-client.ts'
 import type { BrokerAddress } from './addresses.ts'
-import { BrokerLink, metadataRequest, type MetadataTopics, proxyClientId } from './broker-link.ts'
+import { BrokerDialer } from './broker-dialer.ts'
+import type { BrokerLink, MetadataTopics } from './broker-link.ts'
+import { ClusterIdCheck } from './cluster-id-check.ts'
+import { AuthenticationRequired, fetchFirstMetadata } from './first-contact.ts'
 import type { FrameBudget } from './frame-budget.ts'
 import type { OwnPorts } from './own-ports.ts'
+import { RecentMetadata } from './recent-metadata.ts'
 
 /** How the proxy reaches its cluster. Address mappings and tunnels are not configured here, but in `env.network`. */
 export interface UpstreamOptions {
@@ -43,14 +42,8 @@ type Metadata = ResponseOf<typeof metadata>
 /** The node id of the proxy's bootstrap port, which leads to whichever broker responds. */
 export const anyBroker = -1
 export const brokersMax = 1_000
-const timeoutMs = 10_000
-/** How long the Metadata response from an address is cached, so that new connections share one request. */
-const metadataCacheMs = 1_000
 /** A Metadata request for no topics returns only the brokers and the cluster id. */
 const noTopics: MetadataTopics = []
-
-/** The broker has closed the connection at the first request after ApiVersions. */
-class AuthenticationRequired extends ConnectionLost {}
 
 /** Another cluster has responded at a broker's address. At a bootstrap address, that is a ClusterReplacedError instead. */
 export class OtherClusterError extends Error {}
@@ -59,24 +52,30 @@ export class OtherClusterError extends Error {}
 export class Upstream {
   readonly #options: UpstreamOptions
   readonly #env: ProxyEnv
-  /** Limits the memory for large requests and responses, across all connections. */
-  readonly #budget: FrameBudget
+  /** The brokers' addresses, by node id. */
   readonly #addresses = new Map<number, Endpoint>()
-  readonly #metadataCache = new Map<string, { readonly response: Promise<Metadata>; untilMs: number }>()
-  readonly #pin: ClusterPin
-  /** The ports on which the proxy is listening. It must never connect to one of them, which would be a loop. */
-  readonly #ownPorts: OwnPorts
-  /** Addresses that are known not to lead back to the proxy. Used only while the proxy cannot send its own requests. */
-  readonly #loopFreeAddresses = new Map<string, true>()
+  readonly #clusterId: ClusterIdCheck
+  /** Connects and authenticates, and makes sure that the proxy never connects to one of its own ports. */
+  readonly #dialer: BrokerDialer
+  /** Caches the metadata from each address for a moment, so that new connections share one request. */
+  readonly #recentMetadata: RecentMetadata
   /** Set by `discover`. It stays false if the cluster requires authentication and only the clients have credentials. */
   #canSendOwnRequests = false
 
   constructor(options: UpstreamOptions, budget: FrameBudget, ownPorts: OwnPorts, env: ProxyEnv) {
     this.#options = options
-    this.#budget = budget
-    this.#ownPorts = ownPorts
     this.#env = env
-    this.#pin = options.pin ?? memoryPin('If this is intended, restart the proxy.')
+    const pin = options.pin ?? memoryPin('If this is intended, restart the proxy.')
+    this.#clusterId = new ClusterIdCheck(pin, options, mismatch => toMismatchError(mismatch, pin))
+    this.#dialer = new BrokerDialer({
+      security: options,
+      budget,
+      ownPorts,
+      clusterId: this.#clusterId,
+      addressesMax: brokersMax,
+      env,
+    })
+    this.#recentMetadata = new RecentMetadata(endpoint => this.#fetchMetadata(endpoint, noTopics), brokersMax, env.clock)
   }
 
   /**
@@ -85,7 +84,10 @@ export class Upstream {
    */
   async discover(): Promise<readonly BrokerAddress[] | undefined> {
     try {
-      const { brokers } = await firstSuccess(this.#options.bootstrap.map(endpoint => this.#discoverAt(endpoint)))
+      const attempts = this.#options.bootstrap.map(endpoint =>
+        fetchFirstMetadata(endpoint, this.#options, this.#clusterId, this.#env),
+      )
+      const { brokers } = await firstSuccess(attempts)
       this.#canSendOwnRequests = true
       return brokers
     } catch (error) {
@@ -97,7 +99,7 @@ export class Upstream {
   /** Forgets the brokers. Call it when the proxy has been pinned to another cluster. */
   forget(): void {
     this.#addresses.clear()
-    this.#metadataCache.clear()
+    this.#recentMetadata.clear()
   }
 
   learn(brokers: readonly BrokerAddress[]): void {
@@ -129,7 +131,7 @@ export class Upstream {
 
   /** Rejects unless a broker of this cluster responds. An advertised address such as `localhost:9092` may lead to another cluster. */
   async check(endpoint: Endpoint): Promise<void> {
-    if (this.#canSendOwnRequests) await this.#getOrFetchMetadata(endpoint)
+    if (this.#canSendOwnRequests) await this.#recentMetadata.getOrFetch(endpoint)
   }
 
   /** Fetches the metadata of some topics. Returns undefined if the proxy cannot send its own requests. */
@@ -155,25 +157,26 @@ export class Upstream {
 
   async #openToAnyBroker(): Promise<BrokerLink> {
     if (this.#canSendOwnRequests) return await this.#openForClient(await this.#findResponsiveAddress())
-    let failure: unknown
+    // Without requests of its own, the proxy can only try one address after the other.
+    let firstError: unknown
     for (const endpoint of this.addresses()) {
       const link = await this.#openForClient(endpoint).catch((error: unknown) => {
-        failure ??= error
+        firstError ??= error
         return undefined
       })
       if (link !== undefined) return link
     }
-    throw failure
+    throw firstError
   }
 
   /** Returns a bootstrap address that responds, or else a known broker that does. */
   async #findResponsiveAddress(): Promise<Endpoint> {
     const findFirstToRespond = (endpoints: readonly Endpoint[]) =>
-      firstSuccess(endpoints.map(it => this.#getOrFetchMetadata(it).then(() => it)))
+      firstSuccess(endpoints.map(it => this.#recentMetadata.getOrFetch(it).then(() => it)))
     try {
       return await findFirstToRespond(this.#options.bootstrap)
-    } catch (error) {
-      return await findFirstToRespond([...this.#addresses.values()]).catch(() => Promise.reject(error as Error))
+    } catch (bootstrapError) {
+      return await findFirstToRespond([...this.#addresses.values()]).catch(() => Promise.reject(bootstrapError as Error))
     }
   }
 
@@ -182,157 +185,41 @@ export class Upstream {
     if (this.#canSendOwnRequests) await this.#findResponsiveAddress()
   }
 
-  /** Returns recent metadata from this address, or fetches it. Failures are not cached, so that a broker is used as soon as it is back. */
-  #getOrFetchMetadata(endpoint: Endpoint): Promise<Metadata> {
-    const { clock } = this.#env
-    const key = endpointText(endpoint)
-    const cached = this.#metadataCache.get(key)
-    if (cached !== undefined && clock.monotonicMs() < cached.untilMs) return cached.response
-    // The entry stays valid while its request is in flight. Afterwards it expires soon, or at once if the request has failed.
-    const entry = { response: this.#fetchMetadata(endpoint, noTopics), untilMs: Number.POSITIVE_INFINITY }
-    setNewest(this.#metadataCache, key, entry, brokersMax)
-    entry.response.then(
-      () => (entry.untilMs = clock.monotonicMs() + metadataCacheMs),
-      () => (entry.untilMs = Number.NEGATIVE_INFINITY),
-    )
-    return entry.response
-  }
-
   /** Fetches metadata on a temporary link. */
   async #fetchMetadata(endpoint: Endpoint, topics: MetadataTopics): Promise<Metadata> {
-    const link = await this.#connect(endpoint)
-    const response = await this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, topics))
+    const link = await this.#dialer.connect(endpoint)
+    const response = await this.#dialer.authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, topics))
     link.end()
     return response
   }
 
-  /**
-   * Fetches the first metadata. This uses our regular Kafka client's connection instead of a BrokerLink, because its errors explain
-   * wrong TLS or SASL settings. A loop back to the proxy is impossible here, because the proxy is not listening yet.
-   */
-  async #discoverAt(endpoint: Endpoint): Promise<Metadata> {
-    this.#rejectKnownMismatch(endpoint)
-    const { sasl } = this.#options
-    const options = {
-      clientId: proxyClientId,
-      requestTimeoutMs: timeoutMs,
-      ...(await this.#loadTlsOptions()),
-      ...(sasl && { sasl }),
-    }
-    // If the broker closes the connection at ApiVersions, version 0 of that request is tried.
-    const connection = await openConnection(endpoint, options, this.#env).catch((error: unknown) => {
-      if (!(error instanceof ClosedAtFirstRequest)) throw error
-      return openConnection(endpoint, { ...options, firstVersion: 0 }, this.#env)
-    })
-    try {
-      const version = connection.negotiatedVersion(metadata)
-      if (version === undefined) throw new Error(`${endpointText(endpoint)} is a controller: name a broker`)
-      const response = await connection.call(metadata, version, metadataRequest(version, noTopics))
-      const hasAuthenticated = sasl !== undefined
-      return this.#checkClusterId(endpoint, response, hasAuthenticated)
-    } catch (error) {
-      // A broker that requires SASL closes the connection at the first request after ApiVersions.
-      throw error instanceof ConnectionLost ? new AuthenticationRequired(error.message, { cause: error }) : error
-    } finally {
-      connection.close()
-    }
-  }
-
   /** Opens a link for a client. The cluster id is checked now if possible, and otherwise once the client has authenticated. */
   async #openForClient(endpoint: Endpoint): Promise<BrokerLink> {
-    if (!this.#canSendOwnRequests) await this.#rejectLoopToProxy(endpoint)
-    const link = await this.#connect(endpoint)
-    const verifyCluster = () => this.#authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, noTopics))
+    if (!this.#canSendOwnRequests) await this.#dialer.rejectLoopToProxy(endpoint)
+    const link = await this.#dialer.connect(endpoint)
+    const verifyCluster = () => this.#dialer.authenticateAndRun(link, () => this.#fetchVerifiedMetadata(link, noTopics))
     if (this.#canSendOwnRequests) await verifyCluster()
     else link.checkAfterAuthentication(verifyCluster)
     return link
   }
 
-  /**
-   * Sends ApiVersions to the address, and rejects if that request arrives at the proxy itself. This needs a temporary link, because a
-   * broker allows only one ApiVersions request before SASL, and the client will send its own.
-   */
-  async #rejectLoopToProxy(endpoint: Endpoint): Promise<void> {
-    if (this.#loopFreeAddresses.has(endpointText(endpoint))) return
-    const link = await this.#connect(endpoint)
-    await this.#authenticateAndRun(link, () => link.apiRanges())
-    link.end()
-    setNewest(this.#loopFreeAddresses, endpointText(endpoint), true, brokersMax)
-  }
-
-  async #connect(endpoint: Endpoint): Promise<BrokerLink> {
-    // Throws if the address is one of the proxy's own ports.
-    this.#ownPorts.refuse(endpoint)
-    this.#rejectKnownMismatch(endpoint)
-    const socket = await this.#env.network.connect(endpoint, {
-      timeoutMs,
-      // The socket may reuse its buffer as soon as the data handler has returned.
-      lendsBytes: 'until-returned',
-      ...(await this.#loadTlsOptions()),
-    })
-    return new BrokerLink(socket, endpoint, this.#budget, this.#env)
-  }
-
-  /** Authenticates if the proxy has credentials, and then sends the proxy's own requests. Closes the connection if anything fails. */
-  async #authenticateAndRun<T>(link: BrokerLink, request: () => Promise<T>): Promise<T> {
-    const { sasl } = this.#options
-    // Authentication takes several round trips.
-    const limitMs = sasl === undefined ? timeoutMs : 3 * timeoutMs
-    const stepName = sasl === undefined ? 'the response' : 'the sign-in'
-    const cancel = this.#env.timers.after(limitMs, () => link.giveUp(new Error(`${stepName} has taken too long`)))
-    // If a request on this link arrives at one of the proxy's own ports, the link is a loop, and the request fails.
-    const stopWatching = this.#ownPorts.watch(link)
-    try {
-      if (sasl !== undefined) await link.signIn(sasl)
-      return await request()
-    } catch (error) {
-      link.giveUp(error as Error)
-      throw error
-    } finally {
-      cancel()
-      stopWatching()
-    }
-  }
-
+  /** Fetches metadata, and updates the addresses of the brokers from it. Throws if it does not come from the pinned cluster. */
   async #fetchVerifiedMetadata(link: BrokerLink, topics: MetadataTopics): Promise<Metadata> {
     // If the proxy cannot send its own requests, this runs only after the client has authenticated on the link.
     const hasAuthenticated = this.#options.sasl !== undefined || !this.#canSendOwnRequests
-    const response = this.#checkClusterId(link.endpoint, await link.requestMetadata(topics), hasAuthenticated)
+    const response = await link.requestMetadata(topics)
+    this.#clusterId.verify(link.endpoint, response, hasAuthenticated)
     this.learn(response.brokers)
     return response
   }
+}
 
-  /** Throws unless the response comes from the pinned cluster. */
-  #checkClusterId(endpoint: Endpoint, response: Metadata, hasAuthenticated: boolean): Metadata {
-    if (response.errorCode !== 0) throw new Error(`Metadata: ${errorName(response.errorCode)}`)
-    const foundId = response.clusterId || null
-    // The first cluster id that is seen becomes the pinned one.
-    const expectedId = this.#pin.learn(foundId)
-    if (foundId === expectedId) return response
-    // Another cluster at a bootstrap address means that the cluster has been replaced.
-    const isReplacement = this.#options.bootstrap.some(it => isSameEndpoint(it, endpoint))
-    const mismatch = { address: endpointText(endpoint), expectedId, foundId, isReplacement }
-    // If credentials have gone to the wrong cluster, the mismatch is remembered, so that they are not sent there again.
-    if (hasAuthenticated) this.#pin.mismatches?.add(mismatch)
-    throw this.#toError(mismatch)
-  }
-
-  #rejectKnownMismatch(endpoint: Endpoint): void {
-    const mismatch = findMismatch(this.#pin, endpointText(endpoint), this.#pin.expectedId())
-    if (mismatch !== undefined) throw this.#toError(mismatch)
-  }
-
-  #toError({ address, expectedId, foundId, isReplacement }: Mismatch): Error {
-    if (isReplacement) return new ClusterReplacedError(address, expectedId, foundId, this.#pin.advice)
-    return new OtherClusterError(
-      `another cluster answers at ${address}: ${describeClusterId(foundId)} instead of ${describeClusterId(expectedId)}`,
-    )
-  }
-
-  async #loadTlsOptions(): Promise<{ readonly tls?: TlsOptions }> {
-    const { tls } = this.#options
-    return tls === undefined ? {} : { tls: typeof tls === 'function' ? await tls() : tls }
-  }
+/** `isReplacement` is set if the other cluster has responded at a bootstrap address. */
+function toMismatchError({ address, expectedId, foundId, isReplacement }: Mismatch, { advice }: ClusterPin): Error {
+  if (isReplacement) return new ClusterReplacedError(address, expectedId, foundId, advice)
+  return new OtherClusterError(
+    `another cluster answers at ${address}: ${describeClusterId(foundId)} instead of ${describeClusterId(expectedId)}`,
+  )
 }
 
 /** Resolves with the first result. If all attempts fail, rejects with the most informative error. */

@@ -1,7 +1,8 @@
 // Records which offsets were sent to which consumer connection, so that the app can show who has fetched a record. Consecutive offsets
 // that one connection received from one partition are stored as a single `Run`. Example: responses with offsets 0 to 99 and 100 to 199
 // form one run. If the consumer then seeks to 50, or the leader epoch changes, a new run starts.
-// A run's `source` is a `Delivery`, which has the details of the run and points to the `PartitionFetcher` that received it.
+// There are three levels: a `PartitionFetcher` is one connection that fetches one partition. It has a series of runs, of which only the
+// *newest* can grow. Each run has a `Delivery` as its `source`, with the details of that run and a pointer to the fetcher.
 // A run names its topic by a *topic key*, which is the same whether a request gives the topic's name or its id.
 
 import { errorCode } from '../../kafka/model/kafka-errors.ts'
@@ -63,7 +64,7 @@ export interface Delivery {
   responseOffset: number
   /** From this offset on, each offset held a record. Before it, compaction may have left gaps. */
   denseOffset: number
-  /** From this offset on, each offset held a record outside a transaction. */
+  /** From this offset on, each offset held a record outside a transaction. Before it, an offset may also have held a transaction marker. */
   plainOffset: number
 }
 
@@ -74,6 +75,7 @@ const readCommittedLevel = 1
 const unknownLeaderEpoch = -1
 
 type DeliveredRange = Omit<SentRange, 'recordsEndOffset'>
+type PartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number]
 type FetchExchange = Exchange<typeof fetch> | Exchange<typeof shareFetch>
 
 /** Tracks which offsets were sent on which connection, from the batch headers of Fetch responses. */
@@ -118,12 +120,7 @@ export class DeliveryTracker {
       if (topicKey === undefined) continue
       for (const { partition, fetchOffset } of partitions) {
         const run = this.#findOrStartRun(topicKey, partition, exchange, fetchOffset)
-        const { fetcher } = run.source
-        const { outOfRange } = fetcher
-        // The first request after OFFSET_OUT_OF_RANGE shows the offset that the consumer has reset to.
-        if (outOfRange?.to === unknownOffset) outOfRange.to = fetchOffset
-        fetcher.fetchOffset = fetchOffset
-        fetcher.lastMs = startedMs
+        recordFetchOffset(run.source.fetcher, fetchOffset, startedMs)
         run.lastMs = startedMs
       }
     }
@@ -134,15 +131,10 @@ export class DeliveryTracker {
     for (const { topic, topicId, partitions } of response.responses) {
       const topicKey = findTopicKey(this.#topics, topic, topicId)
       if (topicKey === undefined) continue
-      for (const { partitionIndex: partition, errorCode: code, logStartOffset, records } of partitions) {
+      for (const partitionResponse of partitions) {
+        const { partitionIndex: partition, records } = partitionResponse
         const run = this.#findOrStartRun(topicKey, partition, exchange, unknownOffset)
-        const { fetcher } = run.source
-        fetcher.errorCode = code
-        if (code === outOfRangeCode) fetcher.outOfRange = { from: fetcher.fetchOffset, to: unknownOffset }
-        if (logStartOffset > fetcher.startOffset) {
-          fetcher.startOffset = logStartOffset
-          fetcher.startOffsetMs = nowMs
-        }
+        recordPartitionStatus(run.source.fetcher, partitionResponse, nowMs)
         if (records !== null && records.sizeBytes > 0) this.#addBatches(run, records, nowMs)
       }
     }
@@ -161,21 +153,21 @@ export class DeliveryTracker {
 
   #onShareResponse(exchange: Exchange<typeof shareFetch>, response: ResponseOf<typeof shareFetch> | undefined, nowMs: number) {
     if (response === undefined || exchange.connection.closedMs !== null) return
+    // If an injected fault has replaced the response, the client may never have received the records.
+    const isDoubtful = exchange.isFaulted
     for (const { topicId, partitions } of response.responses) {
       const topicKey = findTopicKeyById(this.#topics, topicId)
       if (topicKey === undefined) continue
       for (const { partitionIndex: partition, acquiredRecords } of partitions) {
         for (const { firstOffset, lastOffset } of acquiredRecords) {
           const run = this.#findOrStartRun(topicKey, partition, exchange, unknownOffset)
-          // If an injected fault has replaced the response, the client may never have received the records.
-          const isDoubtful = exchange.isFaulted
           this.#addRange(run, toAcquiredRange(firstOffset, lastOffset), isDoubtful, nowMs)
         }
       }
     }
   }
 
-  /** Returns the run that the range continues or starts. */
+  /** Appends the range to the fetcher's newest run, or starts another run in the same partition. Returns the run that has the range. */
   #addRange(newestRun: Run<Delivery>, range: DeliveredRange, isDoubtful: boolean, nowMs: number): Run<Delivery> {
     const { firstOffset, endOffset, leaderEpoch } = range
     if (endOffset <= firstOffset) return newestRun
@@ -192,23 +184,14 @@ export class DeliveryTracker {
     return run
   }
 
-  /** `fetchOffset` is only used if the fetcher is new. A response does not contain it, so its handlers pass `unknownOffset`. */
+  /**
+   * Returns the newest run of the request's sender in a partition. `fetchOffset` is only used if that fetcher is new. The handlers of
+   * responses pass `unknownOffset`, because a response does not contain the fetch offset.
+   */
   #findOrStartRun(topicKey: string, partition: number, exchange: FetchExchange, fetchOffset: number): Run<Delivery> {
-    return (
-      this.#findNewestRun(topicKey, partition, exchange) ?? this.#startFetcher({ topicKey, partition }, exchange, fetchOffset)
-    )
-  }
-
-  /** Returns the connection's newest run in a partition, unless its client, share member or isolation level has changed since. */
-  #findNewestRun(topicKey: string, partition: number, { client, connection, request }: FetchExchange): Run<Delivery> | undefined {
-    const run = this.runs.newest(topicKey, partition, connection.id)
-    if (run?.source.fetcher.client !== client.identity) return undefined
-    const { share, isReadCommitted } = run.source.fetcher
-    const isShareFetch = 'memberId' in request
-    const isSameFetcher = isShareFetch
-      ? share?.memberId === request.memberId
-      : isReadCommitted === (request.isolationLevel === readCommittedLevel)
-    return isSameFetcher ? run : undefined
+    const run = this.runs.newest(topicKey, partition, exchange.connection.id)
+    if (run !== undefined && isSentBy(run.source.fetcher, exchange)) return run
+    return this.#startFetcher({ topicKey, partition }, exchange, fetchOffset)
   }
 
   /** Starts an empty run for a new fetcher, so that the history also shows consumers that have received nothing. */
@@ -248,6 +231,32 @@ export class DeliveryTracker {
       plainOffset: firstOffset,
     }
     return this.runs.start(key, fetcher.connection.id, source, firstOffset, nowMs)
+  }
+}
+
+/** A connection counts as a new fetcher when its client, its share group member or its isolation level changes. */
+function isSentBy(fetcher: PartitionFetcher, { client, request }: FetchExchange): boolean {
+  if (fetcher.client !== client.identity) return false
+  const isShareFetch = 'memberId' in request
+  if (isShareFetch) return fetcher.share !== null && fetcher.share.memberId === request.memberId
+  return fetcher.isReadCommitted === (request.isolationLevel === readCommittedLevel)
+}
+
+function recordFetchOffset(fetcher: PartitionFetcher, fetchOffset: number, nowMs: number): void {
+  const { outOfRange } = fetcher
+  // The first request after OFFSET_OUT_OF_RANGE shows the offset that the consumer has reset to.
+  if (outOfRange !== null && outOfRange.to === unknownOffset) outOfRange.to = fetchOffset
+  fetcher.fetchOffset = fetchOffset
+  fetcher.lastMs = nowMs
+}
+
+/** Stores the error and the log start offset that a Fetch response has for the fetcher's partition. */
+function recordPartitionStatus(fetcher: PartitionFetcher, response: PartitionResponse, nowMs: number): void {
+  fetcher.errorCode = response.errorCode
+  if (response.errorCode === outOfRangeCode) fetcher.outOfRange = { from: fetcher.fetchOffset, to: unknownOffset }
+  if (response.logStartOffset > fetcher.startOffset) {
+    fetcher.startOffset = response.logStartOffset
+    fetcher.startOffsetMs = nowMs
   }
 }
 

@@ -21,7 +21,8 @@ import {
   withheld as withheldContent,
 } from './recorded-request.ts'
 import { type Summary, summarizeRequest } from './summary.ts'
-import { type RecordedRequests, type RequestSender, Watcher } from './watcher.ts'
+import type { RecordedRequests, RequestSender, Watcher } from './watcher.ts'
+import { WatcherSet } from './watcher-set.ts'
 
 interface RecordingOptions {
   readonly clock: Clock
@@ -49,11 +50,8 @@ interface ConnectionState {
   notLeaderErrorMs: number
 }
 
-/** A request that has no response yet. */
-interface PendingRequest {
-  readonly peer: Peer
-  readonly state: ConnectionState
-  readonly watchers: readonly Watcher[]
+/** What could be read from a request's frame. */
+interface RequestContent {
   /** Undefined for a SASL token, or if the header cannot be read. */
   readonly header: RequestHeader | undefined
   /** Undefined without a header, or if the server does not support the API. */
@@ -62,6 +60,13 @@ interface PendingRequest {
   readonly body: unknown
   /** The request in the form that the watchers get. */
   readonly request: RecordedMessage
+}
+
+/** A request that has no response yet. */
+interface PendingRequest extends RequestContent {
+  readonly peer: Peer
+  readonly state: ConnectionState
+  readonly watchers: readonly Watcher[]
   readonly isSaslToken: boolean
   /** When the request arrived, by the wall clock and by the monotonic clock. */
   readonly atMs: number
@@ -70,17 +75,17 @@ interface PendingRequest {
   workMs?: number
 }
 
-/** Beyond this limit, the oldest watcher is dropped and has to start over. */
-const watchersMax = 16
 /** A connection is quiet if none of its requests was recorded for this long. Watchers prefer it, so busy ones cannot crowd it out. */
 const quietMs = 100
 /** One NOT_LEADER_OR_FOLLOWER is expected after a leader change. A second one within this time is not. */
 const leaderChangeWindowMs = 30_000
+/** For a frame that is not read. Its `request` is a placeholder, which is recorded instead of the bytes. */
+const unreadContent: RequestContent = { header: undefined, api: undefined, body: undefined, request: withheldContent }
 
 /** Records requests and responses while a watcher is polling for them, and costs nothing otherwise. It never modifies them. */
 export class Recording {
   readonly #options: RecordingOptions
-  readonly #watchers = new Map<number, Watcher>()
+  readonly #watchers = new WatcherSet()
   readonly #state = new WeakMap<Peer, ConnectionState>()
   /** Maps the bytes of a large reply to the response from which they were encoded. */
   readonly #largeResponses = new WeakMap<readonly Uint8Array[], unknown>()
@@ -94,17 +99,11 @@ export class Recording {
    * clients for null. Recording stops when the calls stop.
    */
   take(watcherId: number, keys: readonly string[] | null): RecordedRequests {
-    const nowMs = this.#options.clock.monotonicMs()
-    this.#removeExpiredWatchers(nowMs)
-    const watcher = this.#watchers.get(watcherId) ?? new Watcher(keys, nowMs)
-    this.#watchers.set(watcherId, watcher)
-    const oldestIdsBeyondLimit = [...this.#watchers.keys()].slice(0, -watchersMax)
-    for (const id of oldestIdsBeyondLimit) this.end(id)
-    return watcher.take(nowMs)
+    return this.#watchers.poll(watcherId, keys, this.#options.clock.monotonicMs())
   }
 
   end(watcherId: number): void {
-    this.#watchers.delete(watcherId)
+    this.#watchers.remove(watcherId)
   }
 
   /** Called when the server has encoded `response` as `reply`. A large one is remembered, so that recording need not decode 100 MB. */
@@ -136,12 +135,15 @@ export class Recording {
     }
     if (result instanceof Promise) {
       pending.workMs = this.#options.clock.monotonicMs() - pending.startedMs
-      // This callback runs before the reply is sent, so the reply's bytes are still valid.
+      // `onReply` runs before the reply is sent, so the reply's bytes are still valid.
       void result.then(onReply, onError)
-    } else onReply(result)
+    } else {
+      onReply(result)
+    }
     return result
   }
 
+  /** Returns undefined if no watcher gets the request. */
   #startRecording<From extends Peer>(server: FrameServer<From>, frame: Uint8Array, peer: From): PendingRequest | undefined {
     const { clock, connectionOf, isNode } = this.#options
     const connection = connectionOf(peer)
@@ -156,29 +158,17 @@ export class Recording {
     if (isFirstRequest && isNode(state.clientId)) return undefined
     const watchers = this.#selectWatchers(identifySender(connection, state, peer), state)
     if (watchers === undefined) return undefined
-    // The request is going to be recorded, so it is worth decoding.
-    const header = isSaslToken ? undefined : tryReadHeader(frame)
-    if (header !== undefined) state.clientId = truncateText(header.clientId ?? '')
-    const api = header && server.apis.get(header.apiKey)
-    // The content of a SASL token, or of a request for an unknown API, is not recorded.
-    const request = header && api ? recordRequest(api, header.apiVersion, frame) : withheldContent
-    const body = api && tryDecodeBody(frame, server.apis)
-    return { peer, state, watchers, header, api, body, request, isSaslToken, atMs: clock.nowMs(), startedMs: clock.monotonicMs() }
+    // The request is going to be recorded, so it is worth decoding. The content of a SASL token is never recorded.
+    const content = isSaslToken ? unreadContent : readContent(frame, server.apis)
+    if (content.header !== undefined) state.clientId = truncateText(content.header.clientId ?? '')
+    return { ...content, peer, state, watchers, isSaslToken, atMs: clock.nowMs(), startedMs: clock.monotonicMs() }
   }
 
-  #removeExpiredWatchers(nowMs: number): void {
-    for (const [id, watcher] of this.#watchers) if (watcher.isExpired(nowMs)) this.end(id)
-  }
-
-  /** Returns the watchers that will get this request. This runs for every request, so it returns undefined instead of an empty array. */
+  /** Returns undefined if no watcher both wants the sender and has room for another request. */
   #selectWatchers(sender: RequestSender, state: ConnectionState): Watcher[] | undefined {
     const nowMs = this.#options.clock.monotonicMs()
     const isQuiet = nowMs - state.recordedMs >= quietMs
-    let selected: Watcher[] | undefined
-    for (const watcher of this.#watchers.values()) {
-      if (watcher.isExpired(nowMs)) this.#removeExpiredWatchers(nowMs)
-      else if (watcher.wants(sender) && watcher.tryAdmit(isQuiet)) (selected ??= []).push(watcher)
-    }
+    const selected = this.#watchers.admit(sender, isQuiet, nowMs)
     if (selected !== undefined) state.recordedMs = nowMs
     return selected
   }
@@ -188,8 +178,10 @@ export class Recording {
     const { api, header, state, peer } = pending
     const nowMs = this.#options.clock.monotonicMs()
     const connection = this.#options.connectionOf(peer)
-    const recordedResponse =
-      api && header && reply && recordResponse(api, header.apiVersion, reply, this.#largeResponses.get(reply))
+    const canDecodeReply = api !== undefined && header !== undefined && reply !== undefined
+    const recordedResponse = canDecodeReply
+      ? recordResponse(api, header.apiVersion, reply, this.#largeResponses.get(reply))
+      : undefined
     // `about` is a short description of the request. `routine` marks requests that are rarely of interest, such as heartbeats.
     const { about, error, routine } = this.#summarizeRequest(pending, recordedResponse?.response, nowMs)
     const recorded = {
@@ -226,9 +218,21 @@ export class Recording {
 
   #getState(peer: Peer): ConnectionState {
     let state = this.#state.get(peer)
-    if (state === undefined) this.#state.set(peer, (state = { clientId: '', recordedMs: -Infinity, notLeaderErrorMs: -Infinity }))
+    if (state === undefined) {
+      state = { clientId: '', recordedMs: -Infinity, notLeaderErrorMs: -Infinity }
+      this.#state.set(peer, state)
+    }
     return state
   }
+}
+
+/** Of a request for an unknown API, only the header is recorded. */
+function readContent(frame: Uint8Array, apis: ReadonlyMap<number, Api>): RequestContent {
+  const header = tryReadHeader(frame)
+  if (header === undefined) return unreadContent
+  const api = apis.get(header.apiKey)
+  if (api === undefined) return { ...unreadContent, header }
+  return { header, api, request: recordRequest(api, header.apiVersion, frame), body: tryDecodeBody(frame, apis) }
 }
 
 /** If the frame had no header, the server's error is hidden, because it may quote bytes of the frame, such as a password. */

@@ -1,0 +1,124 @@
+// Writes the journal entries for what a consumer does during a failure scenario: what it fetches, commits and is assigned.
+// Each `write…` function is called when a request arrives, and its `recordResponse` when the response is ready. Entries have only
+// numbers, so `intern` and `internTopic` turn names into hashes. `internTopic` returns undefined for an unknown or internal topic.
+// `recorder.add` returns the *row* of the new entry, and `journal.answer` stores the response's error code in that row.
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import { consumerProtocolAssignment } from '../../kafka/protocol/embedded/consumer-protocol.ts'
+import type { HeartbeatApi } from '../../kafka/protocol/group-heartbeats.ts'
+import type { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
+import type { offsetCommit } from '../../kafka/protocol/messages/08-offset-commit.ts'
+import type { syncGroup } from '../../kafka/protocol/messages/14-sync-group.ts'
+import type { txnOffsetCommit } from '../../kafka/protocol/messages/28-txn-offset-commit.ts'
+import { type AssignedTopic, readHeartbeat } from '../heartbeats.ts'
+import { tryDecode } from '../members.ts'
+import { visitSentRanges } from '../record-history/sent-ranges.ts'
+import { entryKinds, producerOf } from './journal.ts'
+import {
+  absentEntryValues,
+  type EntryWriter,
+  findResultOfTopic,
+  type RequestEntries,
+  type RequestRecorder,
+} from './request-recorder.ts'
+
+const noError = 0
+/**
+ * A fetch session omits a partition whose fetch offset is unchanged. All records in the response then count as delivered: the previous
+ * response was empty, so this response begins at the fetch offset.
+ */
+const unknownFetchOffset = -1
+
+/** Adds an entry for each range of offsets that the response delivers. */
+export const writeFetchEntries: EntryWriter<typeof fetch> = ({ topics }, recorder) => ({
+  event: 'fetch',
+  recordResponse({ responses }) {
+    let tookEffect = false
+    for (const { topic: name, topicId, partitions } of responses) {
+      const requested = topics.find(it => (name === '' ? it.topicId === topicId : it.topic === name))?.partitions
+      for (const { partitionIndex: partition, records } of partitions) {
+        if (records === null) continue
+        const fetchOffset = requested?.find(it => it.partition === partition)?.fetchOffset ?? unknownFetchOffset
+        visitSentRanges(records, fetchOffset, ({ firstOffset: offset, recordsEndOffset }) => {
+          const count = recordsEndOffset - offset
+          const topic = count > 0 ? recorder.internTopic(name, topicId) : undefined
+          if (topic === undefined) return
+          recorder.add({ kind: entryKinds.fetch, code: noError, topic, partition, offset, count })
+          tookEffect = true
+        })
+      }
+    }
+    return { tookEffect }
+  },
+})
+
+/** Adds an entry for each partition of an OffsetCommit or a TxnOffsetCommit. */
+export function writeCommitEntries(
+  request: RequestOf<typeof offsetCommit | typeof txnOffsetCommit>,
+  recorder: RequestRecorder,
+): RequestEntries<ResponseOf<typeof offsetCommit>> {
+  const { journal, env, committedOffsets } = recorder
+  const common = {
+    kind: entryKinds.commit,
+    group: journal.intern(request.groupId),
+    member: request.memberId === '' ? absentEntryValues.name : journal.intern(request.memberId),
+    producer: 'producerId' in request ? producerOf(request.producerId, request.producerEpoch) : absentEntryValues.producer,
+  }
+  const commits = request.topics.flatMap(({ name, topicId, partitions }) => {
+    const topic = recorder.internTopic(name, topicId)
+    if (topic === undefined) return []
+    return partitions.map(({ partitionIndex: partition, committedOffset: offset }) => {
+      const key = `${common.group} ${topic} ${partition}`
+      return { name, topicId, partition, key, offset, row: recorder.add({ ...common, topic, partition, offset }) }
+    })
+  })
+  const advancesOffset = commits.some(it => it.offset > (committedOffsets.get(it.key) ?? 0))
+  return {
+    event: commits.length > 0 ? 'commit' : undefined,
+    isRepeatedCommit: !advancesOffset,
+    recordResponse({ topics }) {
+      let tookEffect = false
+      for (const commit of commits) {
+        const result = findResultOfTopic(topics, commit)?.partitions.find(it => it.partitionIndex === commit.partition)
+        if (result === undefined) continue
+        journal.answer(commit.row, result.errorCode, env.clock.nowMs())
+        if (result.errorCode === noError) {
+          committedOffsets.set(commit.key, commit.offset)
+          tookEffect = true
+        }
+      }
+      return { tookEffect }
+    },
+  }
+}
+
+/** In the classic protocol, a member gets its assignment from SyncGroup. */
+export const writeSyncGroupEntries: EntryWriter<typeof syncGroup> = ({ groupId, memberId }, recorder) => ({
+  recordResponse({ errorCode, assignment }) {
+    if (errorCode !== noError) return { tookEffect: false }
+    const topics = tryDecode(consumerProtocolAssignment, assignment)?.assignedPartitions ?? []
+    addAssignment(groupId, memberId, topics, recorder)
+    return { tookEffect: true }
+  },
+})
+
+/** In consumer, share and streams groups, a member gets each new assignment with a heartbeat. Each type has its own heartbeat API. */
+export function createHeartbeatEntryWriter(api: HeartbeatApi): EntryWriter<HeartbeatApi> {
+  return (request, recorder) => ({
+    recordResponse(response) {
+      const heartbeat = readHeartbeat(api, request, response, recorder.topologies)
+      if (heartbeat?.assigned === undefined) return { tookEffect: false }
+      addAssignment(request.groupId, heartbeat.memberId, heartbeat.assigned, recorder)
+      return { tookEffect: true }
+    },
+  })
+}
+
+/** Adds one entry without a partition, so that an empty assignment is recorded too, and then one for each partition. */
+function addAssignment(groupId: string, memberId: string, topics: readonly AssignedTopic[], recorder: RequestRecorder): void {
+  const { add, journal, internTopic } = recorder
+  const common = { kind: entryKinds.assignment, code: noError, group: journal.intern(groupId), member: journal.intern(memberId) }
+  add(common)
+  for (const { topic = '', topicId = '', partitions } of topics)
+    for (const partition of partitions)
+      add({ ...common, topic: internTopic(topic, topicId) ?? absentEntryValues.name, partition })
+}
