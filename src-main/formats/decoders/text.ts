@@ -1,6 +1,8 @@
-// The decoders for UTF-8 text and XML. At the end of the file are the fast checks with which scans test whether bytes are text.
+// Recognises and decodes UTF-8 text. The first half has three decoders: for ordinary text, for text with colour codes or separators, and
+// for XML. The second half has the checks with which a scan tests whether bytes are text, without decoding them.
 // Wherever `isWhole` is false, the bytes are only the start of a longer value, so they may end in the middle of a character.
 import { isUtf8 } from 'node:buffer'
+import { mayHaveSpecialBytes, skipAsciiBlocks } from './ascii-blocks.ts'
 import { DecodeError, type Decoder } from './decoder.ts'
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true })
@@ -41,7 +43,9 @@ const ansiEscape = String.raw`\u001B(?:${controlSequence}|\(B|$)`
 const separator = String.raw`[\u0001\u000B\u000C\u001C-\u001F]`
 const escapesAndSeparators = new RegExp(`${ansiEscape}|${separator}`, 'g')
 
-/** Text with colour codes or separators. Binary formats use the same bytes, so this is tried after them. */
+const visibleCharsMin = 4
+
+/** Text with colour codes or separators. Binary formats use the same bytes, so this decoder is tried after theirs. */
 export const separatedText: Decoder = {
   ...textDecoder,
   recognise(bytes, isWhole) {
@@ -49,7 +53,8 @@ export const separatedText: Decoder = {
     const visible = characters.replace(escapesAndSeparators, '')
     const removedCount = characters.length - visible.length
     const hasColourCodes = characters.includes('\u001B[')
-    const isText = visible.length >= 4 && (hasColourCodes || visible.length > removedCount)
+    const isMostlyVisible = visible.length > removedCount
+    const isText = visible.length >= visibleCharsMin && (hasColourCodes || isMostlyVisible)
     return isText && !hasControls(visible) ? 'UTF-8 with colour codes or separators' : undefined
   },
 }
@@ -95,8 +100,8 @@ function decodeUtf8(bytes: Uint8Array, isWhole: boolean): string | undefined {
   // A truncated value may end with up to three bytes of an incomplete character.
   const droppedBytesMax = isWhole ? 0 : 3
   for (let droppedBytes = 0; droppedBytes <= droppedBytesMax; droppedBytes += 1) {
-    // Checked first, because most binary values get here, and letting TextDecoder throw takes a hundred times as long.
     const part = bytes.subarray(0, bytes.length - droppedBytes)
+    // `isUtf8` is called first, because most binary values get here, and letting TextDecoder throw takes a hundred times as long.
     if (isUtf8(part)) return strictUtf8.decode(part)
   }
   return undefined
@@ -105,6 +110,8 @@ function decodeUtf8(bytes: Uint8Array, isWhole: boolean): string | undefined {
 /** Collapses all whitespace into single spaces. */
 export const oneLine = (characters: string): string => characters.replace(/\s+/g, ' ').trim()
 
+// Checks on raw bytes
+
 const backslash = 0x5c
 const del = 0x7f
 const tab = 0x09
@@ -112,45 +119,25 @@ const lineFeed = 0x0a
 const carriageReturn = 0x0d
 const space = 0x20
 const firstNonAscii = 0x80
-const littleEndian = true
-/** The highest bit of each of four bytes. It is set in every byte that is not ASCII. */
-const highBits = 0x8080_8080 | 0
+
+/** Whether a byte is a control character other than a tab or a line break. */
+const isControl = (byte: number): boolean =>
+  byte < space ? byte !== tab && byte !== lineFeed && byte !== carriageReturn : byte === del
+
+/** Control characters rule out text in every encoding except UTF-16. */
+export const hasControlBytes = (bytes: Uint8Array): boolean => bytes.some(isControl)
 
 /**
  * Creates a test for whether a range of these bytes is plain text: UTF-8 without control characters or backslashes (JSON's escapes).
- * Such text looks the same after decoding, so a search can use its raw bytes. The test runs for every record, so it checks four bytes
- * at a time.
+ * Such text looks the same after decoding, so a search can use its raw bytes.
  */
 export function createPlainTextTest(bytes: Uint8Array): (from: number, to: number) => boolean {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   return (from, to) => {
+    // The fast check reads four bytes at a time, and settles the common case of printable ASCII.
     const isPrintableAscii = to - from >= 4 && !mayHaveSpecialBytes(view, from, to)
     return isPrintableAscii || isPlain(bytes, from, to)
   }
-}
-
-/** Whether a range of at least four bytes may have anything but printable ASCII, or a backslash. */
-function mayHaveSpecialBytes(view: DataView, from: number, to: number): boolean {
-  let marks = 0
-  for (let at = from; at + 4 <= to; at += 4) marks |= markSpecialBytes(view.getInt32(at, littleEndian))
-  // The remaining bytes are covered by reading the last four, which may overlap with the ones before.
-  marks |= markSpecialBytes(view.getInt32(to - 4, littleEndian))
-  return (marks & highBits) !== 0
-}
-
-/**
- * Tests the four bytes of an integer at once ("SIMD within a register"), and sets the highest bit of each byte that is a control character,
- * above `~`, or a backslash. A carry may mark its neighbour too. `| 0` keeps each result a 32-bit integer.
- */
-function markSpecialBytes(fourBytes: number): number {
-  // Subtracting a space (0x20) from a smaller byte wraps around, which sets its highest bit.
-  const controls = (fourBytes - 0x2020_2020) | 0
-  // Bytes from 0x80 already have that bit, and adding 1 sets it for DEL (0x7f).
-  const aboveTilde = fourBytes | ((fourBytes + 0x0101_0101) | 0)
-  // XOR turns each backslash (0x5c) into zero, and subtracting 1 from zero wraps around.
-  const backslashesAsZero = fourBytes ^ 0x5c5c_5c5c
-  const backslashes = ((backslashesAsZero - 0x0101_0101) | 0) & ~backslashesAsZero
-  return controls | aboveTilde | backslashes
 }
 
 /** The exact check, one byte at a time. */
@@ -164,7 +151,11 @@ function isPlain(bytes: Uint8Array, from: number, to: number): boolean {
   return isAscii || isUtf8(bytes.subarray(from, to))
 }
 
-/** Whether a range is UTF-8. It runs for every record of a scan, and most of them are ASCII or nearly so. */
+/** In UTF-8, the first (lead) byte of a character tells how many bytes it has. */
+const twoByteLeadMin = 0xc2
+const threeByteLeadMin = 0xe0
+
+/** Whether a range is UTF-8. `view` covers the same memory as `bytes`. This runs for every record of a scan, so it is fastest for ASCII. */
 export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to: number): boolean {
   let at = from
   while (at < to) {
@@ -172,7 +163,7 @@ export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to:
     if (at === to) break
     const byte = bytes[at] as number
     // Characters of one or two bytes are checked here. At any other character, the native check takes over.
-    const startsTwoByteChar = byte >= 0xc2 && byte < 0xe0 && at + 1 < to
+    const startsTwoByteChar = byte >= twoByteLeadMin && byte < threeByteLeadMin && at + 1 < to
     if (byte < firstNonAscii) at += 1
     else if (startsTwoByteChar && isContinuationByte(bytes[at + 1] as number)) at += 2
     else return isUtf8(bytes.subarray(at, to))
@@ -182,22 +173,3 @@ export function isUtf8Range(view: DataView, bytes: Uint8Array, from: number, to:
 
 /** In UTF-8, every byte of a character but the first starts with the bits 10. */
 const isContinuationByte = (byte: number): boolean => (byte & 0xc0) === 0x80
-
-/** Skips ASCII, first 16 and then 4 bytes at a time, and returns the new position. Up to three ASCII bytes may remain. */
-function skipAsciiBlocks(view: DataView, from: number, to: number): number {
-  let at = from
-  while (at + 16 <= to && (readHighBits(view, at) | readHighBits(view, at + 8)) === 0) at += 16
-  while (at + 4 <= to && (view.getInt32(at, littleEndian) & highBits) === 0) at += 4
-  return at
-}
-
-/** Returns 0 if the next eight bytes are ASCII. */
-const readHighBits = (view: DataView, at: number): number =>
-  (view.getInt32(at, littleEndian) | view.getInt32(at + 4, littleEndian)) & highBits
-
-/** Whether a byte is a control character other than a tab or a line break. */
-const isControl = (byte: number): boolean =>
-  byte < space ? byte !== tab && byte !== lineFeed && byte !== carriageReturn : byte === del
-
-/** Such bytes rule out text in every encoding except UTF-16. */
-export const hasControlBytes = (bytes: Uint8Array): boolean => bytes.some(isControl)

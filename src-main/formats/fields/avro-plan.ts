@@ -1,21 +1,25 @@
-// Lets a search read Avro records without decoding them to JSON. This file compiles a schema and a query into a tree of plans, and
-// `avro-walk.ts` then walks over the bytes of each record as the plans say. A query needs two things from a record:
-// - The values at its field paths. Example: for {id: long, note: string} and the path `id`, the plan of `id` gets a `wantedPath`, and
-//   that of `note` is skippable. A `PathTree` holds several paths, and each of its `children` holds their remainders after one step.
-// - Whether its search words ("needles") would be in the JSON although they are not in the bytes, as in a field name or a number.
-//   A value "shows" a needle if its JSON contains it. A `NeedleMask` is a set of needles, with one bit for each, so 0 is the empty set.
-// Plans are plain data rather than generated functions, because a schema from a registry must never become code.
+// Lets a search read Avro records without decoding them to JSON. This file compiles a schema and a query into a tree of *plans*, and the
+// *walk* (`avro-walk.ts`) then goes over the bytes of each record as the plans say. Plans are plain data rather than generated functions,
+// because a schema from a registry must never become code.
+//
+// A query has two parts. The examples are for the record {id: long, note: string}.
+// - *Paths* name the fields whose values it needs. For the path `id`, the walk reads the long and skips the string. A `PathTree` holds
+//   several paths, and its `children` hold what remains of them after one step.
+// - *Needles* are words that it looks for in the JSON. The JSON can *show* a needle that is not in the bytes: "note" is a field name, and
+//   "42" may be the id. A `NeedleMask` is a set of needles, with one bit for each, so 0 is the empty set.
 import { everyElement } from '../../shared/fields/field-path.ts'
 import type { NumberLogical } from '../decoders/avro/avro-logical.ts'
 import { type AvroRecord, type AvroType, type AvroUnion, branchName } from '../decoders/avro/avro-type.ts'
 import { createBranchNaming } from '../decoders/avro/avro-union.ts'
 import { namesOnlyMembers, type PathTree, selectsEveryElement } from '../json/json-path.ts'
-import { CompiledTypes, memberCharsMax, giveUpPosition } from './field-scan.ts'
+import { fillAvroScalarPlan } from './avro-scalar-plan.ts'
+import { CompiledTypes, memberCharsMax } from './field-scan.ts'
 import type { NeedleMask, Needles } from './needles.ts'
 
 type Encoding = 'fixed-size' | 'varint' | 'length-prefixed' | 'enum' | 'record' | 'union' | 'array' | 'map'
 
 const containerKinds: ReadonlySet<AvroType['kind']> = new Set(['record', 'union', 'array', 'map'])
+const mapKeyType: AvroType = { kind: 'string', attributes: {} }
 
 /** What to do with a value of one type at one position in the field paths. All plans have the same shape, which keeps the walk fast. */
 export class ValuePlan {
@@ -28,7 +32,7 @@ export class ValuePlan {
   children: ValuePlan[] = []
   /** Only for the encoding `map`. */
   mapKey: ValuePlan | undefined = undefined
-  /** Set if the paths need this value as a whole. */
+  /** If the paths need this value as a whole, the walk decodes it and stores it under this node of the path tree. */
   wantedPath: PathTree | undefined = undefined
   /** The needles in the names and constants that the value always shows, such as a record's field names. */
   needlesAlwaysShown: NeedleMask = 0
@@ -55,10 +59,7 @@ export class ValuePlan {
 
 export class AvroCompiler {
   readonly #needles: Needles
-  /**
-   * The needles that may start inside a JSON escape. For example, a line break followed by "ote" is shown as `\note`. That contains the
-   * needle "note", which a search of the raw bytes would miss.
-   */
+  /** The needles that may start inside a JSON escape, like "note" in `\note`. */
   readonly #escapeNeedles: NeedleMask
   readonly #plans = new CompiledTypes<AvroType, ValuePlan>()
 
@@ -80,14 +81,14 @@ export class AvroCompiler {
     else if (type.kind === 'map') this.#compileMap(plan, type.values, path)
     else {
       plan.wantedPath = path
-      this.#compileScalar(plan)
+      fillAvroScalarPlan(plan, this.#needles, this.#escapeNeedles)
     }
     plan.isSkippable = path === undefined && isSkippable(plan)
     return plan
   }
 
   #compileArray(plan: ValuePlan, elementType: AvroType, path: PathTree | undefined): void {
-    // Either the path continues into each element, or it needs the array as a whole.
+    // A path such as `lines[*].price` continues into each element. Any other path needs the array as a whole.
     const entersElements = path !== undefined && selectsEveryElement(path)
     plan.encoding = 'array'
     plan.wantedPath = entersElements ? undefined : path
@@ -120,9 +121,12 @@ export class AvroCompiler {
     }
   }
 
+  /**
+   * JSON shows a union's value either plainly, as `5`, or with the name of its branch, as `{"long": 5}`. A branch's *naming* says when it
+   * gets that name: `never`, `always`, or `sometimes` if that depends on the value.
+   */
   #compileUnion(plan: ValuePlan, type: AvroUnion, path: PathTree | undefined): void {
     const { predict } = createBranchNaming(type)
-    // JSON shows a branch either as `5` or with its type name, as `{"long": 5}`. The naming is 'never', 'always' or 'sometimes'.
     const namings = type.branches.map((_, index) => predict(index))
     const entersBranches = path !== undefined && namings.every(naming => canFollowIntoBranch(path, naming))
     plan.encoding = 'union'
@@ -135,57 +139,13 @@ export class AvroCompiler {
       plan.children.push(this.compile(branch, entersBranches ? branchPath : undefined))
     }
   }
-
-  #compileScalar(plan: ValuePlan): void {
-    const { type } = plan
-    const needles = this.#needles
-    switch (type.kind) {
-      case 'null':
-        plan.needlesAlwaysShown = needles.findIn('null')
-        return
-      case 'boolean':
-        plan.sizeBytes = 1
-        plan.needlesToCheck = needles.findIn('true false')
-        return
-      case 'float':
-      case 'double':
-        plan.isDouble = type.kind === 'double'
-        plan.sizeBytes = plan.isDouble ? 8 : 4
-        plan.needlesToCheck = needles.selectPossibleInFloats()
-        return
-      case 'int':
-      case 'long':
-        plan.encoding = 'varint'
-        plan.logical = type.logical
-        plan.needlesToCheck = type.logical === undefined ? needles.selectPossibleInIntegers() : needles.selectPossibleInTimes()
-        return
-      case 'string':
-        plan.encoding = 'length-prefixed'
-        plan.isString = true
-        plan.needlesToCheck = this.#escapeNeedles
-        return
-      case 'bytes':
-      case 'fixed':
-        plan.encoding = type.kind === 'bytes' ? 'length-prefixed' : 'fixed-size'
-        // A schema may declare any size. Capping it at `giveUpPosition`, which no value reaches, keeps the walk in fast 31-bit integers.
-        plan.sizeBytes = type.kind === 'bytes' ? 0 : Math.min(type.sizeBytes, giveUpPosition)
-        plan.needlesToCheck =
-          needles.selectPossibleInHex() | (type.logical === undefined ? 0 : needles.select(decimalUuidOrDuration))
-        return
-      case 'enum':
-        plan.encoding = 'enum'
-        plan.symbols = type.symbols.map(symbol => JSON.stringify(symbol))
-        plan.needlesShownByIndex = type.symbols.map(symbol => needles.findInName(symbol))
-        return
-      default:
-    }
-  }
 }
 
-/** A path can be followed only if the schema alone tells whether it must go through the branch's name. */
+/** The schema alone must tell whether the branch has its name. If it has, the path must continue with a name, not with a wildcard. */
 const canFollowIntoBranch = (path: PathTree, naming: 'never' | 'always' | 'sometimes'): boolean =>
   naming === 'never' || (naming === 'always' && namesOnlyMembers(path))
 
+/** Whether the walk can pass over a value that no path needs. */
 function isSkippable(plan: ValuePlan): boolean {
   const showsNeedles = plan.needlesAlwaysShown !== 0 || plan.needlesShownByIndex.some(mask => mask !== 0)
   // A string is only checked for needles in escapes, and the walk can do that while it skips the bytes.
@@ -195,19 +155,12 @@ function isSkippable(plan: ValuePlan): boolean {
   return plan.isScalar
 }
 
-const mapKeyType: AvroType = { kind: 'string', attributes: {} }
-/** Matches the needles that could occur in the text of a decimal, a UUID or a duration. */
-const decimalUuidOrDuration = /^[\da-fpymths.+-]+$/
-
 /**
  * An upper bound for the JSON that a value adds by itself. `memberCharsMax` is enough for any number with its punctuation. The content of
  * strings and bytes, and nested values, are counted elsewhere.
  */
 function estimateTextChars(type: AvroType): number {
-  const findMax = (counts: readonly number[]) => counts.reduce((a, b) => Math.max(a, b), 0)
-  // A branch may be shown with its name, inside a pair of braces.
-  if (type.kind === 'union')
-    return findMax(type.branches.map(it => JSON.stringify(branchName(it)).length + 2 + estimateTextChars(it)))
+  if (type.kind === 'union') return findMax(type.branches.map(estimateBranchChars))
   if (type.kind === 'enum') return memberCharsMax + findMax(type.symbols.map(symbol => JSON.stringify(symbol).length))
   // A decimal, which is stored as bytes, also needs room for its fraction.
   const mayBeDecimal = (type.kind === 'bytes' || type.kind === 'fixed') && type.logical !== undefined
@@ -216,3 +169,9 @@ function estimateTextChars(type: AvroType): number {
   const fractionDigitsMax = logicalType === 'big-decimal' ? 1_000 : Math.max(0, Number(scale) || 0)
   return memberCharsMax + fractionDigitsMax
 }
+
+/** A branch may be shown with its name, inside a pair of braces. */
+const estimateBranchChars = (branch: AvroType): number =>
+  JSON.stringify(branchName(branch)).length + '{}'.length + estimateTextChars(branch)
+
+const findMax = (counts: readonly number[]): number => counts.reduce((a, b) => Math.max(a, b), 0)

@@ -1,9 +1,9 @@
 // The state and helpers that the fast searches of Avro, Protobuf and JSON values share (`avro-walk.ts` and its siblings).
 //
-// A search needs only two things from most records: the values of a few fields, and whether the decoded JSON may contain the search
-// words (`Needles`). A walk over the encoded bytes finds both without building that JSON, and stores them in a `FieldScan`.
-// If the value is damaged or unusual, the walk gives up, and the record goes to the full decoder in `../decoders`.
-// The wanted fields are given as paths, such as `customer.city`, and merged into a trie (`PathTree`) that the walk descends along.
+// A search needs only two things from most records: the values at a few field *paths*, and whether the decoded JSON may contain its search
+// words (*needles*). A *walk* over the encoded bytes finds both without building that JSON, and stores them in a `FieldScan`.
+// Example: for an Avro value that means {"id": 42, "city": "Lyon"}, the path `city` gives the value `"Lyon"`, and the needle "42" is found.
+// If the value is damaged or unusual, the walk gives up, and the record goes to the *full decoder* of its format, which builds the JSON.
 import { collectExactValues, type JsonToken, type PathTree } from '../json/json-path.ts'
 import { type NeedleMask, Needles } from './needles.ts'
 import { StringCache } from './string-cache.ts'
@@ -19,47 +19,23 @@ export const giveUpPosition = 0x3000_0000
 /** Deeper values are left to the full decoders, which have limits of their own. */
 export const walkDepthMax = 64
 
-// A walk estimates the length of the decoded text from the next two limits, and gives up if that exceeds `textBudget`.
+// The full decoders reject a value whose JSON would be too long, so a walk must give up on it too. The walk estimates the length of the
+// JSON with the next two constants, and subtracts it from a budget.
 
-/** The most characters that a number and its punctuation take in the decoded text. */
+/** The most characters that a number and its punctuation take in the JSON. */
 export const memberCharsMax = 40
 /** The most characters that one level of indentation adds. */
 export const indentCharsMax = 4
+/** A value's budget is a base amount plus an amount per encoded byte, up to a maximum. */
+const textBudget = { baseChars: 500_000, charsPerByte: 500, charsMax: 32_000_000 }
 
 /** In a varint, this bit is set in every byte but the last. The other seven bits hold the value, lowest first. */
 const continuationBit = 0x80
 const varintBytesMax = 10
-
-/** Limits the decoded text of a value to a base amount plus an amount per encoded byte, up to a maximum. */
-const textBudget = { baseChars: 500_000, charsPerByte: 500, charsMax: 32_000_000 }
+/** A *short* varint has up to four bytes, and so up to this many bits. */
+const shortVarintBits = 28
 
 const doubleBackslash = '\\\\'
-
-/** Converts eight bytes to a double. It is shared, so that `readDouble` allocates nothing. */
-const scratch = new DataView(new ArrayBuffer(8))
-
-/** Whether a string has a control character. JSON shows those as escapes such as `\n`, whose letters may complete a needle. */
-export function hasControlCharacters(bytes: Uint8Array, from: number, to: number): boolean {
-  for (let at = from; at < to; at += 1) if ((bytes[at] as number) < 0x20) return true
-  return false
-}
-
-/** Returns the position after a varint, or `giveUpPosition`. */
-export function afterVarint(bytes: Uint8Array, from: number, to: number): number {
-  const end = Math.min(to, from + varintBytesMax)
-  for (let at = from; at < end; at += 1) if ((bytes[at] as number) < continuationBit) return at + 1
-  return giveUpPosition
-}
-
-/** Reads a little-endian double. */
-export function readDouble(bytes: Uint8Array, from: number): number {
-  scratch.setInt32(0, readInt32(bytes, from), true)
-  scratch.setInt32(4, readInt32(bytes, from + 4), true)
-  return scratch.getFloat64(0, true)
-}
-
-const readInt32 = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)
 
 /** The state of one pass over a key or value. It is reused for every record. */
 export class FieldScan {
@@ -74,13 +50,13 @@ export class FieldScan {
   /** The search words. A `NeedleMask` is a subset of them, with one bit for each. */
   readonly needles = new Needles()
   /**
-   * The result for the search words. A walk only looks where the decoded text differs from the bytes, as in a field name or the digits
-   * of an int. The caller searches the raw bytes itself.
+   * The result for the needles. A walk only looks where the JSON differs from the bytes, as in a field name or the digits of an int.
+   * The caller searches the raw bytes itself.
    */
   foundNeedles: NeedleMask = 0
   /**
-   * How much decoded text and how many elements the value may still have before the walk gives up. Both are far below the limits
-   * of the full decoders, so that a walk never accepts a value that they would reject as too large.
+   * The remaining budgets for characters of JSON, and for elements of arrays and maps. They start far below the limits of the full
+   * decoders, so that a walk never accepts a value that they would reject as too large.
    */
   textCharsLeft = 0
   elementsLeft = 0
@@ -109,19 +85,12 @@ export class FieldScan {
     }
   }
 
-  get buffer(): Buffer {
-    const { bytes } = this
-    this.#buffer ??= Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    return this.#buffer
-  }
+  // Reporting results
 
-  get view(): DataView {
-    const { bytes } = this
-    this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-    return this.#view
-  }
-
-  /** Stores a value that was found at `path`, a node in the trie of all field paths. Also stores the values of longer paths inside it. */
+  /**
+   * Stores a value that the walk has found. All field paths are merged into one tree, and `path` is the value's node in it. If longer paths
+   * continue inside the value, their values are stored too.
+   */
   addValue(path: PathTree, token: JsonToken): void {
     if (typeof token === 'string' && path.children.size > 0) return this.#addNestedValues(path, token)
     const { ends: indexesOfEndingPaths } = path
@@ -132,8 +101,8 @@ export class FieldScan {
   }
 
   #addNestedValues(path: PathTree, json: string): void {
-    // A path can lead into a string that holds JSON itself. In that inner JSON, an escape such as `\u0041` for "A" can hide any needle.
-    // The outer string doubles its backslash, so two backslashes mean that every needle may be present.
+    // A path can lead into a string that holds JSON itself. That inner JSON may spell "A" as `\u0041`, which the outer string shows as
+    // `\\u0041`. Such an escape can hide any needle, so all needles count as found if there are two backslashes in a row.
     if (json.includes(doubleBackslash)) this.foundNeedles = this.needles.all
     collectExactValues(json, path, this.values)
   }
@@ -143,9 +112,26 @@ export class FieldScan {
     this.foundNeedles |= this.needles.findIn(String(token), needles)
   }
 
-  /** Like `searchText`, for a string as JSON shows it. It is skipped without control characters, since the raw bytes then match too. */
+  /**
+   * Looks for needles that only the JSON form of a string has: a line break followed by "ote" is shown as `\note`. A string without control
+   * characters is skipped, because the caller's search of the raw bytes covers it.
+   */
   searchEscapes(from: number, to: number, needles: NeedleMask): void {
     if (hasControlCharacters(this.bytes, from, to)) this.searchText(JSON.stringify(this.readText(from, to)), needles)
+  }
+
+  // Reading text
+
+  get buffer(): Buffer {
+    const { bytes } = this
+    this.#buffer ??= Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    return this.#buffer
+  }
+
+  get view(): DataView {
+    const { bytes } = this
+    this.#view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+    return this.#view
   }
 
   readText(from: number, to: number): string {
@@ -162,13 +148,15 @@ export class FieldScan {
     return this.#jsonTextCache.read(this.bytes, from, to)
   }
 
+  // Reading varints
+
   /**
-   * Returns the value of a varint of up to four bytes, and sets `varintEnd`. For a longer or truncated one, both become `giveUpPosition`,
-   * which is larger than any value of four bytes.
+   * Returns the value of a varint of up to four bytes, and sets `varintEnd`. If the varint is longer or truncated, the result and
+   * `varintEnd` are `giveUpPosition`, which is larger than any value of four bytes.
    */
   readShortVarint(from: number): number {
-    // Most varints have one byte. The longer ones have their own method, so that V8 can inline this one.
-    // If no byte is left, that method is called too, and gives up.
+    // Most varints have one byte. All other cases are in a separate method, which keeps this method small enough for V8 to inline.
+    // Missing input counts as an unfinished varint.
     const first = from < this.to ? (this.bytes[from] as number) : continuationBit
     if (first >= continuationBit) return this.#readLongerVarint(from)
     this.varintEnd = from + 1
@@ -178,7 +166,7 @@ export class FieldScan {
   #readLongerVarint(from: number): number {
     const { bytes, to } = this
     let value = 0
-    for (let at = from, shift = 0; at < to && shift < 28; at += 1, shift += 7) {
+    for (let at = from, shift = 0; at < to && shift < shortVarintBits; at += 1, shift += 7) {
       const byte = bytes[at] as number
       value |= (byte & 0x7f) << shift
       if (byte >= continuationBit) continue
@@ -201,9 +189,36 @@ export class FieldScan {
   }
 }
 
+/** Whether a range has a character that JSON shows as an escape such as `\n`, apart from quotes and backslashes. */
+export function hasControlCharacters(bytes: Uint8Array, from: number, to: number): boolean {
+  for (let at = from; at < to; at += 1) if ((bytes[at] as number) < 0x20) return true
+  return false
+}
+
+/** Returns the position after a varint, or `giveUpPosition`. */
+export function afterVarint(bytes: Uint8Array, from: number, to: number): number {
+  const end = Math.min(to, from + varintBytesMax)
+  for (let at = from; at < end; at += 1) if ((bytes[at] as number) < continuationBit) return at + 1
+  return giveUpPosition
+}
+
+const littleEndian = true
+/** Converts eight bytes to a double. It is shared, so that `readDouble` allocates nothing. */
+const scratch = new DataView(new ArrayBuffer(8))
+
+/** Reads a little-endian double. */
+export function readDouble(bytes: Uint8Array, from: number): number {
+  scratch.setInt32(0, readInt32(bytes, from), littleEndian)
+  scratch.setInt32(4, readInt32(bytes, from + 4), littleEndian)
+  return scratch.getFloat64(0, littleEndian)
+}
+
+const readInt32 = (bytes: Uint8Array, at: number): number =>
+  (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)
+
 /**
- * Each type of a schema is compiled into steps of a walk, which depend on the paths that lead into the type (`path`, undefined if none do).
- * This caches the result, so that a type that is used twice is compiled once, and a recursive type does not compile forever.
+ * Before a walk, each type of the schema is compiled into a plan of what to read and what to skip. This cache of the plans ensures that a
+ * recursive type does not compile forever. A plan also depends on `path`, the paths that lead into the type, which is undefined if none do.
  */
 export class CompiledTypes<Type, Compiled> {
   readonly #byPath = new Map<PathTree | undefined, Map<Type, Compiled>>()

@@ -12,50 +12,28 @@
 // The walk gives up, by returning false, on a damaged or unusual message. The caller then uses the full decoder. The walk also gives up if
 // the JSON might be too long for that decoder. So it subtracts each field's longest possible JSON from the budget `scan.textCharsLeft`.
 import type { MessageType } from '../decoders/protobuf/proto-types.ts'
-import { ProtobufBytes } from '../decoders/protobuf/protobuf-bytes.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
-import { enumText, readScalarJson } from '../decoders/protobuf/protobuf-scalars.ts'
 import { TextBudget } from '../decoders/avro/avro-cursor.ts'
-import { toNumberToken } from '../decoders/value-text.ts'
-import type { JsonToken, PathTree } from '../json/json-path.ts'
+import type { PathTree } from '../json/json-path.ts'
 import {
-  afterVarint,
   type FieldScan,
   type FieldWalk,
-  hasControlCharacters,
   indentCharsMax,
   memberCharsMax as unknownFieldCharsMax,
-  readDouble,
   giveUpPosition,
   walkDepthMax,
 } from './field-scan.ts'
 import type { Needles } from './needles.ts'
 import { ProtobufCompiler } from './protobuf-compile.ts'
-import {
-  type FieldPlan,
-  type MessagePlan,
-  cannotSkip,
-  skipsFixed32,
-  skipsFixed64,
-  skipsUnescapedString,
-  skipsVarint,
-} from './protobuf-plan.ts'
+import type { FieldPlan, MessagePlan } from './protobuf-plan.ts'
+import { skipFields, skipWireValue, trySkipMessage } from './protobuf-skip.ts'
+import { visitProtobufScalar } from './protobuf-visit-scalar.ts'
 
-const varintWire = 0
-const fixed64Wire = 1
 const lengthDelimitedWire = 2
-const fixed32Wire = 5
 /** A tag has the field number above three bits for the wire type. Field numbers start at 1. */
 const wireTypeBits = 3
 const wireTypeMask = 0b111
 const tagMin = 1 << wireTypeBits
-/** The tags of the two fields of `google.protobuf.Any`, which wraps a message of any type. */
-const typeUrlTag = (1 << wireTypeBits) | lengthDelimitedWire
-const anyValueTag = (2 << wireTypeBits) | lengthDelimitedWire
-/** A varint of up to this many bytes always fits into an int32. */
-const int32VarintBytesMax = 4
-/** A varint of up to this many bytes always fits into a double. */
-const doubleVarintBytesMax = 7
 /** The nesting depth of a message that is not inside another one. */
 const rootDepth = 0
 
@@ -65,7 +43,10 @@ export function compileProtobufWalk(type: MessageType, paths: PathTree, needles:
   return (scan, from) => walkMessage(scan, root, from, scan.to, rootDepth)
 }
 
-/** Walks the message in the bytes `from` to `to`. Returns false to give up. */
+/**
+ * Walks the message in the bytes `from` to `to`. Returns false to give up. Each pass of the loop skips as many fields as it can, and then
+ * handles one field. The loop keeps its state in local variables, because it runs for every record and must not allocate.
+ */
 function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
   plan.ensureCompiled()
   if (depth > walkDepthMax || !plan.isSupported) return false
@@ -74,8 +55,8 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
   let highestSeenNumber = 0
   // An upper bound for the length of the JSON's names, numbers and default values.
   let textCharsMax = plan.textCharsMax
-  // A path may lead into fields that the walk cannot follow (`needsFullDecoder`). This byte range grows to cover all of them, and is
-  // decoded after the loop for that path (`fullDecoderPath`). It starts out empty.
+  // The walk cannot follow a path into some fields, such as maps. This byte range starts out empty, and grows to cover those fields.
+  // After the loop, the full decoder turns it into JSON, in which the path is then looked up.
   let fullDecoderFrom = to
   let fullDecoderTo = to
   for (let at = from; at < to; ) {
@@ -87,9 +68,10 @@ function walkMessage(scan: FieldScan, plan: MessagePlan, from: number, to: numbe
     const wireType = tag & wireTypeMask
     // `scan.varintEnd` is always the position after the varint that was read last, which here is the tag.
     const valueAt = scan.varintEnd
-    const end = skipValue(scan, wireType, valueAt)
+    const end = skipWireValue(scan, wireType, valueAt)
     if (end > to) return false
     const field = findField(plan, number)
+    // The first branch is for a field that the schema has with this wire type, and the second for an unknown field.
     if (field !== undefined && acceptsWireType(field, wireType)) {
       if (mayBeDuplicate(field, seenFieldBits, highestSeenNumber)) return false
       if (!field.isSkipped && !walkField(scan, field, wireType, valueAt, end, depth)) return false
@@ -121,6 +103,9 @@ const isValidTag = (tag: number): boolean => tag >= tagMin && tag !== giveUpPosi
 const findField = ({ fieldsBySmallNumber, fieldsByLargeNumber }: MessagePlan, number: number): FieldPlan | undefined =>
   number < fieldsBySmallNumber.length ? fieldsBySmallNumber[number] : fieldsByLargeNumber.get(number)
 
+const acceptsWireType = (field: FieldPlan, wireType: number): boolean =>
+  wireType === field.wireType || (wireType === lengthDelimitedWire && field.isPackable)
+
 /** A second occurrence of a field replaces the first or is merged into it, which only the full decoder does. */
 function mayBeDuplicate(plan: FieldPlan, seenFieldBits: number, highestSeenNumber: number): boolean {
   if ((seenFieldBits & plan.seenBit) !== 0) return true
@@ -135,61 +120,63 @@ function mayBeDuplicate(plan: FieldPlan, seenFieldBits: number, highestSeenNumbe
 const isShownAsUnknownField = (message: MessagePlan, field: FieldPlan | undefined): boolean =>
   field === undefined || !(message.isMapEntry || field.hasUndefinedType)
 
+/** Walks one occurrence of a field, whose value is in the bytes `from` to `to`. */
+function walkField(scan: FieldScan, field: FieldPlan, wireType: number, from: number, to: number, depth: number): boolean {
+  scan.foundNeedles |= field.needlesAlwaysShown
+  // For a length-delimited value: the caller has just read the length with `skipWireValue`, so the content starts after that varint.
+  const contentFrom = scan.varintEnd
+  const { message } = field
+  if (message !== undefined)
+    return trySkipMessage(scan, message, contentFrom, to, depth + 1) || walkMessage(scan, message, contentFrom, to, depth + 1)
+  if (field.hasUndefinedType) return false
+  const isPacked = wireType !== field.wireType
+  if (isPacked) return walkPacked(scan, field, contentFrom, to, depth)
+  if (field.path !== undefined || field.needlesToCheck !== 0) visitProtobufScalar(scan, field, from, to)
+  return true
+}
+
+/** A packed field has several scalars in one length-delimited value, without tags between them. */
+function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number, depth: number): boolean {
+  const textCharsMax = field.textCharsMax + depth * indentCharsMax
+  for (let at = from; at < to; ) {
+    const end = skipWireValue(scan, field.wireType, at)
+    if (end > to || textCharsMax > scan.textCharsLeft) return false
+    scan.textCharsLeft -= textCharsMax
+    if (field.path !== undefined || field.needlesToCheck !== 0) visitProtobufScalar(scan, field, at, end)
+    at = end
+  }
+  return true
+}
+
+/** The tags of the two fields of `google.protobuf.Any`, which wraps a message of any type. */
+const typeUrlTag = (1 << wireTypeBits) | lengthDelimitedWire
+const anyValueTag = (2 << wireTypeBits) | lengthDelimitedWire
+
+/** Searches the message inside a `google.protobuf.Any` for needles. The caller has already validated the fields of the `Any` itself. */
+function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
+  let payloadPlan: MessagePlan | undefined
+  let payloadFrom = to
+  let payloadTo = to
+  for (let at = from; at < to; ) {
+    const tag = scan.readShortVarint(at)
+    at = skipWireValue(scan, tag & wireTypeMask, scan.varintEnd)
+    // Both fields are length-delimited, so their content starts after the length that `skipWireValue` has read.
+    const contentFrom = scan.varintEnd
+    if (tag === typeUrlTag) payloadPlan = plan.findPlanOfTypeUrl?.(scan.readString(contentFrom, at))
+    else if (tag === anyValueTag) {
+      payloadFrom = contentFrom
+      payloadTo = at
+    }
+  }
+  // If the payload's type is unknown, there is no plan by which to walk it.
+  return payloadPlan === undefined || walkMessage(scan, payloadPlan, payloadFrom, payloadTo, depth + 1)
+}
+
 /** Adds what concerns the message as a whole, once all its fields have been walked. */
 function finishMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, seenFieldBits: number): void {
   scan.foundNeedles |= plan.needlesAlwaysShown
   if (plan.defaults.length > 0) reportAbsentFields(scan, plan, seenFieldBits)
   if (plan.wholeMessagePath !== undefined || plan.needlesToCheck !== 0) visitWholeMessage(scan, plan, from, to)
-}
-
-const acceptsWireType = (field: FieldPlan, wireType: number): boolean =>
-  wireType === field.wireType || (wireType === lengthDelimitedWire && field.isPackable)
-
-/**
- * The fast path: skips consecutive fields that the query does not need, using a table that says for each tag how to skip its value.
- * Returns the position of the first field that it cannot skip, or `to`.
- */
-function skipFields(
-  scan: FieldScan,
-  { skipModesByTag, skippedFieldTextCharsMax }: MessagePlan,
-  from: number,
-  to: number,
-  depth: number,
-): number {
-  const { bytes } = scan
-  let at = from
-  let count = 0
-  for (; at + 1 < to; count += 1) {
-    const mode = skipModesByTag[bytes[at] as number] as number
-    if (mode === cannotSkip) break
-    // Only tags of one byte have a skip mode.
-    const valueAt = at + 1
-    let end: number
-    if (mode === skipsVarint) end = afterVarint(bytes, valueAt, to)
-    else if (mode === skipsFixed64) end = valueAt + 8
-    else if (mode === skipsFixed32) end = valueAt + 4
-    else {
-      // The remaining modes are for length-delimited values.
-      const length = bytes[valueAt] as number
-      const isOneByteLength = length < 0x80
-      if (!isOneByteLength) break
-      end = valueAt + 1 + length
-    }
-    if (end > to) break
-    // JSON escapes control characters, which can create a needle: a line break before "ote" becomes `\note`.
-    if (mode === skipsUnescapedString && hasControlCharacters(bytes, valueAt + 1, end)) break
-    at = end
-  }
-  scan.textCharsLeft -= count * (skippedFieldTextCharsMax + depth * indentCharsMax)
-  return at
-}
-
-/** Returns true if all fields could be skipped. Otherwise the caller falls back to `walkMessage`. */
-function trySkipMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
-  if (!plan.isSkippable || depth > walkDepthMax || skipFields(scan, plan, from, to, depth) !== to) return false
-  scan.foundNeedles |= plan.needlesAlwaysShown
-  scan.textCharsLeft -= plan.textCharsMax
-  return scan.textCharsLeft >= 0
 }
 
 /** The JSON shows an absent field with its default value. */
@@ -208,104 +195,8 @@ function reportAbsentFields(scan: FieldScan, { defaults }: MessagePlan, seenFiel
  */
 function visitWholeMessage(scan: FieldScan, plan: MessagePlan, from: number, to: number): void {
   if (plan.wholeMessagePath !== undefined) scan.addValue(plan.wholeMessagePath, decodeMessage(scan, plan, from, to))
-  const needles = plan.needlesToCheck & ~scan.foundNeedles
-  if (needles !== 0) scan.searchText(decodeMessage(scan, plan, from, to), needles)
-}
-
-/** Returns the position after the value, or `giveUpPosition`, which is beyond the end of any message. */
-function skipValue(scan: FieldScan, wireType: number, from: number): number {
-  if (wireType === lengthDelimitedWire) {
-    const length = scan.readShortVarint(from)
-    return length === giveUpPosition ? giveUpPosition : scan.varintEnd + length
-  }
-  if (wireType === varintWire) return scan.skipVarint(from)
-  if (wireType === fixed64Wire) return from + 8
-  return wireType === fixed32Wire ? from + 4 : giveUpPosition
-}
-
-/** Walks one occurrence of a field, whose value is in the bytes `from` to `to`. */
-function walkField(scan: FieldScan, field: FieldPlan, wireType: number, from: number, to: number, depth: number): boolean {
-  scan.foundNeedles |= field.needlesAlwaysShown
-  // For a length-delimited value: the caller has just read the length with `skipValue`, so the content starts after that varint.
-  const contentFrom = scan.varintEnd
-  const { message } = field
-  if (message !== undefined)
-    return trySkipMessage(scan, message, contentFrom, to, depth + 1) || walkMessage(scan, message, contentFrom, to, depth + 1)
-  if (field.hasUndefinedType) return false
-  const isPacked = wireType !== field.wireType
-  if (isPacked) return walkPacked(scan, field, contentFrom, to, depth)
-  if (field.path !== undefined || field.needlesToCheck !== 0) visitScalar(scan, field, from, to)
-  return true
-}
-
-/** A packed field has several scalars in one length-delimited value, without tags between them. */
-function walkPacked(scan: FieldScan, field: FieldPlan, from: number, to: number, depth: number): boolean {
-  const textCharsMax = field.textCharsMax + depth * indentCharsMax
-  for (let at = from; at < to; ) {
-    const end = skipValue(scan, field.wireType, at)
-    if (end > to || textCharsMax > scan.textCharsLeft) return false
-    scan.textCharsLeft -= textCharsMax
-    if (field.path !== undefined || field.needlesToCheck !== 0) visitScalar(scan, field, at, end)
-    at = end
-  }
-  return true
-}
-
-/** Reports a scalar to the scan if a path needs it, and checks its text for needles. */
-function visitScalar(scan: FieldScan, field: FieldPlan, from: number, to: number): void {
-  // For an enum, `symbols` has the precomputed JSON and needles of each number that takes one byte.
-  const isOneByteEnum = field.symbols.length > 0 && to - from === 1
-  const symbol = isOneByteEnum ? field.symbols[scan.bytes[from] as number] : undefined
-  if (field.path !== undefined) scan.addValue(field.path, symbol?.text ?? readScalar(scan, field, from, to))
-  if (symbol !== undefined) {
-    scan.foundNeedles |= symbol.needlesAlwaysShown
-    return
-  }
-  const needles = field.needlesToCheck & ~scan.foundNeedles
-  if (needles === 0) return
-  // The bytes of a string differ from its JSON only where characters are escaped, as in `\n`.
-  if (field.isString) scan.searchEscapes(scan.skipVarint(from), to, needles)
-  else scan.searchText(readScalar(scan, field, from, to), needles)
-}
-
-/** Returns a scalar as JSON text or as a number. Reads the most common types itself, and leaves the others to the full decoder. */
-function readScalar(scan: FieldScan, { field, isString, isPlainInteger }: FieldPlan, from: number, to: number): JsonToken {
-  const { type } = field
-  // A string's content starts after its length, which is a varint.
-  if (isString) return scan.readString(scan.skipVarint(from), to)
-  if (type === 'double') return toNumberToken(readDouble(scan.bytes, from))
-  const exactBytesMax = type === 'int64' || type === 'uint64' ? doubleVarintBytesMax : int32VarintBytesMax
-  // A plain integer is a varint without zigzag encoding.
-  if (isPlainInteger && to - from <= exactBytesMax) return scan.readVarint(from, to)
-  // A built-in type is just its name, such as `sint32`. The others are objects, of which only enums are scalars.
-  if (typeof type === 'string') return readScalarJson(type, new ProtobufBytes(scan.bytes.subarray(from, to)))
-  return type.kind === 'enum' ? enumText(type, readEnumNumber(scan, from, to)) : 'null'
-}
-
-/** An enum is an int32. A negative one is written as a 64-bit varint, so a long varint is cut to its lowest 32 bits. */
-function readEnumNumber(scan: FieldScan, from: number, to: number): number {
-  if (to - from <= int32VarintBytesMax) return scan.readVarint(from, to)
-  const varint = new ProtobufBytes(scan.bytes.subarray(from, to)).unsigned()
-  return Number(BigInt.asIntN(32, BigInt(varint)))
-}
-
-/** Searches the message inside a `google.protobuf.Any` for needles. The caller has already validated the fields of the `Any` itself. */
-function walkAny(scan: FieldScan, plan: MessagePlan, from: number, to: number, depth: number): boolean {
-  let payloadPlan: MessagePlan | undefined
-  let payloadFrom = to
-  let payloadTo = to
-  for (let at = from; at < to; ) {
-    const tag = scan.readShortVarint(at)
-    at = skipValue(scan, tag & wireTypeMask, scan.varintEnd)
-    // Both fields are length-delimited, so their content starts after the length that `skipValue` has read.
-    const contentFrom = scan.varintEnd
-    if (tag === typeUrlTag) payloadPlan = plan.findPlanOfTypeUrl?.(scan.readString(contentFrom, at))
-    else if (tag === anyValueTag) {
-      payloadFrom = contentFrom
-      payloadTo = at
-    }
-  }
-  return payloadPlan === undefined || walkMessage(scan, payloadPlan, payloadFrom, payloadTo, depth + 1)
+  const unfoundNeedles = plan.needlesToCheck & ~scan.foundNeedles
+  if (unfoundNeedles !== 0) scan.searchText(decodeMessage(scan, plan, from, to), unfoundNeedles)
 }
 
 /** Returns the JSON of the bytes `from` to `to`, from the full decoder. Its limit for the text depends on the size of the whole value. */

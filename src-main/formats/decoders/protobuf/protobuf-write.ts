@@ -1,16 +1,18 @@
-// Encodes JSON text as a Protobuf message. Besides the fields of the schema, it accepts what the decoder shows for other fields:
-// - A field that the schema lacks is named by its number and has an *untyped* value, whose form tells the wire type: `"7": 150` (varint),
-//   `"7": "0x0102"` (length-delimited), `"7": {"$fixed32": 5}`, `"7": {"$fixed64": 5}` or `"7": {"$group": "0x0801"}`.
-// - A field whose type no file defines is `{"$missing": "shop.Address", "value": <untyped value>}`.
+// Encodes JSON text as a Protobuf message. For `message Order { int64 id = 1; }`, the text `{"id": 150}` becomes `08 96 01`.
+// So that a decoded value can be edited and encoded again, this also accepts the decoder's notation for fields of unknown type:
+// - A field that the schema lacks is named by its number: `"7": 150`.
+// - A field whose type no .proto file defines is wrapped: `"address": {"$missing": "shop.Address", "value": "0x0801"}`.
 // The `write…` functions append to `out`. `out.sized` appends bytes with a length prefix, and `out.raw` appends them without one.
-// In the parsed input (`ExactJson`), an object is a Map, and a number that JavaScript would alter is a `LongNumber` with its text.
-import { parseExactJson, abbreviateJson, type ExactJson, LongNumber } from '../../json/exact-json.ts'
+// In the parsed input (`ExactJson`), an object is a Map.
+import { parseExactJson, abbreviateJson, type ExactJson } from '../../json/exact-json.ts'
 import { DecodeError, SchemaMismatch } from '../decoder.ts'
 import { expandWellKnown } from './well-known-write.ts'
 import { ProtobufOutput } from './protobuf-output.ts'
-import { nullValueName, parseProtobufBytes } from './protobuf-scalars.ts'
+import { nullValueName } from './protobuf-scalars.ts'
 import { scalarWireType, type ScalarType } from './proto-source.ts'
-import type { EnumType, FieldType, MessageType } from './proto-types.ts'
+import type { FieldType, MessageType } from './proto-types.ts'
+import { writeProtobufEnum, writeProtobufScalar } from './scalar-write.ts'
+import { writeUntypedField } from './untyped-write.ts'
 
 const depthMax = 100
 const wireTypes = { lengthDelimited: 2, startGroup: 3, endGroup: 4 } as const
@@ -23,9 +25,7 @@ const entryFieldNumbers = { key: 1, value: 2 } as const
  * Throws a DecodeError that names the field.
  */
 export function writeProtobuf(type: MessageType, text: string): Uint8Array {
-  const out = new ProtobufOutput()
-  writeMessage(out, type, parseExactJson(text), { path: '', depth: 0 })
-  return out.written()
+  return encodeMessage(type, parseExactJson(text), { path: '', depth: 0 })
 }
 
 interface FieldContext {
@@ -34,7 +34,7 @@ interface FieldContext {
   readonly depth: number
 }
 
-/** Adds the name of the field to errors of `work`, unless they already name one. */
+/** Runs `work`, and adds the field's path to its error. A DecodeError is passed on unchanged, because it already has a path. */
 function withFieldPath<T>(path: string, work: () => T): T {
   try {
     return work()
@@ -48,14 +48,28 @@ function fail(path: string, problem: string): never {
   throw new SchemaMismatch('Protobuf', path === '' ? problem : `field ${path}: ${problem}`)
 }
 
-function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, { path, depth }: FieldContext): void {
-  if (depth > depthMax) fail(path, 'nested too deeply')
+function encodeMessage(type: MessageType, json: ExactJson, context: FieldContext): Uint8Array {
+  if (context.depth > depthMax) fail(context.path, 'nested too deeply')
+  const out = new ProtobufOutput()
+  writeFields(out, type, listFields(type, json, context), context)
+  return out.written()
+}
+
+type JsonFields = ReadonlyMap<string, ExactJson>
+
+/**
+ * Returns a message's fields by name. They are usually just the members of the JSON object. But Google's well-known types have JSON forms
+ * of their own: a Timestamp is a string, which expands to `seconds` and `nanos`.
+ */
+function listFields(type: MessageType, json: ExactJson, { path, depth }: FieldContext): JsonFields {
   const encodeNested = (nestedType: MessageType, value: ExactJson) => encodeMessage(nestedType, value, { path, depth: depth + 1 })
-  // Well-known types have JSON forms of their own. For example, a Timestamp is a string, which expands to `seconds` and `nanos`.
   const fields = withFieldPath(path, () => expandWellKnown(type, json, encodeNested))
-  if (!(fields instanceof Map)) return fail(path, `${abbreviateJson(json)} is not an object`)
+  return fields instanceof Map ? (fields as JsonFields) : fail(path, `${abbreviateJson(json)} is not an object`)
+}
+
+function writeFields(out: ProtobufOutput, type: MessageType, fields: JsonFields, { path, depth }: FieldContext): void {
   const writtenFields = new Set<FieldType>()
-  for (const [name, value] of sortByFieldNumber(type, fields as ReadonlyMap<string, ExactJson>)) {
+  for (const [name, value] of sortByFieldNumber(type, fields)) {
     const field = type.named(name)
     const context = { path: joinPath(path, name), depth }
     if (field === undefined) {
@@ -75,19 +89,13 @@ function writeMessage(out: ProtobufOutput, type: MessageType, json: ExactJson, {
 const joinPath = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`)
 
 /** Fields that the schema lacks come last, and keep their order. */
-function sortByFieldNumber(type: MessageType, fields: ReadonlyMap<string, ExactJson>): [string, ExactJson][] {
+function sortByFieldNumber(type: MessageType, fields: JsonFields): [string, ExactJson][] {
   const findNumber = (name: string) => type.named(name)?.number ?? Number.POSITIVE_INFINITY
   return [...fields].sort(([leftName], [rightName]) => compareNumbers(findNumber(leftName), findNumber(rightName)))
 }
 
 /** Equal numbers are tested first, because the difference of two infinities is NaN. */
 const compareNumbers = (left: number, right: number): number => (left === right ? 0 : left - right)
-
-function encodeMessage(type: MessageType, json: ExactJson, context: FieldContext): Uint8Array {
-  const out = new ProtobufOutput()
-  writeMessage(out, type, json, context)
-  return out.written()
-}
 
 /** Whether JSON's null is a value of the field, as for `NullValue` and `Value`. For all other fields, null means that they are unset. */
 function acceptsNull({ type, isRepeated, keyType }: FieldType): boolean {
@@ -96,7 +104,7 @@ function acceptsNull({ type, isRepeated, keyType }: FieldType): boolean {
   return type.fullName === nullValueName || type.fullName === 'google.protobuf.Value'
 }
 
-/** Rejects two fields of the same oneof, because a reader would keep only the last. */
+/** Rejects two fields of the same oneof, because a consumer would keep only the last. */
 function checkOneof(writtenFields: ReadonlySet<FieldType>, field: FieldType, path: string): void {
   if (field.oneof === undefined) return
   const conflictingField = [...writtenFields].find(it => it.oneof === field.oneof)
@@ -111,19 +119,21 @@ function writeUnknown(out: ProtobufOutput, type: MessageType, name: string, json
   return withFieldPath(path, () => writeUntypedField(out, Number(name), json))
 }
 
+/** Writes a field of the schema, which is a map, a single value or a list. Only a map has a `keyType`. */
 function writeField(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
   if (field.keyType !== undefined) return writeMapEntries(out, field, field.keyType, json, context)
   if (!field.isRepeated) {
+    // `implied` is the default that a plain proto3 field has when it is absent from the bytes.
     const hasImplicitDefault = field.implied !== undefined
-    return hasImplicitDefault ? writeUnlessDefault(out, field, json, context) : writeValue(out, field, json, context)
+    return hasImplicitDefault ? writeUnlessDefault(out, field, json, context) : writeTagged(out, field, json, context)
   }
   if (!Array.isArray(json)) return fail(context.path, `${abbreviateJson(json)} is not a list`)
   const items = json as readonly ExactJson[]
   if (field.isPacked) return writePacked(out, field, items, context)
-  for (const [index, item] of items.entries()) writeValue(out, field, item, elementContext(context, index))
+  for (const [index, item] of items.entries()) writeTagged(out, field, item, elementContext(context, index))
 }
 
-/** A plain field of proto3 is omitted if it has its default value, which readers fill in. */
+/** A plain field of proto3 is omitted if it has its default value, which consumers fill in. */
 function writeUnlessDefault(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
   const value = new ProtobufOutput()
   writeUntagged(value, field, json, context)
@@ -136,6 +146,7 @@ function writeUnlessDefault(out: ProtobufOutput, field: FieldType, json: ExactJs
 
 const elementContext = ({ path, depth }: FieldContext, index: number): FieldContext => ({ path: `${path}[${index}]`, depth })
 
+/** A packed list has one tag and one length for all of its values. */
 function writePacked(out: ProtobufOutput, field: FieldType, json: readonly ExactJson[], context: FieldContext): void {
   if (json.length === 0) return
   const packed = new ProtobufOutput()
@@ -155,8 +166,8 @@ function writeMapEntries(
     const entry = new ProtobufOutput()
     const context = { path: `${path}[${abbreviateJson(key)}]`, depth }
     entry.tag(entryFieldNumbers.key, scalarWireType(keyType))
-    withFieldPath(context.path, () => writeScalar(entry, keyType, keyType === 'bool' ? parseBoolKey(key) : key))
-    writeValue(entry, { ...field, number: entryFieldNumbers.value }, value, context)
+    withFieldPath(context.path, () => writeProtobufScalar(entry, keyType, keyType === 'bool' ? parseBoolKey(key) : key))
+    writeTagged(entry, { ...field, number: entryFieldNumbers.value }, value, context)
     out.tag(field.number, wireTypes.lengthDelimited)
     out.sized(entry.written())
   }
@@ -176,8 +187,8 @@ function parseBoolKey(key: ExactJson): ExactJson {
   return key === 'false' ? false : key
 }
 
-/** Writes a field with its tag. */
-function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
+/** Writes one value with the tag of its field. */
+function writeTagged(out: ProtobufOutput, field: FieldType, json: ExactJson, context: FieldContext): void {
   const { type, number, wireType } = field
   if (typeof type === 'object' && type.kind === 'missing')
     return writeFieldOfMissingType(out, number, type.name, json, context.path)
@@ -186,9 +197,10 @@ function writeValue(out: ProtobufOutput, field: FieldType, json: ExactJson, cont
   if (wireType === wireTypes.startGroup) out.tag(number, wireTypes.endGroup)
 }
 
+/** A scalar's `type` is its name, such as `int32`. Any other type is an object with a `kind`. */
 function writeUntagged(out: ProtobufOutput, { type, wireType }: FieldType, json: ExactJson, { path, depth }: FieldContext): void {
-  if (typeof type === 'string') return withFieldPath(path, () => writeScalar(out, type, json))
-  if (type.kind === 'enum') return withFieldPath(path, () => writeInteger(out, 'int32', BigInt(parseEnumNumber(type, json))))
+  if (typeof type === 'string') return withFieldPath(path, () => writeProtobufScalar(out, type, json))
+  if (type.kind === 'enum') return withFieldPath(path, () => writeProtobufEnum(out, type, json))
   if (type.kind === 'missing') return fail(path, `no file defines its type ${type.name}`)
   const bytes = encodeMessage(type, json, { path, depth: depth + 1 })
   // A group is delimited by its tags, whereas any other message gets a length prefix.
@@ -200,111 +212,4 @@ function writeFieldOfMissingType(out: ProtobufOutput, number: number, name: stri
   const value = json instanceof Map && json.has('$missing') ? (json as ReadonlyMap<string, ExactJson>).get('value') : undefined
   if (value === undefined) return fail(path, `no file defines its type ${name}`)
   return withFieldPath(path, () => writeUntypedField(out, number, value))
-}
-
-/** Writes a value without a tag. Error messages are phrased to follow the field's name. */
-function writeScalar(out: ProtobufOutput, type: ScalarType, json: ExactJson): void {
-  switch (type) {
-    case 'double':
-    case 'float':
-      return out.float(toFloat(json, type), type === 'float' ? 4 : 8)
-    case 'bool':
-      if (typeof json !== 'boolean') throw new Error(`${abbreviateJson(json)} is not true or false`)
-      return out.varint(json ? 1 : 0)
-    case 'string':
-      if (typeof json !== 'string') throw new Error(`${abbreviateJson(json)} is not a string`)
-      return out.sized(Buffer.from(json, 'utf8'))
-    case 'bytes':
-      return out.sized(parseBytes(json))
-    default:
-      return writeInteger(out, type, parseInteger(type, json))
-  }
-}
-
-/** In a plain varint, a negative number is written as its two's complement in 64 bits. */
-function writeInteger(out: ProtobufOutput, type: ScalarType, value: bigint): void {
-  if (type.includes('fixed')) out.fixed(value, type.endsWith('32') ? 4 : 8)
-  else if (type.startsWith('sint')) out.varint(toZigzag(value))
-  else out.varint(BigInt.asUintN(64, value))
-}
-
-const toZigzag = (value: bigint): bigint => (value < 0n ? -value * 2n - 1n : value * 2n)
-
-function parseInteger(type: ScalarType, json: ExactJson): bigint {
-  const number = toInteger(json)
-  if (number === undefined) throw new Error(`${abbreviateJson(json)} is not a whole number`)
-  const bits = type.endsWith('32') ? 32 : 64
-  const isUnsigned = type.startsWith('u') || type.startsWith('fixed')
-  const fits = isUnsigned ? BigInt.asUintN(bits, number) === number : BigInt.asIntN(bits, number) === number
-  if (!fits) throw new Error(`${number} does not fit into ${type}`)
-  return number
-}
-
-/** Returns the text of a number, or undefined for any other value. Protobuf's JSON mapping accepts every number in quotes too. */
-function findNumberText(json: ExactJson): string | undefined {
-  if (typeof json === 'string') return /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(json) ? json : undefined
-  if (json instanceof LongNumber) return json.text
-  return typeof json === 'number' ? String(json) : undefined
-}
-
-/** Accepts `5.0` and `1e3` too. */
-function toInteger(json: ExactJson): bigint | undefined {
-  const text = findNumberText(json)
-  if (text === undefined) return undefined
-  if (/^-?\d{1,30}$/.test(text)) return BigInt(text)
-  const number = Number(text)
-  return Number.isSafeInteger(number) ? BigInt(number) : undefined
-}
-
-function toFloat(json: ExactJson, type: 'float' | 'double'): number {
-  if (json === 'NaN' || json === 'Infinity' || json === '-Infinity') return Number(json)
-  const text = findNumberText(json)
-  if (text === undefined) throw new Error(`${abbreviateJson(json)} is not a number`)
-  // The text of -0 is "0", which would lose the sign.
-  const number = Object.is(json, -0) ? -0 : Number(text)
-  if (!Number.isFinite(type === 'float' ? Math.fround(number) : number)) throw new Error(`${text} does not fit into ${type}`)
-  return number
-}
-
-function parseBytes(json: ExactJson): Buffer {
-  const bytes = typeof json === 'string' ? parseProtobufBytes(json) : undefined
-  if (bytes === undefined) throw new Error(`${abbreviateJson(json)} is not bytes: write them in Base64, or as "0x…"`)
-  return bytes
-}
-
-/** Reads an enum value by name, or by a 32-bit number. */
-function parseEnumNumber({ numbers, fullName }: EnumType, json: ExactJson): number {
-  if (json === null && fullName === nullValueName) return 0
-  const number = typeof json === 'string' ? numbers.get(json) : json
-  if (typeof number === 'number' && Number.isInteger(number) && number >= -(2 ** 31) && number < 2 ** 31) return number
-  const exampleNames = [...numbers.keys()].slice(0, 10).join(', ')
-  throw new Error(`${abbreviateJson(json)} is not a value of ${fullName.split('.').at(-1)}: ${exampleNames}`)
-}
-
-/** Splits `{"$fixed32": 5}` into the marker `$fixed32` and the content 5. Only an object with exactly one member has a marker. */
-function splitMarker(json: ExactJson): { readonly marker?: string; readonly content: ExactJson } {
-  if (!(json instanceof Map) || json.size !== 1) return { content: json }
-  const [marker, content] = [...json][0] as [string, ExactJson]
-  return { marker, content }
-}
-
-/** Writes a field without a known type. A list stands for a field that occurs several times. */
-function writeUntypedField(out: ProtobufOutput, number: number, json: ExactJson): void {
-  const values = Array.isArray(json) ? (json as readonly ExactJson[]) : [json]
-  for (const value of values) writeUntypedValue(out, number, value)
-}
-
-/** Writes one value with its tag. The form of the JSON tells the wire type. */
-function writeUntypedValue(out: ProtobufOutput, number: number, json: ExactJson): void {
-  const writeAs = (type: ScalarType, value: ExactJson) => {
-    out.tag(number, scalarWireType(type))
-    writeScalar(out, type, value)
-  }
-  const { marker, content } = splitMarker(json)
-  if (marker === '$fixed64') return writeAs('fixed64', content)
-  if (marker === '$fixed32') return writeAs('fixed32', content)
-  if (marker !== '$group') return writeAs(typeof json === 'string' ? 'bytes' : 'uint64', json)
-  out.tag(number, wireTypes.startGroup)
-  out.raw(parseBytes(content))
-  out.tag(number, wireTypes.endGroup)
 }

@@ -3,7 +3,6 @@
 // - Apicurio's prefix is the same, or has an 8-byte id. Apicurio has two kinds of ids: content ids, which work like Confluent's ids, and
 //   global ids. The parameter `hasGlobalIds` says whether the registry can look up global ids too.
 // - Confluent's header `__value_schema_id` holds an id or a GUID. Apicurio has headers such as `apicurio.value.globalId`.
-// An "envelope" is what decoding remembers about a framing, so that an edited value can be encoded in the same way.
 import { dashedUuid } from '../../../base/hex.ts'
 import { glueHeaderBytes, hasGlueHeader } from '../../../contract/decoders.ts'
 import { type Envelope, envelopeHeaders, type EnvelopeId, findEnvelopePart } from '../../../contract/envelope.ts'
@@ -12,34 +11,22 @@ import type { LogHeader } from '../../log-record.ts'
 
 /** How a key or value refers to its schema in a registry. */
 export interface Framing {
+  /** `confluent` and `apicurio` are prefixes. `spring` is a header of Spring Cloud Stream, which is read elsewhere. */
   readonly kind: 'confluent' | 'confluent-header' | 'apicurio' | 'apicurio-headers' | 'spring'
-  /** A prefix doesn't say which kind of id it has, so the kind is only a guess until the schema has been looked up. */
+  /** The id with its own `kind`, such as `global-id`. For a prefix, that kind is only a guess until the schema has been looked up. */
   readonly id: EnvelopeId
   /** Identifies the schema in requests to the registry. */
   readonly schema: SchemaKey
   /** Shown to users, such as `schema 5`. */
   readonly name: string
   readonly isInHeaders: boolean
-  /** The position at which the value itself begins. */
+  /** The position at which the payload begins. */
   readonly start: number
-  /** The message of a Protobuf schema, if Confluent's header names it. */
+  /** A Protobuf schema may define several messages. Confluent's header says which one the payload is with a list of indexes. */
   readonly messageIndexes?: Uint8Array
-  /** The message of a Protobuf schema, if Apicurio's headers name it. */
+  /** Apicurio's headers identify the Protobuf message by its name instead. */
   readonly messageName?: string | undefined
 }
-
-/** A zero byte and four bytes of id. */
-export const prefixBytes = 5
-/** A zero byte and eight bytes of id. */
-const longPrefixBytes = 9
-const idMax = 2_147_483_647
-/** In Confluent's header, this first byte means that the 16 bytes of a GUID follow. */
-export const guidMagicByte = 1
-const guidPrefixBytes = 17
-
-/** The schema id at the start of a value in the Confluent wire format (a zero byte and four bytes of id); undefined for other bytes. */
-export const framedSchemaId = (bytes: Uint8Array): number | undefined =>
-  bytes.length < prefixBytes || bytes[0] !== 0 ? undefined : readUint32(bytes, 1)
 
 /** Returns how a key or value seems to refer to a schema. A header takes precedence. Allocates nothing if there is no framing. */
 export function readFraming(
@@ -56,34 +43,42 @@ export function readFraming(
   return readHeaderFraming(part, headers, subject, hasGlobalIds) ?? readPrefixFraming(bytes, subject, hasGlobalIds)
 }
 
-/**
- * Detects the prefixes of Confluent (a zero byte and a 4-byte id) and Apicurio (the same, or an 8-byte id). Other data may start with
- * a zero byte too, so the id must still be looked up in the registry. Ids start at 1, so small 64-bit integers are not mistaken for
- * framed values.
- */
+/** Reads a big-endian number. The first byte is multiplied, because shifting it could make the result negative. */
+const readUint32 = (bytes: Uint8Array, at: number): number =>
+  (bytes[at] as number) * 0x1_00_00_00 +
+  (((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number))
+
+/** Exact up to 2^53, which no registry reaches. */
+const readUint64 = (bytes: Uint8Array, at: number): number => readUint32(bytes, at) * 2 ** 32 + readUint32(bytes, at + 4)
+
+// Prefixes
+
+/** A zero byte and four bytes of id. */
+export const prefixBytes = 5
+/** A zero byte and eight bytes of id. */
+const longPrefixBytes = 9
+const idMax = 2_147_483_647
+
+/** Ids start at 1. So a small 64-bit integer, whose first five bytes are zero, is not mistaken for Confluent's prefix. */
+const isValidId = (id: number): boolean => id > 0 && id <= idMax
+
+/** The schema id at the start of a value in the Confluent wire format (a zero byte and four bytes of id); undefined for other bytes. */
+export const framedSchemaId = (bytes: Uint8Array): number | undefined =>
+  bytes.length < prefixBytes || bytes[0] !== 0 ? undefined : readUint32(bytes, 1)
+
+/** Other data may start with a zero byte too, so the caller must still look up the id in the registry. */
 export function readPrefixFraming(bytes: Uint8Array, subject: string, hasGlobalIds: boolean): Framing | undefined {
   const id = framedSchemaId(bytes)
   if (id === undefined) return undefined
-  if (isValidId(id))
-    return {
-      kind: 'confluent',
-      id: { kind: 'id', value: String(id) },
-      // In Apicurio, the number may be a content id or a global id, so the key is marked to try both.
-      schema: hasGlobalIds ? eitherIdKey(idKey(id, subject)) : idKey(id, subject),
-      name: `schema ${id}`,
-      isInHeaders: false,
-      start: prefixBytes,
-    }
-  if (!mayHaveLongId(bytes, id, hasGlobalIds)) return undefined
-  const longId = readUint64(bytes, 1)
-  if (longId === 0) return undefined
+  if (!isValidId(id)) return mayHaveLongId(bytes, id, hasGlobalIds) ? readLongPrefix(bytes, subject) : undefined
   return {
-    kind: 'apicurio',
-    id: { kind: 'global-id', value: String(longId), sizeBytes: 8 },
-    schema: eitherIdKey(globalIdKey(longId, subject)),
-    name: `global id ${longId}`,
+    kind: 'confluent',
+    id: { kind: 'id', value: String(id) },
+    // In Apicurio, the number may be a content id or a global id. `eitherIdKey` makes the lookup try both.
+    schema: hasGlobalIds ? eitherIdKey(idKey(id, subject)) : idKey(id, subject),
+    name: `schema ${id}`,
     isInHeaders: false,
-    start: longPrefixBytes,
+    start: prefixBytes,
   }
 }
 
@@ -91,10 +86,23 @@ export function readPrefixFraming(bytes: Uint8Array, subject: string, hasGlobalI
 const mayHaveLongId = (bytes: Uint8Array, shortId: number, hasGlobalIds: boolean): boolean =>
   hasGlobalIds && shortId === 0 && bytes.length > longPrefixBytes
 
-/**
- * Returns the size of what looks like a prefix of Confluent, Apicurio or AWS Glue, or 0 if there is none. No registry confirms the id
- * afterwards, so a number of 2^24 or more is taken for data rather than an id.
- */
+function readLongPrefix(bytes: Uint8Array, subject: string): Framing | undefined {
+  const id = readUint64(bytes, 1)
+  if (id === 0) return undefined
+  return {
+    kind: 'apicurio',
+    id: { kind: 'global-id', value: String(id), sizeBytes: 8 },
+    schema: eitherIdKey(globalIdKey(id, subject)),
+    name: `global id ${id}`,
+    isInHeaders: false,
+    start: longPrefixBytes,
+  }
+}
+
+/** `measurePrefix` has no registry to confirm an id, so it takes a number this large for data. */
+const unconfirmedIdLimit = 2 ** 24
+
+/** Returns the size of what looks like a prefix of Confluent, Apicurio or AWS Glue, or 0 if there is none. */
 export function measurePrefix(bytes: Uint8Array, hasGlobalIds: boolean): number {
   if (hasGlueHeader(bytes)) return glueHeaderBytes
   const id = framedSchemaId(bytes)
@@ -103,12 +111,25 @@ export function measurePrefix(bytes: Uint8Array, hasGlobalIds: boolean): number 
   return hasLongId ? longPrefixBytes : prefixBytes
 }
 
-const unconfirmedIdLimit = 2 ** 24
+// Headers
 
 /** Whether the record has one of Confluent's or Apicurio's headers that describe the schema of this part. */
 export function hasEnvelopeHeader(part: 'key' | 'value', headers: readonly LogHeader[]): boolean {
   for (const { name } of headers) if (findEnvelopePart(name) === part) return true
   return false
+}
+
+/** Producers can be configured to name the schema in a header instead of a prefix. `envelopeHeaders` has the names of those headers. */
+export function readHeaderFraming(
+  part: 'key' | 'value',
+  headers: readonly LogHeader[],
+  subject: string,
+  hasGlobalIds: boolean,
+): Framing | undefined {
+  if (!hasEnvelopeHeader(part, headers)) return undefined
+  const confluentHeader = findHeader(headers, envelopeHeaders[part].confluentId)
+  const confluentFraming = confluentHeader && readConfluentHeader(confluentHeader, subject)
+  return confluentFraming ?? readApicurioHeaders(part, headers, subject, hasGlobalIds)
 }
 
 /** Returns the value of the last header with this name. */
@@ -124,24 +145,11 @@ function readTextHeader(headers: readonly LogHeader[], name: string): string | u
   return value && utf8.decode(value)
 }
 
-/** Producers can be configured to name the schema in a header instead of the value. */
-export function readHeaderFraming(
-  part: 'key' | 'value',
-  headers: readonly LogHeader[],
-  subject: string,
-  hasGlobalIds: boolean,
-): Framing | undefined {
-  if (!hasEnvelopeHeader(part, headers)) return undefined
-  const confluentHeader = findHeader(headers, envelopeHeaders[part].confluentId)
-  return (
-    (confluentHeader && readConfluentHeader(confluentHeader, subject)) ??
-    readApicurioHeaders(part, headers, subject, hasGlobalIds)
-  )
-}
+/** In Confluent's header, this first byte means that the 16 bytes of a GUID follow. */
+export const guidMagicByte = 1
+const guidPrefixBytes = 17
 
-export const isApicurioHeader = ({ kind }: Framing): boolean => kind === 'apicurio-headers'
-
-/** The header is a 1 and the 16 bytes of a GUID, or a 0 and four bytes of id. For Protobuf, the message indexes follow. */
+/** Confluent's header is a 1 and a GUID, or a 0 and four bytes of id. For Protobuf, the message indexes follow. */
 function readConfluentHeader(header: Uint8Array, subject: string): Framing | undefined {
   if (header[0] === guidMagicByte && header.length >= guidPrefixBytes) {
     const guid = dashedUuid(header.subarray(1, guidPrefixBytes))
@@ -203,7 +211,12 @@ function readApicurioId(
   }
 }
 
-/** Copies Apicurio's headers other than the id, such as the Java class, into the envelope, so that an edited value keeps them. */
+export const isApicurioHeader = ({ kind }: Framing): boolean => kind === 'apicurio-headers'
+
+/**
+ * An envelope is what decoding remembers about a framing, so that an edited value can be encoded in the same way. This adds Apicurio's
+ * headers other than the id, such as the Java class, to an envelope.
+ */
 export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', headers: readonly LogHeader[]): Envelope {
   if (envelope.framing !== 'apicurio-headers') return envelope
   const { avroEncoding, javaClass, message } = envelopeHeaders[part]
@@ -213,6 +226,8 @@ export function withTextHeaders(envelope: Envelope, part: 'key' | 'value', heade
   })
   return { ...envelope, headers: textHeaders }
 }
+
+// The name of a Protobuf message, which Apicurio may write at the start of the payload
 
 /** A Protobuf message starts with a tag, and the smallest tag is that of field 1 with wire type 0. */
 export const protobufTagMin = 8
@@ -235,13 +250,3 @@ export function readMessageName(bytes: Uint8Array): { readonly name: string; rea
   const nameEnd = 1 + length
   return { name: utf8.decode(bytes.subarray(nameEnd - nameLength, nameEnd)), messageBytes: bytes.subarray(nameEnd) }
 }
-
-/** Reads a big-endian number. The first byte is multiplied, because shifting it could make the result negative. */
-const readUint32 = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] as number) * 0x1_00_00_00 +
-  (((bytes[at + 1] as number) << 16) | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number))
-
-/** Exact up to 2^53, which no registry reaches. */
-const readUint64 = (bytes: Uint8Array, at: number): number => readUint32(bytes, at) * 2 ** 32 + readUint32(bytes, at + 4)
-
-const isValidId = (id: number): boolean => id > 0 && id <= idMax

@@ -4,6 +4,7 @@
 // 20,000,000 is `00 00 00 00 01 31 2d 00`, which reads as id 1. Replacing that would corrupt the key. So an id in a prefix counts only if
 // its schema can decode the remaining bytes, and the evidence from the topic's records and subjects says that this is no coincidence.
 // A "part" is a key or a value. It "matches" a schema that can decode it. A "candidate" is a part that seems to have a known schema's id.
+// `SchemaIdFinder` finds the candidates, and `TopicEvidence` judges them.
 import type { LogRecord } from '../../log-record.ts'
 import { type Framing, readFraming } from './framings.ts'
 import { type FramedBytes, type Leniency, matchesSchema, measureLeniency } from './schema-match.ts'
@@ -34,9 +35,6 @@ export interface SchemaId<Schema = SourceSchema> {
   readonly source: Schema
 }
 
-/** Up to this size, numbers, UUIDs and windowed keys match a schema by chance too often for a match to prove anything. */
-const shortBytesMax = 24
-
 /** Whether the size is that of a 64-bit integer or a UUID. */
 export const isNumberSize = (length: number): boolean => length === 8 || length === 16
 
@@ -52,42 +50,32 @@ export function findFraming(topic: string, part: RecordPart, record: RecordBytes
 export const hasTopicSubject = ({ subjects }: SourceSchema, topic: string, part: RecordPart): boolean =>
   subjects.some(subject => subject === `${topic}-${part}` || subject.endsWith(`:${topic}-${part}`))
 
-/** What the keys, or the values, of a topic have shown so far. */
-const newEvidence = () => ({
-  /** The ids of the schemas that at least one key or value has matched. */
-  matchedIds: new Set<number>(),
-  /** The ids of the schemas that were matched by a key or value too long to match by chance. */
-  confirmedIds: new Set<number>(),
-  /** Whether a key or value has had no schema id, an unknown one, or one whose schema it does not match. */
-  hasPartWithoutId: false,
-  /** The sizes of those keys or values, if they may be of a fixed-size type, such as a number. */
-  sizesWithoutId: new Set<number>(),
-})
-
 /**
  * Tells real schema ids in one topic from bytes that only begin like one. `observe` collects evidence and `find` decides, so call
  * `observe` with as many records as possible before `find`.
  */
 export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
-  /** Whether `find` has rejected something that looks like a schema id and is not obviously a number. Callers warn the user about it. */
+  /** Whether `find` has left out something that may be a schema id after all. Callers warn the user about it. */
   hasRejected = false
   readonly #topic: string
   readonly #findSchema: (framing: Framing, part: RecordPart) => Schema | undefined
-  readonly #evidence = { key: newEvidence(), value: newEvidence() }
+  readonly #evidence: TopicEvidence
 
   constructor(topic: string, findSchema: (framing: Framing, part: RecordPart) => Schema | undefined) {
     this.#topic = topic
     this.#findSchema = findSchema
+    this.#evidence = new TopicEvidence(topic)
   }
 
   observe(record: RecordBytes): void {
     for (const part of recordParts) {
       const bytes = record[part]
       const framing = findFraming(this.#topic, part, record)
+      // An id in a header says nothing about the prefixes of other records.
       if (bytes === null || framing?.isInHeaders === true) continue
       const source = framing && this.#findSchema(framing, part)
-      if (framing === undefined || source === undefined) this.#observeWithoutId(part, bytes)
-      else this.#observeCandidate({ part, bytes, framing, source })
+      if (framing === undefined || source === undefined) this.#evidence.addPartWithoutId(part, bytes)
+      else this.#evidence.addCandidate({ part, bytes, framing, source })
     }
   }
 
@@ -109,44 +97,79 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     const candidate = source && { part, bytes, framing, source }
     // An id in a header cannot be a coincidence, so the bytes are not checked.
     if (candidate !== undefined && framing.isInHeaders) return candidate
-    const isMatch = candidate !== undefined && matchesSchema(toFramedBytes(candidate))
-    if (isMatch && this.#isRealId(candidate)) return candidate
-    const mayBeNumber = !framing.isInHeaders && isNumberSize(bytes.length)
-    const isObviouslyNumber = mayBeNumber && !isMatch
-    if (!isObviouslyNumber) this.hasRejected = true
+    if (candidate === undefined || !matchesSchema(toFramedBytes(candidate))) {
+      // No known schema decodes the bytes. That is no reason for a warning if they are simply a number.
+      const isNumber = !framing.isInHeaders && isNumberSize(bytes.length)
+      if (!isNumber) this.hasRejected = true
+      return undefined
+    }
+    if (this.#evidence.isRealId(candidate)) return candidate
+    this.hasRejected = true
     return undefined
   }
+}
 
-  #observeCandidate(candidate: SchemaId): void {
-    const { part, bytes, source } = candidate
-    const evidence = this.#evidence[part]
-    const isLong = bytes.length > shortBytesMax
-    // Decoding is expensive, so long values are skipped once their id is known to be real.
-    const isAlreadyProven = isLong && evidence.matchedIds.has(source.id) && this.#isConfirmedForTopic(candidate)
-    if (isAlreadyProven) return
-    if (!matchesSchema(toFramedBytes(candidate))) return this.#observeWithoutId(part, bytes)
-    evidence.matchedIds.add(source.id)
-    // A match proves nothing if the schema would decode any bytes at all, as Avro's `bytes` does.
-    const provesId = isLong && measureLeniency(toFramedBytes(candidate)) !== 'accepts-anything'
-    if (provesId) evidence.confirmedIds.add(source.id)
+const toFramedBytes = ({ bytes, framing, source }: SchemaId): FramedBytes => ({ bytes, framing, schema: source.built })
+
+/** Up to this size, numbers, UUIDs and windowed keys match a schema by chance too often for a match to prove anything. */
+const shortBytesMax = 24
+
+/** What the keys, or the values, of a topic have shown so far. */
+class PartEvidence {
+  /** The ids of the schemas that were matched at least once, perhaps by chance. */
+  readonly matchedIds = new Set<number>()
+  /** The ids of the schemas that were matched by a part too long to match by chance. */
+  readonly provenIds = new Set<number>()
+  /** Whether a part has had no schema id, an unknown one, or one whose schema it does not match. */
+  hasPartWithoutId = false
+  /** The sizes of the parts without an id, if they may be of a fixed-size type, such as a number. */
+  readonly sizesWithoutId = new Set<number>()
+}
+
+/**
+ * Judges whether a match is a coincidence. One input is the schema's *leniency*, which says what random bytes the schema would decode too:
+ * all (`accepts-anything`), all of the same size (`accepts-same-size`), or none (`strict`).
+ */
+class TopicEvidence {
+  readonly #topic: string
+  readonly #byPart = { key: new PartEvidence(), value: new PartEvidence() }
+
+  constructor(topic: string) {
+    this.#topic = topic
   }
 
-  #observeWithoutId(part: RecordPart, bytes: Uint8Array): void {
-    const evidence = this.#evidence[part]
+  addCandidate(candidate: SchemaId): void {
+    const { part, bytes, source } = candidate
+    const { matchedIds, provenIds } = this.#byPart[part]
+    const isLong = bytes.length > shortBytesMax
+    // Decoding is expensive, so a long part is skipped if a match would add nothing new.
+    if (isLong && matchedIds.has(source.id) && this.#isSchemaOfTopic(candidate)) return
+    if (!matchesSchema(toFramedBytes(candidate))) return this.addPartWithoutId(part, bytes)
+    matchedIds.add(source.id)
+    if (isLong && measureLeniency(toFramedBytes(candidate)) !== 'accepts-anything') provenIds.add(source.id)
+  }
+
+  addPartWithoutId(part: RecordPart, bytes: Uint8Array): void {
+    const evidence = this.#byPart[part]
     evidence.hasPartWithoutId = true
     const mayBeFixedSize = isNumberSize(bytes.length) || (bytes[0] === 0 && bytes.length <= shortBytesMax)
     if (mayBeFixedSize) evidence.sizesWithoutId.add(bytes.length)
   }
 
   /** Decides whether a prefix is a real id, given that the rest of the bytes match its schema. */
-  #isRealId(candidate: SchemaId): boolean {
-    return this.#isConfirmedForTopic(candidate) || this.#isPlausibleForeignSchema(candidate)
+  isRealId(candidate: SchemaId): boolean {
+    return this.#isSchemaOfTopic(candidate) || this.#isPlausibleForeignSchema(candidate)
   }
 
-  /** Judges a schema that is not registered for this topic. That is normal in dead-letter or mirrored topics, for example. */
+  /** Whether the topic is known to use the schema, because a long part has matched it or because it has the topic's subject. */
+  #isSchemaOfTopic({ part, source }: SchemaId): boolean {
+    return this.#byPart[part].provenIds.has(source.id) || hasTopicSubject(source, this.#topic, part)
+  }
+
+  /** Judges a schema that is not registered for this topic. Such schemas are normal in dead-letter or mirrored topics, for example. */
   #isPlausibleForeignSchema(candidate: SchemaId): boolean {
-    // The leniency says which random bytes the schema would decode too: any at all, any of this size, or none (`strict`).
     const leniency = measureLeniency(toFramedBytes(candidate))
+    // A serializer writes an id into every record, so similar records without one show that the candidate matches only by chance.
     if (this.#hasSimilarPartWithoutId(candidate, leniency)) return false
     if (isUsedForSamePart(candidate)) {
       const mayBeNumberMatchedByChance = isNumberSize(candidate.bytes.length) && leniency !== 'strict'
@@ -155,31 +178,24 @@ export class SchemaIdFinder<Schema extends SourceSchema = SourceSchema> {
     return mayUseRecordNameStrategy(candidate.source) && !this.#isNumberKeyWithValueSchema(candidate)
   }
 
-  #isConfirmedForTopic({ part, source }: SchemaId): boolean {
-    return this.#evidence[part].confirmedIds.has(source.id) || hasTopicSubject(source, this.#topic, part)
-  }
-
-  /** A serializer writes an id into every record, so similar records without one show that the candidate matches only by chance. */
+  /** If the schema accepts anything, any part without an id counts as similar. Otherwise, that part must have the candidate's size. */
   #hasSimilarPartWithoutId({ part, bytes }: SchemaId, leniency: Leniency): boolean {
-    const { hasPartWithoutId, sizesWithoutId } = this.#evidence[part]
-    // If the schema accepts anything, any record without an id counts as similar. Otherwise, it must have the same size.
+    const { hasPartWithoutId, sizesWithoutId } = this.#byPart[part]
     return leniency === 'accepts-anything' ? hasPartWithoutId : sizesWithoutId.has(bytes.length)
   }
 
-  /** Whether a key of a number's size seems to have the same schema as the topic's values. That is rare, so the key is likely a number. */
+  /** Keys rarely have the same schema as the topic's values. A key that seems to, and has the size of a number, is probably a number. */
   #isNumberKeyWithValueSchema({ part, bytes, source }: SchemaId): boolean {
-    return part === 'key' && isNumberSize(bytes.length) && this.#evidence.value.matchedIds.has(source.id)
+    return part === 'key' && isNumberSize(bytes.length) && this.#byPart.value.matchedIds.has(source.id)
   }
 }
 
-/** Whether any topic uses the schema for the same part: a value's schema has a subject such as `orders-value`, or a key's `orders-key`. */
+/** Whether any topic uses the schema for the candidate's part. For a value, the schema must have a subject such as `orders-value`. */
 const isUsedForSamePart = ({ part, source }: SchemaId): boolean => source.subjects.some(subject => subject.endsWith(`-${part}`))
 
-/** Whether a subject may be named after the record type, such as `shop.Order`, instead of after a topic. */
+/** Whether a subject may be named after the record type, such as `shop.Order`. That is assumed if the registry lists no subjects. */
 const mayUseRecordNameStrategy = ({ subjects }: SourceSchema): boolean =>
   subjects.length === 0 || subjects.some(subject => !/-(key|value)$/.test(subject))
-
-const toFramedBytes = ({ bytes, framing, source }: SchemaId): FramedBytes => ({ bytes, framing, schema: source.built })
 
 /** Returns a copy of the record in which a schema id that `SchemaIdFinder` has found is replaced with another. */
 export function withSchemaId<Rewritten extends RecordBytes>(
@@ -193,6 +209,7 @@ export function withSchemaId<Rewritten extends RecordBytes>(
   )
   if (!framing.isInHeaders) return { ...record, [part]: Buffer.concat([idBytes, bytes.subarray(framing.start)]) }
   const name = envelopeHeaders[part].confluentId
+  // For Protobuf, the header also says which message of the schema the value is. Those indexes are kept.
   const headerIndex = record.headers.findLastIndex(header => header.name === name)
   return {
     ...record,

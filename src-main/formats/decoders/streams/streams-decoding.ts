@@ -3,16 +3,15 @@
 // to the inner decoding, which is the set of ordinary decoders (Avro, JSON and so on). A `part` is a key, a value or a header.
 // A decoder choice can name both: `windowed-5m>avro` means a windowed key of 5 minutes around Avro.
 // Example: the key "alice" + an 8-byte time is shown as the text alice together with the start of its window.
-import { parseStreamsChoice, type StreamsChoice, type StreamsLayout } from '../../../contract/decoders.ts'
+import type { StreamsLayout } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
 import { decodeFormatted } from '../decode.ts'
-import type { ChosenDecoder, DecodingChoice, InnerDecoding, Part, PartDecoding } from '../decoding.ts'
+import type { DecodingChoice, InnerDecoding, Part, PartDecoding } from '../decoding.ts'
 import { noShortcuts, unlessWrapped } from '../shortcuts.ts'
-import { createTopicFormat, SampledFormat, type TopicFormat } from '../topic-format/topic-format.ts'
-import type { RecordToDecode } from '../topic-format/guess.ts'
-import { isOuterJoinStore, type KeyedSample } from './guess-layout.ts'
-import { splitJoinValues, splitKey, splitRecentKey, type StreamsKey } from './streams-key.ts'
-import { decodeInner, decodeWhole, formatAsJson, formatPreview, type Unwrapped } from './streams-text.ts'
+import { createTopicFormat, type TopicFormat } from '../topic-format/topic-format.ts'
+import type { KeyedSample } from './guess-layout.ts'
+import { decodeInner, decodeWhole, formatAsJson, formatPreview } from './streams-text.ts'
+import { StreamsWrapping } from './streams-wrapping.ts'
 
 type CreateInner = (choice: DecodingChoice, format: TopicFormat) => InnerDecoding
 
@@ -21,8 +20,8 @@ type CreateInner = (choice: DecodingChoice, format: TopicFormat) => InnerDecodin
  * `choice` has the decoders that the user chose. `format` has the sample of the topic from which `auto` guesses formats and layouts.
  */
 export function createStreamsDecoding(choice: DecodingChoice, format: TopicFormat, createInner: CreateInner): PartDecoding {
-  const wrapping = new Wrapping(choice, format, createInner)
-  const { inner } = wrapping
+  const wrapping = new StreamsWrapping(choice, format)
+  const inner = createInner(wrapping.innerChoice, wrapping.createInnerFormat())
   return {
     needsSchemas: inner.needsSchemas,
     guessesKeys: inner.guessesKeys,
@@ -32,10 +31,10 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
       key: unlessWrapped(inner.shortcuts.key, () => wrapping.wrapsKeys),
       value: wrapping.wrapsValues ? noShortcuts : inner.shortcuts.value,
     },
-    hints: () => wrapping.listHints(),
+    hints: () => listHints(wrapping, inner.hints()),
     async prepare(recordsToPrepare) {
       const records = [...recordsToPrepare]
-      await wrapping.learn(records)
+      await wrapping.learn(records, sample => listDecodableKeys(sample, createInner(choice, createTopicFormat())))
       return await inner.prepare(wrapping.unwrapRecords(records))
     },
     findSchemaProblem(part, record) {
@@ -47,7 +46,7 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
       const unwrapped = wrapping.unwrap(part, bytes)
       const preview =
         unwrapped === undefined ? inner.preview(part, bytes, context) : formatPreview(unwrapped, bytes, inner, context)
-      const hint = wrapping.adaptHint(part, preview.hint)
+      const hint = chooseHint(wrapping, part, preview.hint)
       const hasNewHint = hint !== undefined && hint !== preview.hint
       return hasNewHint ? { ...preview, hint } : preview
     },
@@ -82,120 +81,25 @@ export function createStreamsDecoding(choice: DecodingChoice, format: TopicForma
   }
 }
 
-/** Decides which keys and values are wrapped: as the user chose, or as the topic's name and sample suggest. */
-class Wrapping {
-  readonly inner: InnerDecoding
-  readonly #choice: DecodingChoice
-  readonly #topicFormat: TopicFormat
-  readonly #createInner: CreateInner
-  readonly #chosenKeyWrapping: StreamsChoice | undefined
-  /** Whether the values are wrapped. Only the store of an outer join has such values, each of which is a list of inner values. */
-  readonly #hasJoinValues: boolean
+/** Returns the sampled keys that an ordinary decoder can read without unwrapping. A key that none can read gets the decoder `hex`. */
+async function listDecodableKeys(sample: readonly KeyedSample[], plainDecoding: InnerDecoding): Promise<KeyedSample[]> {
+  await plainDecoding.prepare(sample)
+  return sample.filter(it => plainDecoding.preview('key', it.key, it).decoder !== 'hex')
+}
 
-  constructor(choice: DecodingChoice, format: TopicFormat, createInner: CreateInner) {
-    this.#choice = choice
-    this.#topicFormat = format
-    this.#createInner = createInner
-    // Each is undefined unless the user chose a layout for that part.
-    const keyWrapping = parseStreamsChoice(choice.key)
-    const valueWrapping = parseStreamsChoice(choice.value)
-    this.#chosenKeyWrapping = keyWrapping
-    this.#hasJoinValues = valueWrapping?.layout === 'outer-join' || (choice.value === 'auto' && isOuterJoinStore(choice.topic))
-    // `rest` is the choice without its layout, such as `avro` in `windowed>avro`.
-    const innerDecoders = {
-      key: (keyWrapping?.rest ?? choice.key) as ChosenDecoder,
-      value: (valueWrapping?.rest ?? choice.value) as ChosenDecoder,
-    }
-    // The inner decoding guesses its formats from a sample, which is normally shared by everyone who reads the topic. But a layout that
-    // the user chose applies only to this decoding. The bytes that it unwraps must not get into the shared sample, so they get a new one.
-    const innerFormat: TopicFormat = {
-      ...format,
-      key: keyWrapping === undefined ? format.key : new SampledFormat('key'),
-      value: valueWrapping === undefined ? format.value : new SampledFormat('value'),
-      readOldestRecords: async () => this.unwrapRecords(await format.readOldestRecords()),
-    }
-    this.inner = createInner({ ...choice, ...innerDecoders }, innerFormat)
-  }
+/** A hint tells the user that a guessed format is doubtful, and offers other decoders. A key and a value get at most one each. */
+function listHints(wrapping: StreamsWrapping, innerHints: readonly FormatHint[]): FormatHint[] {
+  return (['key', 'value'] as const).flatMap(part => {
+    const innerHint = innerHints.find(it => it.part === part)
+    return chooseHint(wrapping, part, innerHint) ?? []
+  })
+}
 
-  /** Undefined if the keys are not wrapped. */
-  get #keyLayout() {
-    return this.#choice.key === 'auto' ? this.#topicFormat.streams.guess.layout : this.#chosenKeyWrapping?.layout
-  }
-
-  get wrapsKeys(): boolean {
-    return this.#keyLayout !== undefined
-  }
-
-  get wrapsValues(): boolean {
-    return this.#hasJoinValues
-  }
-
-  /** Adds the keys to the sample from which the layout is guessed, unless the user chose a key decoder. */
-  async learn(records: readonly RecordToDecode[]): Promise<void> {
-    const { topic, key } = this.#choice
-    const { streams: layoutGuesser, readOldestRecords } = this.#topicFormat
-    if (key === 'auto')
-      await layoutGuesser.learn(records, { topic, readOldestRecords, listDecodable: it => this.#listDecodable(it) })
-  }
-
-  /** Returns the sampled keys that an ordinary decoder can read without unwrapping. A key that none can read gets the decoder `hex`. */
-  async #listDecodable(sample: readonly KeyedSample[]): Promise<KeyedSample[]> {
-    const plainDecoding = this.#createInner(this.#choice, createTopicFormat())
-    await plainDecoding.prepare(sample)
-    return sample.filter(it => plainDecoding.preview('key', it.key, it).decoder !== 'hex')
-  }
-
-  unwrapKey(bytes: Uint8Array): StreamsKey | undefined {
-    const layout = this.#keyLayout
-    if (layout === undefined) return undefined
-    // A guessed layout applies only to keys with plausible times. A chosen one applies to every key that fits.
-    const isGuessed = this.#chosenKeyWrapping === undefined
-    const key = isGuessed ? splitRecentKey(bytes, layout) : splitKey(bytes, layout)
-    const sizeMs = this.#chosenKeyWrapping?.sizeMs
-    // A window's end is not stored. It is known only if the choice includes the size, as `windowed-5m` does.
-    return key === undefined || sizeMs === undefined ? key : { ...key, endMs: key.startMs + sizeMs }
-  }
-
-  unwrap(part: Part, bytes: Uint8Array): Unwrapped | undefined {
-    if (part === 'key') return this.unwrapKey(bytes)
-    return part === 'value' && this.#hasJoinValues ? splitJoinValues(bytes) : undefined
-  }
-
-  /** Returns the records with their inner keys and values. The value of an outer join is a list, which gives one record per entry. */
-  unwrapRecords(records: readonly RecordToDecode[]): readonly RecordToDecode[] {
-    if (this.#keyLayout === undefined && !this.#hasJoinValues) return records
-    return records.flatMap(({ key, value, headers }) => {
-      const joinValues = value !== null && this.#hasJoinValues ? splitJoinValues(value) : undefined
-      const values = joinValues ?? [value]
-      const innerKey = key && (this.unwrapKey(key)?.inner ?? key)
-      return values.map(it => ({ key: innerKey, value: it, headers }))
-    })
-  }
-
-  /**
-   * A hint tells the user that a guessed format is doubtful, and offers other decoders. Returns the hint for a part: the inner decoding's
-   * hint, or the hint about the guessed layout. If there are both, the inner hint wins only if the part is wrapped.
-   */
-  adaptHint(part: Part, innerHint: FormatHint | undefined): FormatHint | undefined {
-    const layout = this.#findLayout(part)
-    if (innerHint !== undefined && layout !== undefined) return prependLayout(layout, innerHint)
-    const isLayoutGuessed = part === 'key' && this.#choice.key === 'auto'
-    const layoutHint = isLayoutGuessed ? this.#topicFormat.streams.guess.hint : undefined
-    return layoutHint ?? innerHint
-  }
-
-  #findLayout(part: Part): StreamsLayout | undefined {
-    if (part === 'key') return this.#keyLayout
-    return this.#hasJoinValues ? 'outer-join' : undefined
-  }
-
-  listHints(): FormatHint[] {
-    const hints = this.inner.hints()
-    return (['key', 'value'] as const).flatMap(part => {
-      const innerHint = hints.find(it => it.part === part)
-      return this.adaptHint(part, innerHint) ?? []
-    })
-  }
+/** For a wrapped part, a hint about the inner bytes takes precedence. For any other part, a hint about its possible layout does. */
+function chooseHint(wrapping: StreamsWrapping, part: Part, innerHint: FormatHint | undefined): FormatHint | undefined {
+  const layout = wrapping.findLayout(part)
+  if (innerHint !== undefined && layout !== undefined) return prependLayout(layout, innerHint)
+  return wrapping.findLayoutHint(part) ?? innerHint
 }
 
 /** The inner decoding's hint offers decoders for the inner bytes. A full choice needs the layout too: `int64` becomes `windowed>int64`. */

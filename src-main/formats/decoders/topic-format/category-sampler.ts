@@ -11,42 +11,17 @@ import { hasControlBytes } from '../text.ts'
 import { type Ambiguity, type Guess, isSelfDescribing, isTextName, type SampledValue } from './guess.ts'
 import { guessEncoding } from './guess-encoding.ts'
 import { type FixedSize, fixedSizes, guessFixedSize } from './guess-fixed-size.ts'
+import { isInSizeMask, CategoryProgress, type SizeMask, toSizeMask } from './category-progress.ts'
 
 /** There is one category for each size in bytes that a number or UUID can have, and one for text in another encoding than UTF-8. */
 export type Category = FixedSize | 'encoded-text'
 const categories: readonly Category[] = [...fixedSizes, 'encoded-text']
 
-/** Sampling of a category stops at whichever of these limits it reaches first. */
-const distinctValuesMax = 16
-const valuesPerCategoryMax = 200
-/** The sample also has other values of the topic, for comparison. Those are added only until the sample has this size. */
+/** Values outside the categories are sampled too, for comparison, but only until the whole sample has this size. */
 const sampleSizeMax = 400
 /** If all sampled values of one size add up to fewer bytes than this, such as a single int32, their guess is rechecked. */
 const evidenceBytesMin = 7
 const numberBytesMax = 8
-const fixedSizeMax = 16
-
-/** A set of sizes in bytes, up to 16. It is stored as a bit mask, because every record of a scan is tested against it. */
-class SizeSet {
-  /** Bit N stands for a size of N bytes. */
-  mask = 0
-
-  constructor(sizes: readonly FixedSize[]) {
-    for (const size of sizes) this.add(size)
-  }
-
-  has(sizeBytes: number): boolean {
-    return sizeBytes <= fixedSizeMax && (this.mask & (1 << sizeBytes)) !== 0
-  }
-
-  add(size: FixedSize): void {
-    this.mask |= 1 << size
-  }
-
-  delete(size: FixedSize): void {
-    this.mask &= ~(1 << size)
-  }
-}
 
 /** The caller passes each value to `findCategoryToSample` and `add`, and calls `updateGuesses` once per batch of records. */
 export class CategorySampler {
@@ -54,12 +29,10 @@ export class CategorySampler {
   decoders: readonly Decoder[] = []
   readonly #part: 'key' | 'value'
   readonly #guesses = new Map<Category, Guess>()
-  readonly #sizesBeingSampled = new SizeSet(fixedSizes)
-  #isSamplingEncodedText = true
-  /** The sizes whose values were guessed to be numbers or UUIDs. A guess for ordinary text or bytes has no decoder. */
-  #sizesWithDecoder = new SizeSet([])
-  readonly #sampledCounts = new Map<Category, number>()
-  readonly #rechecks = new Map<Category, 'pending' | 'done'>()
+  /** Knows which categories are still being sampled, and which need a recheck. */
+  readonly #progress = new CategoryProgress()
+  /** The sizes whose values were guessed to be numbers or UUIDs. In a `SizeMask`, bit N stands for N bytes. */
+  #sizesWithDecoder: SizeMask = 0
   /** The distinct sampled values, by their bytes as Latin-1 text. */
   readonly #sample = new Map<string, SampledValue>()
 
@@ -69,25 +42,25 @@ export class CategorySampler {
 
   /** The sizes at which a value may be a number, as a bit mask. These sizes have a guess with a decoder, or no guess yet. */
   get possibleNumberSizes(): number {
-    return new SizeSet(fixedSizes.filter(size => this.#sizesWithDecoder.has(size) || !this.#guesses.has(size))).mask
+    return toSizeMask(fixedSizes.filter(size => isInSizeMask(this.#sizesWithDecoder, size) || !this.#guesses.has(size)))
   }
 
+  /** Whether values of this size are shown as numbers or UUIDs, or are still being sampled to find that out. */
   isSamplingOrDecoding(sizeBytes: number): boolean {
-    return this.#sizesBeingSampled.has(sizeBytes) || this.#sizesWithDecoder.has(sizeBytes)
+    return isInSizeMask(this.#progress.sizesBeingSampled | this.#sizesWithDecoder, sizeBytes)
   }
 
   /** Returns the value's category, or undefined if it is in none that is still being sampled. */
   findCategoryToSample(bytes: Uint8Array): Category | undefined {
-    if (this.#sizesBeingSampled.has(bytes.length)) return hasNonZeroByte(bytes) ? (bytes.length as FixedSize) : undefined
+    const { sizesBeingSampled, isSamplingEncodedText } = this.#progress
+    if (isInSizeMask(sizesBeingSampled, bytes.length)) return hasNonZeroByte(bytes) ? (bytes.length as FixedSize) : undefined
     // A value that is shown as a number or UUID must not be sampled as text.
-    if (this.#sizesWithDecoder.has(bytes.length)) return undefined
-    return this.#isSamplingEncodedText && mayBeEncodedText(bytes) ? 'encoded-text' : undefined
+    if (isInSizeMask(this.#sizesWithDecoder, bytes.length)) return undefined
+    return isSamplingEncodedText && mayBeEncodedText(bytes) ? 'encoded-text' : undefined
   }
 
   add(category: Category, bytes: Uint8Array): void {
-    const count = (this.#sampledCounts.get(category) ?? 0) + 1
-    this.#sampledCounts.set(category, count)
-    if (count === valuesPerCategoryMax) this.#stopSampling(category)
+    this.#progress.noteSampledValue(category)
     this.#addToSample(bytes)
   }
 
@@ -99,22 +72,19 @@ export class CategorySampler {
     for (const bytes of comparisonValues) if (this.#sample.size < sampleSizeMax) this.#addToSample(bytes)
     for (const size of fixedSizes) if (changedCategories.has(size)) this.#guessSize(size)
     // Encoded text may have the size of a number, so a change in any category can affect its guess.
-    if (this.#isSamplingEncodedText || changedCategories.has('encoded-text')) this.#guessTextEncoding()
+    if (this.#progress.isSamplingEncodedText || changedCategories.has('encoded-text')) this.#guessTextEncoding()
     this.decoders = categories.flatMap(category => this.#guesses.get(category)?.decoder ?? [])
-    this.#sizesWithDecoder = new SizeSet(fixedSizes.filter(size => this.#hasDecoderForSize(size)))
+    this.#sizesWithDecoder = toSizeMask(fixedSizes.filter(size => this.#hasDecoderForSize(size)))
   }
 
   listPendingRechecks(): Category[] {
-    return categories.filter(category => this.#rechecks.get(category) === 'pending')
+    return categories.filter(category => this.#progress.isRecheckPending(category))
   }
 
   /** Resumes sampling of the categories that need a recheck against the topic's oldest records, and returns them. */
   startRechecks(): Category[] {
     const pendingCategories = this.listPendingRechecks()
-    for (const category of pendingCategories) {
-      this.#rechecks.set(category, 'done')
-      this.#resumeSampling(category)
-    }
+    for (const category of pendingCategories) this.#progress.startRecheck(category)
     return pendingCategories
   }
 
@@ -136,9 +106,9 @@ export class CategorySampler {
     const otherSizeValues = sample.filter(({ bytes }) => bytes.length !== size)
     this.#setGuess(size, guessFixedSize(size, values, otherSizeValues, this.#part), values.length)
     // A few bytes can look like anything, unless they begin with zero as small integers do.
-    const sampledBytes = (this.#sampledCounts.get(size) ?? 0) * size
+    const sampledBytes = this.#progress.countValues(size) * size
     const hasSmallInteger = values.some(({ bytes }) => bytes[0] === 0)
-    if (sampledBytes < evidenceBytesMin && !hasSmallInteger) this.#requestRecheck(size)
+    if (sampledBytes < evidenceBytesMin && !hasSmallInteger) this.#progress.requestRecheck(size)
   }
 
   #guessTextEncoding(): void {
@@ -151,30 +121,15 @@ export class CategorySampler {
 
   #setGuess(category: Category, guess: Guess, distinctCount: number): void {
     this.#guesses.set(category, guess)
-    const sampledCount = this.#sampledCounts.get(category) ?? 0
-    if (distinctCount >= distinctValuesMax || sampledCount >= valuesPerCategoryMax) this.#stopSampling(category)
-    if (guess.ambiguity !== undefined) this.#requestRecheck(category)
+    this.#progress.stopIfEnough(category, distinctCount)
+    if (guess.ambiguity !== undefined) this.#progress.requestRecheck(category)
   }
 
   #hasDecoderForSize(sizeBytes: number): boolean {
     return this.#guesses.get(sizeBytes as FixedSize)?.decoder !== undefined
   }
 
-  #requestRecheck(category: Category): void {
-    if (!this.#rechecks.has(category)) this.#rechecks.set(category, 'pending')
-  }
-
-  #stopSampling(category: Category): void {
-    if (category === 'encoded-text') this.#isSamplingEncodedText = false
-    else this.#sizesBeingSampled.delete(category)
-  }
-
-  #resumeSampling(category: Category): void {
-    if (category === 'encoded-text') this.#isSamplingEncodedText = true
-    else this.#sizesBeingSampled.add(category)
-  }
-
-  /** Adds a value to the sample, or counts it again. A value in a binary format, such as Protobuf, is never taken for encoded text. */
+  /** Adds a value to the sample, or counts it again. */
   #addToSample(bytes: Uint8Array): void {
     const excerpt = copyExcerpt(bytes)
     const sampleKey = excerpt.toString('latin1')
@@ -184,11 +139,18 @@ export class CategorySampler {
       return
     }
     const format = detectDecoder(bytes)
-    // A self-describing format can be recognised from a single value. All of them are binary, except for JSON, XML and plain text.
-    const isBinaryFormat = format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
-    this.#sample.set(sampleKey, { bytes: excerpt, format, isEncodedText: !isBinaryFormat && mayBeEncodedText(bytes), count: 1 })
+    this.#sample.set(sampleKey, {
+      bytes: excerpt,
+      format,
+      isEncodedText: !isBinaryFormat(format) && mayBeEncodedText(bytes),
+      count: 1,
+    })
   }
 }
+
+/** Whether a value was recognised as Protobuf, or as a binary format that marks its own bytes, such as BSON or CBOR. */
+const isBinaryFormat = (format: DecoderName): boolean =>
+  format === 'protobuf' || (isSelfDescribing(format) && !isTextName(format))
 
 /** A value of only zeros is 0 in every number type, so it is no evidence. */
 const hasNonZeroByte = (bytes: Uint8Array): boolean => bytes.some(byte => byte !== 0)
@@ -216,9 +178,9 @@ const contextBytes = 16
 export function copyExcerpt(bytes: Uint8Array): Buffer {
   if (bytes.length <= excerptBytes) return Buffer.from(bytes)
   const firstNonAsciiAt = bytes.findIndex(byte => byte >= 0x80)
-  // The index is -1 if all bytes are ASCII.
-  const isAsciiOrNearStart = firstNonAsciiAt <= 2 * contextBytes
-  if (isAsciiOrNearStart) return Buffer.from(bytes.subarray(0, excerptBytes))
+  const isAllAscii = firstNonAsciiAt === -1
+  const isNearStart = firstNonAsciiAt <= 2 * contextBytes
+  if (isAllAscii || isNearStart) return Buffer.from(bytes.subarray(0, excerptBytes))
   const from = firstNonAsciiAt - contextBytes
   return Buffer.concat([bytes.subarray(0, contextBytes), bytes.subarray(from, from + excerptBytes)])
 }

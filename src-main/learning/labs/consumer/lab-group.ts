@@ -1,56 +1,14 @@
 // The consumer lab runs a real consumer group, in which the user adds, slows down, pauses, stops and kills members to watch it rebalance.
 // The UI shows each member as a card with a number (1, 2, …), and a list of events. It is updated with the result of `LabGroup.next`.
 import type { z } from 'zod'
-import type { AssignorName } from '../../../../broker-core/client/consumer/assignors.ts'
-import { deserializers } from '../../../../broker-core/client/node/index.ts'
-import type { ConsumerProperties } from '../../../../broker-core/client/properties/consumer-properties.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { consumerLabSettings, consumerLabAction } from '../../../contract/calls/labs.ts'
 import { labMembersMax } from '../../../contract/limits.ts'
-import type {
-  ConsumerLabEvent,
-  ConsumerLabItem,
-  TimedConsumerLabEvent,
-  LabMemberState,
-  LabMemberView,
-} from '../../../contract/views/lab-consumer.ts'
+import type { ConsumerLabEvent, ConsumerLabItem, TimedConsumerLabEvent } from '../../../contract/views/lab-consumer.ts'
 import { ConsumerApplication, type ApplicationEvents } from './consumer-application.ts'
-import { PartitionOwners, DebouncedCount, ProcessedRecords } from './group-tracking.ts'
-
-/** The state of one member, from its start until its card disappears from the UI. */
-class LabMember {
-  readonly number: number
-  /** The consumer with its poll loop. */
-  program: ConsumerApplication
-  state: LabMemberState = 'joining'
-  partitions: readonly number[] = []
-  /** The number of records that the member has processed. */
-  processed = 0
-  #generation = -1
-  /** When the member was paused, killed or stopped without leaving the group; null otherwise. */
-  quietSinceMs: number | null = null
-
-  constructor(number: number, program: ConsumerApplication) {
-    this.number = number
-    this.program = program
-  }
-
-  view(limits: GroupLimits): LabMemberView {
-    const { number: member, state, partitions, processed, quietSinceMs } = this
-    if (state === 'running') this.#generation = this.program.identity().generation
-    const limitMs = state === 'paused' ? limits.pollMs : limits.sessionMs
-    return {
-      member,
-      state,
-      partitions,
-      processed,
-      generation: this.#generation,
-      isSlow: this.program.isSlow,
-      // When the group will remove the member, unless it returns.
-      givenUpAtMs: quietSinceMs === null ? null : quietSinceMs + limitMs,
-    }
-  }
-}
+import { PartitionOwners } from './group-tracking.ts'
+import { createMemberProperties, ConsumerLabMember, type LabMemberOptions } from './lab-member.ts'
+import { ProcessingTotals } from './processing-totals.ts'
 
 export interface GroupLimits {
   /** `session.timeout.ms`: the group removes a member after this long without a heartbeat. */
@@ -59,35 +17,21 @@ export interface GroupLimits {
   readonly pollMs: number
 }
 
-/**
- * The number of the next member: the lowest that was never used, otherwise the one that has been free for longest. This way a new
- * member is rarely mistaken for one that is gone. `freed` has the numbers of removed members, oldest first. Undefined if all are taken.
- */
-export function nextNumber(taken: ReadonlySet<number>, freed: readonly number[], max: number): number | undefined {
-  for (let number = 1; number <= max; number += 1) if (!taken.has(number) && !freed.includes(number)) return number
-  return freed.find(number => !taken.has(number))
-}
-
 export type ConsumerLabSettings = z.output<typeof consumerLabSettings>
 export type ConsumerLabAction = z.output<typeof consumerLabAction>
 
 /** The number of events buffered for the next UI update. Beyond it, the oldest are dropped. */
 const eventsMax = 200
-const debounceMs = 1_000
 
-/** A killed member, or a stopped static one. It has sent no request to leave, so the coordinator lists it until its session expires. */
+/** A killed member, or a stopped static member. It has not left the group, so the coordinator lists it until its session expires. */
 interface Ghost {
-  readonly member: LabMember
+  readonly member: ConsumerLabMember
   readonly memberId: string
   readonly sinceMs: number
 }
 
-interface LabGroupOptions {
-  readonly settings: ConsumerLabSettings
-  readonly limits: GroupLimits
-  readonly bootstrap: string
+interface LabGroupOptions extends LabMemberOptions {
   readonly topic: string
-  readonly groupId: string
   /** Milliseconds since the run began. */
   readonly nowMs: () => number
 }
@@ -95,21 +39,21 @@ interface LabGroupOptions {
 /** The members of one consumer group, what the user does to them, and what happens as a result. */
 export class LabGroup {
   readonly #options: LabGroupOptions
-  readonly #members = new Map<number, LabMember>()
+  readonly #members = new Map<number, ConsumerLabMember>()
+  /** Which member is actually consuming each partition. */
   readonly #owners: PartitionOwners
-  readonly #processedByPartition: readonly ProcessedRecords[]
-  /** The totals of records that were processed twice, and that were skipped. Debouncing turns a burst of them into one event. */
-  readonly #repeatedCount = new DebouncedCount(debounceMs)
-  readonly #missedCount = new DebouncedCount(debounceMs)
+  readonly #totals: ProcessingTotals
+  /** The numbers of removed members, oldest first. */
   #freedNumbers: readonly number[] = []
   #ghosts: readonly Ghost[] = []
   #pendingEvents: TimedConsumerLabEvent[] = []
+  /** The first error of any member. It ends the lab. */
   #failure: unknown
 
   constructor(options: LabGroupOptions) {
     this.#options = options
     this.#owners = new PartitionOwners(options.settings.partitions)
-    this.#processedByPartition = Array.from({ length: options.settings.partitions }, () => new ProcessedRecords())
+    this.#totals = new ProcessingTotals(options.settings.partitions)
     for (let count = 0; count < options.settings.members; count += 1) this.#addMember()
   }
 
@@ -119,13 +63,22 @@ export class LabGroup {
     // The member may be gone by the time the user clicks on its card.
     if (member === undefined) return
     if (action.kind === 'start') return this.#restart(member)
-    if (member.state === 'killed' || member.state === 'stopped' || member.state === 'stopping') return
-    if (action.kind === 'kill') this.#kill(member)
-    else if (action.kind === 'stop') await this.#stop(member)
-    else if (action.kind === 'pause' || action.kind === 'resume') this.#setPaused(member, action.kind === 'pause')
-    else {
-      member.program.isSlow = action.kind === 'slow'
-      this.#emit({ kind: action.kind === 'slow' ? 'slowed' : 'hastened', member: member.number })
+    if (member.isDown || member.state === 'stopping') return
+    switch (action.kind) {
+      case 'kill':
+        return this.#kill(member)
+      case 'stop':
+        return await this.#stop(member)
+      case 'pause':
+        return this.#pause(member)
+      case 'resume':
+        return this.#resume(member)
+      case 'slow':
+        member.application.isSlow = true
+        return this.#emit({ kind: 'slowed', member: member.number })
+      case 'fast':
+        member.application.isSlow = false
+        return this.#emit({ kind: 'hastened', member: member.number })
     }
   }
 
@@ -139,13 +92,13 @@ export class LabGroup {
     if (number === undefined)
       throw new FailureError({ code: 'BAD_INPUT', message: `The lab is limited to ${labMembersMax} members.` })
     this.#freedNumbers = this.#freedNumbers.filter(one => one !== number)
-    this.#members.set(number, new LabMember(number, this.#startApplication(number)))
+    this.#members.set(number, new ConsumerLabMember(number, this.#startApplication(number)))
   }
 
   #startApplication(number: number): ConsumerApplication {
     const { settings, topic } = this.#options
     return new ConsumerApplication(
-      { topic, commit: settings.commit, properties: memberProperties(number, this.#options) },
+      { topic, commit: settings.commit, properties: createMemberProperties(number, this.#options) },
       this.#createApplicationListener(number),
     )
   }
@@ -155,13 +108,13 @@ export class LabGroup {
     const findMember = () => this.#members.get(number)
     return {
       assigned: partitions => this.#onAssigned(number, partitions),
+      // The partitions were revoked or lost.
       gaveUp: partitions => {
         this.#owners.giveUp(number, partitions, nowMs())
-        const member = findMember()
-        if (member !== undefined) member.partitions = member.partitions.filter(one => !partitions.includes(one))
+        findMember()?.removePartitions(partitions)
       },
-      processed: (partition, record) => {
-        this.#processedByPartition[partition]?.take(record)
+      processed: (partition, recordNumber) => {
+        this.#totals.noteProcessed(partition, recordNumber)
         const member = findMember()
         if (member !== undefined) member.processed += 1
       },
@@ -183,39 +136,44 @@ export class LabGroup {
     if (member === undefined) return
     if (member.state === 'joining') {
       member.state = 'running'
-      // At the start all members join at once, which the event about the first assignment already covers.
+      // At the start all members join at once, and the event about the first assignment already covers that.
       if (this.#owners.hasBegun) this.#emit({ kind: 'joined', member: number })
     }
     member.partitions = partitions
     this.#owners.take(number, partitions, this.#options.nowMs())
     // The group gave these partitions to this member, so ghosts no longer have them.
-    for (const { member: ghost } of this.#ghosts)
-      if (ghost !== member) ghost.partitions = ghost.partitions.filter(one => !partitions.includes(one))
+    for (const { member: ghost } of this.#ghosts) if (ghost !== member) ghost.removePartitions(partitions)
   }
 
-  #setPaused(member: LabMember, isPaused: boolean): void {
-    if (member.state !== (isPaused ? 'running' : 'paused')) return
-    member.state = isPaused ? 'paused' : 'running'
-    member.quietSinceMs = isPaused ? this.#options.nowMs() : null
-    if (isPaused) member.program.pause()
-    else member.program.resume()
-    if (isPaused) this.#emit({ kind: 'paused', member: member.number, limitMs: this.#options.limits.pollMs })
-    else this.#emit({ kind: 'resumed', member: member.number })
+  #pause(member: ConsumerLabMember): void {
+    if (member.state !== 'running') return
+    member.state = 'paused'
+    member.quietSinceMs = this.#options.nowMs()
+    member.application.pause()
+    this.#emit({ kind: 'paused', member: member.number, limitMs: this.#options.limits.pollMs })
   }
 
-  #kill(member: LabMember): void {
-    const { memberId } = member.program.identity()
-    member.program.kill()
+  #resume(member: ConsumerLabMember): void {
+    if (member.state !== 'paused') return
+    member.state = 'running'
+    member.quietSinceMs = null
+    member.application.resume()
+    this.#emit({ kind: 'resumed', member: member.number })
+  }
+
+  #kill(member: ConsumerLabMember): void {
+    const { memberId } = member.application.identity()
+    member.application.kill()
     this.#turnIntoGhost(member, 'killed', memberId)
     this.#emit({ kind: 'killed', member: member.number, limitMs: this.#options.limits.sessionMs })
   }
 
-  async #stop(member: LabMember): Promise<void> {
+  async #stop(member: ConsumerLabMember): Promise<void> {
     member.state = 'stopping'
     member.quietSinceMs = null
     const { partitions } = member
-    const { memberId } = member.program.identity()
-    await member.program.stop()
+    const { memberId } = member.application.identity()
+    await member.application.stop()
     if (this.#options.settings.isStatic) {
       // A static member does not leave the group, which keeps its partitions for it. Stopping has cleared them here, so restore them.
       member.partitions = partitions
@@ -228,7 +186,7 @@ export class LabGroup {
   }
 
   /** The member's card keeps its partitions, because the group still assigns them to it. But `#owners` counts them as unconsumed. */
-  #turnIntoGhost(member: LabMember, state: 'killed' | 'stopped', memberId: string): void {
+  #turnIntoGhost(member: ConsumerLabMember, state: 'killed' | 'stopped', memberId: string): void {
     const sinceMs = this.#options.nowMs()
     member.state = state
     member.quietSinceMs = sinceMs
@@ -236,18 +194,20 @@ export class LabGroup {
     this.#ghosts = [...this.#ghosts, { member, memberId, sinceMs }]
   }
 
-  #restart(member: LabMember): void {
-    if (member.state !== 'killed' && member.state !== 'stopped') return
-    const restarted = new LabMember(member.number, this.#startApplication(member.number))
+  #restart(member: ConsumerLabMember): void {
+    if (!member.isDown) return
+    const restarted = new ConsumerLabMember(member.number, this.#startApplication(member.number))
     restarted.processed = member.processed
     this.#members.set(member.number, restarted)
-    // The group recognises a static member as the one it is waiting for.
+    // A static member takes the place of its ghost. A dynamic member gets a new member id, so its ghost remains until the session expires.
     if (this.#options.settings.isStatic) this.#ghosts = this.#ghosts.filter(ghost => ghost.member !== member)
     this.#emit({ kind: 'returned', member: member.number })
   }
 
-  #remove(member: LabMember): void {
-    if (this.#members.get(member.number) !== member) return
+  #remove(member: ConsumerLabMember): void {
+    const wasRestarted = this.#members.get(member.number) !== member
+    // After a restart, the number and the card belong to the new member.
+    if (wasRestarted) return
     this.#members.delete(member.number)
     this.#freedNumbers = [...this.#freedNumbers, member.number]
   }
@@ -271,12 +231,9 @@ export class LabGroup {
     if (this.#failure !== undefined) throw this.#failure
     const atMs = this.#options.nowMs()
     const members = [...this.#members.values()].sort((a, b) => a.number - b.number)
-    const partitions = this.#processedByPartition.map(({ position, repeated, missed }, partition) => ({
-      repeated,
-      missed,
-      lag: Math.max(0, (produced[partition] ?? 0) - position),
-    }))
-    this.#emitOutcomes(members, partitions, atMs)
+    const partitions = this.#totals.listPartitions(produced)
+    this.#emitIfRebalanceFinished(members, atMs)
+    for (const event of this.#totals.takeEvents(atMs)) this.#emit(event)
     const news = this.#pendingEvents
     this.#pendingEvents = []
     return {
@@ -288,50 +245,25 @@ export class LabGroup {
     }
   }
 
-  /** Emits the events for a finished rebalance, and for records that were processed twice or skipped. */
-  #emitOutcomes(members: readonly LabMember[], partitions: ConsumerLabItem['partitions'], atMs: number): void {
-    const isJoining = members.some(({ state }) => state === 'joining')
+  #emitIfRebalanceFinished(members: readonly ConsumerLabMember[], atMs: number): void {
+    if (members.some(({ state }) => state === 'joining')) return
     const running = members.filter(({ state }) => state === 'running').map(({ number }) => number)
-    const finishedRebalance = isJoining ? undefined : this.#owners.settled(running, atMs)
-    if (finishedRebalance !== undefined) this.#emit({ kind: 'shared', ...finishedRebalance })
-    const sum = (field: 'repeated' | 'missed') => partitions.reduce((total, partition) => total + partition[field], 0)
-    // `changed` returns the difference from the last reported total, once the total is stable.
-    const repeated = this.#repeatedCount.changed(sum('repeated'), atMs)
-    if (repeated > 0) this.#emit({ kind: 'repeated', records: repeated })
-    const missed = this.#missedCount.changed(sum('missed'), atMs)
-    if (missed > 0) this.#emit({ kind: 'missed', records: missed })
-    // The total falls when a member processes skipped records after all.
-    if (missed < 0) this.#emit({ kind: 'late', records: -missed })
+    // `settled` returns the effects of a rebalance once, when the partitions have stopped moving. The event for that is called `shared`.
+    const effects = this.#owners.settled(running, atMs)
+    if (effects !== undefined) this.#emit({ kind: 'shared', ...effects })
   }
 
   /** Kills every member, so that nothing keeps running. */
   end(): void {
-    for (const { program } of this.#members.values()) program.kill()
+    for (const { application } of this.#members.values()) application.kill()
   }
 }
 
-/** Small, so that a slow member polls again in time to stay in its group. */
-const recordsPerPoll = 10
-
-/** Kafka's defaults, except where they would keep the user waiting. */
-function memberProperties(number: number, options: LabGroupOptions): ConsumerProperties<string, string> {
-  const { settings, limits, groupId, bootstrap } = options
-  const isClassic = settings.protocol === 'classic'
-  return {
-    'bootstrap.servers': bootstrap,
-    'client.id': `m${number}`,
-    'group.id': groupId,
-    'group.protocol': settings.protocol,
-    'group.instance.id': settings.isStatic ? `m${number}` : null,
-    'key.deserializer': deserializers.string,
-    'value.deserializer': deserializers.string,
-    'auto.offset.reset': 'earliest',
-    'max.poll.records': recordsPerPoll,
-    'max.poll.interval.ms': limits.pollMs,
-    'session.timeout.ms': limits.sessionMs,
-    'heartbeat.interval.ms': 500,
-    ...(isClassic
-      ? { 'partition.assignment.strategy': settings.assignor as AssignorName }
-      : { 'group.remote.assignor': settings.assignor }),
-  }
+/**
+ * The number of the next member: the lowest that was never used, otherwise the one that has been free for longest. This way a new
+ * member is rarely mistaken for one that is gone. `freed` has the numbers of removed members, oldest first. Undefined if all are taken.
+ */
+export function nextNumber(taken: ReadonlySet<number>, freed: readonly number[], max: number): number | undefined {
+  for (let number = 1; number <= max; number += 1) if (!taken.has(number) && !freed.includes(number)) return number
+  return freed.find(number => !taken.has(number))
 }
