@@ -40,8 +40,9 @@ export async function fetchGroupTopicLags(
         continue
       }
       // The full list may have groups that this user may not describe, or that have been deleted since they were listed.
+      const isDeleted = result.error.code === 'GROUP_ID_NOT_FOUND'
       const isDenied = isDenial(result.error)
-      const canLeaveOut = listsAll && (isDenied || result.error.code === 'GROUP_ID_NOT_FOUND')
+      const canLeaveOut = listsAll && (isDenied || isDeleted)
       if (!canLeaveOut) throw result.error
       if (isDenied) deniedGroups.push(result.groupId)
     }
