@@ -1,9 +1,8 @@
 // The sampler polls one cluster's metadata, end offsets and groups in the background. Every rate, lag and event in the app comes from it.
-// This file has its public interface and the loop that repeats the polls. `ClusterPoller` does the work of each poll.
+// This file has its public interface, and sets its pace. `ClusterPoller` does the work of each poll, and `PollLoop` repeats the polls.
 // A small cluster is read completely in each poll. In a large one, traffic is limited (`budget.isLimited`): the groups and topics that the
 // UI is showing are sampled first, and the others take turns.
 import { setMaxListeners } from 'node:events'
-import type { Timers } from '../../broker-core/kafka/env/clock.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import type { Feed, Watched } from '../base/scheduling/watch.ts'
 import type { ClusterEvent, RateSample } from '../contract/views/cluster.ts'
@@ -15,6 +14,7 @@ import type { ClusterSample, ListedSampledGroup } from './cluster-sample.ts'
 import type { GroupLagTracker } from './groups/group-lag.ts'
 import type { NoticedReset } from './groups/offset-resets.ts'
 import type { OnScreen, ShownNames, ShowRequest } from './polling/on-screen.ts'
+import { PollLoop, type PollTiming } from './polling/poll-loop.ts'
 import type { PollingBudget } from './polling/polling-budget.ts'
 import type { NoticedRebalance, RebalanceTracker } from './groups/rebalance-tracker.ts'
 import type { TopicOffsets } from './topics/topic-offsets.ts'
@@ -69,6 +69,7 @@ export interface ClusterSampler {
   sampleSoon(group: string): void
   readonly recentRebalances: RebalanceTracker['recent']
 
+  /** The topic's sampled offsets and produce rate. Undefined if the cluster has not listed the topic. */
   topic(topic: string): SampledTopic | undefined
   /** The last known end offset, which may be outdated. */
   end(topic: string, partition: number): number | undefined
@@ -79,6 +80,7 @@ export interface ClusterSampler {
    * that it needs to compute a lag.
    */
   readStarts(partitions: readonly TopicPartition[]): Promise<void>
+  /** The records produced per second, or null if that is unknown. */
   topicRate(topic: string): number | null
   /** The rates of the last five minutes, for these topics or for all. */
   topicRates(topics?: Iterable<string>): TopicRates
@@ -107,30 +109,22 @@ export interface ClusterSampler {
   stop(): void
 }
 
-/** The state of the loop that repeats the polls. */
-interface PollLoop {
-  /** One-shot callbacks for the end of the next poll. */
-  readonly pollWaiters: Set<() => void>
-  /** Ends the pause between two polls early. */
-  wakeUp: AbortController
-}
-
 /** Polls one cluster about once a second until `stop`. All rates, lags and ages come from here. */
 export function startSampler(options: SamplerOptions): ClusterSampler {
-  const { clock, timers } = options
+  const { clock } = options
   const abort = new AbortController()
   // Every request in the background adds a listener. This disables Node's warning about a leak.
   setMaxListeners(0, abort.signal)
   const poller = new ClusterPoller(options, abort.signal)
   const { now, budget, groups, offsets, onScreen, rebalances } = poller
-  const loop: PollLoop = { pollWaiters: new Set(), wakeUp: new AbortController() }
-  const nextRound = (withinMs: number) => waitForPoll(loop, timers, withinMs)
+  const loop = createLoop(poller, options)
+  const nextRound = (withinMs: number) => loop.waitForPoll(withinMs)
   const show = (request: ShowRequest) => {
     const hasNewNames = addToScreen(onScreen, request)
     // In a large cluster, the new names may not have been read for a long time, so poll right away.
-    if (hasNewNames && budget.isLimited) loop.wakeUp.abort()
+    if (hasNewNames && budget.isLimited) loop.wakeUp()
   }
-  void repeatPolls(poller, loop, options, abort.signal)
+  void loop.run(abort.signal)
   return {
     now,
     rates: poller.rates,
@@ -175,7 +169,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     sampleNow() {
       // ListGroups requests have their own share of the budget. The user is waiting, so reset that share if it has been overdrawn.
       budget.forgive('listing')
-      loop.wakeUp.abort()
+      loop.wakeUp()
     },
     onSample(listener) {
       poller.listeners.add(listener)
@@ -183,33 +177,30 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     stopped: abort.signal,
     stop() {
       abort.abort()
-      // Ends the pause between two polls.
-      loop.wakeUp.abort()
+      loop.wakeUp()
     },
   }
 }
 
-async function repeatPolls(poller: ClusterPoller, loop: PollLoop, options: SamplerOptions, signal: AbortSignal): Promise<void> {
-  const { clock, timers, pause = (ms, wakeSignal) => pauseUntilWoken(timers, ms, wakeSignal) } = options
-  for (let isFirst = true; !signal.aborted; isFirst = false) {
-    loop.wakeUp = new AbortController()
-    const startMs = clock.monotonicMs()
-    const hadFaults = options.hasFaults?.() === true
-    await poller.poll()
-    for (const notify of [...loop.pollWaiters]) notify()
-    const tookMs = clock.monotonicMs() - startMs
-    const hasInjectedFaults = hadFaults || options.hasFaults?.() === true
-    const pauseMs = hasInjectedFaults ? pollIntervalMs : choosePauseMs(poller, tookMs, isFirst)
-    await pause(pauseMs, loop.wakeUp.signal)
-  }
+function createLoop(poller: ClusterPoller, options: SamplerOptions): PollLoop {
+  return new PollLoop({
+    clock: options.clock,
+    timers: options.timers,
+    pause: options.pause,
+    poll: () => poller.poll(),
+    hasFaults: () => options.hasFaults?.() === true,
+    choosePauseMs: timing => choosePauseMs(poller, timing),
+  })
 }
 
-function choosePauseMs({ budget, intervalMs }: ClusterPoller, tookMs: number, isFirstPoll: boolean): number {
+function choosePauseMs(poller: ClusterPoller, { tookMs, isFirst, hadFaults }: PollTiming): number {
+  if (hadFaults) return pollIntervalMs
+  const { budget, intervalMs } = poller
   // A large cluster's first poll has only read the names, so the user is still waiting for everything else.
-  if (isFirstPoll && budget.isLimited) return pollIntervalMs
+  if (isFirst && budget.isLimited) return pollIntervalMs
   // A long backoff is not needed after the first poll, which is slow only because it opens the connections. Nor is it needed in a large
   // cluster, where the budget already limits the load.
-  const isBackoffShort = isFirstPoll || budget.isLimited
+  const isBackoffShort = isFirst || budget.isLimited
   return pauseAfter(tookMs, isBackoffShort, intervalMs)
 }
 
@@ -218,19 +209,6 @@ export function pauseAfter(tookMs: number, isBackoffShort: boolean, intervalMs =
   const restOfIntervalMs = intervalMs - tookMs
   const backoffMs = isBackoffShort ? tookMs : tookMs * pauseFactor
   return Math.min(pauseMaxMs, Math.max(restOfIntervalMs, backoffMs))
-}
-
-/** Always yields to the event loop, even if the signal has already aborted. */
-function pauseUntilWoken(timers: Timers, ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise(resolve => {
-    const cancelTimer = timers.after(signal.aborted ? 0 : ms, done)
-    signal.addEventListener('abort', done, { once: true })
-    function done() {
-      cancelTimer()
-      signal.removeEventListener('abort', done)
-      resolve()
-    }
-  })
 }
 
 /**
@@ -248,6 +226,7 @@ function addToScreen(onScreen: OnScreen, { groups = [], topics = [], isListed = 
 function isFirstReadOver({ asOfMs, failure, progress }: ClusterSample): boolean {
   if (failure !== null) return true
   const hasBeenPolled = asOfMs > 0
+  // Only a large cluster has a `progress`. A small one is read completely by its first poll.
   const areAllGroupsRead = progress === null || progress.unreadGroups === 0
   return hasBeenPolled && areAllGroupsRead
 }
@@ -262,18 +241,6 @@ async function waitForFirstRead(
     await nextRound(endMs - clock.monotonicMs())
 }
 
-function waitForPoll({ pollWaiters }: PollLoop, timers: Timers, withinMs: number): Promise<void> {
-  return new Promise(resolve => {
-    const cancelTimer = timers.after(withinMs, done)
-    pollWaiters.add(done)
-    function done() {
-      cancelTimer()
-      pollWaiters.delete(done)
-      resolve()
-    }
-  })
-}
-
 interface LagSource {
   readonly signal: AbortSignal
   readonly tracker: () => GroupLagTracker | undefined
@@ -282,10 +249,11 @@ interface LagSource {
   readonly keepShown: () => void
 }
 
-/** Yields the whole history when the list of partitions has changed, otherwise each new sample. */
+/** Yields the whole history at first, and again whenever the group's partitions have changed. Otherwise yields each new sample. */
 async function* streamLagItems(source: LagSource): AsyncGenerator<LagItem, void> {
   let lastPartitions: readonly TopicPartition[] | undefined
   let lastSampleMs: number | undefined
+  // This loop runs once for each poll.
   for await (const { failure, asOfMs } of source.now.read(source.signal)) {
     source.keepShown()
     const tracker = source.tracker()

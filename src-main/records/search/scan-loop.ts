@@ -1,26 +1,24 @@
 // Runs one search (a "scan") over a range of a topic, and emits its matches ("hits") and its progress.
 // The user wants the oldest or newest N matches across all partitions, so the topic is read in rounds, which `SearchRounds` plans.
 // A round reads a window of offsets from each partition. Then the matches that no unread record can precede are sent, in order.
-// Each progress report lists the remaining offset ranges, so that a scan can be resumed after the user has stopped it, or after a crash.
+// `ScanReporter` turns the matches and the progress into the items that are emitted.
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { FetchedChunk, ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
-import type { OffsetRange, ScanEnd, ScanItem, ScanProgress } from '../../contract/views/search.ts'
+import type { OffsetRange, ScanItem } from '../../contract/views/search.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { toFailure } from '../../base/failures.ts'
 import { toCoverage } from '../../contract/coverage.ts'
 import { keyAndValue } from '../reading/missing-schemas.ts'
 import { toReadGap } from '../reading/partition-gaps.ts'
-import { endScan as createDoneItem } from './resumable-streams.ts'
 import { recordRow } from '../messages/record-row.ts'
 import { rowColumns, type RowColumns } from '../messages/row-columns.ts'
 import type { RecordSearch } from './record-search.ts'
+import { type ScanPosition, ScanReporter } from './scan-reporter.ts'
 import { SearchRounds, type SearchPosition } from './search-rounds.ts'
-import { countOffsets, createSearch, groupRangesForFetch, type ResolvedSelection, resolveSelection } from './record-selection.ts'
+import { createSearch, groupRangesForFetch, type ResolvedSelection, resolveSelection } from './record-selection.ts'
 
-const progressIntervalMs = 200
-const rowsPerItemMax = 500
 /** The number of damaged records that a scan shows as rows; the rest are only counted. */
 const damagedRowsMax = 100
 
@@ -41,195 +39,128 @@ interface Hit extends SearchPosition {
   readonly row: RecordRow
 }
 
-/** The counts so far, and the rows that haven't been sent yet. */
-interface ScanState {
-  readonly nowMs: () => number
-  readonly startMs: number
-  rounds: SearchRounds<Hit>
-  /** The ranges that have not been handed to `rounds` yet. */
-  laterRanges: readonly OffsetRange[]
-  /**
-   * The windows of the current round. Each has a mutable `done`: the offset before which all its records have been searched. The Kafka
-   * client advances it after each fetched chunk, and `noteSearchedThrough` does so within a chunk.
-   */
-  currentRanges: readonly ReadRange[]
-  /** All ranges of the scan. */
-  allRanges: readonly OffsetRange[]
-  offsetsTotal: number
-  readonly search: RecordSearch
-  /**
-   * Returns the coverage: the list of what could not be searched ("gaps"). It combines the gaps that it is given, such as damaged batches,
-   * with the partitions that could not be fetched. Undefined until the offsets have been looked up.
-   */
-  coverage: ResolvedSelection['coverage'] | undefined
-  /** The number of matches sent. */
-  matched: number
-  bytes: number
-  rows: RecordRow[]
-  reportedAtMs: number
-}
-
 /** Searches the range and emits hits, progress and finally `done`. Throws only BAD_INPUT, or the signal's reason if it is aborted. */
 export async function scan(context: ScanContext): Promise<void> {
-  const { request, decoding, signal } = context
-  const search = createSearch(request, context, keyAndValue)
-  const columns = rowColumns(request, decoding)
-  const nowMs = () => context.client.env.clock.monotonicMs()
-  const state = createScanState(search, nowMs)
-  // The formats are sampled while the first records are being fetched.
-  const loadingFormats = context.skipsSample === true ? undefined : decoding.loadUsualFormats()
-  try {
-    const {
-      ranges: selectedRanges,
-      unreadable: unreadablePartitionsNote,
-      read: fetchWindows,
-      coverage,
-    } = await resolveSelection(request, context)
-    state.coverage = coverage
+  await new ScanRun(context).run()
+}
+
+class ScanRun {
+  readonly #context: ScanContext
+  readonly #nowMs: () => number
+  /** Runs the filter over fetched records. */
+  readonly #search: RecordSearch
+  readonly #columns: RowColumns
+  readonly #reporter: ScanReporter
+  /** The sample of the topic's formats, which is taken while the first records are being fetched. Undefined if it is skipped. */
+  readonly #loadingFormats: Promise<unknown> | undefined
+  #allRanges: readonly OffsetRange[] = []
+  #rounds: SearchRounds<Hit>
+  /** The ranges that have not been handed to `#rounds` yet. */
+  #laterRanges: readonly OffsetRange[] = []
+  /** The windows of the current round. In each, the records before the offset `done` have been searched. */
+  #windows: readonly ReadRange[] = []
+
+  constructor(context: ScanContext) {
+    const { request, decoding, emit } = context
+    const nowMs = () => context.client.env.clock.monotonicMs()
+    this.#context = context
+    this.#nowMs = nowMs
+    this.#search = createSearch(request, context, keyAndValue)
+    this.#columns = rowColumns(request, decoding)
+    this.#reporter = new ScanReporter({ search: this.#search, getPosition: () => this.#getPosition(), nowMs, emit })
+    // There is nothing to read until the offsets have been looked up.
+    this.#rounds = new SearchRounds({ ranges: [], direction: 'oldest', count: 0, nowMs })
+    this.#loadingFormats = context.skipsSample === true ? undefined : decoding.loadUsualFormats()
+  }
+
+  async run(): Promise<void> {
+    const { request, signal } = this.#context
+    try {
+      // Looks up the offset ranges that the request covers.
+      const selection = await resolveSelection(request, this.#context)
+      this.#reporter.coverage = selection.coverage
+      await this.#searchSelection(selection)
+    } catch (error) {
+      signal.throwIfAborted()
+      const { code, message } = toFailure(error)
+      if (code === 'BUG' || code === 'BAD_INPUT') throw error
+      // If `coverage` is still unset, the lookup has failed. The whole request is then reported as not searched.
+      this.#reporter.coverage ??= () => toCoverage([toReadGap(error, request.partitions ?? [])])
+      this.#reporter.sendDone('cluster-failed', message)
+    }
+  }
+
+  async #searchSelection(selection: ResolvedSelection): Promise<void> {
+    const { start, hitsMax } = this.#context.request
+    const reporter = this.#reporter
+    const direction = start.kind === 'newest' ? 'newest' : 'oldest'
     // `SearchRounds` accepts only one range per partition, but a resumed scan can have several. So the ranges are split into groups
     // that contain no partition twice, and the groups are searched one after the other.
-    const rangeGroups = groupRangesForFetch(selectedRanges)
-    state.allRanges = rangeGroups.flat()
-    state.offsetsTotal = countOffsets(state.allRanges)
-    state.laterRanges = state.allRanges
+    const rangeGroups = groupRangesForFetch(selection.ranges)
+    this.#allRanges = rangeGroups.flat()
+    this.#laterRanges = this.#allRanges
     // Let the UI show the range before the first record is read.
-    context.emit(toProgress(state, { isDone: false }))
-    const onChunk = async (chunk: FetchedChunk) => {
-      await loadingFormats
-      return await scanChunk(chunk, columns, context, state)
-    }
+    reporter.sendProgress()
     for (const [index, ranges] of rangeGroups.entries()) {
-      const direction = request.start.kind === 'newest' ? 'newest' : 'oldest'
-      state.rounds = new SearchRounds({ ranges, direction, count: request.hitsMax - state.matched, nowMs })
-      state.laterRanges = rangeGroups.slice(index + 1).flat()
-      await readRounds(windows => fetchWindows(windows, onChunk), context, state)
-      if (state.matched >= request.hitsMax) return finish(context, state, 'hits-reached', null)
+      this.#rounds = new SearchRounds({ ranges, direction, count: hitsMax - reporter.matched, nowMs: this.#nowMs })
+      this.#laterRanges = rangeGroups.slice(index + 1).flat()
+      await this.#readRounds(selection)
+      if (reporter.matched >= hitsMax) return reporter.sendDone('hits-reached', null)
     }
+    const { unreadable: unreadablePartitionsNote } = selection
     if (unreadablePartitionsNote !== null)
-      return finish(context, state, 'cluster-failed', `the search is incomplete; ${unreadablePartitionsNote}`)
-    const filterFailure = search.failure()
-    finish(context, state, filterFailure === null ? 'range-done' : 'filter-failed', filterFailure)
-  } catch (error) {
-    signal.throwIfAborted()
-    const { code, message } = toFailure(error)
-    if (code === 'BUG' || code === 'BAD_INPUT') throw error
-    // If `coverage` is still unset, the lookup of the offsets has failed. The whole request is then reported as one gap.
-    state.coverage ??= () => toCoverage([toReadGap(error, request.partitions ?? [])])
-    finish(context, state, 'cluster-failed', message)
+      return reporter.sendDone('cluster-failed', `the search is incomplete; ${unreadablePartitionsNote}`)
+    const filterFailure = this.#search.failure()
+    reporter.sendDone(filterFailure === null ? 'range-done' : 'filter-failed', filterFailure)
   }
-}
 
-const createScanState = (search: RecordSearch, nowMs: () => number): ScanState => ({
-  nowMs,
-  startMs: nowMs(),
-  // Nothing to read, until the offsets have been looked up.
-  rounds: new SearchRounds({ ranges: [], direction: 'oldest', count: 0, nowMs }),
-  laterRanges: [],
-  currentRanges: [],
-  allRanges: [],
-  offsetsTotal: 0,
-  search,
-  coverage: undefined,
-  matched: 0,
-  bytes: 0,
-  rows: [],
-  reportedAtMs: nowMs(),
-})
-
-async function readRounds(
-  searchWindows: (windows: readonly ReadRange[]) => Promise<void>,
-  context: ScanContext,
-  state: ScanState,
-): Promise<void> {
-  state.currentRanges = state.rounds.next()
-  while (state.currentRanges.length > 0) {
-    await searchWindows(state.currentRanges)
-    // No unread record can precede these hits, so their order is final.
-    const finalHits = state.rounds.settled()
-    state.matched += finalHits.length
-    state.rows.push(...finalHits.map(({ row }) => row))
-    sendRows(context, state)
-    reportIfDue(context, state)
-    state.currentRanges = state.rounds.next()
+  async #readRounds({ read: fetchWindows }: ResolvedSelection): Promise<void> {
+    this.#windows = this.#rounds.next()
+    while (this.#windows.length > 0) {
+      await fetchWindows(this.#windows, chunk => this.#searchChunk(chunk))
+      // No unread record can precede these hits, so their order is final.
+      const finalHits = this.#rounds.settled()
+      this.#reporter.sendMatches(finalHits.map(({ row }) => row))
+      this.#reporter.sendProgressIfDue()
+      this.#windows = this.#rounds.next()
+    }
   }
-}
 
-/** Searches one fetched chunk. Always returns true, which tells the Kafka client to continue. */
-async function scanChunk(chunk: FetchedChunk, columns: RowColumns, context: ScanContext, state: ScanState): Promise<boolean> {
-  const { partition } = chunk
-  const { search, rounds } = state
-  state.bytes += chunk.bytes
-  await search.read(chunk, {
-    // Called for each batch. Its timestamps tell `rounds` up to which time this partition has been searched.
-    passed: ({ header }) => rounds.passed(partition, header),
-    found(record) {
-      const { offset, timestampMs, damage } = record
-      const createRow = () => recordRow(partition, record, context.decoding, columns)
-      if (damage === undefined) return rounds.found({ partition, offset, timestampMs, row: createRow() })
-      // This record stands for a damaged batch. It doesn't count as a match, but the first few are shown, because they may hide one.
-      const damagedCount = search.damaged.summary()?.batches ?? 0
-      if (damagedCount <= damagedRowsMax) state.rows.push(createRow())
-    },
-    // A slow search pauses within a chunk, to let other tasks run.
-    beforePause(lastSearchedRecord) {
-      noteSearchedThrough(state, partition, lastSearchedRecord.offset)
-      reportIfDue(context, state)
-    },
-  })
-  reportIfDue(context, state)
-  return true
-}
-
-/** Advances the partition's window past `offset`, so that the next progress report includes the records up to there. */
-function noteSearchedThrough(state: ScanState, partition: number, offset: number): void {
-  const currentWindow = state.currentRanges.find(it => it.partition === partition)
-  if (currentWindow !== undefined) currentWindow.done = Math.min(offset + 1, currentWindow.to)
-}
-
-function reportIfDue(context: ScanContext, state: ScanState): void {
-  if (state.nowMs() - state.reportedAtMs < progressIntervalMs) return
-  state.reportedAtMs = state.nowMs()
-  sendRows(context, state)
-  context.emit(toProgress(state, { isDone: false }))
-}
-
-function sendRows({ emit }: ScanContext, state: ScanState): void {
-  const { rows } = state
-  state.rows = []
-  for (let at = 0; at < rows.length; at += rowsPerItemMax) emit({ kind: 'hits', rows: rows.slice(at, at + rowsPerItemMax) })
-}
-
-function toProgress(state: ScanState, { isDone }: { readonly isDone: boolean }): ScanProgress {
-  const { offsetsTotal, matched, bytes, laterRanges, search } = state
-  const { scanned } = search
-  const { undecodable, firstProblem } = search.filter
-  const damaged = search.damaged.summary()
-  const remaining = [...state.rounds.remaining(), ...laterRanges]
-  const offsetsDone = offsetsTotal - countOffsets(remaining)
-  const nextOffsets = new Map(state.currentRanges.map(({ partition, done }) => [partition, done]))
-  return {
-    kind: 'progress',
-    partitions: state.allRanges.map(range => ({ ...range, nextOffset: nextOffsets.get(range.partition) ?? range.fromOffset })),
-    remaining,
-    offsetsTotal,
-    offsetsDone,
-    // `remaining` may include records that were scanned, but whose matches are unsent. A resumed scan would count them a second time.
-    scanned: Math.min(scanned, offsetsDone),
-    matched,
-    undecodable,
-    firstProblem,
-    ...(damaged === undefined ? {} : { damaged }),
-    // Adds hints about the query, for example that no record has a field which it names.
-    ...search.explain(isDone),
-    bytes,
-    tookMs: state.nowMs() - state.startMs,
-    coverage: state.coverage?.(search.gaps()) ?? toCoverage(search.gaps()),
+  /** Searches the fetched batches of one partition. Always returns true, which tells the Kafka client to continue. */
+  async #searchChunk(chunk: FetchedChunk): Promise<boolean> {
+    await this.#loadingFormats
+    const { partition } = chunk
+    const rounds = this.#rounds
+    const reporter = this.#reporter
+    reporter.bytes += chunk.bytes
+    await this.#search.read(chunk, {
+      // Called for each batch. Its timestamps tell `rounds` up to which time this partition has been searched.
+      passed: ({ header }) => rounds.passed(partition, header),
+      found: record => {
+        const { offset, timestampMs, damage } = record
+        const createRow = () => recordRow(partition, record, this.#context.decoding, this.#columns)
+        if (damage === undefined) return rounds.found({ partition, offset, timestampMs, row: createRow() })
+        // This record stands for a damaged batch. The first few damaged batches are shown, because they may hide a match.
+        const damagedCount = this.#search.damaged.summary()?.batches ?? 0
+        if (damagedCount <= damagedRowsMax) reporter.queueDamagedRow(createRow())
+      },
+      // A slow search pauses within a chunk, to let other tasks run.
+      beforePause: lastSearchedRecord => {
+        this.#advanceWindow(partition, lastSearchedRecord.offset)
+        reporter.sendProgressIfDue()
+      },
+    })
+    reporter.sendProgressIfDue()
+    return true
   }
-}
 
-function finish(context: ScanContext, state: ScanState, reason: ScanEnd, message: string | null): void {
-  sendRows(context, state)
-  // After a cluster failure, the unread records may have matches, so the hints must not treat the result as final.
-  const progress = toProgress(state, { isDone: reason !== 'cluster-failed' })
-  context.emit(createDoneItem(progress, reason, message))
+  /** The Kafka client advances a window's `done` only after a whole chunk. This does so within a chunk, for the next progress report. */
+  #advanceWindow(partition: number, lastSearchedOffset: number): void {
+    const currentWindow = this.#windows.find(it => it.partition === partition)
+    if (currentWindow !== undefined) currentWindow.done = Math.min(lastSearchedOffset + 1, currentWindow.to)
+  }
+
+  #getPosition(): ScanPosition {
+    return { allRanges: this.#allRanges, remaining: [...this.#rounds.remaining(), ...this.#laterRanges], windows: this.#windows }
+  }
 }

@@ -1,6 +1,12 @@
+// Schedules the reads of a search, so that it finds the newest or oldest N matches across all partitions without reading the whole topic.
+// Kafka can only fetch forward, so each *round* reads a *window* of offsets from each partition. Example: a search for the newest matches
+// in the offsets 0–999 first reads 750–999, and in the next round a window that ends at 749.
+// *Search order* is the order of the results: newest first or oldest first. A match is returned once no unread record can precede it in
+// that order. When there are N matches, the search continues only in the partitions that may still contain a match that precedes them.
 import type { ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import { SpareBatches } from '../../../broker-core/client/reading/spare-batches.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
+import { WindowSizer } from './window-sizer.ts'
 
 export interface SearchPosition {
   readonly partition: number
@@ -17,55 +23,41 @@ export interface RoundsOptions {
   readonly nowMs: () => number
 }
 
+interface BatchHeader {
+  readonly lastOffsetDelta: number
+  readonly baseTimestampMs: number
+  readonly maxTimestampMs: number
+}
+
 /** `from` and `to` (exclusive) are the offsets of a partition that earlier rounds haven't read. */
 interface PartitionState {
   readonly partition: number
   from: number
   to: number
-  /** The window of the current round. The reader advances its `done` offset as it processes records. */
-  reading?: ReadRange | undefined
+  /** The window of the current round, if it includes this partition. The caller advances its `done` offset as it processes records. */
+  window?: ReadRange | undefined
   /** How far the search has come. Unread records are assumed to follow this position in search order. Undefined before the first batch. */
   edge?: SearchPosition
-  /** The number of offsets in the last batch. A smaller window would decompress that batch repeatedly. */
+  /** The number of offsets in the last batch that was read. */
   batchOffsets: number
   /** Caches the fetched batches that reach into the next window, so that they are not fetched twice. */
   readonly spare: SpareBatches
 }
 
-/** The limits for the first round: the offsets per partition, and the offsets of all partitions together. */
-const firstWindowOffsetsMax = 250
-const firstRoundOffsetsMax = 50_000
-/**
- * The target duration of a round is this `share` of the search's duration so far, between `min` and `max`. Rounds should be short, because
- * matches are only sent after each. But a fixed target would keep the windows tiny if even small rounds are slow, as with many partitions.
- */
-const roundMs = { min: 250, max: 4_000, share: 0.5 }
-
-const windowOffsetsMin = 16
-const unsplitBatchesMax = 3
-/** The memory for the batches at the borders between rounds, of all partitions together. */
+/** The memory for the `spare` batches of all partitions together. */
 const spareBytesMax = 67_108_864
 
-/**
- * Schedules the reads of a search, so that it finds the newest or oldest matches across all partitions first. Kafka can only fetch
- * forward, so it reads a window of every partition, then windows of twice the size, and so on. Once there are enough matches, it
- * continues only in partitions that may still contain better ones.
- * In each round, the caller reads the windows that `next` returns, reports to `passed` and `found`, and then calls `settled`.
- */
+/** In each round, the caller reads the windows that `next` returns, reports to `passed` and `found`, and then calls `settled`. */
 export class SearchRounds<T extends SearchPosition> {
   readonly #partitions: ReadonlyMap<number, PartitionState>
-  /** 1 searches forward from the oldest records, and -1 backward from the newest. */
-  readonly #sign: 1 | -1
+  /** True for a search from the oldest records forward, and false for one from the newest records backward. */
+  readonly #isForward: boolean
   readonly #count: number
-  readonly #nowMs: () => number
-  /** The number of offsets per partition in the next round. */
-  #windowOffsets: number
-  readonly #searchStartMs: number
-  #roundStartMs: number | undefined
+  readonly #windowSizer: WindowSizer
   /** Matches that can't be sent yet, because others may still be found that precede them. */
   readonly #waiting: T[] = []
   #sentCount = 0
-  /** For each partition, the offset of the first dropped match in search order. */
+  /** Matches beyond `#count` are dropped. For each partition, this is the offset of its first dropped match in search order. */
   readonly #firstDroppedOffsets = new Map<number, number>()
 
   constructor({ ranges, direction, count, nowMs }: RoundsOptions) {
@@ -77,38 +69,36 @@ export class SearchRounds<T extends SearchPosition> {
       spare: new SpareBatches(spareBytesMax / ranges.length),
     })
     this.#partitions = new Map(ranges.map(range => [range.partition, toState(range)]))
-    this.#sign = direction === 'newest' ? -1 : 1
+    this.#isForward = direction !== 'newest'
     this.#count = count
-    this.#nowMs = nowMs
-    this.#searchStartMs = nowMs()
-    this.#windowOffsets = Math.max(
-      windowOffsetsMin,
-      Math.min(firstWindowOffsetsMax, Math.floor(firstRoundOffsetsMax / Math.max(1, ranges.length))),
-    )
+    this.#windowSizer = new WindowSizer(ranges.length, nowMs)
   }
 
-  /** Returns the ranges to read next, or none if the search is complete. */
+  /** Starts a round and returns its windows. Returns none if the search is complete. */
   next(): readonly ReadRange[] {
-    this.#adaptWindowSize()
-    const missing = this.#count - this.#sentCount
-    if (missing <= 0) return []
-    // Undefined while there are too few matches.
-    const lastNeededMatch = this.#waiting[missing - 1]
-    const unfinished = [...this.#partitions.values()].filter(hasUnreadOffsets)
-    return unfinished
-      .filter(state => lastNeededMatch === undefined || this.#mayPrecede(state, lastNeededMatch))
-      .map(state => this.#startReading(state))
+    this.#windowSizer.startRound()
+    const missingCount = this.#count - this.#sentCount
+    if (missingCount <= 0) return []
+    const unfinished = this.#listUnfinishedPartitions()
+    if (this.#waiting.length < missingCount) return unfinished.map(state => this.#openWindow(state))
+    // There are enough matches, so only a partition that may have a better one than the last of them is read further.
+    const lastNeededMatch = this.#waiting[missingCount - 1] as T
+    return unfinished.filter(state => this.#mayPrecede(state, lastNeededMatch)).map(state => this.#openWindow(state))
   }
 
-  /** Records that a batch was read. */
+  /** Records that a batch was read, and moves the partition's `edge`. */
   passed(partition: number, { baseTimestampMs, maxTimestampMs, lastOffsetDelta }: BatchHeader): void {
     const state = this.#partitions.get(partition)
-    if (state?.reading === undefined) return
-    const { from, to } = state.reading
+    if (state?.window === undefined) return
+    const { from, to } = state.window
     state.batchOffsets = lastOffsetDelta + 1
-    // When searching backward, only the first batch of a window sets the edge, because it is the last one in search order.
-    if (this.#sign === 1) state.edge = { partition, offset: to, timestampMs: baseTimestampMs }
-    else if (state.edge?.offset !== from) state.edge = { partition, offset: from, timestampMs: maxTimestampMs }
+    if (this.#isForward) {
+      state.edge = { partition, offset: to, timestampMs: baseTimestampMs }
+      return
+    }
+    // A backward search also reads each window forward. So the window's first batch is the one next to the older, unread records.
+    const isFirstBatchOfWindow = state.edge?.offset !== from
+    if (isFirstBatchOfWindow) state.edge = { partition, offset: from, timestampMs: maxTimestampMs }
   }
 
   found(match: T): void {
@@ -119,44 +109,34 @@ export class SearchRounds<T extends SearchPosition> {
 
   /** Ends a round. Returns, in order, the matches that no undiscovered match can precede. */
   settled(): readonly T[] {
-    for (const state of this.#partitions.values()) this.#endReading(state)
+    for (const state of this.#partitions.values()) this.#closeWindow(state)
     this.#dropSurplusMatches()
-    const unfinished = [...this.#partitions.values()].filter(hasUnreadOffsets)
+    const unfinished = this.#listUnfinishedPartitions()
     const firstUncertain = this.#waiting.findIndex(match => unfinished.some(state => this.#mayPrecede(state, match)))
-    const ready = this.#waiting.splice(0, firstUncertain === -1 ? this.#waiting.length : firstUncertain)
-    this.#sentCount += ready.length
-    return ready
+    const finalMatches = this.#waiting.splice(0, firstUncertain === -1 ? this.#waiting.length : firstUncertain)
+    this.#sentCount += finalMatches.length
+    return finalMatches
   }
 
-  /** Returns the ranges that contain all matches that `settled` hasn't returned yet. */
+  /** Returns the ranges from which the search can be resumed: they contain all matches that `settled` hasn't returned yet. */
   remaining(): readonly OffsetRange[] {
     const firstUnsentOffsets = new Map(this.#firstDroppedOffsets)
     for (const match of this.#waiting) this.#keepFirstOffset(firstUnsentOffsets, match)
+    const listRemaining = this.#isForward ? listRemainingForward : listRemainingBackward
     return [...this.#partitions.values()]
-      .flatMap(state => this.#listRemainingRanges(state, firstUnsentOffsets.get(state.partition)))
+      .flatMap(state => listRemaining(state, firstUnsentOffsets.get(state.partition)))
       .filter(({ fromOffset, toOffset }) => fromOffset < toOffset)
   }
 
-  /** `unsentOffset` is the partition's first match, in search order, that was found but not sent. The ranges must include it. */
-  #listRemainingRanges(
-    { partition, from, to, reading }: PartitionState,
-    unsentOffset: number | undefined,
-  ): readonly OffsetRange[] {
-    if (this.#sign === 1)
-      return [{ partition, fromOffset: Math.min(reading?.done ?? from, unsentOffset ?? Number.POSITIVE_INFINITY), toOffset: to }]
-    if (unsentOffset !== undefined) return [{ partition, fromOffset: from, toOffset: Math.max(to, unsentOffset + 1) }]
-    if (reading === undefined) return [{ partition, fromOffset: from, toOffset: to }]
-    // A backward search reads each window forward, so the rest of the window is separate from the older offsets.
-    return [
-      { partition, fromOffset: reading.done, toOffset: reading.to },
-      { partition, fromOffset: from, toOffset: reading.from },
-    ]
+  #listUnfinishedPartitions(): PartitionState[] {
+    return [...this.#partitions.values()].filter(({ from, to }) => from < to)
   }
 
-  /** Orders by timestamp, but by offset alone if only one partition is searched. */
+  /** Defines the search order. It goes by timestamp, but by offset alone if only one partition is searched. */
   #compare(a: SearchPosition, b: SearchPosition): number {
     const byTime = this.#partitions.size === 1 ? 0 : a.timestampMs - b.timestampMs
-    return this.#sign * (byTime || a.partition - b.partition || a.offset - b.offset)
+    const oldestFirst = byTime || a.partition - b.partition || a.offset - b.offset
+    return this.#isForward ? oldestFirst : -oldestFirst
   }
 
   /** Whether the unread part of a partition may have a match that comes before this one in search order. */
@@ -164,36 +144,25 @@ export class SearchRounds<T extends SearchPosition> {
     return edge === undefined || this.#compare(edge, match) < 0
   }
 
-  /** Grows the windows after a round that was faster than the target, and halves them after a much slower one. */
-  #adaptWindowSize(): void {
-    const nowMs = this.#nowMs()
-    const targetMs = Math.min(roundMs.max, Math.max(roundMs.min, (nowMs - this.#searchStartMs) * roundMs.share))
-    const tookMs = this.#roundStartMs === undefined ? targetMs : nowMs - this.#roundStartMs
-    if (tookMs < targetMs) this.#windowOffsets *= tookMs < targetMs / 4 ? 4 : 2
-    else if (tookMs > targetMs * 4) this.#windowOffsets = Math.max(windowOffsetsMin, Math.floor(this.#windowOffsets / 2))
-    this.#roundStartMs = nowMs
+  #openWindow(state: PartitionState): ReadRange {
+    const size = this.#windowSizer.chooseSize(state.to - state.from, state.batchOffsets)
+    const from = this.#isForward ? state.from : Math.max(state.from, state.to - size)
+    const to = this.#isForward ? Math.min(state.to, state.from + size) : state.to
+    state.window = { partition: state.partition, from, to, next: from, done: from, spare: state.spare }
+    return state.window
   }
 
-  #startReading(state: PartitionState): ReadRange {
-    // A window has at least one batch. If only a few batches are left, it takes them all, because a batch on a border may be read twice.
-    const unreadOffsets = state.to - state.from
-    const sizeMin = unreadOffsets <= unsplitBatchesMax * state.batchOffsets ? unreadOffsets : state.batchOffsets
-    const size = Math.max(this.#windowOffsets, sizeMin)
-    const from = this.#sign === 1 ? state.from : Math.max(state.from, state.to - size)
-    const to = this.#sign === 1 ? Math.min(state.to, state.from + size) : state.to
-    state.reading = { partition: state.partition, from, to, next: from, done: from, spare: state.spare }
-    return state.reading
-  }
-
-  #endReading(state: PartitionState): void {
-    if (state.reading === undefined) return
-    if (this.#sign === 1) state.from = state.reading.to
-    else state.to = state.reading.from
-    state.reading = undefined
+  /** Removes the window from the partition's unread offsets. */
+  #closeWindow(state: PartitionState): void {
+    if (state.window === undefined) return
+    if (this.#isForward) state.from = state.window.to
+    else state.to = state.window.from
+    state.window = undefined
+    // Keep only the cached batches that overlap the unread offsets.
     state.spare.narrow(state)
   }
 
-  /** Drops the matches beyond the requested count. */
+  /** Sorts the waiting matches, and drops those beyond the requested count. */
   #dropSurplusMatches(): void {
     this.#waiting.sort((a, b) => this.#compare(a, b))
     for (const match of this.#waiting.splice(this.#count - this.#sentCount))
@@ -203,14 +172,23 @@ export class SearchRounds<T extends SearchPosition> {
   /** Updates `offsets`, which has the first offset of each partition in search order, if this position comes earlier. */
   #keepFirstOffset(offsets: Map<number, number>, { partition, offset }: SearchPosition): void {
     const known = offsets.get(partition)
-    if (known === undefined || (offset - known) * this.#sign < 0) offsets.set(partition, offset)
+    if (known === undefined || (this.#isForward ? offset < known : offset > known)) offsets.set(partition, offset)
   }
 }
 
-interface BatchHeader {
-  readonly lastOffsetDelta: number
-  readonly baseTimestampMs: number
-  readonly maxTimestampMs: number
+/** A forward search resumes at the first unread offset, or earlier if the match at `unsentOffset` was found but not sent. */
+function listRemainingForward({ partition, from, to, window }: PartitionState, unsentOffset: number | undefined): OffsetRange[] {
+  const firstUnreadOffset = window?.done ?? from
+  return [{ partition, fromOffset: Math.min(firstUnreadOffset, unsentOffset ?? firstUnreadOffset), toOffset: to }]
 }
 
-const hasUnreadOffsets = ({ from, to }: PartitionState): boolean => from < to
+/** A backward search resumes with the unread offsets, extended up to the match at `unsentOffset` if that was found but not sent. */
+function listRemainingBackward({ partition, from, to, window }: PartitionState, unsentOffset: number | undefined): OffsetRange[] {
+  if (unsentOffset !== undefined) return [{ partition, fromOffset: from, toOffset: Math.max(to, unsentOffset + 1) }]
+  if (window === undefined) return [{ partition, fromOffset: from, toOffset: to }]
+  // The window is being read forward, so its finished part lies between its unread rest and the older offsets.
+  return [
+    { partition, fromOffset: window.done, toOffset: window.to },
+    { partition, fromOffset: from, toOffset: window.from },
+  ]
+}

@@ -1,7 +1,7 @@
 // Decides whether one value of a field satisfies a condition in a search query. In `total>100`, the test is `>100` and the "operand" `100`.
 // A value is given as JSON text, so a string has its quotes (`"PAID"`), and JSON's null is the text `null`. A number may also be a double.
-// A pattern consists of "pieces", the texts between its wildcards: `A*B` has the pieces `A` and `B`.
 // Unless the search is case sensitive, a "normalizer" folds the case of the operand and of each value before they are compared.
+// `compileTest` has one case for each kind of test. The sections after it implement equality, patterns and ordering.
 import { type ComparisonOperator, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
 import { escapeRegExp } from '../../shared/query/query-text.ts'
 import { forEachChild, minifyJson, parseString, valueEnd } from '../../shared/json/json-scanner.ts'
@@ -22,11 +22,8 @@ export interface QuerySettings {
 type Value = string | number
 type Passes = (value: Value) => boolean
 
-/** Whether the test depends on how a number is written, as `price:*.50` does. Numbers must then be passed as text, not as doubles. */
-export const needsDigits = (test: ValueTest): boolean =>
-  listBasicTests(test).some(it => it.kind === 'regex' || it.kind === 'like' || (it.kind === 'match' && it.pieces.length > 1))
-
 /**
+ * Returns the function that tests one value.
  * An array also passes if one of its elements does, so `tags:red` matches `["red","blue"]`. Negative tests are the exception. An
  * exclusion (`none`) or a test for absence must not pass just because of a single element.
  */
@@ -36,16 +33,6 @@ export function compileValueTest(test: ValueTest, field: RecordField, settings: 
   return value => passes(value) || (typeof value === 'string' && value.startsWith('[') && listElements(value).some(passes))
 }
 
-export function listElements(array: string): string[] {
-  const elements: string[] = []
-  forEachChild(array, 0, (_, from) => {
-    const to = valueEnd(array, from)
-    elements.push(array.slice(from, to))
-    return to
-  })
-  return elements
-}
-
 function compileTest(test: ValueTest, field: RecordField, settings: QuerySettings): Passes {
   switch (test.kind) {
     case 'exists':
@@ -53,15 +40,16 @@ function compileTest(test: ValueTest, field: RecordField, settings: QuerySetting
     case 'absent':
       return value => !isPresent(value)
     case 'match':
+      // The pieces are the texts between the operand's wildcards: `A*B` has the pieces `A` and `B`, and `A` alone has one.
       return test.pieces.length > 1
         ? compileWildcards(test.pieces, settings)
         : compileMatch(test.pieces.join(''), field, settings)
     case 'like':
       return compileLike(test.pieces, settings)
     case 'none': {
-      const passes = compileValueTest(test.test, field, settings)
-      // As in SQL, some exclusions don't match null.
-      return value => !passes(value) && !(test.skipsNull && value === 'null')
+      const isExcluded = compileValueTest(test.test, field, settings)
+      // With `skipsNull`, null fails the exclusion too, as it does in SQL.
+      return value => !isExcluded(value) && !(test.skipsNull && value === 'null')
     }
     case 'regex': {
       const pattern = compileRegex(test.pattern, settings.caseSensitive)
@@ -87,14 +75,47 @@ function compileTest(test: ValueTest, field: RecordField, settings: QuerySetting
   }
 }
 
+/** Whether the test depends on how a number is written, as `price:*.50` does. Numbers must then be passed as text, not as doubles. */
+export const needsDigits = (test: ValueTest): boolean =>
+  listBasicTests(test).some(it => it.kind === 'regex' || it.kind === 'like' || (it.kind === 'match' && it.pieces.length > 1))
+
+// Reading values
+
 /** Null and an empty array count as absent, because Avro has them where Protobuf and most JSON omit the field. */
 const isPresent: Passes = value => typeof value === 'number' || (value !== 'null' && !/^\[\s*\]$/.test(value))
 
 const isString = (value: Value): value is string => typeof value === 'string' && value.startsWith('"')
 
+/** Returns a string without its quotes, and any other value as compact JSON. */
 export function toText(value: Value): string {
   if (typeof value === 'number') return String(value)
   return value.startsWith('{') || value.startsWith('[') ? minifyJson(value) : (parseString(value) ?? value)
+}
+
+export function listElements(array: string): string[] {
+  const elements: string[] = []
+  forEachChild(array, 0, (_, from) => {
+    const to = valueEnd(array, from)
+    elements.push(array.slice(from, to))
+    return to
+  })
+  return elements
+}
+
+const toMs = (time: ParsedTime): number | undefined => ('problem' in time ? undefined : time.timestampMs)
+
+const timeCharsMax = 80
+
+/** Returns a function that reads a value of the field as a time. Its result is undefined for a value that is no time. */
+export function createTimeReader(field: RecordField, { timeZone }: QuerySettings): (value: Value) => number | undefined {
+  // The record's own timestamp is already in milliseconds.
+  if (field.root === 'timestamp') return Number
+  // Without the current time, a value such as `yesterday` is not read as a time.
+  const options = { timeZone, nowMs: null }
+  return value => {
+    const text = toText(value)
+    return text.length > timeCharsMax ? undefined : toMs(parseTime(text, options))
+  }
 }
 
 /**
@@ -110,12 +131,15 @@ function compileNumberOrder(operand: string): ((number: string | number) => numb
     typeof number === 'number' && exactDouble !== undefined ? number - exactDouble : decimalOrder(String(number), operand)
 }
 
+// Equality
+
 /** A number equals another in any notation, but the string `007` is not 7. */
 function compileEquals(operand: string, { caseSensitive }: Pick<QuerySettings, 'caseSensitive'>): Passes {
   const compareNumber = compileNumberOrder(operand)
   const normalize = createNormalizer(operand, caseSensitive)
   const normalizedOperand = normalize(operand)
   return value => {
+    // Undefined unless both the value and the operand are numbers.
     const numberOrder = isString(value) ? undefined : compareNumber?.(value)
     return numberOrder === undefined ? normalize(toText(value)) === normalizedOperand : numberOrder === 0
   }
@@ -130,8 +154,9 @@ export const isDate = (operand: string): boolean => datePattern.test(operand)
 function compileMatch(operand: string, field: RecordField, settings: QuerySettings): Passes {
   const equals = compileEquals(operand, settings)
   const date = datePattern.exec(operand)
-  const fromMs = date === null ? undefined : toMs(parseTime(operand, settings))
-  if (date === null || fromMs === undefined) return equals
+  if (date === null) return equals
+  const fromMs = toMs(parseTime(operand, settings))
+  if (fromMs === undefined) return equals
   const untilMs = findEndOfPeriod(date, fromMs, settings)
   const readTime = createTimeReader(field, settings)
   return value => {
@@ -148,21 +173,7 @@ function findEndOfPeriod({ input: operand, groups }: RegExpExecArray, fromMs: nu
   return toMs(parseEndTime(operand, settings)) ?? fromMs
 }
 
-const toMs = (time: ParsedTime): number | undefined => ('problem' in time ? undefined : time.timestampMs)
-
-/** Returns a function that reads a value of the field as a time. Its result is undefined for a value that is no time. */
-export function createTimeReader(field: RecordField, { timeZone }: QuerySettings): (value: Value) => number | undefined {
-  // The record's own timestamp is already in milliseconds.
-  if (field.root === 'timestamp') return Number
-  // Without the current time, a value such as `yesterday` is not read as a time.
-  const options = { timeZone, nowMs: null }
-  return value => {
-    const text = toText(value)
-    return text.length > timeCharsMax ? undefined : toMs(parseTime(text, options))
-  }
-}
-
-const timeCharsMax = 80
+// Patterns
 
 /** Matches a pattern with wildcards by finding its pieces from left to right. Unlike a regular expression, that never backtracks. */
 function compileWildcards(pieces: readonly string[], { caseSensitive }: QuerySettings): Passes {
@@ -208,78 +219,18 @@ function compileLike(pieces: readonly (readonly (string | null)[])[], { caseSens
   }
 }
 
-const timeOfDayPattern = /^\d\d:\d\d/
-/** Matches the start of an ISO 8601 date, such as `2026-01`. Comparing it with a full date as text gives the correct order. */
-const isoPrefix = /^\d{4}-\d\d(?:-\d\d(?:[T ][\d:]*)?)?$/
-/** Such as `2026-01-31` and `31.01.2026`. */
-const numericDate = /^\d{4}[-/]\d\d[-/]\d\d|^\d\d?[./]\d\d?[./]\d{4}/
-/** Such as `Sat, 31 Jan 2026` and `Jan 31, 2026`. */
-const namedDate = /^(?:[a-z]{3},? )?(?:\d\d?[ /][a-z]{3}[ /]|[a-z]{3} \d\d?,? )\d\d/i
-
-/** Much faster than parsing the text as a date. */
-export const looksLikeDate = (text: string): boolean => numericDate.test(text) || namedDate.test(text)
-
-/** Returns the time that a bound stands for, or undefined if it is no time. After `<=`, a date includes its whole day. */
-export function parseBound(operator: ComparisonOperator, operand: string, settings: QuerySettings): number | undefined {
-  const startMs = toMs(parseTime(operand, settings))
-  const endMs = operator === '<=' ? toMs(parseEndTime(operand, settings)) : startMs
-  const coversPeriod = endMs !== undefined && endMs !== startMs
-  // The end of the period is exclusive, so the bound is its last millisecond.
-  return coversPeriod ? endMs - 1 : startMs
-}
+// Ordering: `<`, `<=`, `>` and `>=`
 
 /** Negative if the value is before the operand, and undefined if the two are not comparable. */
 type CompareWithOperand = (value: Value) => number | undefined
 
-/** Returns undefined if the operand is no time. */
-function compileTimeOrder(
-  operandMs: number | undefined,
-  field: RecordField,
-  settings: QuerySettings,
-): CompareWithOperand | undefined {
-  if (operandMs === undefined) return undefined
-  const readTime = createTimeReader(field, settings)
-  return value => {
-    const timeMs = readTime(value)
-    return timeMs === undefined ? undefined : timeMs - operandMs
-  }
-}
-
-/** Decides which texts may be ordered alphabetically against the operand. `isTextOperand` means that it is no number and no time. */
-function compileComparableTextTest(operand: string, isTextOperand: boolean): (text: string) => boolean {
-  if (isTextOperand) {
-    // A date is comparable with an operand such as `2026-01`, but not with one such as `Smith`.
-    return isoPrefix.test(operand) ? () => true : text => !looksLikeDate(text)
-  }
-  // Numbers and times are not ordered alphabetically, except for times of day such as 14:03, where that order is correct.
-  return timeOfDayPattern.test(operand) ? text => timeOfDayPattern.test(text) : () => false
-}
-
-function compileTextOrder(
-  operator: ComparisonOperator,
-  operand: string,
-  isComparable: (text: string) => boolean,
-  { caseSensitive }: QuerySettings,
-): CompareWithOperand {
-  const normalize = createNormalizer(operand, caseSensitive)
-  const normalizedOperand = normalize(operand)
-  // At the end of a range, 2026-01 includes that month.
-  const includesPeriod = operator === '<=' && isoPrefix.test(operand)
-  return value => {
-    if (!isString(value)) return undefined
-    const text = normalize(toText(value))
-    if (!isComparable(text)) return undefined
-    if (text === normalizedOperand || (includesPeriod && text.startsWith(normalizedOperand))) return 0
-    return text < normalizedOperand ? -1 : 1
-  }
-}
-
 /** Numbers are ordered against numbers, times against times, and text against text. A value of another kind never passes. */
 function compileOrder(operator: ComparisonOperator, operand: string, field: RecordField, settings: QuerySettings): Passes {
   const operandMs = parseBound(operator, operand, settings)
+  // A record's timestamp is a number too, but it is always compared as a time if the operand can be read as one.
   const comparesTimestamps = field.root === 'timestamp' && operandMs !== undefined
   const compareNumber = comparesTimestamps ? undefined : compileNumberOrder(operand)
-  const compareTime = compileTimeOrder(operandMs, field, settings)
+  const compareTime = operandMs === undefined ? undefined : compileTimeOrder(operandMs, field, settings)
   const isTextOperand = compareNumber === undefined && compareTime === undefined
   const compareText = compileTextOrder(operator, operand, compileComparableTextTest(operand, isTextOperand), settings)
   const passesIfLess = operator.startsWith('<')
@@ -291,5 +242,63 @@ function compileOrder(operator: ComparisonOperator, operand: string, field: Reco
     if (order === undefined) return false
     if (order === 0) return passesIfEqual
     return order < 0 ? passesIfLess : !passesIfLess
+  }
+}
+
+/** Returns the time that the operand stands for, or undefined if it is no time. After `<=`, a date includes its whole day. */
+export function parseBound(operator: ComparisonOperator, operand: string, settings: QuerySettings): number | undefined {
+  const startMs = toMs(parseTime(operand, settings))
+  const endMs = operator === '<=' ? toMs(parseEndTime(operand, settings)) : startMs
+  const coversPeriod = endMs !== undefined && endMs !== startMs
+  // The end of the period is exclusive, so the bound is its last millisecond.
+  return coversPeriod ? endMs - 1 : startMs
+}
+
+function compileTimeOrder(operandMs: number, field: RecordField, settings: QuerySettings): CompareWithOperand {
+  const readTime = createTimeReader(field, settings)
+  return value => {
+    const timeMs = readTime(value)
+    return timeMs === undefined ? undefined : timeMs - operandMs
+  }
+}
+
+const timeOfDayPattern = /^\d\d:\d\d/
+/** Matches the start of an ISO 8601 date, such as `2026-01`. Comparing it with a full date as text gives the correct order. */
+const isoPrefix = /^\d{4}-\d\d(?:-\d\d(?:[T ][\d:]*)?)?$/
+/** Such as `2026-01-31` and `31.01.2026`. */
+const numericDate = /^\d{4}[-/]\d\d[-/]\d\d|^\d\d?[./]\d\d?[./]\d{4}/
+/** Such as `Sat, 31 Jan 2026` and `Jan 31, 2026`. */
+const namedDate = /^(?:[a-z]{3},? )?(?:\d\d?[ /][a-z]{3}[ /]|[a-z]{3} \d\d?,? )\d\d/i
+
+/** Much faster than parsing the text as a date. */
+export const looksLikeDate = (text: string): boolean => numericDate.test(text) || namedDate.test(text)
+
+/** Decides which texts may be ordered alphabetically against the operand. `isTextOperand` means that it is no number and no time. */
+function compileComparableTextTest(operand: string, isTextOperand: boolean): (text: string) => boolean {
+  // An operand such as `2026-01` is comparable with every text, including dates.
+  if (isTextOperand && isoPrefix.test(operand)) return () => true
+  // An operand such as `Smith` is comparable with every text except dates.
+  if (isTextOperand) return text => !looksLikeDate(text)
+  // For times of day such as `14:03`, the alphabetical order is correct. For other times and for numbers, it is not.
+  if (timeOfDayPattern.test(operand)) return text => timeOfDayPattern.test(text)
+  return () => false
+}
+
+function compileTextOrder(
+  operator: ComparisonOperator,
+  operand: string,
+  isComparable: (text: string) => boolean,
+  { caseSensitive }: QuerySettings,
+): CompareWithOperand {
+  const normalize = createNormalizer(operand, caseSensitive)
+  const normalizedOperand = normalize(operand)
+  // `<=2026-01` includes that whole month, so a text that starts with the operand counts as equal to it.
+  const includesPeriod = operator === '<=' && isoPrefix.test(operand)
+  return value => {
+    if (!isString(value)) return undefined
+    const text = normalize(toText(value))
+    if (!isComparable(text)) return undefined
+    if (text === normalizedOperand || (includesPeriod && text.startsWith(normalizedOperand))) return 0
+    return text < normalizedOperand ? -1 : 1
   }
 }

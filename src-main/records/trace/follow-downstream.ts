@@ -3,10 +3,10 @@
 // the hop to `invoices` is found, and that record is followed next. If not, and billing has committed past the order, it may be missing.
 // The "link" is the field by which a record is recognized in other topics: its key, a trace ID, or a field that the user names.
 // A "row" is a record as the UI lists it. The "map" says which topics each application consumes and produces to.
-import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { plural } from '../../shared/text/numbers.ts'
 import type { Downstream, DownstreamHop } from '../../contract/views/downstream.ts'
+import { type ConsumingApplication, listConsumingApplications } from './consuming-applications.ts'
 import { readAround } from './downstream-search.ts'
 import {
   checkCommit,
@@ -23,15 +23,11 @@ import {
   toUnknown,
   type UnfinishedWork,
 } from './judge-downstream-topic.ts'
-import { createFieldLink, traceLink } from './record-link.ts'
+import { createFieldLink, type RecordLink, traceLink } from './record-link.ts'
 
 type DownstreamRequest = ParsedOf<'trace.downstream'>
 
-/**
- * The internal topics of Kafka Streams start with its group id, and end with one of these suffixes. The two `subscription` topics belong
- * to foreign-key joins, and count as repartition topics here.
- */
-const internalTopicSuffix = /-(?<kind>changelog|repartition|subscription-registration-topic|subscription-response-topic)$/i
+/** The longest chain of topics that is followed, and the number of topics that are searched in total. */
 const depthMax = 5
 const searchesMax = 20
 /** A Kafka Streams application with many repartition topics must not use up all searches before its output topics are reached. */
@@ -49,50 +45,69 @@ export async function followDownstream(request: DownstreamRequest, sources: Down
   // Unless the user has named a link, a trace ID is preferred to the key.
   const link = request.link === undefined && traceLink.read(row) !== undefined ? traceLink : requestedLink
   const value = link.read(row)
+  if (value === undefined) return describeUnusableLink(link)
   // A row's text may be truncated, and a search for a truncated value would find nothing. To rule that out, the record is read again with
   // the search as a filter. The value is followed only if that finds the record itself.
-  const [refoundRow] =
-    value === undefined ? [] : await readAround(scanner, request, { neighbours: 0, query: link.toQuery(value) })
-  if (value === undefined || refoundRow?.offset !== offset)
-    return { link: null, tone: 'muted', summary: `The record has no ${nameLink(link)} that can be followed.`, hops: [] }
+  const [refoundRow] = await readAround(scanner, request, { neighbours: 0, query: link.toQuery(value) })
+  if (refoundRow?.offset !== offset) return describeUnusableLink(link)
   const hops = await listHops({ ...scanner, link, value, origin: { topic, row, path: [topic] } })
   return { link: { field: link.field, value }, ...summarize(hops, sources), hops }
 }
 
-async function listHops(context: DownstreamContext): Promise<DownstreamHop[]> {
-  const walk: Walk = { followedRecords: [context.origin], hops: [], repartitionHops: new Set(), searches: 0 }
-  // This is a breadth-first search: `searchOutput` appends each record that it finds to `followedRecords`, so this loop visits it later.
-  for (const followed of walk.followedRecords)
-    for (const { consumer, outputs, repartitions } of listConsumers(context.map, followed.topic)) {
-      const unfinishedWork = await searchRepartitionTopics(context, walk, { followed, consumer }, repartitions)
-      const route = { from: followed.topic, consumer }
-      if (outputs.length === 0)
-        walk.hops.push({ ...route, topic: null, ...toUnknown(`It is not known where ${consumer} produces to.`) })
-      for (const topic of outputs) {
-        const judgement = await searchOutput(context, walk, { followed, consumer }, topic, unfinishedWork)
-        walk.hops.push({ ...route, topic, ...judgement })
-      }
-    }
-  const outputHops = walk.hops.filter(hop => !walk.repartitionHops.has(hop))
-  return walk.hops.map(hop => allowForRouting(hop, outputHops))
-}
+const describeUnusableLink = (link: RecordLink): Downstream => ({
+  link: null,
+  tone: 'muted',
+  summary: `The record has no ${nameLink(link)} that can be followed.`,
+  hops: [],
+})
 
 /** The progress of following one record. */
 interface Walk {
-  /** The origin, and each record found downstream. A record's `path` lists the topics from the origin's to its own. */
+  /** The user's record (the origin), and each record found downstream. A record's `path` lists the topics from the origin's to its own. */
   readonly followedRecords: UpstreamRecord[]
-  /** Each hop leads from a topic, through a consumer, to an output topic. */
+  /** Each hop leads from a topic, through a consumer, to another topic. */
   readonly hops: DownstreamHop[]
-  /** Those of the hops that lead to repartition topics. */
+  /** Those of the hops that lead to repartition topics of Kafka Streams, and not to output topics. */
   readonly repartitionHops: Set<DownstreamHop>
   /** How many topics have been searched. */
   searches: number
 }
 
 /** A followed record, and one of the applications that consume it. */
-interface Consumption {
+interface Consumption extends ConsumingApplication {
   readonly followed: UpstreamRecord
-  readonly consumer: string
+}
+
+async function listHops(context: DownstreamContext): Promise<DownstreamHop[]> {
+  const walk: Walk = { followedRecords: [context.origin], hops: [], repartitionHops: new Set(), searches: 0 }
+  // This is a breadth-first search: each record that is found is appended to `followedRecords`, so this loop visits it later.
+  for (const followed of walk.followedRecords)
+    for (const application of listConsumingApplications(context.map, followed.topic))
+      await addHops(context, walk, { ...application, followed })
+  const outputHops = walk.hops.filter(hop => !walk.repartitionHops.has(hop))
+  return walk.hops.map(hop => allowForRouting(hop, outputHops))
+}
+
+/** Adds the hops through one application. */
+async function addHops(context: DownstreamContext, walk: Walk, consumption: Consumption): Promise<void> {
+  const { followed, consumer, outputs } = consumption
+  const unfinishedWork = await searchRepartitionTopics(context, walk, consumption)
+  const route = { from: followed.topic, consumer }
+  if (outputs.length === 0)
+    walk.hops.push({ ...route, topic: null, ...toUnknown(`It is not known where ${consumer} produces to.`) })
+  for (const topic of outputs) {
+    const judgement = await searchOutput(context, walk, consumption, topic, unfinishedWork)
+    walk.hops.push({ ...route, topic, ...judgement })
+    if (judgement.outcome === 'found') followLater(walk, followed, topic, judgement)
+  }
+}
+
+/** Queues the record that was found in `topic`, unless a record of that topic is already being followed. */
+function followLater({ followedRecords }: Walk, previous: UpstreamRecord, topic: string, { rows }: Judgement): void {
+  // Any rows before the last one are from aborted transactions.
+  const row = rows.at(-1)
+  const isNewTopic = !followedRecords.some(it => it.topic === topic)
+  if (row !== undefined && isNewTopic) followedRecords.push({ topic, row, path: [...previous.path, topic] })
 }
 
 const isBeyondLimit = (walk: Walk, followed: UpstreamRecord): boolean =>
@@ -105,8 +120,7 @@ const isBeyondLimit = (walk: Walk, followed: UpstreamRecord): boolean =>
 async function searchRepartitionTopics(
   context: DownstreamContext,
   walk: Walk,
-  { followed, consumer }: Consumption,
-  repartitions: readonly string[],
+  { followed, consumer, repartitions }: Consumption,
 ): Promise<UnfinishedWork | undefined> {
   // The committed offset must be checked first. If the consumer has already committed past the record, it has also produced its output,
   // so a search that starts afterwards cannot miss it.
@@ -124,7 +138,7 @@ async function searchRepartitionTopics(
   return unfinishedWork
 }
 
-/** Searches one output topic, and judges whether the record is found, missing or unknown there. A match is followed further. */
+/** Searches one output topic, and judges whether the record is found, pending, missing or unknown there. */
 async function searchOutput(
   context: DownstreamContext,
   walk: Walk,
@@ -137,23 +151,19 @@ async function searchOutput(
     return toUnknown(`${topic} was not searched: the limit is ${depthMax} hops and ${searchesMax} topics.`)
   walk.searches += 1
   const result = await searchTopic(context, followed, topic)
-  const judgement = result.match ?? (await judgeAbsence(context, followed, consumer, result, unfinishedWork))
-  const lastMatch = judgement.rows.at(-1)
-  const isNewTopic = !walk.followedRecords.some(it => it.topic === topic)
-  if (judgement.outcome === 'found' && lastMatch !== undefined && isNewTopic)
-    walk.followedRecords.push({ topic, row: lastMatch, path: [...followed.path, topic] })
-  return judgement
+  return result.match ?? (await judgeAbsence(context, followed, consumer, result, unfinishedWork))
 }
 
 /**
- * Turns a missing hop into an unknown one if the same consumer produced the record to another topic, because it may route each record to
- * only one output. A missing hop has `rows` only if the record was found in an aborted transaction. Such a hop stays missing, because the
- * consumer did choose that topic.
+ * An application may route each record to only one of its outputs. So a missing hop becomes an unknown one if the same application has
+ * produced the record to another topic.
  */
-function allowForRouting(hop: DownstreamHop, hops: readonly DownstreamHop[]): DownstreamHop {
+function allowForRouting(hop: DownstreamHop, outputHops: readonly DownstreamHop[]): DownstreamHop {
+  if (hop.outcome !== 'missing') return hop
+  // A missing hop has rows only if the record was found in an aborted transaction. The application did choose this topic, then.
   const hasAbortedMatch = hop.rows.length > 0
-  if (hop.outcome !== 'missing' || hasAbortedMatch) return hop
-  const siblings = hops.filter(({ from, consumer }) => from === hop.from && consumer === hop.consumer)
+  if (hasAbortedMatch) return hop
+  const siblings = outputHops.filter(({ from, consumer }) => from === hop.from && consumer === hop.consumer)
   const hopWithRecord = siblings.find(({ rows }) => rows.some(row => row.transaction !== 'aborted'))
   if (hopWithRecord === undefined) return hop
   return {
@@ -162,37 +172,13 @@ function allowForRouting(hop: DownstreamHop, hops: readonly DownstreamHop[]): Do
   }
 }
 
-/**
- * Lists the applications that consume a topic, each with its output topics. For Kafka Streams, internal topics don't count as
- * outputs: records only pass through its repartition topics, and its changelogs are ignored. A `use` says that one application consumes
- * or produces to one topic.
- */
-function listConsumers({ applications, uses }: DownstreamSources['map'], source: string) {
-  const byApplication = groupedBy(uses, use => use.application)
-  return applications.flatMap(({ id, name: consumer }) => {
-    const applicationUses = byApplication.get(id) ?? []
-    if (!applicationUses.some(use => use.does === 'reads' && use.topic === source)) return []
-    const producedTopics = applicationUses.filter(use => use.does === 'writes').map(use => use.topic)
-    const findInternalKind = (topic: string) =>
-      topic.startsWith(`${consumer}-`) ? internalTopicSuffix.exec(topic)?.groups?.kind : undefined
-    // Consumed topics count too, because the application may have produced to them before the brokers began to observe it.
-    const internalTopics = [...new Set(applicationUses.map(use => use.topic))].filter(
-      topic => topic !== source && findInternalKind(topic) !== undefined,
-    )
-    return {
-      consumer,
-      outputs: producedTopics.filter(topic => findInternalKind(topic) === undefined),
-      repartitions: internalTopics.filter(topic => findInternalKind(topic) !== 'changelog'),
-    }
-  })
-}
-
 function summarize(hops: readonly DownstreamHop[], { map }: DownstreamSources): Pick<Downstream, 'summary' | 'tone'> {
   const missingHop = hops.find(hop => hop.outcome === 'missing')
   if (missingHop !== undefined) return { tone: 'warn', summary: `${missingHop.topic} is the first topic that lacks it.` }
   const areProducersObserved = map.watchedSinceMs !== null
   if (!areProducersObserved)
     return { tone: 'muted', summary: 'On this cluster, it is not known which topics its consumers produce to.' }
+  // A hop has no topic if the application's outputs are unknown.
   const searchedHops = hops.filter(hop => hop.topic !== null)
   if (searchedHops.length === 0) return { tone: 'muted', summary: 'None of its consumers is known to produce to a topic.' }
   const countTopics = (selectedHops: readonly DownstreamHop[]) => new Set(selectedHops.map(hop => hop.topic)).size

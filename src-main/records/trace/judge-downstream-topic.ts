@@ -2,7 +2,7 @@
 // the same trace ID, key or field. The outcome is `found`, `pending` while the application is still working on the record, `missing` if
 // every harmless explanation has been ruled out, and otherwise `unknown`.
 // The shared trace ID, key or field is the *link*. The user's record (`origin`) is followed from topic to topic, and each step is a *hop*:
-// a record that is found becomes the `followed` record of the next hop.
+// a record that is found becomes the `followed` record of the next hop. A *row* is a record as a search returns it.
 import { formatDuration } from '../../shared/text/numbers.ts'
 import type { ApplicationMap, RecordClients } from '../../contract/views/applications.ts'
 import type { DownstreamHop } from '../../contract/views/downstream.ts'
@@ -10,7 +10,8 @@ import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { RecordRow } from '../../contract/views/records.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import type { RecordLink } from './record-link.ts'
-import { clockSkewMs, readAround, type Scanner, search, type SearchResult, searchSince } from './downstream-search.ts'
+import { clockSkewMs, type Scanner, type SearchResult, searchSince } from './downstream-search.ts'
+import { findOtherSource, hasNeighboursInTopic } from './link-checks.ts'
 
 export interface DownstreamSources {
   /** Which applications produce to and consume from which topics. */
@@ -49,71 +50,32 @@ export interface UnfinishedWork {
   readonly reason: string
 }
 
-const neighboursPerSide = 8
-const abortedShownMax = 2
-/** An output may stem from a much older record if its consumer lags. So this many offsets before the origin are checked for the link. */
-const earlierOffsetsMax = 100_000
-
 export const toRecordPosition = ({ topic, row }: Pick<UpstreamRecord, 'topic' | 'row'>): PartitionPosition => ({
   topic,
   partition: row.partition,
   offset: row.offset,
 })
 
-/** Returns undefined if the consumer has committed past the position. `locationSuffix` continues the reason, as in ` in orders`. */
-export function checkCommit(
-  { listCommits }: DownstreamContext,
-  consumer: string,
-  position: PartitionPosition,
-  locationSuffix = '',
-): UnfinishedWork | undefined {
-  const { committedBy, notCommittedBy } = listCommits(position)
-  if (notCommittedBy.includes(consumer))
-    return { isCertain: true, reason: `${consumer} has not committed the record${locationSuffix} yet` }
-  return committedBy.includes(consumer)
-    ? undefined
-    : { isCertain: false, reason: `it is not known whether ${consumer} has reached the record${locationSuffix}` }
-}
-
-export const mayBeWaitingIn = (topic: string): UnfinishedWork => ({
-  isCertain: false,
-  reason: `it may still be waiting in ${topic}`,
-})
-
-/**
- * Checks whether the record is still waiting in a repartition topic of Kafka Streams. Not finding it there does not mean that it is
- * missing: it may have another key there, or may have been consumed and purged. In that case, the application is only known to have
- * finished the record if it has committed the whole searched range.
- */
-export async function searchRepartition(context: DownstreamContext, followed: UpstreamRecord, consumer: string, topic: string) {
-  const { match, incompleteReason, ranges } = await searchTopic(context, followed, topic)
-  const mayBeAnotherRecord = match?.outcome === 'unknown'
-  if (mayBeAnotherRecord) return { match, unfinishedWork: mayBeWaitingIn(topic) }
-  // Any rows before the last one are from aborted transactions.
-  const foundRow = match?.rows.at(-1)
-  if (foundRow !== undefined)
-    return { match, unfinishedWork: checkCommit(context, consumer, toRecordPosition({ topic, row: foundRow }), ` in ${topic}`) }
-  const isConsumed = ({ partition, fromOffset, toOffset }: OffsetRange) => {
-    const isEmpty = toOffset <= fromOffset
-    return isEmpty || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
-  }
-  const isDrained = incompleteReason === undefined && ranges.every(isConsumed)
-  return { match, unfinishedWork: isDrained ? undefined : mayBeWaitingIn(topic) }
-}
-
 export const toUnknown = (text: string, rows: readonly RecordRow[] = []): Judgement => ({ outcome: 'unknown', text, rows })
 
+export const nameLink = ({ field }: RecordLink): string => field ?? 'trace ID'
+
+const abortedShownMax = 2
 /** Kafka's timestamp for a record that has none. A search from this time covers the whole topic. */
 const noTimestamp = -1
 
 interface TopicSearch extends SearchResult {
   readonly topic: string
-  /** A record with an earlier timestamp cannot be the output. */
+  /** The followed record's timestamp, or `noTimestamp`. A record with an earlier timestamp does not count as the output. */
   readonly sinceMs: number
+  /** The first records with the link that are in aborted transactions. A judgement lists them before its other evidence. */
   readonly abortedRows: readonly RecordRow[]
   /** Undefined unless the topic has a record with the link that is, or may become, the output. */
   readonly match: Judgement | undefined
 }
+
+/** A row's `transaction` is 'open', 'aborted', or null for a record that is committed or not transactional. */
+const isCommitted = (row: RecordRow): boolean => row.transaction === null
 
 /** Searches a topic for the output that a followed record has caused. */
 export async function searchTopic(context: DownstreamContext, followed: UpstreamRecord, topic: string): Promise<TopicSearch> {
@@ -121,8 +83,7 @@ export async function searchTopic(context: DownstreamContext, followed: Upstream
   // A timestamp in the future says nothing about when the output was produced.
   const isInFuture = followed.row.timestampMs > context.map.asOfMs + clockSkewMs
   const sinceMs = isInFuture ? noTimestamp : followed.row.timestampMs
-  // `transaction` is null unless the record's transaction is open or aborted.
-  const isOutput = (row: RecordRow) => row.timestampMs >= sinceMs && row.transaction === null
+  const isOutput = (row: RecordRow) => row.timestampMs >= sinceMs && isCommitted(row)
   const result = await searchSince(context, topic, link.toQuery(value), sinceMs, isOutput)
   const laterRows = result.rows.filter(row => row.timestampMs >= sinceMs)
   const abortedRows = laterRows.filter(row => row.transaction === 'aborted').slice(0, abortedShownMax)
@@ -135,8 +96,6 @@ export async function searchTopic(context: DownstreamContext, followed: Upstream
   const text = `${topic} has the same ${nameLink(link)} only in an open transaction, which read_committed consumers cannot see yet.`
   return { ...withoutMatch, match: { outcome: 'pending', text, rows: [...abortedRows, openRow] } }
 }
-
-export const nameLink = ({ field }: RecordLink): string => field ?? 'trace ID'
 
 /** Judges a record that has the link. The outcome is `found` unless another record may have caused it. */
 async function judgeOutput(
@@ -151,9 +110,10 @@ async function judgeOutput(
   const delay = hasDelay ? `, ${formatDuration(outputRow.timestampMs - sinceMs)} later` : ''
   const text = `${topic} has the same ${nameLink(context.link)}${delay}`
   const rows = [...abortedRows, outputRow]
-  // Only the first hop needs this check: a later hop is reached only if no other record in the original topic has the same value.
+  // Another record in the origin's topic may have the same link value. Later hops are only reached after the first has ruled that out.
   const isFirstHop = followed.path.length === 1
-  const otherSourceReason = isFirstHop ? await findOtherSource(context, sinceMs, outputRow) : undefined
+  const origin = toRecordPosition(context.origin)
+  const otherSourceReason = isFirstHop ? await findOtherSource(context, origin, sinceMs, outputRow) : undefined
   if (otherSourceReason !== undefined) return toUnknown(`${text}, but ${otherSourceReason}.`, rows)
   return { outcome: 'found', text: `${text}.`, rows }
 }
@@ -185,45 +145,70 @@ export async function judgeAbsence(
   if (await context.mayHaveRemoved(topic, result.ranges)) return toUncertainAbsence('retention or compaction may have removed it')
   if (abortedRows.length > 0)
     return { outcome: 'missing', text: `${topic} has it only in an aborted transaction.`, rows: abortedRows }
+  // If the records next to the followed one have no output either, the application probably changes the key or drops the field.
   if (!(await hasNeighboursInTopic(context, toRecordPosition(followed), topic)))
     return toUncertainAbsence(`neither are its neighbours, so ${topic} may not keep the ${linkName}`)
   return { outcome: 'missing', text: `${topic} lacks it, although ${consumer} has committed past it.`, rows: abortedRows }
 }
 
-/** Looks for another record in the origin's topic with the same link value. If there is one, returns a sentence about that doubt. */
-async function findOtherSource(context: DownstreamContext, sinceMs: number, output: RecordRow): Promise<string | undefined> {
-  const { topic } = context.origin
-  const { partition, offset } = context.origin.row
-  const isOtherRecord = (row: RecordRow) =>
-    (row.partition !== partition || row.offset !== offset) && row.transaction !== 'aborted'
-  const ranges = [{ partition, fromOffset: Math.max(0, offset - earlierOffsetsMax), toOffset: offset + 1 }]
-  const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMs) } as const
-  // Search the earlier records of the same partition, and then all partitions for the time between the record and its output.
-  const selections = [
-    { topic, ranges, partitions: [partition] },
-    { topic, start, untilMs: output.timestampMs + clockSkewMs },
-  ]
-  for (const selection of selections) {
-    const { rows } = await search(context, context.link.toQuery(context.value), selection, isOtherRecord)
-    const otherRow = rows.find(isOtherRecord)
-    if (otherRow !== undefined)
-      return `it may stem from ${topic}-${otherRow.partition} @ ${otherRow.offset}, which has that value too. Follow a unique field instead`
-  }
-  return undefined
+/**
+ * Returns why the consumer may still be working on the record at `position`, or undefined if it has committed past the record.
+ * `locationSuffix` is inserted into the reason, as in "billing has not committed the record in orders yet".
+ */
+export function checkCommit(
+  { listCommits }: DownstreamContext,
+  consumer: string,
+  position: PartitionPosition,
+  locationSuffix = '',
+): UnfinishedWork | undefined {
+  const { committedBy, notCommittedBy } = listCommits(position)
+  if (notCommittedBy.includes(consumer))
+    return { isCertain: true, reason: `${consumer} has not committed the record${locationSuffix} yet` }
+  return committedBy.includes(consumer)
+    ? undefined
+    : { isCertain: false, reason: `it is not known whether ${consumer} has reached the record${locationSuffix}` }
 }
 
-/**
- * Whether any of the records next to `source` has an output in the topic. If none has, the application probably changes the key or drops
- * the field for all records, so not finding this one proves nothing.
- */
-async function hasNeighboursInTopic(context: DownstreamContext, source: PartitionPosition, topic: string): Promise<boolean> {
-  const { link } = context
-  const neighbours = await readAround(context, source, { neighbours: neighboursPerSide })
-  const values = new Set(neighbours.flatMap(row => link.read(row) ?? []))
-  values.delete(context.value)
-  if (values.size === 0) return false
-  const query = [...values].map(value => link.toQuery(value)).join(' OR ')
-  const sinceMs = Math.min(...neighbours.map(row => row.timestampMs))
-  const stopAtFirstMatch = () => true
-  return (await searchSince(context, topic, query, sinceMs, stopAtFirstMatch)).rows.length > 0
+export const mayBeWaitingIn = (topic: string): UnfinishedWork => ({
+  isCertain: false,
+  reason: `it may still be waiting in ${topic}`,
+})
+
+interface RepartitionSearch {
+  /** Undefined if the record was not found. */
+  readonly match: Judgement | undefined
+  /** Undefined if the record is known not to be waiting in the topic any more. */
+  readonly unfinishedWork: UnfinishedWork | undefined
+}
+
+/** Checks whether the record is still waiting in a repartition topic, which a Kafka Streams application both produces to and consumes. */
+export async function searchRepartition(
+  context: DownstreamContext,
+  followed: UpstreamRecord,
+  consumer: string,
+  topic: string,
+): Promise<RepartitionSearch> {
+  const result = await searchTopic(context, followed, topic)
+  const { match } = result
+  const mayBeAnotherRecord = match?.outcome === 'unknown'
+  if (mayBeAnotherRecord) return { match, unfinishedWork: mayBeWaitingIn(topic) }
+  // Any rows before the last one are from aborted transactions.
+  const foundRow = match?.rows.at(-1)
+  if (foundRow !== undefined)
+    return { match, unfinishedWork: checkCommit(context, consumer, toRecordPosition({ topic, row: foundRow }), ` in ${topic}`) }
+  // The record was not found, but it may be there under another key. So it may be waiting unless everything there has been consumed.
+  return { match, unfinishedWork: isFullyConsumed(context, consumer, result) ? undefined : mayBeWaitingIn(topic) }
+}
+
+/** Whether the search was complete, and the consumer has committed past all offsets that it covered. */
+function isFullyConsumed(
+  context: DownstreamContext,
+  consumer: string,
+  { topic, ranges, incompleteReason }: TopicSearch,
+): boolean {
+  if (incompleteReason !== undefined) return false
+  return ranges.every(({ partition, fromOffset, toOffset }) => {
+    const isEmpty = toOffset <= fromOffset
+    return isEmpty || checkCommit(context, consumer, { topic, partition, offset: toOffset - 1 }) === undefined
+  })
 }

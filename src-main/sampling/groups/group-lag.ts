@@ -9,13 +9,12 @@ import { LiveHistory } from '../live-history.ts'
 import { closeSamplesMs } from '../offset-history.ts'
 import { type OffsetJump, type OffsetReset, type PartitionOffset, ResetDetector } from './offset-resets.ts'
 import { computePartitionLag, findUncommitted, type PartitionLogs } from './compute-lag.ts'
+import { GroupRateMeter } from './group-rates.ts'
 import { type PartitionLag, PartitionLags, summarizePastEnd, sumGroupLag } from './partition-lag.ts'
 import { areSamePartitions } from './partition-rows.ts'
 import type { Committed } from '../polling/probe.ts'
-import { certainGapMs, RateWindow } from '../rate-window.ts'
+import { certainGapMs } from '../rate-window.ts'
 
-/** Rates are averages over this period. */
-const rateWindowMs = 10_000
 /** A shorter interval between two samples never counts as a gap in the sampling. */
 const gapMinMs = 10_000
 
@@ -23,9 +22,9 @@ const gapMinMs = 10_000
 export interface GroupTotals {
   /** When the group was last sampled; null before the first time. */
   readonly asOfMs: number | null
-  /** The time since the sample before; Infinity if there was none. */
+  /** The time between the last two samples; Infinity until there are two. */
   readonly stepMs: number
-  /** True if the group spent that time waiting for its turn, as in a large cluster. A long interval is then expected. */
+  /** True if the group spent `stepMs` waiting for its turn, as in a large cluster. A long interval is then expected. */
   readonly wasQueued: boolean
   /** The non-empty partitions of its topics that have no committed offset. Their lag is unknown. */
   readonly uncommitted: readonly TopicPartition[]
@@ -95,23 +94,13 @@ const noLag: GroupLag = {
 /** `PartitionLogs` looks up each partition's end offset, and its earlier end offsets. This one knows none of them. */
 const unknownLogs: PartitionLogs = { end: () => undefined, history: () => undefined }
 
-/**
- * A group's `RateWindow` measures how fast these counters grow: the sum of the committed offsets, the sum of the end offsets, and then,
- * from the index `firstTopic` on, the sum of the committed offsets in each topic.
- */
-const counter = { committed: 0, appended: 1, firstTopic: 2 } as const
-
 /** Tracks the lag of one group: the current values, the rates, and the recent samples. */
 export class GroupLagTracker {
   readonly #group: string
   readonly #history: LiveHistory
   readonly #resets = new ResetDetector()
+  readonly #rates = new GroupRateMeter()
   #current = noLag
-  #rates = new RateWindow(rateWindowMs)
-  /** The number of partitions whose end offset was known in the last sample. */
-  #knownEndCount = 0
-  /** The net distance by which resets have moved the offsets. It is excluded from the consume rate. */
-  #resetDistance = 0
   /** When the committed offsets were last read. */
   #offsetsReadAtMs = 0
 
@@ -158,30 +147,33 @@ export class GroupLagTracker {
     this.#resets.expect(targets)
   }
 
-  /** Adds a sample, and returns its history entry. If the partitions have changed, returns undefined: all earlier entries change too. */
+  /**
+   * Adds a sample, and returns its history entry. Returns undefined if the group's partitions have changed. The lags in all earlier
+   * entries have then been rearranged, so the caller must read the whole `history` again.
+   */
   add(atMs: number, committed: readonly Committed[], logs: PartitionLogs, options: LagSampleOptions = {}): LagSample | undefined {
     const { lags, previousLags } = this.#computePartitionLags(atMs, committed, logs)
     const havePartitionsChanged = !areSamePartitions(this.#current.lags.partitions, lags)
-    const { partitions, topics } = havePartitionsChanged
-      ? this.#switchPartitions(internPartitions(lags, logs))
-      : { partitions: this.#current.lags.partitions, topics: this.#current.topics }
+    // While the partitions are unchanged, both arrays are reused, so that callers can compare them by identity.
+    const partitions = havePartitionsChanged ? internPartitions(lags, logs) : this.#current.lags.partitions
+    const topics = havePartitionsChanged ? [...new Set(partitions.map(it => it.topic))] : this.#current.topics
+    if (havePartitionsChanged) this.#history.reorder(this.#current.lags.partitions, partitions)
 
     const reset = this.#resets.compareSamples(previousLags, lags, { fromMs: this.#offsetsReadAtMs, toMs: atMs })
     this.#offsetsReadAtMs = atMs
 
-    this.#restartRatesIfNeeded(lags, havePartitionsChanged)
-    if (reset !== null) this.#excludeFromRates(reset)
-    this.#addToRates(atMs, lags, options)
+    this.#rates.add(atMs, lags, { havePartitionsChanged, reset, wasQueued: options.wasQueued === true })
 
     const uncommitted = internPartitions(findUncommitted(lags, logs), logs)
-    const hasHiddenTopics = options.hiddenTopics?.some(topic => !topics.includes(topic)) === true
+    const { hiddenTopics = [] } = options
+    const hasHiddenTopics = hiddenTopics.some(topic => !topics.includes(topic))
     const groupLag: GroupLag = {
       ...noLag,
       ...computeTotals(lags, uncommitted, this.#rates, hasHiddenTopics),
       ...this.#describeStep(atMs, options),
       lags: new PartitionLags(partitions, lags),
       topics,
-      topicRates: topics.map((_, index) => this.#rates.perSecond(counter.firstTopic + index)),
+      topicRates: topics.map((_, index) => this.#rates.committedPerSecondIn(index)),
       reset,
     }
     const sample = this.#storeSample(groupLag, lags, options)
@@ -191,19 +183,18 @@ export class GroupLagTracker {
   /** Adds a sample in which the committed offsets could not be read. */
   addFailure(atMs: number, options: LagSampleOptions = {}): void {
     const { lags: lastLags, topics } = this.#current
+    // Each partition keeps its last committed offset. Without an end offset, its lag becomes unknown.
     const lags = lastLags.list().map(it => computePartitionLag(atMs, it, unknownLogs))
     const step = this.#describeStep(atMs, options)
-    this.#storeSample(
-      { ...noLag, ...step, isStale: true, lags: new PartitionLags(lastLags.partitions, lags), topics },
-      lags,
-      options,
-    )
+    const groupLag: GroupLag = { ...noLag, ...step, isStale: true, lags: new PartitionLags(lastLags.partitions, lags), topics }
+    this.#storeSample(groupLag, lags, options)
   }
 
   /** Returns two parallel lists, sorted by partition: the new lags, and the lags of the same partitions in the previous sample. */
   #computePartitionLags(atMs: number, committed: readonly Committed[], logs: PartitionLogs) {
     const previous = this.#current
     const sortedOffsets = committed.toSorted(comparePartitions)
+    // A partition usually has the same index as in the previous sample, so `find` checks that index first.
     const previousLags = sortedOffsets.map((offset, likelyIndex) => previous.lags.find(offset, likelyIndex))
     const lags = sortedOffsets.map((offset, index) => {
       const committedRecordAtMs = recallAppendTime(offset, previousLags[index], previous.asOfMs)
@@ -212,35 +203,8 @@ export class GroupLagTracker {
     return { lags, previousLags }
   }
 
-  /** Rearranges the history for a new list of partitions, and returns that list with its topics. */
-  #switchPartitions(partitions: readonly TopicPartition[]) {
-    this.#history.reorder(this.#current.lags.partitions, partitions)
-    return { partitions, topics: [...new Set(partitions.map(it => it.topic))] }
-  }
-
   #describeStep(atMs: number, { wasQueued = false }: LagSampleOptions): Pick<GroupLag, 'asOfMs' | 'stepMs' | 'wasQueued'> {
     return { asOfMs: atMs, stepMs: atMs - (this.#current.asOfMs ?? Number.NEGATIVE_INFINITY), wasQueued }
-  }
-
-  /** The counters are sums over the partitions, so they jump when a partition or its end offset appears or disappears. */
-  #restartRatesIfNeeded(lags: readonly PartitionLag[], havePartitionsChanged: boolean): void {
-    const knownEndCount = lags.filter(it => it.endOffset !== null).length
-    if (havePartitionsChanged || knownEndCount !== this.#knownEndCount) this.#rates = new RateWindow(rateWindowMs)
-    this.#knownEndCount = knownEndCount
-  }
-
-  /** A reset is not consumption. Its distance is subtracted from the group's counter, and the rates of the topics start over. */
-  #excludeFromRates({ forward, back }: OffsetReset): void {
-    this.#resetDistance += forward - back
-    this.#rates.restartFrom(counter.firstTopic)
-  }
-
-  #addToRates(atMs: number, lags: readonly PartitionLag[], { wasQueued = false }: LagSampleOptions): void {
-    const offsetsByTopic = sumConsumedOffsetsByTopic(lags)
-    const appended = sum(lags.map(it => it.endOffset ?? it.offset))
-    const committed = sum(offsetsByTopic) - this.#resetDistance
-    // In the order of `counter`.
-    this.#rates.add(atMs, [committed, appended].concat(offsetsByTopic), wasQueued)
   }
 
   /** Makes this the current lag, and adds it to the history. */
@@ -295,7 +259,10 @@ const internPartitions = (partitions: readonly TopicPartition[], { intern }: Par
 
 const toTopicPartition = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic, partition })
 
-/** Returns when the record at the committed offset was appended, if the previous sample knew the age of that same record. */
+/**
+ * Returns when the record at the committed offset was appended, if the previous sample knew the age of that same record.
+ * Example: at 10:00:20, the group was waiting at offset 500 with a time lag of 20 s. If it is still at 500, that record is from 10:00:00.
+ */
 function recallAppendTime(
   committed: Committed,
   previousLag: PartitionLag | undefined,
@@ -307,34 +274,15 @@ function recallAppendTime(
   return wasWaitingForSameRecord && lagMs !== null ? previousAtMs - lagMs : undefined
 }
 
-/**
- * Returns how far a group has consumed, which is normally its committed offset. A share group's offset stays at its first unfinished
- * record while it consumes later ones, so its progress is derived from the lag that the broker reports (`shareLag`).
- */
-const findConsumedOffset = ({ offset, shareLag, endOffset }: PartitionLag): number =>
-  shareLag === undefined || endOffset === null ? offset : Math.max(offset, endOffset - shareLag)
-
-/** Returns one sum for each topic. `lags` is sorted by topic. */
-function sumConsumedOffsetsByTopic(lags: readonly PartitionLag[]): number[] {
-  const sums: number[] = []
-  let topic: string | undefined
-  for (const lag of lags) {
-    if (lag.topic !== topic) sums.push(0)
-    topic = lag.topic
-    sums[sums.length - 1] = (sums.at(-1) ?? 0) + findConsumedOffset(lag)
-  }
-  return sums
-}
-
 function computeTotals(
   lags: readonly PartitionLag[],
   uncommitted: readonly TopicPartition[],
-  rates: RateWindow,
+  rates: GroupRateMeter,
   hasHiddenTopics: boolean,
 ): Partial<GroupTotals> {
   const knownLags = lags.filter(it => it.lag !== null)
-  const committedPerSecond = rates.perSecond(counter.committed)
-  const appendedPerSecond = lags.some(it => it.endOffset === null) ? null : rates.perSecond(counter.appended)
+  const { committedPerSecond } = rates
+  const appendedPerSecond = lags.some(it => it.endOffset === null) ? null : rates.appendedPerSecond
   const visibleLag = sumGroupLag(lags, uncommitted)
   // The lag in a topic that the user may not describe is unknown, so the total is then only a lower bound.
   const lag = hasHiddenTopics ? sumLags([visibleLag, unknownLag]) : visibleLag
@@ -352,7 +300,7 @@ function computeTotals(
     growthPerSecond,
     secondsToCatchUp: secondsToCatchUp(lag, growthPerSecond),
     pastEnd: summarizePastEnd(lags),
-    removed: sum(lags.map(it => it.removed)),
+    removed: lags.reduce((sum, it) => sum + it.removed, 0),
   }
 }
 
@@ -367,5 +315,3 @@ export function findHighestAgeMs(knownLags: readonly Pick<PartitionLag, 'lagMs'>
   if (knownLags.length === 0 || knownLags.some(it => it.lagMs === null)) return null
   return knownLags.reduce((highest, it) => Math.max(highest, it.lagMs ?? 0), 0)
 }
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0)

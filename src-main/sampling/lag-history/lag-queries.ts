@@ -1,8 +1,9 @@
 // The queries of the stored lag history. Each one reads only the segments and series that it needs.
 // - A *segment* is the history of an hour or a day. It consists of series.
 // - A *series* has a kind and a key. For example, the series of the kind 'group' with the key "billing" has that group's lag samples.
-//   Its *peak* is the highest lag in it. `segment.find` reads series by key, and `segment.scan` reads all of a kind, highest peak first.
-// - A *line* is the lag of one group, prepared for a chart. It has a *gap* wherever sampling was interrupted.
+//   The series of the whole cluster have the key `clusterKey`. `segment.find` reads series by key, and `segment.scan` reads all of a kind.
+// - A *line* is the lag of one group, prepared for a chart. It has a *gap* wherever sampling was interrupted: `markGaps` gives
+//   the first sample after the interruption a `gapSinceMs`.
 // - A *stall* is a period in which a partition had lag, but the group's committed offset did not advance.
 // The queries await `history.pause()` often, so that they do not block the process.
 import { knownRecords } from '../../contract/lag.ts'
@@ -12,9 +13,9 @@ import type { TimelineLag } from '../../contract/views/timeline.ts'
 import type { ListedSegment } from './history-folder.ts'
 import { buildLine, downsample, isKnown, markGaps, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { tabulatePartitions } from './partition-table.ts'
+import { rankGroups } from './rank-groups.ts'
 import type { Series, YieldPoint } from './segment.ts'
 import { clusterKey, decodeRestarts, decodeSamples, decodeStalls, type SeriesKind, type StoredSample } from './series-codec.ts'
-import { createTopGroups, type TopGroups } from './top-groups.ts'
 
 const samplesMax = 2_000
 const stallsMax = 1_000
@@ -77,7 +78,7 @@ export async function readGroupHistory(history: LagSegments, group: string, rang
   const allSamples = markGaps(sortByTime(samplesBySegment.flat()))
   await history.pause()
   const samples = downsample(allSamples, samplesMax)
-  // There is one row for each sample, with one lag for each of the `partitions`.
+  // There is one row for each sample, with one lag for each of the `partitions`. A sample that was stored without those lags has none.
   const { partitions, omittedPartitions, rows } = await tabulatePartitions(samples, history.pause)
   const unknownLags = partitions.map(() => null)
   const isDownsampled = hasDownsampledDays || samples.length < allSamples.length
@@ -91,7 +92,7 @@ export async function readGroupHistory(history: LagSegments, group: string, rang
   }
 }
 
-/** `lags` is undefined if only the sample's total was stored. */
+/** `lags` is undefined if only the sample's total was stored. It is then replaced by `unknownLags`, which has a null for each partition. */
 function toLagSample(sample: StoredSample, lags: LagSample['lags'] | undefined, unknownLags: readonly null[]): LagSample {
   const { atMs, lag, lagMs, committedPerSecond, appendedPerSecond } = sample
   return {
@@ -110,50 +111,21 @@ function toLagSample(sample: StoredSample, lags: LagSample['lags'] | undefined, 
 /** Returns the lines of the `groupsMax` groups with the highest lag in the period. */
 export async function readLines(history: LagSegments, period: LagPeriod, groupsMax: number): Promise<readonly GroupLagLine[]> {
   const segments = selectSegments(history, period)
-  const topGroups = await rankGroups({ ...history, segments }, period, groupsMax)
+  const topGroups = await rankGroups(segments, period, groupsMax, history.pause)
   const groups = topGroups.list()
   const seriesBySegment: ReadonlyMap<string, Uint8Array>[] = []
   for (const segment of segments) seriesBySegment.push(await segment.find('group', groups))
   const lines: GroupLagLine[] = []
   for (const group of groups) {
-    const samples = seriesBySegment.flatMap(it => decodeSamples(it.get(group) ?? new Uint8Array(0)))
+    const samples = seriesBySegment.flatMap(seriesByGroup => {
+      const series = seriesByGroup.get(group)
+      return series === undefined ? [] : decodeSamples(series)
+    })
     lines.push(buildLine(group, markGaps(sortByTime(samples)), period))
     await history.pause()
   }
+  // If further groups were left out, the last line gets `hasMoreGroups`.
   return topGroups.flagOmittedGroups(lines)
-}
-
-/** Finds the groups with the highest lag in the period. Each segment is read only until its remaining series are too low to qualify. */
-async function rankGroups({ segments, pause }: LagSegments, period: LagPeriod, groupsMax: number): Promise<TopGroups> {
-  const topGroups = createTopGroups(groupsMax)
-  // A stored peak covers its whole segment. If the segment reaches beyond the period, the peak within the period may be lower, and only
-  // decoding the series shows it. So the segments that lie inside the period are read first. They raise the lag that a group needs to
-  // qualify, so that most series of the other segments can be skipped.
-  const isInsidePeriod = ({ startMs, endMs }: ListedSegment) => startMs >= period.fromMs && endMs <= period.toMs
-  const candidates = segments.filter(it => it.endMs > period.fromMs)
-  const orderedSegments = [...candidates.filter(isInsidePeriod), ...candidates.filter(it => !isInsidePeriod(it))]
-  for (const segment of orderedSegments)
-    for await (const series of segment.scan('group')) {
-      // The scan starts with the highest peak, so no further series can qualify either.
-      if (!topGroups.accepts(series)) break
-      const peak = findPeak(decodeSamples(series.bytes), period)
-      if (peak !== undefined) topGroups.offer({ key: series.key, peak })
-      await pause()
-    }
-  return topGroups
-}
-
-/**
- * Returns the highest lag in the period. A rarely polled group may have no sample within the period, but the chart still shows the line
- * that leads to its next sample. So a sample after the period counts too, if the previous sample was taken before the period's end.
- */
-function findPeak(samples: readonly StoredSample[], { fromMs, toMs }: LagTimeRange): number | undefined {
-  const hasLineFromBeforeEnd = ({ previousMs: previousSampleMs }: StoredSample) =>
-    previousSampleMs !== undefined && previousSampleMs < toMs
-  const visibleSamples = samples.filter(it => it.atMs >= fromMs && (it.atMs <= toMs || hasLineFromBeforeEnd(it)))
-  return visibleSamples.length === 0
-    ? undefined
-    : visibleSamples.reduce((peak, it) => Math.max(peak, knownRecords(it.lag) ?? 0), 0)
 }
 
 export interface StallsRequest extends LagTimeRange {
@@ -175,7 +147,7 @@ export async function readStalls(history: LagSegments, { group, ongoing, fromMs,
       await history.pause()
     }
   }
-  // A stall is stored when it ends, which can be days after the period.
+  // A stall is stored when it ends, which can be days after the range. So all later segments are read too.
   for (const segment of selectSegments(history, { fromMs, toMs: Number.POSITIVE_INFINITY })) {
     if (group === null) {
       for await (const { key, bytes } of scanStallsEndingFrom(segment, fromMs)) await collectOverlapping(decodeStalls(key, bytes))
@@ -191,8 +163,9 @@ export async function readStalls(history: LagSegments, { group, ongoing, fromMs,
 /** Yields the stalls of each group whose last stall in this segment ended at or after `fromMs`. */
 async function* scanStallsEndingFrom(segment: ListedSegment, fromMs: number): AsyncGenerator<Series, void> {
   for await (const series of segment.scan('stalls')) {
-    // In a series of stalls, `peak` is not a lag, but the time at which the last stall ended. All further series have ended even earlier.
-    if (series.peak < fromMs) return
+    // A scan returns the series with the highest `peak` first. For stalls, that field is the time at which the last stall ended.
+    const { peak: lastEndMs } = series
+    if (lastEndMs < fromMs) return
     yield series
   }
 }

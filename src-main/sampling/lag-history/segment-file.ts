@@ -15,6 +15,20 @@ import { decodeFrame, encodeFrame, frameHeaderBytes, readSeries, writeSeries } f
 import type { YieldPoint, LagSegment, Series } from './segment.ts'
 import { type SeriesKind, seriesKinds } from './series-codec.ts'
 
+/** A section's entry in the header. */
+interface SectionLocation {
+  /** The position of the section's first series. */
+  readonly start: number
+  readonly indexStart: number
+  readonly indexLength: number
+}
+
+/** A series' entry in the index. Its position is the section's `start` plus the lengths of all frames before it. */
+interface IndexEntry {
+  readonly keyHash: number
+  readonly frameLength: number
+}
+
 /** The order of a section's fields in the header. */
 const sectionField = { start: 0, indexStart: 1, indexLength: 2 } as const
 const sectionFieldBytes = 8
@@ -25,9 +39,8 @@ const indexEntryBytes = 8
 const chunkBytes = 65_536
 
 const hashKey = (key: string): number => xxh32(Buffer.from(key))
-const toSignedInt32 = (value: number): number => value | 0
-const readKeyHash = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart)
-const readFrameLength = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart + 4)
+
+// Writing
 
 /**
  * Writes atomically and durably, because the files from which the segment was made are deleted next. `pause` is awaited between steps,
@@ -51,45 +64,66 @@ export async function writeSegmentFile(path: string, segment: LagSegment, pause:
   }
 }
 
-/** A section's entry in the header. */
-type SectionLocation = Readonly<Record<keyof typeof sectionField, number>>
-
-interface IndexEntry {
-  readonly keyHash: number
-  readonly frameLength: number
-}
-
 async function writeSections(file: FileHandle, segment: LagSegment, pause: YieldPoint): Promise<void> {
-  const sections: SectionLocation[] = []
+  const output = new BufferedOutput(file)
   // The header is only known at the end, so a placeholder reserves its space.
-  const unwrittenFrames: Uint8Array[] = [new Uint8Array(headerBytes)]
-  let position = headerBytes
-  let writtenBytes = 0
-  const addFrame = (frame: Uint8Array) => {
-    unwrittenFrames.push(frame)
-    position += frame.length
-  }
-  for (const kind of seriesKinds) {
-    const start = position
-    const indexEntries: IndexEntry[] = []
-    for await (const series of segment.scan(kind)) {
-      const frame = encodeFrame(writer => writeSeries(writer, series))
-      indexEntries.push({ keyHash: hashKey(series.key), frameLength: frame.length })
-      addFrame(frame)
-      const isChunkFull = position - writtenBytes >= chunkBytes
-      if (isChunkFull) {
-        await file.writeFile(Buffer.concat(unwrittenFrames.splice(0)))
-        writtenBytes = position
-        await pause()
-      }
-    }
-    const index = encodeIndex(indexEntries)
-    sections.push({ start, indexStart: position, indexLength: index.length })
-    addFrame(index)
-  }
-  await file.writeFile(Buffer.concat(unwrittenFrames))
+  output.append(new Uint8Array(headerBytes))
+  const sections: SectionLocation[] = []
+  for (const kind of seriesKinds) sections.push(await writeSection(output, segment.scan(kind), pause))
+  await output.flush()
   await file.write(encodeHeader(sections), /* offset */ 0, headerBytes, /* position */ 0)
 }
+
+async function writeSection(
+  output: BufferedOutput,
+  allSeries: AsyncIterable<Series>,
+  pause: YieldPoint,
+): Promise<SectionLocation> {
+  const start = output.position
+  const indexEntries: IndexEntry[] = []
+  for await (const series of allSeries) {
+    const frame = encodeFrame(writer => writeSeries(writer, series))
+    indexEntries.push({ keyHash: hashKey(series.key), frameLength: frame.length })
+    output.append(frame)
+    if (output.isFull) {
+      await output.flush()
+      await pause()
+    }
+  }
+  const indexStart = output.position
+  const index = encodeIndex(indexEntries)
+  output.append(index)
+  return { start, indexStart, indexLength: index.length }
+}
+
+/** Collects small frames, so that they are written in chunks. */
+class BufferedOutput {
+  /** The position in the file at which the next frame will be. */
+  position = 0
+  readonly #file: FileHandle
+  readonly #unwrittenFrames: Uint8Array[] = []
+  #writtenBytes = 0
+
+  constructor(file: FileHandle) {
+    this.#file = file
+  }
+
+  get isFull(): boolean {
+    return this.position - this.#writtenBytes >= chunkBytes
+  }
+
+  append(frame: Uint8Array): void {
+    this.#unwrittenFrames.push(frame)
+    this.position += frame.length
+  }
+
+  flush(): Promise<void> {
+    this.#writtenBytes = this.position
+    return this.#file.writeFile(Buffer.concat(this.#unwrittenFrames.splice(0)))
+  }
+}
+
+const toSignedInt32 = (value: number): number => value | 0
 
 function encodeIndex(entries: readonly IndexEntry[]): Uint8Array {
   return encodeFrame(writer => {
@@ -110,15 +144,7 @@ function encodeHeader(sections: readonly SectionLocation[]): Uint8Array {
   })
 }
 
-function findSection(header: Uint8Array, kind: SeriesKind): SectionLocation {
-  const entryStart = seriesKinds.indexOf(kind) * sectionBytes
-  const readField = (field: number) => getInt64(header, entryStart + field * sectionFieldBytes)
-  return {
-    start: readField(sectionField.start),
-    indexStart: readField(sectionField.indexStart),
-    indexLength: readField(sectionField.indexLength),
-  }
-}
+// Reading
 
 interface Section {
   readonly file: FileHandle
@@ -129,43 +155,62 @@ interface Section {
 
 /** Reads a segment file on demand. Damaged parts are reported and skipped, and so appear as gaps. */
 export function openSegmentFile(path: string, onDamage: () => void): LagSegment {
-  const decodeOrReport = (bytes: Uint8Array, position = 0): Uint8Array | undefined => {
-    const payload = decodeFrame(bytes, position)
-    if (payload === undefined) onDamage()
-    return payload
-  }
-  async function* readSection(
-    kind: SeriesKind,
-    selectFrames: (section: Section) => AsyncIterable<Uint8Array>,
-  ): AsyncGenerator<Series, void> {
-    const file = await openUnlessDeleted(path)
-    if (file === undefined) return
-    try {
-      const header = decodeOrReport(await readAt(file, 0, headerBytes))
-      if (header === undefined) return
-      const { start, indexStart, indexLength } = findSection(header, kind)
-      const index = decodeOrReport(await readAt(file, indexStart, indexLength))
-      if (index === undefined) return
-      for await (const frame of selectFrames({ file, start, index })) {
-        const payload = decodeOrReport(frame)
-        if (payload !== undefined) yield readSeries(new Reader(payload))
-      }
-    } finally {
-      await file.close()
-    }
-  }
   return {
     async find(kind, keys) {
       const seriesByKey = new Map<string, Uint8Array>()
       const hashes = new Set(keys.map(hashKey))
+      const candidates = readSection(path, kind, section => readFramesByHash(section, hashes), onDamage)
       // The keys are compared too, because another key may have the same hash.
-      for await (const { key, bytes } of readSection(kind, section => readFramesByHash(section, hashes)))
-        if (keys.includes(key)) seriesByKey.set(key, bytes)
+      for await (const { key, bytes } of candidates) if (keys.includes(key)) seriesByKey.set(key, bytes)
       return seriesByKey
     },
-    scan: kind => readSection(kind, readAllFrames),
+    scan: kind => readSection(path, kind, readAllFrames, onDamage),
   }
 }
+
+/** Opens the file, finds the section of one kind, and yields the series in the frames that `readFrames` picks from it. */
+async function* readSection(
+  path: string,
+  kind: SeriesKind,
+  readFrames: (section: Section) => AsyncIterable<Uint8Array>,
+  onDamage: () => void,
+): AsyncGenerator<Series, void> {
+  const file = await openUnlessDeleted(path)
+  if (file === undefined) return
+  try {
+    const header = decodeOrReport(await readAt(file, 0, headerBytes), onDamage)
+    if (header === undefined) return
+    const { start, indexStart, indexLength } = findSection(header, kind)
+    const index = decodeOrReport(await readAt(file, indexStart, indexLength), onDamage)
+    if (index === undefined) return
+    for await (const frame of readFrames({ file, start, index })) {
+      const payload = decodeOrReport(frame, onDamage)
+      if (payload !== undefined) yield readSeries(new Reader(payload))
+    }
+  } finally {
+    await file.close()
+  }
+}
+
+/** Returns the content of a frame, or undefined if its length or checksum is wrong. */
+function decodeOrReport(frame: Uint8Array, onDamage: () => void): Uint8Array | undefined {
+  const payload = decodeFrame(frame, /* position */ 0)
+  if (payload === undefined) onDamage()
+  return payload
+}
+
+function findSection(header: Uint8Array, kind: SeriesKind): SectionLocation {
+  const entryStart = seriesKinds.indexOf(kind) * sectionBytes
+  const readField = (field: number) => getInt64(header, entryStart + field * sectionFieldBytes)
+  return {
+    start: readField(sectionField.start),
+    indexStart: readField(sectionField.indexStart),
+    indexLength: readField(sectionField.indexLength),
+  }
+}
+
+const readKeyHash = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart)
+const readFrameLength = (index: Uint8Array, entryStart: number): number => getUint32(index, entryStart + 4)
 
 async function* readFramesByHash({ file, start, index }: Section, hashes: ReadonlySet<number>): AsyncGenerator<Uint8Array, void> {
   let position = start

@@ -46,22 +46,7 @@ export interface StoredSample {
   readonly partitions?: EncodedPartitions | undefined
 }
 
-const lagKinds = ['exact', 'at-least', 'unknown'] as const
-/** The bits of a sample's first byte. They decide which fields follow. */
-const flags = {
-  /** A mask for the index in `lagKinds`. */
-  lagKind: 0b11,
-  /** The predecessor is the previous entry of this series. Only the time since then is stored. */
-  isConsecutive: 0b100,
-  /** The predecessor is elsewhere, as in the previous hour's file. The full time is stored, then the time since the predecessor. */
-  continuesOtherSample: 0b1000,
-  hasGap: 0b1_0000,
-  /** The group's series of partitions has an entry for this sample. */
-  hasPartitions: 0b10_0000,
-} as const
-/** Stored instead of a topic name that is the same as the previous one. */
-const sameTopic = ''
-const emptyList: Uint8Array = new Uint8Array(0)
+// Values that several kinds of entries use
 
 export function encode(write: (writer: Writer) => void): Uint8Array {
   const writer = new Writer()
@@ -79,7 +64,7 @@ export function writeBytes(writer: Writer, bytes: Uint8Array): void {
 
 export const readBytes = (reader: Reader): Uint8Array => reader.view(reader.unsignedVarint())
 
-/** Writes a number that is not negative, or -1 if it is unknown. It is multiplied by `scale` first, to keep some decimals. */
+/** Writes a number as an integer, after multiplying it by `scale` to keep some decimals. Null and negative numbers are written as -1. */
 export function writeAmount(writer: Writer, amount: number | null, scale = 1): void {
   const isKnown = amount !== null && amount >= 0
   writer.varlong(isKnown ? Math.min(Number.MAX_SAFE_INTEGER, Math.round(amount * scale)) : -1)
@@ -90,10 +75,37 @@ function readAmount(reader: Reader, scale = 1): number | null {
   return amount < 0 ? null : amount / scale
 }
 
+/** Stored instead of a topic name that is the same as the previous one. */
+const sameTopic = ''
+
+function readTopic(reader: Reader, previousTopic: string): string {
+  const name = readCompactString(reader)
+  return name === sameTopic ? previousTopic : name
+}
+
+// The kinds `group` and `cluster`
+//
+// After its flags, a sample stores its own time and that of its predecessor in one of three ways:
+// - `isConsecutive`: the predecessor is the previous entry of this series, which is the usual case. Only the interval since then is stored.
+// - `continuesOtherSample`: the predecessor is elsewhere, as in the previous hour's file. The full time and the interval are stored.
+// - Neither flag: there is no predecessor. Only the full time is stored.
+
+const lagKinds = ['exact', 'at-least', 'unknown'] as const
+/** The bits of a sample's first byte. They decide which fields follow. */
+const flags = {
+  /** A mask for the index in `lagKinds`. */
+  lagKind: 0b11,
+  isConsecutive: 0b100,
+  continuesOtherSample: 0b1000,
+  /** The sample has a `gapSinceMs`. It is stored as the time since then. */
+  hasGap: 0b1_0000,
+  /** The group's series of partitions has an entry for this sample. */
+  hasPartitions: 0b10_0000,
+} as const
 /** Rates keep two decimals. */
 const rateScale = 100
 
-/** `lastEntryMs` is the time of the last entry in the series that the sample is appended to. */
+/** `lastEntryMs` is the time of the last entry in the series that the sample is appended to, or undefined if that series is empty. */
 export function encodeSample(sample: StoredSample, lastEntryMs: number | undefined): Uint8Array {
   const { atMs, lag, previousMs: predecessorMs, gapSinceMs } = sample
   const isConsecutive = predecessorMs !== undefined && predecessorMs === lastEntryMs
@@ -116,11 +128,12 @@ export function encodeSample(sample: StoredSample, lastEntryMs: number | undefin
 /** If the group's series of partitions is given, its entries are attached, in order, to the samples with the flag `hasPartitions`. */
 export function decodeSamples(series: Uint8Array, partitionSeries?: Uint8Array): StoredSample[] {
   const reader = new Reader(series)
-  const partitions = partitionSeries === undefined ? undefined : decodePartitionSeries(partitionSeries)
+  const partitionEntries = partitionSeries === undefined ? undefined : decodePartitionSeries(partitionSeries)
   const samples: StoredSample[] = []
   while (reader.remaining() > 0) {
     const bits = reader.uint8()
-    const { atMs, previousMs } = readTimes(reader, bits, samples.at(-1)?.atMs ?? 0)
+    const lastEntryMs = samples.at(-1)?.atMs ?? 0
+    const { atMs, previousMs } = readTimes(reader, bits, lastEntryMs)
     const gapSinceMs = bits & flags.hasGap ? atMs - reader.varlong() : undefined
     const kind = lagKinds[bits & flags.lagKind] ?? 'unknown'
     samples.push({
@@ -131,7 +144,7 @@ export function decodeSamples(series: Uint8Array, partitionSeries?: Uint8Array):
       lagMs: readAmount(reader),
       committedPerSecond: readAmount(reader, rateScale),
       appendedPerSecond: readAmount(reader, rateScale),
-      partitions: bits & flags.hasPartitions ? partitions?.next().value : undefined,
+      partitions: bits & flags.hasPartitions ? partitionEntries?.next().value : undefined,
     })
   }
   return samples
@@ -143,6 +156,10 @@ function readTimes(reader: Reader, bits: number, lastEntryMs: number): Pick<Stor
   const atMs = reader.varlong()
   return { atMs, previousMs: bits & flags.continuesOtherSample ? atMs - reader.varlong() : undefined }
 }
+
+// The kind `partitions`
+
+const emptyList: Uint8Array = new Uint8Array(0)
 
 /** If the list of partitions is the same as in the previous entry, an empty list is stored instead. */
 export function encodePartitionEntry({ list, lags }: EncodedPartitions, isListUnchanged: boolean): Uint8Array {
@@ -186,11 +203,6 @@ function toRanges(partitions: readonly TopicPartition[]) {
   return ranges
 }
 
-function readTopic(reader: Reader, previousTopic: string): string {
-  const name = readCompactString(reader)
-  return name === sameTopic ? previousTopic : name
-}
-
 export function decodePartitionList(list: Uint8Array): TopicPartition[] {
   const reader = new Reader(list)
   const partitions: TopicPartition[] = []
@@ -212,13 +224,15 @@ export function encodePartitionLags(lags: readonly (number | null)[]): Uint8Arra
   })
 }
 
-/** Returns -1 for an unknown lag. */
+/** Returns -1 for an unknown lag. The omitted zeros need no handling, because a new `Float64Array` is filled with zeros. */
 export function decodePartitionLags(encoded: Uint8Array, partitionCount: number): Float64Array {
   const reader = new Reader(encoded)
   const lags = new Float64Array(partitionCount)
   for (let index = 0; reader.remaining() > 0; index += 1) lags[index] = reader.varlong()
   return lags
 }
+
+// The kind `stalls`
 
 /** Encodes stalls of one group as one entry. Each has its topic, partition, offset, end (relative to the previous end) and duration. */
 export function encodeStalls(stalls: readonly Stall[]): Uint8Array {
@@ -238,9 +252,11 @@ export function encodeStalls(stalls: readonly Stall[]): Uint8Array {
 export function* decodeStalls(group: string, series: Uint8Array): Generator<Stall, void> {
   const reader = new Reader(series)
   while (reader.remaining() > 0) {
+    // Each entry stands alone: its first stall has a full topic name, and an end that is relative to 0.
+    const stallCount = reader.unsignedVarint()
     let topic = ''
     let untilMs = 0
-    for (let remainingStalls = reader.unsignedVarint(); remainingStalls > 0; remainingStalls -= 1) {
+    for (let index = 0; index < stallCount; index += 1) {
       topic = readTopic(reader, topic)
       const partition = reader.varlong()
       const offset = reader.varlong()
@@ -250,6 +266,8 @@ export function* decodeStalls(group: string, series: Uint8Array): Generator<Stal
     }
   }
 }
+
+// The kind `restarts`
 
 export const encodeRestart = (atMs: number): Uint8Array => encode(writer => writeAmount(writer, atMs))
 

@@ -1,11 +1,7 @@
 // Samples the lag of a batch of groups, and the offsets of a batch of topics. It reads the committed offsets, then the end offsets, and
 // then the log start offsets that the lag depends on. The `probe` sends the requests.
-//
-// A lag is only right if the end offsets are read soon after the committed offsets. A background batch may be so large that its end offsets
-// take several rounds of ListOffsets requests. The "pairing window", about 5 s from the request for the committed offsets, limits that.
-// Example: the round for `orders` ends after 2 s, and the one for `payments` after 6 s. So `payments` is "late". The groups that consume
-// it get no sample, and wait for another batch.
-import type { PartitionMetadata, TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+// A poll reads one batch, in the *foreground*. A large cluster also has *background* batches, which may take many seconds. If a group's
+// end offsets then arrive too long after its committed offsets (the `PairingWindow`), the group gets no sample and waits for another batch.
 import { comparePartitions, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Time } from '../../base/scheduling/time.ts'
 import { createTimeSlicer } from '../../base/scheduling/time-slicer.ts'
@@ -15,6 +11,7 @@ import type { ClusterOffsets, EndsResponse } from '../cluster-offsets.ts'
 import type { LagSampleOptions } from '../groups/group-lag.ts'
 import { closeSamplesMs } from '../offset-history.ts'
 import type { NoticedReset } from '../groups/offset-resets.ts'
+import { EndOffsetReader, partitionsPerRound } from './end-offset-reader.ts'
 import { PairingWindow } from './pairing-window.ts'
 import { findUncommitted, type PartitionLogs } from '../groups/compute-lag.ts'
 import type { Committed, CommittedResult, OffsetProbe } from './probe.ts'
@@ -23,8 +20,6 @@ import { toKnownOffset, type TopicOffsets } from '../topics/topic-offsets.ts'
 import type { TrackedGroup, TrackedGroups } from '../groups/tracked-groups.ts'
 import type { UnreadRecords } from '../groups/unread-records.ts'
 
-/** More partitions in one round of ListOffsets requests to their leaders would block the process for too long. */
-const partitionsPerRound = 8_000
 /** A log start offset is read again when it is this old. */
 const startsRenewalMs = 10_000
 /** If a start offset cannot be renewed for this long, the lag that depends on it is unknown. */
@@ -53,8 +48,8 @@ export interface ReadOptions {
   /** A group with more committed offsets is left for a later batch. */
   readonly offsetsMax?: number
   /**
-   * Set for a batch that may take long. Only such a batch has a pairing window, and its samples are dated by the arrival of the committed
-   * offsets instead of the end offsets.
+   * Set for a background batch. Only a background batch has a pairing window. Its samples get the time at which the committed offsets
+   * arrived, while those of a foreground batch get the time at which the end offsets arrived.
    */
   readonly isBackground?: boolean
 }
@@ -64,40 +59,27 @@ export interface SampledBatch {
   readonly unresponsiveCoordinators: readonly number[]
 }
 
-type EndsByTopic = EndsResponse['ends']
-
 interface GroupResult {
   readonly group: TrackedGroup
   readonly result: CommittedResult
-}
-
-interface EndsRequest {
-  readonly topics: ReadonlySet<string>
-  /** These topics are not requested once the pairing window has no time left for another round. */
-  readonly skippableTopics: ReadonlySet<string>
-  readonly window: PairingWindow | undefined
-}
-
-interface FetchedEnds {
-  /** The time of the last response. */
-  readonly atMs: number
-  readonly ends: EndsByTopic
-  /** The topics that were skipped, or read too long after the committed offsets. */
-  readonly lateTopics: ReadonlySet<string>
+  /** The offsets in `result`, sorted by partition. Empty if they could not be read. */
+  readonly committed: readonly Committed[]
 }
 
 export class BatchReader {
   readonly #targets: BatchTargets
   readonly #window: PairingWindow
+  readonly #endOffsetReader: EndOffsetReader
 
   constructor(targets: BatchTargets) {
     this.#targets = targets
     this.#window = new PairingWindow(targets.clock)
+    this.#endOffsetReader = new EndOffsetReader(targets)
   }
 
   async read(batch: Batch, options: ReadOptions): Promise<SampledBatch> {
     const { clock, offsets } = this.#targets
-    const isBackground = options.isBackground === true
+    const { probe, signal, isBackground = false } = options
     // Batches may overlap. Requests are numbered in order, so that an older response never replaces a newer one.
     const requestNumber = offsets.nextRequestNumber()
     const window = isBackground && batch.groups.length > 0 ? this.#window : undefined
@@ -106,30 +88,35 @@ export class BatchReader {
     const groupResults = await this.#readCommitted(batch.groups, options)
     const committedAtMs = clock.nowMs()
 
-    // A huge group, whose topics fill a round on their own, is sampled even if they are late, because another batch would be no faster.
-    const hugeGroups = window === undefined ? [] : groupResults.filter(result => this.#fillsWholeRound(result))
-    const fetchedEnds = await this.#readEnds(planEndsRequest(batch, groupResults, hugeGroups, window), options)
-    const usableResults = groupResults.filter(it => hugeGroups.includes(it) || !consumesLateTopic(it, fetchedEnds))
+    const fetchedEnds = await this.#endOffsetReader.read({
+      groups: groupResults,
+      otherTopics: batch.topics,
+      window,
+      probe,
+      signal,
+    })
+    // These are the groups whose end offsets have arrived in time.
+    const { pairedGroups } = fetchedEnds
 
     const atMs = isBackground ? committedAtMs : fetchedEnds.atMs
     const logs = this.#createLogsView(atMs, fetchedEnds.ends)
-    const partitionsNeedingStart = await this.#findOutdatedStarts(usableResults.map(listCommitted), logs, atMs)
+    const partitionsNeedingStart = await this.#findOutdatedStarts(pairedGroups, logs, atMs)
     await this.readStarts(partitionsNeedingStart, options)
 
     // This yields to the event loop now and then, so that a long loop does not block the process.
     const pauseIfDue = createTimeSlicer(this.#targets)
-    for (const { group, result } of usableResults) {
+    for (const { group, result } of pairedGroups) {
       // Another batch may have sampled the group in the meantime.
       const isNewestSample = group.requestNumber < requestNumber
       if (isNewestSample) this.#addSample(group, result, atMs, logs)
       if (isBackground) await pauseIfDue()
     }
-    return { atMs, unresponsiveCoordinators: listUnresponsiveCoordinators(usableResults) }
+    return { atMs, unresponsiveCoordinators: listUnresponsiveCoordinators(pairedGroups) }
   }
 
   /** Records that the groups could not be read. */
   fail(groups: readonly TrackedGroup[], atMs: number): void {
-    const noEndOffsets: EndsByTopic = new Map()
+    const noEndOffsets: EndsResponse['ends'] = new Map()
     const logs = this.#createLogsView(atMs, noEndOffsets)
     for (const group of groups) this.#addSample(group, { kind: 'unresponsive' }, atMs, logs)
   }
@@ -159,66 +146,19 @@ export class BatchReader {
     const results = groups.length === 0 ? [] : await probe.committed(groups, signal)
     return groups.flatMap((group, index): GroupResult[] => {
       const result = results[index] as CommittedResult
-      if (result.kind !== 'offsets') return [{ group, result }]
+      if (result.kind !== 'offsets') return [{ group, result, committed: [] }]
       group.committedCount = result.committed.length
       if (result.committed.length > offsetsMax) return []
-      return [{ group, result: { kind: 'offsets', committed: result.committed.toSorted(comparePartitions) } }]
+      const committed = result.committed.toSorted(comparePartitions)
+      return [{ group, result: { kind: 'offsets', committed }, committed }]
     })
   }
 
-  #fillsWholeRound(result: GroupResult): boolean {
-    let partitions = 0
-    for (const topic of listTopics([result]))
-      partitions += this.#targets.offsets.topics.get(topic)?.metadata.partitions.length ?? 0
-    return partitions >= partitionsPerRound
-  }
-
-  /** Reads and stores the end offsets, round by round. */
-  async #readEnds({ topics: names, skippableTopics, window }: EndsRequest, { probe, signal }: ReadOptions): Promise<FetchedEnds> {
-    const { clock, offsets, wasQueuedSince } = this.#targets
-    const endsByTopic = new Map<string, readonly number[]>()
-    const lateTopics = new Set<string>()
-    let atMs = clock.nowMs()
-    for (const plannedTopics of this.#splitIntoRounds(names)) {
-      const startsInTime = window === undefined || window.hasTimeForRound
-      // A round that starts too late is still sent, but without the skippable topics.
-      const topics = startsInTime ? plannedTopics : plannedTopics.filter(({ name }) => !skippableTopics.has(name))
-      const requestNumber = offsets.nextRequestNumber()
-      const endOffsets = await probe.ends(listPartitionsWithLeader(topics), signal)
-
-      const hasFinishedInTime = startsInTime && (window === undefined || window.finishRound())
-      if (!hasFinishedInTime) for (const { name } of plannedTopics) lateTopics.add(name)
-
-      const ends = groupEndsByTopic(topics, endOffsets)
-      atMs = clock.nowMs()
-      offsets.addEnds({ atMs, monotonicMs: clock.monotonicMs(), requestNumber, ends, wasQueuedSince })
-      for (const [name, topicEnds] of ends) endsByTopic.set(name, topicEnds)
-    }
-    return { atMs, ends: endsByTopic, lateTopics }
-  }
-
-  #splitIntoRounds(names: ReadonlySet<string>): TopicMetadata[][] {
-    const rounds: TopicMetadata[][] = []
-    let partitionsInRound = 0
-    for (const name of names) {
-      const metadata = this.#targets.offsets.topics.get(name)?.metadata
-      if (metadata === undefined) continue
-      if (rounds.length === 0 || partitionsInRound >= partitionsPerRound) {
-        rounds.push([])
-        partitionsInRound = 0
-      }
-      rounds.at(-1)?.push(metadata)
-      partitionsInRound += metadata.partitions.length
-    }
-    return rounds
-  }
-
-  /** Returns the partitions in which a group has lag or no commit, and whose log start offset is outdated. */
-  async #findOutdatedStarts(
-    committedByGroup: readonly (readonly Committed[])[],
-    logs: PartitionLogs,
-    atMs: number,
-  ): Promise<TopicPartition[]> {
+  /**
+   * Returns the partitions whose log start offset must be read. Where a group has lag or no commit, that offset tells whether retention has
+   * removed the records that it has not consumed. Elsewhere it is not needed.
+   */
+  async #findOutdatedStarts(groupResults: readonly GroupResult[], logs: PartitionLogs, atMs: number): Promise<TopicPartition[]> {
     const { offsets } = this.#targets
     // `topic.partition` always returns the same object for a partition, so this set has no duplicates.
     const outdatedPartitions = new Set<TopicPartition>()
@@ -229,7 +169,7 @@ export class BatchReader {
       if (isStartOutdated(topic, at.partition, end, atMs)) outdatedPartitions.add(topic.partition(at.partition))
     }
     const pauseIfDue = createTimeSlicer(this.#targets)
-    for (const committed of committedByGroup) {
+    for (const { committed } of groupResults) {
       for (const commit of committed) {
         const hasLag = commit.offset < (logs.end(commit) ?? 0)
         if (hasLag) addIfOutdated(commit)
@@ -244,7 +184,7 @@ export class BatchReader {
    * Returns what the lag calculation needs to know about the logs. The end offsets are this batch's own, and not the stored ones. While
    * this batch waits for the start offsets, another batch may store newer end offsets, which would not match the committed offsets.
    */
-  #createLogsView(atMs: number, ends: EndsByTopic): PartitionLogs {
+  #createLogsView(atMs: number, ends: EndsResponse['ends']): PartitionLogs {
     const { offsets, unread } = this.#targets
     const startsValidSinceMs = atMs - startsValidMs
     return {
@@ -273,60 +213,20 @@ export class BatchReader {
       // Topics that are assigned to the group but missing from the metadata, probably because the user may not describe them.
       hiddenTopics: group.hiddenTopics?.filter(topic => !offsets.topics.has(topic)) ?? [],
     }
+    // `groups.sample` runs the callback, and then updates its own indexes.
     groups.sample(group, clock.monotonicMs(), lag => {
       if (result.kind === 'offsets') lag.add(atMs, result.committed, logs, options)
       else lag.addFailure(atMs, options)
     })
-    // Without a response from the coordinator, the last error may still apply.
-    if (result.kind !== 'unresponsive') group.error = result.kind === 'error' ? result.reason : null
+    // If the coordinator is unresponsive, the last error may still apply, so it is kept.
+    if (result.kind === 'offsets') group.error = null
+    if (result.kind === 'error') group.error = result.reason
     group.requestNumber = offsets.nextRequestNumber()
     updateSchedulingFlags(group)
     const { reset } = group.lag.now
     if (reset !== null) resets.push({ ...reset, group: group.group, atMs, sinceMs: previousMs ?? atMs })
   }
 }
-
-const listCommitted = ({ result }: GroupResult): readonly Committed[] => (result.kind === 'offsets' ? result.committed : [])
-
-function listTopics(results: readonly GroupResult[]): Set<string> {
-  const topics = new Set<string>()
-  for (const result of results) for (const { topic } of listCommitted(result)) topics.add(topic)
-  return topics
-}
-
-/** The topics of `hugeGroups` are read even after the pairing window has closed. */
-function planEndsRequest(
-  batch: Batch,
-  groupResults: readonly GroupResult[],
-  hugeGroups: readonly GroupResult[],
-  window: PairingWindow | undefined,
-): EndsRequest {
-  const consumedTopics = listTopics(groupResults)
-  const skippableTopics = new Set(consumedTopics)
-  for (const topic of listTopics(hugeGroups)) skippableTopics.delete(topic)
-  // The topics are in the order of their groups, so that the first round completes the first groups.
-  return { topics: new Set([...consumedTopics, ...batch.topics]), skippableTopics, window }
-}
-
-const hasLeader = ({ leaderId }: PartitionMetadata): boolean => leaderId >= 0
-
-const listPartitionsWithLeader = (topics: readonly TopicMetadata[]): TopicPartition[] =>
-  topics.flatMap(({ name, partitions }) => partitions.filter(hasLeader).map(({ partition }) => ({ topic: name, partition })))
-
-/** `endOffsets` is in the order of `listPartitionsWithLeader(topics)`. The partitions without a leader get NaN. */
-function groupEndsByTopic(topics: readonly TopicMetadata[], endOffsets: readonly number[]): EndsByTopic {
-  let nextIndex = 0
-  const takeEnd = (partition: PartitionMetadata): number => {
-    if (!hasLeader(partition)) return Number.NaN
-    const end = endOffsets[nextIndex] ?? Number.NaN
-    nextIndex += 1
-    return end
-  }
-  return new Map(topics.map(({ name, partitions }) => [name, partitions.map(takeEnd)]))
-}
-
-const consumesLateTopic = (result: GroupResult, { lateTopics }: FetchedEnds): boolean =>
-  listCommitted(result).some(({ topic }) => lateTopics.has(topic))
 
 function isStartOutdated(topic: TopicOffsets, partition: number, endOffset: number, nowMs: number): boolean {
   const readAtMs = topic.startAsOfMs(partition)

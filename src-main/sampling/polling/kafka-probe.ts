@@ -1,8 +1,6 @@
-// The sampler polls a cluster's metadata, offsets and groups, and sends all its requests through this probe. The probe wraps the Kafka
-// client in up to three layers:
-// - A budget limits the traffic in a large cluster. The bytes of each request are charged to a purpose, such as 'listing'.
-// - Separate connections keep large responses for background work from delaying the foreground, which is what the user has on screen.
-// - A circuit breaker makes requests to an unresponsive broker fail at once, so that they don't delay the rest of the poll.
+// The sampler polls a cluster's metadata, offsets and groups, and sends all its requests through this probe. The probe translates each
+// call to Kafka requests. `ProbeClients` supplies the client for each, which limits the traffic and skips unresponsive brokers.
+// Offsets are read in one of two *lanes*: the foreground for what the user has on screen, and the background for the rest.
 import { describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets, committedOffsetsAt, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
@@ -17,26 +15,22 @@ import { reasonOf } from '../../base/failures.ts'
 import { mapConcurrently } from '../../base/scheduling/async.ts'
 import { isDenial } from '../../base/missing-permission.ts'
 import { timeOfNextRecord } from '../../records/reading/next-record-time.ts'
-import { withSend } from '../../base/with-send.ts'
 import { fetchAllTopics, findTopicsAsOfMs, paceAllTopics } from '../topics/all-topics.ts'
-import type { PollingBudget, Purpose } from './polling-budget.ts'
-import { connectionFor } from './polling-client.ts'
+import type { PollingBudget } from './polling-budget.ts'
 import type { Committed, CommittedResult, DescribedGroup, ListedGroups, OffsetProbe, Probe, ProbedGroup } from './probe.ts'
 import { unknownControllerId } from './probe.ts'
 import { createDenialCache, type DenialCache } from './denial-cache.ts'
-import { type CircuitBreaker, createCircuitBreaker } from './circuit-breaker.ts'
+import { ProbeClients, type ProbeLane } from './probe-clients.ts'
 
 /** How many requests for the offsets of a single group run at the same time. */
 const concurrentGroupRequestsMax = 16
 /** How many groups are in one request to their coordinator. */
 const groupsPerRequest = 200
-/** A broker that sends nothing for this long is skipped. In a large cluster, the sampler's other requests may be filling the link. */
-const idleTimeoutMs = { smallCluster: 1_000, largeCluster: 10_000 }
 /** ListOffsets may use old metadata, because it fails with an error if a leader has moved. */
 const metadataMaxAgeMs = 3_600_000
 /** How long each kind of request is retried. */
 const retryMs = { metadata: 10_000, listGroups: 5_000, offsetFetch: 3_000, listOffsets: 1_500, describe: 1_500 } as const
-/** An OffsetFetch for many groups is retried for this multiple of `idleTimeoutMs`. */
+/** An OffsetFetch for many groups is retried for this multiple of the time after which a silent broker counts as unresponsive. */
 const batchRetryFactor = 3
 /** Used for a group whose coordinator is unknown. No broker has this id. */
 const noCoordinatorId = -1
@@ -50,43 +44,29 @@ export function createKafkaProbe(
   denials: DenialCache = createDenialCache(() => baseClient().env.clock.nowMs()),
   budget?: PollingBudget,
 ): Probe {
-  const isLargeCluster = () => budget?.isLimited === true
-  const findIdleTimeoutMs = () => (isLargeCluster() ? idleTimeoutMs.largeCluster : idleTimeoutMs.smallCluster)
-  const foregroundBreaker = createCircuitBreaker(findIdleTimeoutMs)
-  const backgroundBreaker = createCircuitBreaker(findIdleTimeoutMs)
-  const toRetryOptions = createRetryOptionsFactory(baseClient, foregroundBreaker)
-
-  const clientChargedTo = (purpose: Purpose) => budget?.meter(baseClient(), purpose) ?? baseClient()
-  // The probe doesn't know why offsets are requested, so it charges them all to one purpose. The sampler later corrects the charges.
-  const offsetsClient = () => clientChargedTo('backgroundOffsets')
-  const backgroundClient = () => withOwnConnections(offsetsClient(), 'background')
-  // The default connection is shared with the rest of the app. In a large cluster, a long response to another feature would hold up
-  // our requests there, and make the broker look unresponsive.
-  const foregroundClient = () => (isLargeCluster() ? withOwnConnections(offsetsClient(), 'foreground') : offsetsClient())
-  const listGroupsClient = () =>
-    isLargeCluster()
-      ? backgroundBreaker.wrapClient(withOwnConnections(clientChargedTo('listing'), 'background'))
-      : foregroundBreaker.wrapClient(clientChargedTo('listing'))
-
+  const clients = new ProbeClients(baseClient, budget)
+  const { breakers } = clients
+  const toRetryOptions = (usualMs: number, signal: AbortSignal) => clients.createRetryOptions('foreground', usualMs, signal)
   let quorumLeaderId = unknownControllerId
   return {
-    ...createOffsetProbe(foregroundClient, foregroundBreaker, findIdleTimeoutMs),
-    inBackground: createOffsetProbe(backgroundClient, backgroundBreaker, findIdleTimeoutMs),
-    transferredBytes: () => baseClient().metadataBytes() + foregroundBreaker.receivedBytes + backgroundBreaker.receivedBytes,
+    ...createOffsetProbe(clients, 'foreground'),
+    inBackground: createOffsetProbe(clients, 'background'),
+    transferredBytes: () => baseClient().metadataBytes() + breakers.foreground.receivedBytes + breakers.background.receivedBytes,
     async metadata(signal, { isLimited, current } = { isLimited: false, current: [] }) {
       const client = baseClient()
-      // With `isLimited`, most topics come from a cache that is refreshed only now and then, and `asOfMs` tells its age.
-      // The topics named in `current` are always requested anew.
+      // In a large cluster (`isLimited`), most topics come from a cache that is refreshed only now and then.
+      // `asOfMs` tells the age of that cache. The topics named in `current` are always requested anew.
       paceAllTopics(client, isLimited)
       const cluster = await fetchAllTopics(client, { signal, timeoutMs: retryMs.metadata, current })
       return isLimited ? { ...cluster, asOfMs: findTopicsAsOfMs(client) } : cluster
     },
     // Fetches the timestamp of the record at a position.
     timeOfNext: (position, signal) =>
-      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(clientChargedTo('timestamps'), position, signal)),
+      denials.guard(`Fetch ${position.topic}`, () => timeOfNextRecord(clients.chargedTo('timestamps'), position, signal)),
+    // In KRaft, the metadata names an arbitrary broker as the controller, so the quorum is queried. Undefined if there is no quorum.
     async controllerId(signal) {
       try {
-        const quorum = await describeQuorum(foregroundBreaker.wrapClient(baseClient()), toRetryOptions(retryMs.describe, signal))
+        const quorum = await describeQuorum(clients.forDescribeQuorum(), toRetryOptions(retryMs.describe, signal))
         quorumLeaderId = quorum.leaderId
       } catch (error) {
         if (isUnsupported(error)) return undefined
@@ -95,17 +75,10 @@ export function createKafkaProbe(
       }
       return quorumLeaderId
     },
-    describeGroup: (group, signal) => fetchDescription(clientChargedTo('members'), group, signal),
-    groups: async signal => await fetchGroupList(listGroupsClient(), toRetryOptions(retryMs.listGroups, signal)),
+    describeGroup: (group, signal) => fetchDescription(clients.chargedTo('members'), group, signal),
+    groups: async signal => await fetchGroupList(clients.forListGroups(), toRetryOptions(retryMs.listGroups, signal)),
   }
 }
-
-/** Returns a function that creates a request's options. The breaker shortens the usual retry time if a broker has recently timed out. */
-const createRetryOptionsFactory =
-  (baseClient: () => KafkaClient, breaker: CircuitBreaker) => (usualMs: number, signal: AbortSignal) => ({
-    signal,
-    timeoutMs: breaker.chooseRetryMs(baseClient(), usualMs),
-  })
 
 async function fetchGroupList(client: KafkaClient, options: RetryOptions): Promise<ListedGroups> {
   const { groups, silentBrokers } = await listGroups(client, options)
@@ -121,47 +94,7 @@ async function fetchGroupList(client: KafkaClient, options: RetryOptions): Promi
   }
 }
 
-/** Sends each kind of request on a connection of its own, such as "background groups" or "background offsets". */
-const withOwnConnections = (client: KafkaClient, name: string): KafkaClient =>
-  withSend(client, (api, body, to, options) =>
-    client.send(api, body, to, { ...options, connectionName: `${name} ${connectionFor(api.name) ?? 'offsets'}` }),
-  )
-
-function createOffsetProbe(baseClient: () => KafkaClient, breaker: CircuitBreaker, findIdleTimeoutMs: () => number): OffsetProbe {
-  const client = () => breaker.wrapClient(baseClient())
-  const toRetryOptions = createRetryOptionsFactory(baseClient, breaker)
-  return {
-    ends: (partitions, signal) => fetchOffsetsAt('latest', client(), partitions, toRetryOptions(retryMs.listOffsets, signal)),
-    starts: (partitions, signal) => fetchOffsetsAt('earliest', client(), partitions, toRetryOptions(retryMs.listOffsets, signal)),
-    async committed(groups, signal) {
-      const offsetsByGroup = await fetchOffsetsInBatches(client(), groups, {
-        signal,
-        timeoutMs: batchRetryFactor * findIdleTimeoutMs(),
-      })
-      return await mapConcurrently(groups, concurrentGroupRequestsMax, async (group): Promise<CommittedResult> => {
-        const batchedOffsets = offsetsByGroup.get(group.group)
-        if (batchedOffsets !== undefined) return { kind: 'offsets', committed: toCommitted(batchedOffsets) }
-        // The batches did not return this group, so it is requested on its own, unless its coordinator is not responding.
-        if (breaker.isCoordinatorUnresponsive(group.coordinatorId ?? noCoordinatorId)) return { kind: 'unresponsive' }
-        return await fetchCommitted(client(), group, toRetryOptions(retryMs.offsetFetch, signal))
-      })
-    },
-  }
-}
-
-/** Returns the offsets in the order of the partitions, with NaN for each one that has failed. */
-async function fetchOffsetsAt(
-  at: 'earliest' | 'latest',
-  client: KafkaClient,
-  partitions: readonly TopicPartition[],
-  options: RetryOptions,
-): Promise<readonly number[]> {
-  if (partitions.length === 0) return []
-  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
-  const results = await listOffsets(client, queries, { ...options, metadataMaxAgeMs })
-  return results.map(result => (result.error === 'NONE' ? result.offset : Number.NaN))
-}
-
+/** Resolves to undefined if the request fails. An empty group has no members, so it needs no request. */
 async function fetchDescription(
   client: KafkaClient,
   group: ProbedGroup,
@@ -187,6 +120,47 @@ async function fetchDescription(
       ...(restoring && { restoring }),
     })),
   }
+}
+
+function createOffsetProbe(clients: ProbeClients, lane: ProbeLane): OffsetProbe {
+  const toOptions = (signal: AbortSignal) => clients.createRetryOptions(lane, retryMs.listOffsets, signal)
+  return {
+    ends: (partitions, signal) => fetchOffsetsAt('latest', clients.forOffsets(lane), partitions, toOptions(signal)),
+    starts: (partitions, signal) => fetchOffsetsAt('earliest', clients.forOffsets(lane), partitions, toOptions(signal)),
+    committed: (groups, signal) => fetchAllCommitted(clients, lane, groups, signal),
+  }
+}
+
+/** Returns the offsets in the order of the partitions, with NaN for each one that has failed. */
+async function fetchOffsetsAt(
+  at: 'earliest' | 'latest',
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  options: RetryOptions,
+): Promise<readonly number[]> {
+  if (partitions.length === 0) return []
+  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
+  const results = await listOffsets(client, queries, { ...options, metadataMaxAgeMs })
+  return results.map(result => (result.error === 'NONE' ? result.offset : Number.NaN))
+}
+
+/** Requests the offsets of many groups together. A group that those requests do not return is then requested on its own. */
+async function fetchAllCommitted(
+  clients: ProbeClients,
+  lane: ProbeLane,
+  groups: readonly ProbedGroup[],
+  signal: AbortSignal,
+): Promise<readonly CommittedResult[]> {
+  const offsetsByGroup = await fetchOffsetsInBatches(clients.forOffsets(lane), groups, {
+    signal,
+    timeoutMs: batchRetryFactor * clients.idleTimeoutMs,
+  })
+  return await mapConcurrently(groups, concurrentGroupRequestsMax, async (group): Promise<CommittedResult> => {
+    const batchedOffsets = offsetsByGroup.get(group.group)
+    if (batchedOffsets !== undefined) return { kind: 'offsets', committed: toCommitted(batchedOffsets) }
+    if (clients.breakers[lane].isCoordinatorUnresponsive(group.coordinatorId ?? noCoordinatorId)) return { kind: 'unresponsive' }
+    return await fetchCommitted(clients.forOffsets(lane), group, clients.createRetryOptions(lane, retryMs.offsetFetch, signal))
+  })
 }
 
 /**
@@ -220,24 +194,6 @@ async function fetchOffsetsInBatches(
   return offsetsByGroup
 }
 
-/** Fetches a share group's start offsets in the shape of committed offsets. Partitions without an acknowledged record are omitted. */
-export async function fetchShareOffsets(
-  client: KafkaClient,
-  group: string,
-  options: RetryOptions,
-): Promise<readonly Committed[]> {
-  const offsets = await shareOffsets(client, group, options)
-  return offsets
-    .filter(it => it.startOffset >= 0)
-    .map(({ topic, partition, startOffset: offset, lag }) => ({
-      topic,
-      partition,
-      offset,
-      metadata: null,
-      ...(lag < 0 ? {} : { shareLag: lag }),
-    }))
-}
-
 async function fetchCommitted(
   client: KafkaClient,
   { group, type }: ProbedGroup,
@@ -255,5 +211,24 @@ async function fetchCommitted(
   }
 }
 
+/** Kafka reports the offset -1 for a partition without a commit. */
 const toCommitted = (offsets: readonly CommittedOffset[]): readonly Committed[] =>
   offsets.filter(it => it.error === 'NONE' && it.offset >= 0)
+
+/** Fetches a share group's start offsets in the shape of committed offsets. Partitions without an acknowledged record are omitted. */
+export async function fetchShareOffsets(
+  client: KafkaClient,
+  group: string,
+  options: RetryOptions,
+): Promise<readonly Committed[]> {
+  const offsets = await shareOffsets(client, group, options)
+  return offsets
+    .filter(it => it.startOffset >= 0)
+    .map(({ topic, partition, startOffset: offset, lag }) => ({
+      topic,
+      partition,
+      offset,
+      metadata: null,
+      ...(lag < 0 ? {} : { shareLag: lag }),
+    }))
+}

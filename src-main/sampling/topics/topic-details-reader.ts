@@ -1,5 +1,6 @@
 // Sends the requests for the details of a large cluster's topics (configs, sizes, start offsets and producers), and stores the
 // results. `ScheduledTopicDetails` and `BackgroundDetails` decide what to read when.
+// The details are read at two rates: often for the few topics that the user has on screen, and slowly in the background for the others.
 import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
@@ -35,14 +36,14 @@ export class TopicEntry {
   /** Increases whenever one of the details has been read. */
   revision = 0
   configs: TopicConfigs | undefined
-  /** The size of each partition's leader, and when it was read. */
+  /** The size in bytes of each partition's leader replica, and when it was read. The index is the partition's number. */
   readonly sizes: number[] = []
   readonly sizesAtMs: number[] = []
   /** When the configs, start offsets and producers were last requested, even if the response had an error for this topic. */
   configsAtMs = neverMs
   startsAtMs = neverMs
   producersAtMs = neverMs
-  /** When everything was last requested, because the topic was on screen. */
+  /** When all details were last requested together, which happens while the topic is on screen. */
   readForScreenAtMs = neverMs
 
   constructor(metadata: TopicMetadata) {
@@ -66,16 +67,10 @@ export class TopicDetailsReader {
   readonly #diskUsageByBroker = new Map<number, { readonly atMs: number; readonly directories: readonly SampledLogDirectory[] }>()
 
   constructor(sources: DetailsSources) {
-    // Each purpose has its own connections, so that a large response delays neither the polls nor what is on screen.
-    const createClient = (purpose: Purpose, connectionName: string) => {
-      // `metered` charges its traffic to the budget. `withSend` wraps it, so that every request uses the named connection.
-      const metered = sources.sampler.budget.meter(sources.client, purpose)
-      return withSend(metered, (api, body, to, options) => metered.send(api, body, to, { ...options, connectionName }))
-    }
     this.#sources = sources
     this.#clients = {
-      onScreen: createClient('onScreen', 'topic shown'),
-      topicDetails: createClient('topicDetails', 'topic details'),
+      onScreen: createClient(sources, 'onScreen', 'topic shown'),
+      topicDetails: createClient(sources, 'topicDetails', 'topic details'),
     }
   }
 
@@ -84,7 +79,8 @@ export class TopicDetailsReader {
     if (topics === this.#topics) return
     this.#topics = topics
     for (const [name, { metadata }] of this.entries) {
-      if (topics.get(name)?.topicId === metadata.topicId) continue
+      const isSameTopic = topics.get(name)?.topicId === metadata.topicId
+      if (isSameTopic) continue
       this.entries.delete(name)
       this.denied.delete(name)
     }
@@ -95,7 +91,7 @@ export class TopicDetailsReader {
     }
   }
 
-  /** Returns the log directories, each with the size of its replicas if that has been read. */
+  /** Returns the log directories, or undefined until they have been read. `logBytes` is the size of their replicas, or null if unread. */
   listDirectories(): SampledLogDirectory[] | undefined {
     return this.#logDirectories?.map(({ replicas: _none, ...directory }) => {
       const usage = this.#diskUsageByBroker.get(directory.brokerId)
@@ -113,6 +109,7 @@ export class TopicDetailsReader {
 
   /** Reads the state and free space of all log directories. That is cheap, because no replicas are listed. */
   async readLogDirectories(): Promise<void> {
+    // With an empty list of partitions, DescribeLogDirs returns no replicas. Without a list, it would return all.
     const options = { partitions: [], timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
     const logDirectories = await this.#recordOutcome('sizes', describeLogDirectories(this.#clients.onScreen, options))
     if (logDirectories !== undefined) this.#logDirectories = logDirectories
@@ -132,8 +129,9 @@ export class TopicDetailsReader {
   /** Reads the sizes of topics on screen from their leaders. */
   async readSizes(entries: readonly TopicEntry[]): Promise<void> {
     const options = { timeoutMs: requestTimeoutMs, signal: this.#sources.sampler.stopped }
+    const partitionsByLeader = groupedBy(listPartitionsWithLeader(entries), it => it.leaderId)
     await Promise.all(
-      [...groupedBy(listPartitionsWithLeader(entries), it => it.leaderId)].map(async ([leaderId, partitions]) => {
+      [...partitionsByLeader].map(async ([leaderId, partitions]) => {
         const request = describeLogDirectories(this.#clients.onScreen, { ...options, brokerIds: [leaderId], partitions })
         this.#storeSizes(await request.catch(() => []))
       }),
@@ -169,6 +167,23 @@ export class TopicDetailsReader {
     }
   }
 
+  /** Charges the next `sampler.readStarts` to the budget of `purpose`. */
+  #chargeStartOffsetsTo(purpose: Purpose, entries: readonly TopicEntry[], partitionCount: number): void {
+    const { budget } = this.#sources.sampler
+    const partitionBytes = partitionCount * listOffsetsBytesPerPartition
+    const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
+    budget.charge(purpose, partitionBytes + nameBytes)
+    // `readStarts` doesn't know the purpose. It will charge the partitions to 'topicDetails', and the topic names to the sampler's own
+    // 'backgroundOffsets'. The negative amounts refund those two charges in advance.
+    budget.charge('topicDetails', -partitionBytes)
+    budget.charge('backgroundOffsets', -nameBytes)
+  }
+
+  /** Estimates the traffic for a topic's name, which appears in the request to each of its leaders, and again in the response. */
+  estimateNameBytes({ metadata: { name, partitions } }: TopicEntry): number {
+    return 2 * (name.length + topicFramingBytes) * Math.min(partitions.length, this.#sources.client.cluster().brokers.size)
+  }
+
   /** Describes the producers of these topics, to learn which of them have transactions. */
   async readProducers(entries: readonly TopicEntry[]): Promise<void> {
     const { clock, transactional } = this.#sources
@@ -180,24 +195,6 @@ export class TopicDetailsReader {
       entry.producersAtMs = clock.nowMs()
       entry.revision += 1
     }
-  }
-
-  /** Estimates the traffic for a topic's name, which appears in the request to each of its leaders, and again in the response. */
-  estimateNameBytes({ metadata: { name, partitions } }: TopicEntry): number {
-    return 2 * (name.length + topicFramingBytes) * Math.min(partitions.length, this.#sources.client.cluster().brokers.size)
-  }
-
-  /**
-   * Charges the next `sampler.readStarts` to the budget of `purpose`. That method always charges two fixed budgets: 'topicDetails' for the
-   * bytes of the partitions, and the sampler's own 'backgroundOffsets' for the bytes of the topic names. So both get a refund in advance.
-   */
-  #chargeStartOffsetsTo(purpose: Purpose, entries: readonly TopicEntry[], partitionCount: number): void {
-    const { budget } = this.#sources.sampler
-    const partitionBytes = partitionCount * listOffsetsBytesPerPartition
-    const nameBytes = entries.reduce((sum, entry) => sum + this.estimateNameBytes(entry), 0)
-    budget.charge(purpose, partitionBytes + nameBytes)
-    budget.charge('topicDetails', -partitionBytes)
-    budget.charge('backgroundOffsets', -nameBytes)
   }
 
   #storeSizes(directories: readonly DescribedLogDir[]): void {
@@ -226,6 +223,15 @@ export class TopicDetailsReader {
       return undefined
     }
   }
+}
+
+/**
+ * Returns a client that charges its traffic to `purpose`, and sends every request on the named connection. Each purpose has its own
+ * connections, so that a large response delays neither the sampler's polls nor what is on screen.
+ */
+function createClient({ sampler, client }: DetailsSources, purpose: Purpose, connectionName: string): KafkaClient {
+  const metered = sampler.budget.meter(client, purpose)
+  return withSend(metered, (api, body, to, options) => metered.send(api, body, to, { ...options, connectionName }))
 }
 
 const listPartitionsWithLeader = (entries: readonly TopicEntry[]) =>
