@@ -26,7 +26,7 @@ const catchUpMaxMs = 100
 export interface WriterOptions {
   readonly client: KafkaClient
   readonly topic: string
-  /** Its `admit` throws for a record that would bypass a rule of the topic's schema, such as field encryption. */
+  /** Rejects a record that would bypass a rule of the topic's schema, such as field encryption. */
   readonly check: WriteCheck
   /** How records are assigned to partitions. */
   readonly rules: PartitionerRules
@@ -60,11 +60,21 @@ export interface WriteOptions<Item> {
 }
 
 export async function openWriter(options: WriterOptions): Promise<RecordWriter> {
-  const { client, batchBytesMax = defaultRequestBytes, compression = 'none' } = options
+  const properties = buildProducerProperties(options)
+  // A producer needs security settings only to create a client of its own. This one uses `client`.
+  const noSecuritySettings = {}
+  // With `stopsAtFailure`, nothing is sent after a batch has failed, because that would leave a gap.
+  const producer = new KafkaProducer(properties, options.client, noSecuritySettings, { stopsAtFailure: true })
+  // The producer id is needed later to find out which records the brokers received.
+  const { producerId } = await producer.ready()
+  return new RecordWriter(options, producer, producerId)
+}
+
+function buildProducerProperties({ batchBytesMax = defaultRequestBytes, compression = 'none' }: WriterOptions) {
   // The producer checks a record's size before compression, but the topic's limit applies after it.
   // So with compression, the producer accepts any record that fits into its buffer.
   const requestBytesMin = compression === 'none' ? defaultRequestBytes : bufferBytes
-  const properties = {
+  return {
     'linger.ms': 20,
     'batch.size': Math.min(batchBytes, batchBytesMax),
     'compression.type': compression,
@@ -73,13 +83,6 @@ export async function openWriter(options: WriterOptions): Promise<RecordWriter> 
     // With one request in flight, the acknowledged records of a partition are always a prefix of those sent.
     'max.in.flight.requests.per.connection': 1,
   }
-  // A producer needs security settings only to create a client of its own. This one uses `client`.
-  const noSecuritySettings = {}
-  // With `stopsAtFailure`, nothing is sent after a batch has failed, because that would leave a gap.
-  const producer = new KafkaProducer(properties, client, noSecuritySettings, { stopsAtFailure: true })
-  // The producer id is needed later to find out which records the brokers received.
-  const { producerId } = await producer.ready()
-  return new RecordWriter(options, producer, producerId)
 }
 
 export class RecordWriter {
@@ -89,6 +92,7 @@ export class RecordWriter {
   /** Tracks which records have been sent, and which of them have been acknowledged. */
   readonly #progress: WrittenRecords
   readonly #choosePartition: (record: ImportedRecord) => number
+  /** Limits the unacknowledged sends. Once a send has failed, or `fail` has been called, waiting on it throws. */
   readonly #inFlight = createInFlightLimiter()
   /** When the next record may be sent under the rate limit. Undefined before the first record. */
   #nextDueAtMs: number | undefined
@@ -163,9 +167,9 @@ export class RecordWriter {
     options: WriteOptions<Item>,
   ): Promise<void> {
     const { check, earlier = [], ratePerSecond = null, bytesPerSecond = null } = this.#options
-    const skipCountByPartition = new Map(
-      options.beginsAgain === true ? earlier.map(({ partition, records }) => [partition, records]) : [],
-    )
+    // If the items are read again, each one gets the same partition as before. So the first N items of each partition are already written.
+    const alreadyWritten = options.beginsAgain === true ? earlier : []
+    const skipCountByPartition = new Map(alreadyWritten.map(({ partition, records }) => [partition, records]))
     let itemCount = 0
     for await (const item of items) {
       const partition = this.#choosePartition(item.record)
@@ -188,17 +192,19 @@ export class RecordWriter {
   /** Waits until the current record is due, and schedules the next one. */
   async #throttle(recordsPerSecond: number): Promise<void> {
     const nowMs = performance.now()
-    const dueAtMs = Math.max(this.#nextDueAtMs ?? nowMs, nowMs - catchUpMaxMs)
+    const scheduledAtMs = this.#nextDueAtMs ?? nowMs
+    const dueAtMs = Math.max(scheduledAtMs, nowMs - catchUpMaxMs)
     this.#nextDueAtMs = dueAtMs + 1_000 / recordsPerSecond
-    // `waitUntilDue` waits until `dueAtMs`, plus the time for a number of earlier records at this rate. `dueAtMs` already includes those.
-    const earlierRecordCount = 0
-    await waitUntilDue(recordsPerSecond, earlierRecordCount, dueAtMs, this.#options.signal)
+    // `waitUntilDue` waits for the record with a given index in a series. Here, the record starts a series at `dueAtMs`.
+    const recordIndex = 0
+    await waitUntilDue(recordsPerSecond, recordIndex, dueAtMs, this.#options.signal)
   }
 
   #send<Item extends TransferredRecord>(partition: number, item: Item, { onAcknowledged }: WriteOptions<Item>): void {
     const { topic, keepTimestamp } = this.#options
     const { key, value, headers, timestampMs } = item.record
     const timestampField = keepTimestamp && timestampMs !== undefined ? { timestamp: timestampMs } : {}
+    // `#progress` notes that the record is in flight, and returns the function that records its acknowledgement.
     const markAcknowledged = this.#progress.send(partition, item.record, item.line)
     const sending = this.#producer.send({ topic, partition, key, value, headers, ...timestampField }).then(metadata => {
       markAcknowledged({ offset: metadata.offset, producerId: this.#producerId })

@@ -9,21 +9,19 @@ import { findEnvelopePart } from '../../contract/envelope.ts'
 import { DecodeError, type Decoder, type ValueLayout } from '../../formats/decoders/decoder.ts'
 import { newDecoding, type Decoding, type DecodingChoice, type SchemaSources } from '../../formats/decoders/decoding.ts'
 import { findSchemaDecoders } from '../../formats/decoders/schemas/find-decoders.ts'
-import { hasEnvelopeHeader, readHeaderFraming, measurePrefix } from '../../formats/decoders/schemas/framings.ts'
 import { isSpringSchemaHeader } from '../../formats/decoders/schemas/spring-header.ts'
 import { isOuterJoinStore } from '../../formats/decoders/streams/guess-layout.ts'
 import { splitRecentKey, withoutWindow } from '../../formats/decoders/streams/streams-key.ts'
 import { toBuffer } from '../../formats/decoders/value-text.ts'
 import type { LogHeader, LogRecord } from '../../formats/log-record.ts'
-import { declareAvro, maskAvro } from './formats/mask-avro.ts'
-import { beginsLikeJson, maskBytes, maskJson } from './formats/mask-json.ts'
-import { declareProtobuf, maskProtobuf } from './formats/mask-protobuf.ts'
+import { declareAvro } from './formats/mask-avro.ts'
+import { declareProtobuf } from './formats/mask-protobuf.ts'
 import { maskBinary, maskHeader, maskShortOrFloat, maskWithoutSchema, missingSchemaReason } from './formats/mask-schemaless.ts'
 import { detectIntegerKeySize, detectShortsOrFloats } from './number-formats.ts'
-import { createPlaceholder } from './placeholders.ts'
+import { PartPlaceholders } from './part-placeholders.ts'
+import { hasSchemaInHeaders, keyFitsSchema, keyHasNoSchema, maskWithSchema } from './part-schemas.ts'
 import { shiftTimestamp } from './pseudonyms/dates.ts'
 import type { FieldNode } from './survey/field-node.ts'
-import { getJsonSchemaType } from './survey/json-schemas.ts'
 import { orUnmaskable, Unmaskable } from './unmaskable.ts'
 
 export type RecordParts = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly timestampMs?: number }
@@ -33,16 +31,13 @@ export interface SurveyedRecord extends RecordParts {
   readonly offset: number
 }
 
-/** Binary data can begin like a schema id by chance. If a topic seems to have more unknown ids than this, they are assumed to be data. */
-const unknownSchemaIdsMax = 8
 const longBytes = 8
-/** The key, value or header itself is not nested in anything. */
-const topLevelDepth = 0
 
 /** Decodes the keys, values and headers of one topic, and walks their fields with the visitor of a tree. */
 export class TopicParts {
   /** Loads the schemas that the records need. */
   readonly decoding: Pick<Decoding, 'needsSchemas' | 'prepare'>
+  /** The topic's name and the sources of its schemas. */
   readonly #decodingChoice: DecodingChoice
   /** The schemas whose fields have been added to the tree, each with the node under which they were added. */
   readonly #declaredSchemas = new WeakMap<object, FieldNode>()
@@ -51,13 +46,13 @@ export class TopicParts {
   /** Recognizes the values that are floats or shorts. Undefined if the topic has none. */
   #shortOrFloatDecoder: Decoder | undefined
   #hasLearnedValues = false
-  /** The prefixes of values that look like schema ids, but for which no schema was found. */
-  readonly #unknownSchemaIds = new Set<string>()
+  readonly #placeholders: PartPlaceholders
   /** Whether the topic is the changelog of a store that Kafka Streams keeps for an outer join. */
   readonly #isOuterJoinStore: boolean
 
   constructor(topic: string, schemas: SchemaSources) {
     this.#decodingChoice = { ...schemas, topic, key: 'auto', value: 'auto' }
+    this.#placeholders = new PartPlaceholders(this.#decodingChoice)
     this.#isOuterJoinStore = isOuterJoinStore(topic)
     // `decoding` is only used to load schemas. Choosing `hex` instead of `auto` keeps it from sampling the topic to detect formats.
     this.decoding = newDecoding({ ...this.#decodingChoice, key: 'hex', value: 'hex' })
@@ -67,11 +62,7 @@ export class TopicParts {
   learnKeys(records: readonly RecordParts[]): void {
     // `withoutWindow` removes the times that Kafka Streams appends to a windowed key.
     const keys = records.flatMap(({ key }) => (key === null ? [] : [toBuffer(withoutWindow(key))]))
-    // Each key is judged by its own bytes, without the headers of its record.
-    const noRecord = undefined
-    const hasNoSchema = (key: Buffer) =>
-      findSchemaDecoders(this.#decodingChoice, 'key', key, noRecord).every(it => it.layout === undefined)
-    this.#integerKeyBytes ??= detectIntegerKeySize(keys, hasNoSchema)
+    this.#integerKeyBytes ??= detectIntegerKeySize(keys, key => keyHasNoSchema(this.#decodingChoice, key))
   }
 
   /** Detects whether the values are shorts or floats. The first records that have values decide. */
@@ -103,18 +94,18 @@ export class TopicParts {
     const outerJoinKey = this.#isOuterJoinStore ? splitRecentKey(key, 'outer-join') : undefined
     // `withoutWindow` returns the key itself if it doesn't end in a window.
     const innerKey = outerJoinKey?.inner ?? withoutWindow(key)
-    const looksWindowed = innerKey !== key
-    // The end of a key with a schema may look like a window by chance, so the whole key is tried first.
-    const isWindowed = looksWindowed && !this.#fitsSchema(key, record)
-    if (!isWindowed) return this.#walkPlainKey(key, record, node)
+    const looksWrapped = innerKey !== key
+    // A key with a schema may look wrapped by chance, so the whole key is tried first.
+    const isWrapped = looksWrapped && !keyFitsSchema(this.#decodingChoice, key, record)
+    if (!isWrapped) return this.#walkPlainKey(key, record, node)
 
     const maskedInnerKey = this.#walkPlainKey(innerKey, record, node)
     if (outerJoinKey !== undefined) {
       const leadingTime = key.subarray(0, -innerKey.length)
-      return Buffer.concat([shiftWindow(leadingTime, shiftDays), maskedInnerKey])
+      return Buffer.concat([shiftTimes(leadingTime, shiftDays), maskedInnerKey])
     }
     const trailingWindow = key.subarray(innerKey.length)
-    return Buffer.concat([maskedInnerKey, shiftWindow(trailingWindow, shiftDays)])
+    return Buffer.concat([maskedInnerKey, shiftTimes(trailingWindow, shiftDays)])
   }
 
   #walkPlainKey(key: Uint8Array, record: RecordParts, node: FieldNode): Uint8Array {
@@ -126,7 +117,8 @@ export class TopicParts {
 
   walkValue(record: RecordParts, root: FieldNode): Uint8Array | null {
     const node = root.member('value')
-    return record.value && walkPart('the value', record.value, node, bytes => this.#maskPart('value', bytes, record, node))
+    if (record.value === null) return null
+    return walkPart('the value', record.value, node, bytes => this.#maskPart('value', bytes, record, node))
   }
 
   walkHeaders({ headers }: RecordParts, root: FieldNode): readonly LogHeader[] {
@@ -146,46 +138,7 @@ export class TopicParts {
 
   /** Creates the replacement of a key or value that cannot be masked. Undefined for a key without a schema, which the caller replaces. */
   createPlaceholder(part: 'key' | 'value', record: RecordParts): Uint8Array | undefined {
-    const bytes = toBuffer(record[part] as Uint8Array)
-    const placeholder = this.#createPlaceholderForSchema(part, bytes, record)
-    if (placeholder !== undefined) return placeholder
-    if (part === 'key') return undefined
-    // The value may begin with the id of an unknown schema. The placeholder keeps that prefix, unless it is probably data.
-    const mayHaveSchemaId = this.#unknownSchemaIds.size <= unknownSchemaIdsMax
-    const prefixBytes = mayHaveSchemaId ? this.#measurePrefix(bytes) : 0
-    return createPlaceholder(bytes, prefixBytes)
-  }
-
-  /** Returns a placeholder that keeps the schema id, or undefined if no schema is found. */
-  #createPlaceholderForSchema(part: 'key' | 'value', bytes: Buffer, record: RecordParts): Uint8Array | undefined {
-    for (const decoder of findSchemaDecoders(this.#decodingChoice, part, bytes, record))
-      try {
-        const layout = decoder.layout?.(bytes)
-        if (layout === undefined) continue
-        // A consumer must fail on the placeholder, as it did on the original. The filler for JSON ensures that by keeping the
-        // punctuation. For a binary format, fillers are tried until the decoder rejects one.
-        const decoderThatMustFail = layout.format === 'json' ? undefined : decoder
-        return createPlaceholder(bytes, layout.start, decoderThatMustFail)
-      } catch (error) {
-        if (!(error instanceof DecodeError)) throw error
-      }
-    return undefined
-  }
-
-  /** Returns the size of what looks like a schema registry's prefix (a magic byte and an id), or 0 if there is none. */
-  #measurePrefix(bytes: Uint8Array): number {
-    return measurePrefix(bytes, this.#decodingChoice.schemas?.hasGlobalIds === true)
-  }
-
-  /** Whether a schema decodes the whole key. */
-  #fitsSchema(key: Uint8Array, record: RecordParts): boolean {
-    try {
-      const decoder = findSchemaDecoders(this.#decodingChoice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
-      return decoder?.decode(key) !== undefined
-    } catch (error) {
-      if (error instanceof DecodeError) return false
-      throw error
-    }
+    return this.#placeholders.create(part, toBuffer(record[part] as Uint8Array), record)
   }
 
   /** Masks a key or value with its schema if one is found, and otherwise by what its bytes look like. */
@@ -197,7 +150,7 @@ export class TopicParts {
       return maskWithSchema(bytes, layout, node, decoder)
     }
     // If the headers name a schema that was not found, the format must not be guessed, because Avro may look like text.
-    if (this.#hasSchemaInHeaders(part, bytes, record)) throw new Unmaskable(missingSchemaReason)
+    if (hasSchemaInHeaders(this.#decodingChoice, part, bytes, record)) throw new Unmaskable(missingSchemaReason)
     if (part === 'key') return maskWithoutSchema(bytes, node)
     return this.#maskValueWithoutSchema(bytes, node)
   }
@@ -206,38 +159,22 @@ export class TopicParts {
     const isWholeValue = true
     const isShortOrFloat = this.#shortOrFloatDecoder?.recognise(value, isWholeValue) !== undefined
     if (isShortOrFloat) return maskShortOrFloat(value, node)
-    this.#noteUnknownSchemaId(value)
+    this.#placeholders.noteValueWithoutSchema(value)
     return maskWithoutSchema(value, node)
   }
 
-  /** Adds the fields of an Avro or Protobuf schema to the tree, once. */
+  /** Adds the fields of an Avro or Protobuf schema to the tree, once. The layouts of other formats have no `type`. */
   #declareFields(layout: ValueLayout, node: FieldNode): void {
     if (!('type' in layout) || this.#declaredSchemas.get(layout.type) === node) return
     this.#declaredSchemas.set(layout.type, node)
     if (layout.format === 'avro') declareAvro(layout.type, node)
     else declareProtobuf(layout.type, node)
   }
-
-  /** Whether Confluent's or Apicurio's headers name a schema for the part. JSON is exempt, because it can be masked without its schema. */
-  #hasSchemaInHeaders(part: 'key' | 'value', bytes: Buffer, { headers }: RecordParts): boolean {
-    if (!hasEnvelopeHeader(part, headers) || beginsLikeJson(bytes)) return false
-    // Any kind of schema id counts here, including Apicurio's global ids.
-    const hasGlobalIds = true
-    return readHeaderFraming(part, headers, this.#decodingChoice.topic, hasGlobalIds) !== undefined
-  }
-
-  #noteUnknownSchemaId(value: Buffer): void {
-    // Values of 8 bytes are skipped, because a small long begins with zeros, just like a schema id prefix.
-    if (value.length === longBytes) return
-    const prefixBytes = this.#measurePrefix(value)
-    if (prefixBytes > 0 && this.#unknownSchemaIds.size <= unknownSchemaIdsMax)
-      this.#unknownSchemaIds.add(value.toString('hex', 0, prefixBytes))
-  }
 }
 
-/** Returns a copy of a window in which each 64-bit timestamp is shifted. */
-function shiftWindow(window: Uint8Array, shiftDays: number): Buffer {
-  const shifted = Buffer.from(window)
+/** Returns a copy of the bytes in which each 64-bit timestamp is shifted. */
+function shiftTimes(times: Uint8Array, shiftDays: number): Buffer {
+  const shifted = Buffer.from(times)
   for (let at = 0; at + longBytes <= shifted.length; at += longBytes) {
     const timestampMs = Number(shifted.readBigInt64BE(at))
     shifted.writeBigInt64BE(BigInt(shiftTimestamp(timestampMs, shiftDays)), at)
@@ -266,25 +203,4 @@ function walkPart(label: string, part: Uint8Array, node: FieldNode, mask: (bytes
     if (rejection instanceof Unmaskable) throw new Unmaskable(`${label} ${rejection.message}`)
     return part
   }
-}
-
-function maskWithSchema(bytes: Buffer, layout: ValueLayout, node: FieldNode, decoder: Decoder): Uint8Array {
-  if (layout.format === 'avro') return maskAvro(layout.type, bytes, layout.start, node)
-  if (layout.format === 'protobuf') return maskProtobuf(layout.type, bytes, layout.start, node)
-  if (layout.format === 'bytes') {
-    const masked = maskBytes(bytes.subarray(layout.start), node, topLevelDepth)
-    return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, layout.start), masked])
-  }
-  const schema = layout.schema()
-  const masked = maskJson(bytes, layout.start, node, topLevelDepth, schema && getJsonSchemaType(schema))
-  // A JSON schema can have conditions that span several fields. They can only be checked after all fields have been masked.
-  const isBrokenByMasking = masked !== bytes && violatesSchema(decoder, masked) && !violatesSchema(decoder, bytes)
-  if (isBrokenByMasking) throw new Unmaskable('would violate its JSON schema when masked')
-  return masked
-}
-
-function violatesSchema(decoder: Decoder, bytes: Uint8Array): boolean {
-  const validation = decoder.check?.(bytes)
-  // Only `misfit` is a violation. The result may also say that the check was not possible.
-  return validation !== undefined && 'misfit' in validation
 }

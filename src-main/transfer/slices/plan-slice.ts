@@ -84,11 +84,12 @@ export interface PlannedTopic {
   readonly ranges: readonly PlannedRange[]
 }
 
+/** Counts the offsets in the ranges. */
 export const offsetsIn = (ranges: readonly PlannedRange[]): number => ranges.reduce((sum, { from, to }) => sum + to - from, 0)
 
 /** Returns the names of the selected topics. Throws if one is internal or doesn't exist. */
 export async function resolveSliceTopics(
-  { client, name, signal }: SliceContext,
+  { client, name: sourceName, signal }: SliceContext,
   requested: SliceSelection['topics'],
 ): Promise<string[]> {
   const internalTopic = requested?.find(isReservedTopic)
@@ -96,10 +97,8 @@ export async function resolveSliceTopics(
     throw badInput(`${internalTopic} is an internal topic`, 'A slice takes the positions of groups and the schemas by itself.')
   const { topics } = await client.refresh(requested, { signal })
   if (requested === null) return [...topics.keys()].filter(topic => !isReservedTopic(topic)).sort()
-  const missingTopic = requested.find(
-    topic => (topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION') === 'UNKNOWN_TOPIC_OR_PARTITION',
-  )
-  if (missingTopic !== undefined) throw notFound(`${name} has no topic ${missingTopic}`)
+  const missingTopic = requested.find(topic => !topics.has(topic) || topics.get(topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
+  if (missingTopic !== undefined) throw notFound(`${sourceName} has no topic ${missingTopic}`)
   return [...new Set(requested)]
 }
 
@@ -111,53 +110,70 @@ export async function planTopics(
 ): Promise<PlannedTopic[]> {
   const planned: PlannedTopic[] = []
   for (const topic of topics) planned.push(await planTopic(context, topic, selection))
-  const unknownPartition = selection.partitions?.find(partition => planned.every(({ ranges }) => partition >= ranges.length))
+  const existsInAnyTopic = (partition: number) => planned.some(({ ranges }) => partition < ranges.length)
+  const unknownPartition = selection.partitions?.find(partition => !existsInAnyTopic(partition))
   if (unknownPartition !== undefined)
     throw badInput(`there is no partition ${unknownPartition} in ${topics.length === 1 ? topics[0] : 'these topics'}`)
   return planned
 }
 
 async function planTopic(context: SliceContext, name: string, sliceSelection: SliceSelection): Promise<PlannedTopic> {
-  const { client, signal, directory, note } = context
+  const { client, signal } = context
   const metadata = (await client.topic(name, { signal })).partitions
-  const hasLeader = (partition: number) => (metadata[partition]?.leaderId ?? -1) >= 0
   const allPartitions = [...metadata.keys()]
+  const hasLeader = (partition: number) => (metadata[partition]?.leaderId ?? -1) >= 0
   const selectedPartitions = allPartitions.filter(partition => sliceSelection.partitions?.includes(partition) ?? true)
-  // In a log directory, a partition without a leader has no files, and is skipped. In a cluster, the lookups wait for a leader.
-  const partitions = selectedPartitions.filter(partition => directory === null || hasLeader(partition))
-  if (partitions.length < selectedPartitions.length)
-    note(
-      `These partitions of ${name} are not in the directory, and empty: ${selectedPartitions.filter(it => !hasLeader(it)).join(', ')}.`,
-    )
+  const partitions = skipPartitionsWithoutFiles(context, name, selectedPartitions, hasLeader)
   const selection = selectionIn(name, { ...sliceSelection, partitions })
-  const openTransactions = await findOpenTransactions(context, name, partitions)
-  const {
-    ranges,
-    known: knownTopic,
-    unreadable: readProblem,
-  } = await resolveSelection(selection, {
-    client,
-    signal,
-    decoding: context.decodingOf?.(name),
-  })
-  if (readProblem !== null) throw new FailureError({ code: 'UNREACHABLE', message: `${name} ${readProblem}` })
-  const planned = new Map(ranges.map(({ partition, fromOffset: from, toOffset: to }) => [partition, { partition, from, to }]))
-  for (const { partition, offset } of openTransactions) {
-    const endsAtTransaction = planned.get(partition)?.to === offset
-    const wasMoreRequested = (sliceSelection.untilOffset ?? Infinity) > offset
-    if (endsAtTransaction && wasMoreRequested)
-      note(`${name}-${partition} ends before offset ${formatCount(offset)}, where a transaction begins that is still open.`)
-  }
+  const untilOffset = sliceSelection.untilOffset ?? Infinity
+  const { topicId, ranges: selectedRanges } = await planSelectedRanges(context, selection, partitions, untilOffset)
+  const planned = new Map(selectedRanges.map(range => [range.partition, range]))
+
   // Each remaining partition gets an empty range at its end offset, so that the slice preserves that offset.
-  const unplannedPartitions = allPartitions.filter(partition => !planned.has(partition) && hasLeader(partition))
-  const endOffsets = await lookUpTopicOffsets(context, selection, unplannedPartitions, 'latest')
-  for (const [index, partition] of unplannedPartitions.entries())
-    planned.set(partition, { partition, from: endOffsets[index] ?? 0, to: endOffsets[index] ?? 0 })
-  return {
-    name,
-    topicId: knownTopic.id,
-    ranges: allPartitions.map(partition => planned.get(partition) ?? { partition, from: 0, to: 0 }),
+  const remainingPartitions = allPartitions.filter(partition => !planned.has(partition) && hasLeader(partition))
+  const endOffsets = await lookUpTopicOffsets(context, selection, remainingPartitions, 'latest')
+  for (const [index, partition] of remainingPartitions.entries())
+    planned.set(partition, emptyRangeAt(partition, endOffsets[index] ?? 0))
+  // The end offset of a partition without a leader is unknown, so its empty range is at 0.
+  return { name, topicId, ranges: allPartitions.map(partition => planned.get(partition) ?? emptyRangeAt(partition, 0)) }
+}
+
+const emptyRangeAt = (partition: number, offset: number): PlannedRange => ({ partition, from: offset, to: offset })
+
+/** In a log directory, a partition has no leader if it has no files. In a cluster, nothing is skipped, since lookups wait for a leader. */
+function skipPartitionsWithoutFiles(
+  { directory, note }: SliceContext,
+  topic: string,
+  partitions: number[],
+  hasLeader: (partition: number) => boolean,
+): number[] {
+  if (directory === null) return partitions
+  const skipped = partitions.filter(partition => !hasLeader(partition))
+  if (skipped.length > 0) note(`These partitions of ${topic} are not in the directory, and empty: ${skipped.join(', ')}.`)
+  return partitions.filter(hasLeader)
+}
+
+/** Looks up the offsets of the selection, and tells the user where an open transaction ends a range before `untilOffset`. */
+async function planSelectedRanges(
+  context: SliceContext,
+  selection: RecordSelection,
+  partitions: readonly number[],
+  untilOffset: number,
+): Promise<{ topicId: PlannedTopic['topicId']; ranges: PlannedRange[] }> {
+  const { client, signal, note } = context
+  const { topic } = selection
+  const openTransactions = await findOpenTransactions(context, topic, partitions)
+  const resolved = await resolveSelection(selection, { client, signal, decoding: context.decodingOf?.(topic) })
+  // `unreadable` is a text that names the partitions which cannot be read.
+  if (resolved.unreadable !== null) throw new FailureError({ code: 'UNREACHABLE', message: `${topic} ${resolved.unreadable}` })
+  const ranges = resolved.ranges.map(({ partition, fromOffset, toOffset }) => ({ partition, from: fromOffset, to: toOffset }))
+  for (const { partition, offset } of openTransactions) {
+    const endsAtTransaction = ranges.find(range => range.partition === partition)?.to === offset
+    const wasMoreRequested = untilOffset > offset
+    if (endsAtTransaction && wasMoreRequested)
+      note(`${topic}-${partition} ends before offset ${formatCount(offset)}, where a transaction begins that is still open.`)
   }
+  return { topicId: resolved.known.id, ranges }
 }
 
 /** Estimates what a slice would contain. The caller fills in `takenNames`, the topics that already exist in the local cluster. */
@@ -187,8 +203,9 @@ const sampleBytes = 65_536
  * largest range, because compaction thins out the start the most.
  */
 async function estimateBytes({ client, signal }: SliceContext, { name: topic, ranges }: PlannedTopic): Promise<number | null> {
-  const [largestRange] = ranges.toSorted((a, b) => b.to - b.from - (a.to - a.from))
-  if (largestRange === undefined || largestRange.from === largestRange.to) return 0
+  const size = ({ from, to }: PlannedRange) => to - from
+  const [largestRange] = ranges.toSorted((a, b) => size(b) - size(a))
+  if (largestRange === undefined || size(largestRange) === 0) return 0
   const offset = Math.floor((largestRange.from + largestRange.to) / 2)
   try {
     const reader = new TopicReader(client, { topic, isolation: 'read-committed' })
@@ -198,7 +215,8 @@ async function estimateBytes({ client, signal }: SliceContext, { name: topic, ra
     // The first batch may start before the requested offset. A corrupt batch has no header.
     const firstOffset = Math.min(offset, 'header' in firstBatch ? firstBatch.header.baseOffset : firstBatch.firstOffset)
     const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
-    return Math.round((bytes / (nextOffset - firstOffset)) * offsetsIn(ranges))
+    const bytesPerOffset = bytes / (nextOffset - firstOffset)
+    return Math.round(bytesPerOffset * offsetsIn(ranges))
   } catch (error) {
     if (signal.aborted || !(error instanceof KafkaClientError)) throw error
     return null

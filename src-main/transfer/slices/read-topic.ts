@@ -2,16 +2,10 @@
 // A range may end in the middle of a transaction. If the source committed that transaction later, a commit marker is appended to the
 // slice, because its records would otherwise count as aborted.
 import { setImmediate } from 'node:timers/promises'
-import { type FetchedOrDamagedBatch, isDamaged, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { isOtherTopic, topicRecreated } from '../../../broker-core/client/reading/read-partition.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
-import {
-  batchIsControl,
-  batchIsTransactional,
-  batchRecordCount,
-  stampOffsetAndEpoch,
-  type BatchHeader,
-} from '../../../broker-core/kafka/records/batch-header.ts'
+import { batchIsControl, batchRecordCount } from '../../../broker-core/kafka/records/batch-header.ts'
 import { refused } from '../../base/failures.ts'
 import type { SlicedTopic } from '../../contract/slice-contents.ts'
 import { formatCount, plural } from '../../shared/text/numbers.ts'
@@ -20,10 +14,8 @@ import type { SliceContext } from './slice-source.ts'
 import { lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
 import type { RecordSearch } from '../../records/search/record-search.ts'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
-import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
-import { encodeTransactionMarker } from '../../../broker-core/kafka/records/control-records.ts'
 import { CorruptRecords } from '../../../broker-core/kafka/records/record-reader.ts'
-import { cutBatch, rewriteBatch } from './rewrite-batch.ts'
+import { PartitionSlice } from './partition-slice.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'
 
 export interface TopicReadOptions {
@@ -51,32 +43,34 @@ interface TopicReadResult extends Pick<SlicedTopic, 'partitions'> {
 
 interface PartitionState {
   readonly range: PlannedRange
+  /** Trims and filters the batches, and tracks their transactions. */
   readonly slice: PartitionSlice
   /** The first offset that hasn't been read yet. */
   next: number
   /** The number of records written so far. */
   records: number
+  /** The number of offsets in damaged batches so far. */
+  damaged: number
 }
 
 /** Reads one topic of a slice. Rejects if records are deleted before they are read. Never settles while `keep` is running. */
 export async function readTopic(context: SliceContext, topic: PlannedTopic, options: TopicReadOptions): Promise<TopicReadResult> {
-  const { client, signal } = context
+  const { client } = context
   const states = topic.ranges.map(range => {
-    return { range, slice: new PartitionSlice(range, client.env), next: range.from, records: 0 }
+    return { range, slice: new PartitionSlice(range, client.env), next: range.from, records: 0, damaged: 0 }
   })
   await readChunks(context, topic, options.timeoutMs, async chunk => {
     const state = states[chunk.partition] as PartitionState
     if (chunk.from > state.next) await assertNotDeleted(context, topic.name, state)
     state.records += await options.keep(await selectBatches(chunk, topic.name, state, options.search))
+    // Keep reading until the ranges end.
     return true
   })
-  // Old brokers identify topics in a fetch only by name, so a recreated topic would otherwise go unnoticed.
-  await client.refresh([topic.name], { signal })
-  if (isOtherTopic({ id: topic.topicId }, (await client.topic(topic.name, { signal })).topicId)) throw topicRecreated(topic.name)
+  await assertNotRecreated(context, topic)
   for (const state of states) if (state.next < state.range.to) await assertNotDeleted(context, topic.name, state)
   const partitions: TopicReadResult['partitions'] = []
   for (const state of states) partitions.push(await finishPartition(context, topic, state, options))
-  return { partitions, damaged: states.reduce((sum, { slice }) => sum + slice.damaged, 0) }
+  return { partitions, damaged: states.reduce((sum, { damaged }) => sum + damaged, 0) }
 }
 
 /**
@@ -90,9 +84,10 @@ export async function readChunks(
   onChunk: (chunk: FetchedChunk) => Promise<boolean>,
 ): Promise<void> {
   const finished = new AbortController()
+  // Each delivery is chained to the one before it, and resolves with whether to continue.
   let lastDelivery = Promise.resolve(true)
   async function deliver(chunk: FetchedChunk): Promise<boolean> {
-    // Masking all chunks of a response in one go can take so long that the worker counts as stuck.
+    // Yield to the event loop. Processing all chunks of a response in one go can take so long that the worker thread counts as stuck.
     await setImmediate()
     return !finished.signal.aborted && (await onChunk(chunk))
   }
@@ -107,37 +102,78 @@ export async function readChunks(
       },
     })
   } finally {
+    // Skip the deliveries that have not started, and wait for the one that is running.
     finished.abort()
     await lastDelivery.catch(() => undefined)
   }
 }
 
 /** Returns the parts of a chunk that belong to the slice, and advances `state.next` past the chunk. */
-async function selectBatches(chunk: FetchedChunk, topic: string, state: PartitionState, search: RecordSearch | undefined) {
+async function selectBatches(
+  chunk: FetchedChunk,
+  topic: string,
+  state: PartitionState,
+  search: RecordSearch | undefined,
+): Promise<TakenBatches> {
   const { partition, batches, bytes, to } = chunk
-  const matches = new Map<FetchedOrDamagedBatch, Set<number>>()
-  let batchMatches = new Set<number>()
-  let batchLastOffset = -1
-  // The search calls `passed` at the start of each batch, and then `found` for each of its records that matches the filter.
-  await search?.read(chunk, {
-    passed(batch) {
-      batchMatches = new Set()
-      batchLastOffset = batch.lastOffset
-      matches.set(batch, batchMatches)
-    },
-    // `found` is also called for a batch that can't be decompressed. It counts as a match, so that `take` opens it and sees the damage.
-    found({ offset }) {
-      if (offset <= batchLastOffset) batchMatches.add(offset)
-    },
-  })
+  const matchesByBatch = search === undefined ? undefined : await findMatches(chunk, search)
   const next = Math.min(to, (batches.at(-1)?.lastOffset ?? to) + 1)
   const readOffsets = next - state.next
   state.next = next
   const selected = batches.flatMap(batch => {
-    const matchingOffsets = search === undefined ? undefined : (matches.get(batch) ?? new Set<number>())
-    return state.slice.take(batch, matchingOffsets) ?? []
+    const matches = matchesByBatch === undefined ? undefined : (matchesByBatch.get(batch) ?? new Set<number>())
+    return selectFromBatch(batch, matches, state) ?? []
   })
   return { topic, partition, batches: selected, readOffsets, readBytes: bytes }
+}
+
+/**
+ * Returns the offsets of the records that match the filter, for each batch. A batch that can't be decompressed counts as a match, so that
+ * `selectFromBatch` opens it and counts it as damaged.
+ */
+async function findMatches(chunk: FetchedChunk, search: RecordSearch): Promise<Map<FetchedOrDamagedBatch, Set<number>>> {
+  const matchesByBatch = new Map<FetchedOrDamagedBatch, Set<number>>()
+  let batchMatches = new Set<number>()
+  let batchLastOffset = -1
+  // The search calls `passed` at the start of each batch, and then `found` for each match in it.
+  await search.read(chunk, {
+    passed(batch) {
+      batchMatches = new Set()
+      batchLastOffset = batch.lastOffset
+      matchesByBatch.set(batch, batchMatches)
+    },
+    found({ offset }) {
+      // For a corrupt batch, `found` is called without `passed`. Its offset must not be added to the batch before it.
+      if (offset <= batchLastOffset) batchMatches.add(offset)
+    },
+  })
+  return matchesByBatch
+}
+
+/** Returns the part of a batch that belongs to the slice, if any, and counts damaged offsets. `matches` is undefined without a filter. */
+function selectFromBatch(
+  batch: FetchedOrDamagedBatch,
+  matches: ReadonlySet<number> | undefined,
+  state: PartitionState,
+): Uint8Array | undefined {
+  const firstOffset = isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset
+  const offsetsInRange = Math.min(batch.lastOffset + 1, state.range.to) - Math.max(firstOffset, state.range.from)
+  if (offsetsInRange <= 0) return undefined
+  try {
+    if (!isDamaged(batch)) return state.slice.take(batch, matches)
+  } catch (error) {
+    if (!isUnreadable(error)) throw error
+  }
+  // The batch either arrived damaged, or its records turned out to be unreadable.
+  state.damaged += offsetsInRange
+  return undefined
+}
+
+/** Old brokers identify topics in a fetch only by name, so a recreated topic would otherwise go unnoticed. */
+async function assertNotRecreated({ client, signal }: SliceContext, topic: PlannedTopic): Promise<void> {
+  await client.refresh([topic.name], { signal })
+  const { topicId: currentId } = await client.topic(topic.name, { signal })
+  if (isOtherTopic({ id: topic.topicId }, currentId)) throw topicRecreated(topic.name)
 }
 
 const lookUpLogOffset = async (
@@ -164,7 +200,7 @@ async function assertNotDeleted(context: SliceContext, topic: string, { range, n
 /** Appends commit markers for transactions that the source committed after the end of the range. */
 async function finishPartition(context: SliceContext, topic: PlannedTopic, state: PartitionState, options: TopicReadOptions) {
   const { range, slice, records } = state
-  const producersWithoutMarker = slice.unendedProducers()
+  const producersWithoutMarker = slice.listProducersWithoutMarker()
   // A cluster is read with read_committed, so these transactions are known to be committed. For a log directory, that must be checked.
   const mustLookAhead = context.directory !== null && producersWithoutMarker.length > 0
   const committed = mustLookAhead
@@ -174,7 +210,7 @@ async function finishPartition(context: SliceContext, topic: PlannedTopic, state
     const open = plural(producersWithoutMarker.length - committed.length, 'transaction')
     context.note(`${topic.name}-${range.partition} has ${open} without an end, whose records count as aborted.`)
   }
-  const batches = slice.commitMarkers(committed)
+  const batches = slice.createCommitMarkers(committed)
   if (batches.length > 0)
     await options.keep({ topic: topic.name, partition: range.partition, batches, readOffsets: 0, readBytes: 0 })
   return { from: range.from, to: range.to + batches.length, records }
@@ -197,79 +233,12 @@ async function findLaterCommits(
       const endsOpenTransaction = open.delete(batch.header.producerId)
       if (endsOpenTransaction && batch.outcome === 'committed') committed.push(batch.header.producerId)
     }
-    return await Promise.resolve(open.size > 0)
+    const shouldContinue = open.size > 0
+    return await Promise.resolve(shouldContinue)
   })
   return committed
 }
 
 export const isUnreadable = (error: unknown): boolean => error instanceof CorruptRecords || error instanceof CompressionError
-
-/** Selects the batches of one partition for a slice. Only batches at the edges of the range or with filtered records are rewritten. */
-class PartitionSlice {
-  /** The number of offsets in the range whose batches are unreadable. */
-  damaged = 0
-  readonly #range: PlannedRange
-  readonly #codecs: BatchCodecs
-  /** For each producer with a transaction whose marker hasn't been seen yet, its last included batch. */
-  readonly #unended = new Map<number, Pick<FetchedBatch, 'header' | 'outcome'>>()
-
-  constructor(range: PlannedRange, codecs: BatchCodecs) {
-    this.#range = range
-    this.#codecs = codecs
-  }
-
-  /** Returns the part of a batch that belongs to the slice, if any. With a filter, `matches` has the offsets that passed it. */
-  take(batch: FetchedOrDamagedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
-    const { from, to } = this.#range
-    const firstOffset = isDamaged(batch) ? batch.firstOffset : batch.header.baseOffset
-    const offsetsInRange = Math.min(batch.lastOffset + 1, to) - Math.max(firstOffset, from)
-    if (offsetsInRange <= 0) return undefined
-    try {
-      if (!isDamaged(batch))
-        return batchIsControl(batch.bytes, 0) ? this.#takeMarker(batch, matches !== undefined) : this.#takeRecords(batch, matches)
-    } catch (error) {
-      if (!isUnreadable(error)) throw error
-    }
-    this.damaged += offsetsInRange
-    return undefined
-  }
-
-  /** The producers whose transactions were not aborted, but have no marker in the range. */
-  unendedProducers(): number[] {
-    return [...this.#unended].flatMap(([producerId, { outcome }]) => (outcome === 'committed' ? [producerId] : []))
-  }
-
-  /** Creates commit markers at the offsets after the range. A transaction without a marker counts as aborted. */
-  commitMarkers(producers: readonly number[]): Uint8Array[] {
-    const headers = producers.flatMap(producerId => this.#unended.get(producerId)?.header ?? [])
-    return headers.map((header, index) => encodeCommitMarker(header, this.#range.to + index, this.#codecs))
-  }
-
-  /** A filtered slice only keeps the markers of transactions from which it has records. */
-  #takeMarker({ header, bytes }: FetchedBatch, isFiltered: boolean): Uint8Array | undefined {
-    const endsIncludedTransaction = this.#unended.delete(header.producerId)
-    return endsIncludedTransaction || !isFiltered ? bytes : undefined
-  }
-
-  #takeRecords({ header, bytes, outcome }: FetchedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
-    if (matches?.size === 0) return undefined
-    const inRange = cutBatch(bytes, this.#range, this.#codecs)
-    const taken =
-      matches === undefined ? inRange : rewriteBatch(inRange, it => (matches.has(it.offset) ? 'same' : 'dropped'), this.#codecs)
-    if (batchIsTransactional(bytes, 0)) this.#unended.set(header.producerId, { header, outcome })
-    return taken
-  }
-}
-
-function encodeCommitMarker(
-  { producerId, producerEpoch, maxTimestampMs, leaderEpoch }: BatchHeader,
-  offset: number,
-  codecs: BatchCodecs,
-) {
-  const marker = { producerId, producerEpoch, coordinatorEpoch: 0, committed: true, timestampMs: maxTimestampMs }
-  const bytes = encodeTransactionMarker(marker, codecs)
-  stampOffsetAndEpoch(bytes, 0, offset, leaderEpoch)
-  return bytes
-}
 
 export const countDataRecords = (batch: Uint8Array): number => (batchIsControl(batch, 0) ? 0 : batchRecordCount(batch, 0))

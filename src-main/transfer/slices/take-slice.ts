@@ -1,50 +1,40 @@
 // Takes a slice: the selected records of some topics, with their configs, their schemas and the offsets of their groups.
+// `writeSlice` chooses where the slice is written, `takeSlice` finishes or abandons it, and `readSlice` does the work.
 // `readSlice` has these steps, while a *meter* reports the progress and measures the rate:
 // 1. It plans the offset ranges to read.
 // 2. If private data is to be masked, it makes a first pass over the records, the *survey*, so that the masking code can inspect them.
 // 3. It reads each topic into a writer. That creates either a single file, the *bundle*, or a staging folder for the local cluster.
 // 4. It fetches the schemas that the records use, and builds the table of contents.
 // *Notes* are warnings for the user, such as "No record of orders was taken." They don't make the slice fail.
-import { listHintMessages, noExplanation, withoutValues } from '../../shared/query/explanation.ts'
 import { existsSync, statSync } from 'node:fs'
-import { pause } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import { badInput, cancelled, reasonOf, toFailure, refused } from '../../base/failures.ts'
+import { cancelled, reasonOf, toFailure, refused } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
-import type { SliceContents, SlicedGroup, SlicedTopic } from '../../contract/slice-contents.ts'
+import type { SliceContents } from '../../contract/slice-contents.ts'
 import type { SliceWriter } from './bundle/slice.ts'
-import { countDataRecords, readTopic, type TakenBatches, type TopicReadOptions } from './read-topic.ts'
-import { resolveSliceTopics, offsetsIn, planTopics, type PlannedTopic, selectionIn, type SliceSelection } from './plan-slice.ts'
-import { readTopicSettings, type TopicConfigValues } from './slice-configs.ts'
+import { readSelected, type SliceRateLimits, type SliceReader } from './read-selected.ts'
+import type { TakenBatches } from './read-topic.ts'
+import { resolveSliceTopics, offsetsIn, planTopics, type PlannedTopic, type SliceSelection } from './plan-slice.ts'
+import { readTopicSettings } from './slice-configs.ts'
 import { readGroups } from './slice-groups.ts'
 import { SecretFinder, withoutConnectConfigs } from './slice-secrets.ts'
-import type { MaskSummary } from '../masking/shared-summary.ts'
 import { SliceMeter, type MeterOptions, noProgress, summarizeSlice } from './slice-meter.ts'
-import { createSchemaCollector, type SchemaCollector } from './slice-schemas.ts'
+import { createSchemaCollector } from './slice-schemas.ts'
 import { createNotes, type SliceSource, type SliceContext } from './slice-source.ts'
-import { createSearch } from '../../records/search/record-selection.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
 import { createBundleWriter } from './bundle/bundle-writer.ts'
 import { createStagingWriter } from './bundle/staged-slice.ts'
 import { fileExists } from '../../base/files/file-errors.ts'
+import { buildTablesOfContents, type MaskReporting, type TablesOfContents } from './tables-of-contents.ts'
+import { writeTopics } from './write-topics.ts'
 
-export interface SliceRequest extends SliceSelection, Pick<ParsedOf<'slices.take'>, 'groups' | 'bytesPerSecond'> {
-  readonly recordsPerSecond?: number | null
-}
+export interface SliceRequest extends SliceSelection, SliceRateLimits, Pick<ParsedOf<'slices.take'>, 'groups'> {}
 
 /** Masks records before anything is written. */
-export interface SliceMask {
+export interface SliceMask extends MaskReporting {
   /** Called for each batch. Must preserve its offsets, as `rewriteBatch` does. */
   batch(topic: string, partition: number, batch: Uint8Array): Promise<Uint8Array>
-  /** Reports to the user what has been masked so far. */
-  summarize(): MaskSummary
-  /** A report that reveals less, to be stored in the slice. */
-  summarizeForSharing(): MaskSummary
-  /** True if everything is masked, not just the fields that rules name. */
-  readonly masksEverything: boolean
-  /** Masking may shift all timestamps by a secret amount. This applies the same shift to another time. */
-  moveTimestamp(timestampMs: number): number
 }
 
 /** What the masking code gets for the survey: the names of the topics, and a way to read their selected records. */
@@ -130,7 +120,7 @@ const defaultTimeoutMs = 30_000
 async function readSlice(
   request: SliceRequest,
   context: SliceContext,
-  { writer, secrets }: Pick<SinkOptions, 'writer' | 'secrets'>,
+  { writer, secrets }: { readonly writer: SliceWriter; readonly secrets: SecretFinder },
   options: TakeOptions,
 ): Promise<TablesOfContents> {
   const { clock } = context.client.env
@@ -157,105 +147,9 @@ async function readSlice(
   // "Describing" is the meter's name for the last step.
   meter.beginDescribing()
   const usedSchemas = await schemas.fetch()
+  // Only an unmasked slice is scanned for secrets.
   if (mask === undefined) for (const warning of await secrets.describe(usedSchemas)) context.note(warning)
-  return buildContents({ takenAtMs, source: context.name, topics, schemas: usedSchemas, groups }, damagedRecords, mask)
-}
-
-async function writeTopics(
-  options: SinkOptions,
-  plannedTopics: readonly PlannedTopic[],
-  settings: ReadonlyMap<string, TopicConfigValues>,
-): Promise<{ topics: SlicedTopic[]; damagedRecords: number }> {
-  const { context, request, mask } = options
-  const writeBatches = createBatchSink(options)
-  const topics: SlicedTopic[] = []
-  let damagedRecords = 0
-  for (const topic of plannedTopics) {
-    const { name } = topic
-    const { partitions, damaged, explanation } = await readSelected(options, topic, writeBatches)
-    topics.push({ name, settings: settings.get(name) ?? {}, partitions })
-    damagedRecords += damaged
-    // The explanation has hints about the filter, such as a misspelt field. They may quote values, which a masked slice must not reveal.
-    const hints = listHintMessages(mask === undefined ? explanation : withoutValues(explanation))
-    for (const hint of hints) context.note(`${name}: ${hint}`)
-    if (!selectsAllRecords(request) && partitions.every(it => it.records === 0)) context.note(`No record of ${name} was taken.`)
-  }
-  return { topics, damagedRecords }
-}
-
-function selectsAllRecords({ start, untilMs, untilOffset, newest, filter }: SliceRequest): boolean {
-  const hasLimitOrFilter = [untilMs, untilOffset, newest, filter].some(it => it !== undefined && it !== null)
-  return start.kind === 'oldest' && !hasLimitOrFilter
-}
-
-interface TablesOfContents {
-  /** For the user. */
-  readonly contents: SliceContents
-  /** For the slice itself, which may be shared. It reveals less about what was masked. */
-  readonly storedContents: SliceContents
-}
-
-function buildContents(
-  taken: Pick<SliceContents, 'takenAtMs' | 'source' | 'topics' | 'schemas' | 'groups'>,
-  damagedRecords: number,
-  mask: SliceMask | undefined,
-): TablesOfContents {
-  const damagedEntries = damagedRecords === 0 ? [] : [{ reason: 'they are damaged at the source', records: damagedRecords }]
-  const unmaskedContents: SliceContents = { ...taken, masked: [], leftOut: damagedEntries }
-  if (mask === undefined) return { contents: unmaskedContents, storedContents: unmaskedContents }
-
-  const groups = mask.masksEverything ? taken.groups.map(withoutMetadata) : taken.groups
-  const withSummary = ({ masked, reports }: MaskSummary): SliceContents => ({
-    ...unmaskedContents,
-    groups,
-    masked,
-    leftOut: [...damagedEntries, ...reports.flatMap(it => it.dropped)],
-    masking: reports,
-  })
-  // `takenAtMs` is shifted like the records' timestamps. Otherwise, comparing it with the newest of them would reveal the shift.
-  const storedContents = { ...withSummary(mask.summarizeForSharing()), takenAtMs: mask.moveTimestamp(taken.takenAtMs) }
-  return { contents: withSummary(mask.summarize()), storedContents }
-}
-
-/** Applications may store anything in the metadata of a committed offset, including private data. */
-const withoutMetadata = (group: SlicedGroup): SlicedGroup => ({
-  ...group,
-  positions: group.positions.map(position => ({ ...position, metadata: '' })),
-})
-
-interface SliceReader {
-  readonly context: SliceContext
-  readonly request: SliceRequest
-  readonly meter: SliceMeter
-  readonly timeoutMs: number
-}
-
-/** Reads the selected records of a topic at the requested rate. `onBatches` returns the number of records that it has written. */
-async function readSelected(
-  { context, request, meter, timeoutMs }: SliceReader,
-  topic: PlannedTopic,
-  onBatches: TopicReadOptions['keep'],
-) {
-  // A slice keeps aborted records too, because consumers with read_uncommitted see them at the source.
-  const selection = { ...selectionIn(topic.name, request), isolation: 'read-uncommitted' } as const
-  // A slice copies the bytes of a matching record, so neither its key nor its value is decoded afterwards.
-  const partsToDecode = [] as const
-  const search = request.filter
-    ? createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) }, partsToDecode)
-    : undefined
-  const onBatchesThrottled = async (taken: TakenBatches) => {
-    // The next fetch is sent only after this returns, so waiting here throttles the source.
-    const aheadOfRateMs = meter.aheadOfRateMs(request.bytesPerSecond, request.recordsPerSecond ?? null)
-    if (aheadOfRateMs > 0) await pause(context.client.env.timers, aheadOfRateMs, context.signal)
-    context.signal.throwIfAborted()
-    return await onBatches(taken)
-  }
-  const topicResult = await readTopic(context, topic, { search, keep: onBatchesThrottled, timeoutMs })
-  const filterFailure = search?.failure() ?? null
-  if (filterFailure !== null) throw badInput(filterFailure)
-  const uncheckedRecords = search?.gaps() ?? []
-  for (const { message } of uncheckedRecords) context.note(`In ${topic.name}, ${message}.`)
-  return { ...topicResult, explanation: search?.explain().explanation ?? noExplanation }
+  return buildTablesOfContents({ takenAtMs, source: context.name, topics, schemas: usedSchemas, groups }, damagedRecords, mask)
 }
 
 /** Starts the survey phase of the progress meter, and returns the scan through which masking reads the planned ranges. */
@@ -275,35 +169,6 @@ function createMaskingScan(reader: SliceReader, plannedTopics: readonly PlannedT
       })
     },
   }
-}
-
-interface SinkOptions extends SliceReader {
-  readonly writer: SliceWriter
-  readonly mask: SliceMask | undefined
-  readonly schemas: SchemaCollector
-  readonly secrets: SecretFinder
-}
-
-/** Creates the function that masks and writes fetched batches. It returns the number of records that it has written. */
-const createBatchSink =
-  ({ writer, mask, schemas, secrets, meter }: SinkOptions) =>
-  async (taken: TakenBatches): Promise<number> => {
-    const { topic, partition } = taken
-    const batches = mask === undefined ? taken.batches : await maskBatches(taken, mask)
-    // The two `see` calls scan the batches: for the ids of the schemas to include, and for passwords or keys to warn about.
-    schemas.see(topic, batches)
-    if (mask === undefined) await secrets.see(taken)
-    if (batches.length > 0) await writer.write(topic, partition, batches)
-    const records = batches.reduce((sum, batch) => sum + countDataRecords(batch), 0)
-    const maskedBatches = mask === undefined ? undefined : batches
-    await meter.add(taken, records, maskedBatches)
-    return records
-  }
-
-async function maskBatches({ topic, partition, batches }: TakenBatches, mask: SliceMask): Promise<Uint8Array[]> {
-  const masked: Uint8Array[] = []
-  for (const batch of batches) masked.push(await mask.batch(topic, partition, batch))
-  return masked
 }
 
 const topicDeletedCodes: ReadonlySet<string> = new Set([

@@ -38,11 +38,13 @@ export interface Target {
 }
 
 export const navigateAction = (name: ActionName, route: Route): Action => ({ ...name, run: () => openPage(route) })
-/** `subject` says what the action is about if the route does not, such as the topic to preselect. */
-export const pageAction = (name: ActionName, route: Route, action: PageAction, subject = ''): Action => ({
+
+/** If the route does not say what the action applies to, `argument` does. For example, it is the topic to preselect in a dialog. */
+export const pageAction = (name: ActionName, route: Route, action: PageAction, argument = ''): Action => ({
   ...name,
-  run: () => openWithAction(route, action, subject),
+  run: () => openWithAction(route, action, argument),
 })
+
 /** Returns the actions if the condition holds, and otherwise none. Spread the result into a list. */
 export const onlyIf = (isOffered: boolean, ...actions: Action[]): Action[] => (isOffered ? actions : [])
 
@@ -54,13 +56,6 @@ export const callAction = (name: ActionName, route: Route, call: () => Promise<u
     call().catch((error: unknown) => toast({ level: 'error', title: name.label, detail: failureOf(error).message }))
   },
 })
-
-function copyActiveLink(): void {
-  const { tabs, activeId } = useTabs.getState()
-  const route = tabs.find(tab => tab.id === activeId)?.route
-  if (route === undefined) toast({ level: 'info', title: texts.noTab, detail: texts.noTabDetail })
-  else copyLink(route)
-}
 
 /** The action for a link that was pasted into the palette. `isElsewhere` means that its connection is unknown, so another is used. */
 export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPage): Action =>
@@ -76,6 +71,7 @@ export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPa
 export const pageLinks = (connection: Pick<ConnectionView, 'id' | 'kind'> | undefined): Action[] =>
   pageNames(connection?.kind).map(({ page, ...name }) => navigateAction(name, plainRoute(page, connection?.id ?? '')))
 
+/** The actions that need no cluster. */
 export const appActions: readonly Action[] = [
   { ...actionTexts.copyLink, run: copyActiveLink },
   { ...actionTexts.addConnection, run: addConnection },
@@ -85,6 +81,13 @@ export const appActions: readonly Action[] = [
   { label: texts.keys.title, hint: '?', run: openShortcutHelp },
   { ...actionTexts.manual, run: openManual },
 ]
+
+function copyActiveLink(): void {
+  const { tabs, activeId } = useTabs.getState()
+  const route = tabs.find(tab => tab.id === activeId)?.route
+  if (route === undefined) toast({ level: 'info', title: texts.noTab, detail: texts.noTabDetail })
+  else copyLink(route)
+}
 
 /** Listed only once the user has started typing. */
 export const rareAppActions: readonly Action[] = [
@@ -100,6 +103,7 @@ export const rareAppActions: readonly Action[] = [
 export function topicPaletteActions({ connection, isWritable }: Target, topic: string, isFavourite: boolean): Action[] {
   const route = { kind: 'topic', connection, topic, view: 'messages' } as const
   const partitionsRoute = { ...route, view: 'partitions' } as const
+  // A topic's page has several tabs, which routes call views. The palette's link to the topic already opens `messages`.
   const offeredViews = topicViews.filter(view => view !== 'messages' && view !== 'dead-letters')
   const viewActions = offeredViews.map(view => {
     const name = actionTexts.viewOf(texts.topic.views[view], topic, actionTexts.viewHints[view])
@@ -125,7 +129,10 @@ export function topicPaletteActions({ connection, isWritable }: Target, topic: s
   ]
 }
 
-/** Lists the saved views of the cluster's topics. A view without a topic is listed only while a topic is open, and applies to that one. */
+/**
+ * A saved view is a named search in a topic's records. This lists the saved views whose topic exists in the cluster. A view without a
+ * topic is listed only while a topic is open, and applies to the open topic.
+ */
 export function savedViewActions(
   saved: SavedFileState | undefined,
   connection: string,
@@ -166,16 +173,18 @@ export function subjectActions({ connection, isWritable }: Target, subject: stri
 
 export function connectorActions({ connection, isWritable }: Target, { name: connector, state }: ConnectorSummary): Action[] {
   const route = { kind: 'connector', connection, connector, view: 'tasks' } as const
-  const control = (action: 'pause' | 'resume' | 'restart') =>
+  const controlAction = (action: 'pause' | 'resume' | 'restart') =>
     callAction(actionTexts.control(action, connector), route, () =>
       bridge.call('connect.control', { connection, connector, action }),
     )
+  const canResume = state === 'PAUSED' || state === 'STOPPED'
+  const stateActions = canResume ? [controlAction('resume')] : [controlAction('pause'), controlAction('restart')]
   return [
     navigateAction(actionTexts.offsetsOf(connector), { ...route, view: 'offsets' }),
     ...onlyIf(
       isWritable,
       pageAction(actionTexts.control('edit', connector, actionTexts.editHint), route, 'edit-connector'),
-      ...(state === 'PAUSED' || state === 'STOPPED' ? [control('resume')] : [control('pause'), control('restart')]),
+      ...stateActions,
       pageAction(actionTexts.control('stop', connector), route, 'stop-connector'),
       pageAction(actionTexts.control('delete', connector), route, 'delete-connector'),
     ),
@@ -191,12 +200,14 @@ export function pageButtons(): Action[] {
     .map(button => ({ label: readLabel(button), button }))
     .filter(({ label }) => label !== '')
   // A repeated label is listed once, at its last position, and presses the first button that has it.
-  const labels = labelledButtons.map(({ label }) => label)
-  const distinctLabels = labels.filter((label, index) => index === labels.lastIndexOf(label))
-  return distinctLabels.flatMap(label => {
-    const first = labelledButtons.find(candidate => candidate.label === label)
-    return first === undefined ? [] : [{ label, hint: '', run: () => press(first.button) }]
-  })
+  const buttonsByLabel = new Map<string, HTMLButtonElement>()
+  for (const { label, button } of labelledButtons) {
+    const firstButton = buttonsByLabel.get(label) ?? button
+    // Deleting the label first moves it to the end of the map.
+    buttonsByLabel.delete(label)
+    buttonsByLabel.set(label, firstButton)
+  }
+  return [...buttonsByLabel].map(([label, button]) => ({ label, hint: '', run: () => press(button) }))
 }
 
 function readLabel(button: HTMLButtonElement): string {

@@ -72,6 +72,7 @@ export interface TreeInput {
   readonly topics: readonly TopicOutline[] | undefined
   readonly groups: readonly GroupName[] | undefined
   readonly favourites: ReadonlySet<string>
+  /** The user's notes, by topic. */
   readonly notes: ReadonlyMap<string, string>
   readonly showInternal: boolean
   /** The keys of the collapsed headings. */
@@ -87,10 +88,10 @@ export interface TreeInput {
 export function findItemKey(route: Route): string | undefined {
   if ('topic' in route) return `topic ${route.topic}`
   if (route.kind === 'group') return `group ${route.group}`
-  // `trace` is the search in all topics.
+  // The page `trace` searches all topics, so it belongs to the Topics heading.
   if (route.kind === 'topics' || route.kind === 'trace') return 'topics'
   if (route.kind === 'groups') return 'groups'
-  // The key of a fixed link is its title.
+  // Any other page belongs to a fixed link, whose key is its title. `entryOf` finds the link of a page.
   if (route.kind === 'subject') return entryOf('schemas')?.title
   if (route.kind === 'connector') return entryOf('connect')?.title
   return entryOf(route.kind)?.title
@@ -100,19 +101,29 @@ export function findItemKey(route: Route): string | undefined {
 const parseItemName = (kind: 'topic' | 'group', key: string | undefined): string | undefined =>
   key?.startsWith(`${kind} `) === true ? key.slice(kind.length + 1) : undefined
 
-/** The lines of the tree, from top to bottom. */
+/** Returns the rows of the tree, from top to bottom. */
 export function treeItems(input: TreeInput): TreeItem[] {
-  const { connection } = input
-  const section = (key: 'topics' | 'groups', items: TreeItem[]): TreeItem[] => {
-    const isOpen = !input.collapsedSections.includes(key)
-    return [
-      { kind: 'heading', key, label: pageOf(key).title, isOpen, route: { kind: key, connection } },
-      ...items.filter(item => isOpen || item.key === input.currentKey),
-    ]
-  }
-  return [...entryItems(input), ...section('topics', topicItems(input)), ...section('groups', groupItems(input))]
+  return [
+    ...entryItems(input),
+    ...sectionItems('topics', topicItems(input), input),
+    ...sectionItems('groups', groupItems(input), input),
+  ]
 }
 
+/** Returns a section's heading and its items. A collapsed section still lists the item of the current page. */
+function sectionItems(
+  key: 'topics' | 'groups',
+  items: readonly TreeItem[],
+  { connection, collapsedSections, currentKey }: TreeInput,
+): TreeItem[] {
+  const isOpen = !collapsedSections.includes(key)
+  return [
+    { kind: 'heading', key, label: pageOf(key).title, isOpen, route: { kind: key, connection } },
+    ...items.filter(item => isOpen || item.key === currentKey),
+  ]
+}
+
+/** A fixed link stands for one or more pages (its `tabs`), and opens the first. */
 const entryItems = ({ connection, connectionKind }: TreeInput): TreeItem[] =>
   entriesFor(connectionKind).map(({ title, icon, tabs: [firstPage = 'overview'] }) => ({
     kind: 'entry',
@@ -121,6 +132,18 @@ const entryItems = ({ connection, connectionKind }: TreeInput): TreeItem[] =>
     icon,
     route: plainRoute(firstPage, connection),
   }))
+
+/** A Streams application and its changelog and repartition topics. */
+interface Application {
+  readonly id: string
+  readonly topics: readonly TopicOutline[]
+}
+
+/** A top-level row of the Topics section. */
+type TopicOrApplication = TopicOutline | Application
+
+const isApplication = (row: TopicOrApplication): row is Application => 'topics' in row
+const listTopics = (row: TopicOrApplication): readonly TopicOutline[] => (isApplication(row) ? row.topics : [row])
 
 /** Lists the favourites, the other topics up to the limit, the count of the remaining ones, and then Kafka's internal topics. */
 function topicItems(input: TreeInput): TreeItem[] {
@@ -142,6 +165,17 @@ function topicItems(input: TreeInput): TreeItem[] {
   ]
 }
 
+/** Returns the row that counts the names beyond the limit, or no row if there are none. */
+const createMoreItems = (count: number, route: Route, parentKey: string = route.kind): TreeItem[] =>
+  count === 0 ? [] : [{ kind: 'more', key: `more ${parentKey}`, label: treeTexts.more(count), icon: Ellipsis, route }]
+
+const internalSwitch = (count: number, isShown: boolean): TreeItem => ({
+  kind: 'internal-switch',
+  key: 'internal',
+  icon: isShown ? EyeOff : Eye,
+  label: isShown ? treeTexts.hideInternal(count) : treeTexts.showInternal(count),
+})
+
 const topicItem = ({ name, cleanupPolicy }: TopicOutline, { connection, favourites, notes }: TreeInput): TreeItem => ({
   kind: 'topic',
   key: `topic ${name}`,
@@ -152,31 +186,25 @@ const topicItem = ({ name, cleanupPolicy }: TopicOutline, { connection, favourit
   route: { kind: 'topic', connection, topic: name, view: 'messages' },
 })
 
-/** A Streams application and its changelog and repartition topics. */
-interface Application {
-  readonly id: string
-  readonly topics: readonly TopicOutline[]
-}
-
-const isApplication = (row: TopicOutline | Application): row is Application => 'topics' in row
-const listTopics = (row: TopicOutline | Application): readonly TopicOutline[] => (isApplication(row) ? row.topics : [row])
-
-/** Replaces each Streams application's topics with one row, at the position of the first. An application with one topic gets no row. */
-function foldApplications(topics: readonly TopicOutline[], groups: readonly GroupName[]): (TopicOutline | Application)[] {
+/** Replaces the topics of each Streams application with the application, at the position of its first topic. */
+function foldApplications(topics: readonly TopicOutline[], groups: readonly GroupName[]): TopicOrApplication[] {
   const applicationIds = findApplicationIds(groups)
-  const topicsById = new Map<string, TopicOutline[]>()
-  const rows: (TopicOutline | Application)[] = []
+  const topicsByApplication = new Map<string, TopicOutline[]>()
+  const rows: TopicOrApplication[] = []
   for (const topic of topics) {
     const id = findStreamsApplication(topic.name, applicationIds)
-    if (id === undefined) rows.push(topic)
-    else if (topicsById.has(id)) topicsById.get(id)?.push(topic)
-    else {
-      const applicationTopics = [topic]
-      topicsById.set(id, applicationTopics)
-      rows.push({ id, topics: applicationTopics })
+    if (id === undefined) {
+      rows.push(topic)
+      continue
     }
+    const applicationTopics = topicsByApplication.get(id) ?? []
+    // The row is added for the application's first topic. Later topics are pushed to the same array.
+    if (applicationTopics.length === 0) rows.push({ id, topics: applicationTopics })
+    applicationTopics.push(topic)
+    topicsByApplication.set(id, applicationTopics)
   }
-  return rows.flatMap<TopicOutline | Application>(row => (isApplication(row) && row.topics.length === 1 ? row.topics : row))
+  // An application with only one topic is not worth a row of its own.
+  return rows.flatMap<TopicOrApplication>(row => (isApplication(row) && row.topics.length === 1 ? row.topics : row))
 }
 
 const applicationIdsByGroupList = new WeakMap<readonly GroupName[], ReadonlySet<string>>()
@@ -197,8 +225,7 @@ function applicationItems({ id, topics }: Application, input: TreeInput): TreeIt
   const key = `application ${id}`
   const isOpen = input.expandedApplications.has(key)
   const currentTopic = parseItemName('topic', input.currentKey)
-  const listedMax = isOpen ? namesMax : 0
-  const listedTopics = topics.filter(({ name }, index) => index < listedMax || name === currentTopic)
+  const listedTopics = topics.filter(({ name }, index) => (isOpen && index < namesMax) || name === currentTopic)
   const unlistedCount = topics.length - listedTopics.length
   const moreItems = isOpen ? createMoreItems(unlistedCount, { kind: 'topics', connection: input.connection }, key) : []
   const children = [...listedTopics.map(topic => topicItem(topic, input)), ...moreItems]
@@ -225,14 +252,3 @@ function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeIte
 
 /** The badge of a group for which a problem was detected: its lag, or `!` if it has no known lag. */
 export const formatBadge = (lag: Lag): string => ((knownRecords(lag) ?? 0) > 0 ? formatLag(lag, 'short') : '!')
-
-const internalSwitch = (count: number, isShown: boolean): TreeItem => ({
-  kind: 'internal-switch',
-  key: 'internal',
-  icon: isShown ? EyeOff : Eye,
-  label: isShown ? treeTexts.hideInternal(count) : treeTexts.showInternal(count),
-})
-
-/** Returns the row that counts the names beyond the limit, or no row if there are none. */
-const createMoreItems = (count: number, route: Route, parentKey: string = route.kind): TreeItem[] =>
-  count === 0 ? [] : [{ kind: 'more', key: `more ${parentKey}`, label: treeTexts.more(count), icon: Ellipsis, route }]

@@ -1,4 +1,6 @@
-import { type KeyboardEvent, type MouseEvent, type ReactNode, type RefObject, useId, useMemo, useRef, useState } from 'react'
+// The search box for records. It takes a query such as `status:PAID`, suggests fields and values while the user types, and shows syntax
+// errors in a dropdown. It only edits the query. Running it is up to the caller.
+import { type MouseEvent, type ReactNode, type RefObject, useId, useMemo, useRef, useState } from 'react'
 import { flushSync } from 'react-dom'
 import { CaseSensitive, CircleHelp, Search, X } from 'lucide-react'
 import { Popover } from 'radix-ui'
@@ -9,6 +11,7 @@ import { IconButton } from '../../widgets/controls/button.tsx'
 import { classes } from '../../widgets/classes.ts'
 import type { Suggestion } from './complete-query.ts'
 import { QueryInput } from './query-input.tsx'
+import { findIndexForTab, handleQueryKey, hasActiveOption } from './query-keys.ts'
 import { type SchemaSource, type Suggestions, useSuggestions } from './use-suggestions.ts'
 import { texts } from './texts.ts'
 import controls from '../../widgets/controls/controls.module.css'
@@ -36,7 +39,6 @@ export interface QueryBoxProps {
   readonly children?: ReactNode
 }
 
-/** The input for a query, with syntax highlighting, suggestions and help. It runs nothing itself. */
 export function QueryBox(props: QueryBoxProps) {
   const { value, onChange, rows = [] } = props
   const id = useId()
@@ -48,7 +50,9 @@ export function QueryBox(props: QueryBoxProps) {
   const parsed = useMemo(() => parseQuery(value.text), [value.text])
   const problem = parsed.error ? capitalizeError(parsed.error.message) : undefined
   const isListOpen = suggestions.options.length > 0
+  // A suggestion has the whole query with the completion inserted, and the new position of the caret.
   const accept = ({ text, caret }: Suggestion) => {
+    // The new text must be in the DOM before the caret can be set.
     flushSync(() => onChange({ ...value, text }))
     input.current?.setSelectionRange(caret, caret)
     // After a field has been accepted, its values are suggested next.
@@ -79,7 +83,9 @@ export function QueryBox(props: QueryBoxProps) {
                 onChange({ ...value, text })
                 suggestions.open(text, caret)
               }}
-              onKeyDown={event => handleKey(event, props, { suggestions, accept, isValid: problem === undefined })}
+              onKeyDown={event =>
+                handleQueryKey(event, { suggestions, accept, text: value.text, isValid: problem === undefined }, props)
+              }
               onPointerDown={suggestions.close}
               onFocus={() => setFocus('focused')}
               onBlur={() => {
@@ -98,61 +104,6 @@ export function QueryBox(props: QueryBoxProps) {
 
 /** Capitalizes a message, unless it begins with query syntax: `js:`, or a field name that is followed by "is". */
 const capitalizeError = (message: string): string => message.replace(/^(?!js:|\w+ is )./, first => first.toUpperCase())
-
-interface KeyContext {
-  readonly suggestions: Suggestions
-  readonly accept: (suggestion: Suggestion) => void
-  readonly isValid: boolean
-}
-
-function handleKey(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxProps, context: KeyContext): void {
-  // While an input method is composing, Enter and the arrows choose among its candidates.
-  if (event.nativeEvent.isComposing) return
-  const action = findSuggestionAction(event, context) ?? findInputAction(event, props, context)
-  if (action === undefined) return
-  event.preventDefault()
-  action()
-}
-
-/** No option is active until the user moves into the list with an arrow key. */
-const hasActiveOption = ({ activeIndex }: Suggestions): boolean => activeIndex >= 0
-
-/** Tab accepts the active option, or else the first one. */
-const findIndexForTab = (activeIndex: number): number => Math.max(0, activeIndex)
-
-/** Returns what a key does to the suggestions. Keys that submit or move the caret close the list, and are then left to the input. */
-function findSuggestionAction(event: KeyboardEvent<HTMLTextAreaElement>, { suggestions, accept }: KeyContext) {
-  const { key, currentTarget: input } = event
-  const listsAllFields = key === ' ' && event.ctrlKey
-  if (listsAllFields) return () => suggestions.open(input.value, input.selectionStart, listsAllFields)
-  const suggestion = suggestions.options[findIndexForTab(suggestions.activeIndex)]
-  const isListClosed = suggestion === undefined
-  if (isListClosed) return undefined
-  if (key === 'ArrowDown') return () => suggestions.move(1)
-  if (key === 'ArrowUp') return () => suggestions.move(-1)
-  if (key === 'Tab' && !event.shiftKey) return () => accept(suggestion)
-  if (key === 'Enter' && hasActiveOption(suggestions)) return () => accept(suggestion)
-  if (key === 'Escape') return suggestions.close
-  if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(key)) suggestions.close()
-  return undefined
-}
-
-/** Returns what a key does in the input, or undefined to leave it to the browser. */
-function findInputAction(event: KeyboardEvent<HTMLTextAreaElement>, props: QueryBoxProps, { suggestions, isValid }: KeyContext) {
-  const { key, currentTarget: input } = event
-  if (key === 'Enter' && !isValid) return suggestions.close
-  if (key === 'Enter') return props.onSubmit ?? (() => submitForm(input))
-  if (key === 'Escape' && props.value.text !== '') return props.onClear
-  return key === 'ArrowDown' && !canMoveDown(input) ? props.onArrowDown : undefined
-}
-
-/** Does what Enter does in a single-line input. */
-const submitForm = ({ form }: HTMLTextAreaElement): void => form?.querySelector<HTMLElement>('[type=submit]')?.click()
-
-function canMoveDown(input: HTMLTextAreaElement): boolean {
-  const isWrapped = input.clientHeight >= 2 * Number.parseFloat(getComputedStyle(input).lineHeight)
-  return isWrapped && input.selectionEnd < input.value.length
-}
 
 const keepFocus = (event: { preventDefault: () => void }): void => event.preventDefault()
 const scrollIntoView = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' })
@@ -200,7 +151,10 @@ const Dropdown = ({ id, suggestions: { options, activeIndex }, problem, onAccept
   </Popover.Portal>
 )
 
-/** The count and the buttons. A click beside them puts the caret at the end of the query, since that space looks like part of the input. */
+/**
+ * The right end of the box, with the caller's `children` and the buttons. A click beside them puts the caret at the end of the query,
+ * since that space looks like part of the input.
+ */
 function BoxTools({
   value,
   onChange,

@@ -1,21 +1,20 @@
+// Two parts of the Access page. `UnsecuredCluster` offers to enable TLS, SASL and ACLs on the local cluster. Afterwards, `ClientSetup`
+// shows what a client needs to connect. The cluster then has a secured listener, and keeps its plaintext one until the user closes it.
 import { Copy, Lock } from 'lucide-react'
 import { useState } from 'react'
 import type { LocalSecurity } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge } from '../../bridge/bridge.ts'
-import { useCall } from '../../bridge/use-call.ts'
 import { Headline } from '../../common/monitoring/headline.tsx'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { CodeBlock } from '../../widgets/display/code-block.tsx'
-import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import { Dialog } from '../../widgets/dialogs/dialog.tsx'
 import { TextField } from '../../widgets/controls/fields.tsx'
-import { EmptyState, FailureText, Loaded } from '../../widgets/display/states.tsx'
-import { SubTabs } from '../../widgets/controls/tabs.tsx'
+import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
-import accessStyles from './access.module.css'
+import { ClientSettingsTabs } from './client-settings-tabs.tsx'
 import styles from './client-setup.module.css'
 import { localTexts } from './local-texts.ts'
+import { PlaintextListener } from './plaintext-listener.tsx'
 import { texts } from './texts.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 
@@ -48,15 +47,16 @@ export function UnsecuredCluster({ isLocal, onSecured }: { readonly isLocal: boo
 }
 
 const securedTexts = localTexts.secured
-type Client = keyof typeof securedTexts.clients
 
 interface SecuredProps {
   readonly security: LocalSecurity
+  /** Loads `security` again after a change. */
   readonly reload: () => Promise<void>
 }
 
 /** Shows everything a client needs to authenticate with the secured local cluster. */
 export function ClientSetup({ reload, security }: SecuredProps) {
+  // `isUnencrypted` means that the secured listener uses SASL without TLS.
   const { bootstrap, clientFolder, isPlainClosed, isUnencrypted = false } = security
   const { administrator: adminUser, application: applicationUser, names: certificateNames } = security
   const [isNameDialogOpen, setNameDialogOpen] = useState(false)
@@ -68,7 +68,7 @@ export function ClientSetup({ reload, security }: SecuredProps) {
       </header>
       <dl>
         <dt>{securedTexts.address}</dt>
-        <CopyableValue text={bootstrap} label={securedTexts.copyAddress} copied={securedTexts.addressCopied} />
+        <CopyableValue text={bootstrap} label={securedTexts.copyAddress} copiedMessage={securedTexts.addressCopied} />
         <dt>{securedTexts.users}</dt>
         <dd className={styles.lines}>
           <p>
@@ -79,115 +79,18 @@ export function ClientSetup({ reload, security }: SecuredProps) {
           </p>
         </dd>
         <dt>{securedTexts.folder}</dt>
-        <CopyableValue text={clientFolder} label={securedTexts.copyFolder} copied={securedTexts.folderCopied} />
+        <CopyableValue text={clientFolder} label={securedTexts.copyFolder} copiedMessage={securedTexts.folderCopied} />
         <dt>{securedTexts.names}</dt>
         <dd>
           <code>{certificateNames.join(', ')}</code>
           <Button onClick={() => setNameDialogOpen(true)}>{securedTexts.addName}</Button>
         </dd>
         <dt>{securedTexts.plain}</dt>
-        <PlaintextListener security={security} reload={reload} />
+        <PlaintextListener isPlainClosed={isPlainClosed} reload={reload} />
       </dl>
-      <ClientSettings key={bootstrap} />
+      <ClientSettingsTabs key={bootstrap} />
       {isNameDialogOpen && <CertificateNameDialog reload={reload} onClose={() => setNameDialogOpen(false)} />}
     </section>
-  )
-}
-
-const clients = Object.keys(securedTexts.clients) as Client[]
-const languages: Readonly<Record<Client, string>> = {
-  java: 'properties',
-  librdkafka: 'properties',
-  kcat: 'shell',
-  spring: 'yaml',
-  kafkajs: 'javascript',
-  python: 'python',
-  go: 'go',
-  dotnet: 'csharp',
-}
-
-/** Shows the connection settings for the chosen client library. The password is only ever copied to the clipboard, never displayed. */
-function ClientSettings() {
-  const [client, setClient] = useState<Client>('java')
-  const displayedSettings = useCall('local.clientSettings', { client, hidesPassword: true })
-  const copy = useAction(async () => {
-    const { text } = await bridge.call('local.clientSettings', { client })
-    await copyText(text, securedTexts.copied(securedTexts.clients[client]))
-  })
-  return (
-    <div className={accessStyles.code}>
-      <div className={accessStyles.buttons}>
-        <SubTabs
-          label={securedTexts.settings}
-          tabs={clients.map(value => ({ value, label: securedTexts.clients[value] }))}
-          value={client}
-          onChange={setClient}
-        />
-        <span className="grow" />
-        <Button tone="primary" onClick={() => void copy.run()}>
-          <Copy aria-hidden />
-          {securedTexts.copySettings}
-        </Button>
-      </div>
-      {copy.failure !== undefined && <FailureText failure={copy.failure} />}
-      <Loaded state={displayedSettings}>
-        {({ text }) => (
-          <CodeBlock label={securedTexts.settingsFor(securedTexts.clients[client])} code={text} language={languages[client]} />
-        )}
-      </Loaded>
-    </div>
-  )
-}
-
-/** Shows whether the listener without authentication is open, with a button to open or close it. */
-function PlaintextListener({ reload, security: { isPlainClosed } }: SecuredProps) {
-  const [isConfirming, setConfirming] = useState(false)
-  const setClosed = async (isClosed: boolean) => {
-    await bridge.call('local.closePlain', { isClosed })
-    await reload()
-  }
-  const open = useAction(() => setClosed(false))
-  const toggle = () => (isPlainClosed ? void open.run() : setConfirming(true))
-  usePageAction(localAccessRoute, 'toggle-plaintext', toggle)
-  return (
-    <dd>
-      <span role="status">{isPlainClosed ? securedTexts.plainClosed : securedTexts.plainOpen}</span>
-      <Button onClick={toggle}>{isPlainClosed ? securedTexts.openPlain : securedTexts.closePlain}</Button>
-      {open.failure !== undefined && <FailureText failure={open.failure} />}
-      <ConfirmDialog
-        title={securedTexts.closeTitle}
-        isOpen={isConfirming}
-        onClose={() => setConfirming(false)}
-        action={securedTexts.closeAction}
-        run={() => setClosed(true)}
-      >
-        {isConfirming && <PlaintextClients />}
-        <p className="muted">{securedTexts.closeHint}</p>
-      </ConfirmDialog>
-    </dd>
-  )
-}
-
-const listedClientsMax = 10
-
-/** Lists the clients that closing the plaintext listener would disconnect. */
-function PlaintextClients() {
-  const state = useCall('local.permissions', {}, { refreshMs: 1_000 })
-  return (
-    <Loaded state={state} lines={2}>
-      {({ plainClients }) => (
-        <div className={styles.cutOff}>
-          <b>{securedTexts.connected(plainClients.length)}</b>
-          {plainClients
-            .slice(0, listedClientsMax)
-            .map(securedTexts.plainClient)
-            .map(text => (
-              <p key={text}>{text}</p>
-            ))}
-          {plainClients.length > listedClientsMax && <p>{securedTexts.more(plainClients.length - listedClientsMax)}</p>}
-        </div>
-      )}
-    </Loaded>
   )
 }
 
@@ -218,12 +121,19 @@ function CertificateNameDialog({ onClose, reload }: Pick<SecuredProps, 'reload'>
   )
 }
 
-const CopyableValue = ({ copied, label, text }: { readonly text: string; readonly label: string; readonly copied: string }) => (
+interface CopyableProps {
+  readonly text: string
+  /** The label of the copy button. */
+  readonly label: string
+  readonly copiedMessage: string
+}
+
+const CopyableValue = ({ copiedMessage, label, text }: CopyableProps) => (
   <dd className={styles.value}>
     <code className="cut" title={text}>
       {text}
     </code>
-    <IconButton label={label} onClick={() => void copyText(text, copied)}>
+    <IconButton label={label} onClick={() => void copyText(text, copiedMessage)}>
       <Copy aria-hidden />
     </IconButton>
   </dd>

@@ -2,28 +2,25 @@
 // some topics, with their schemas and committed offsets. Records keep their offsets. If a schema gets another id in the local registry,
 // the ids in the records are rewritten ("renumbered"). Each step is first written to a journal, so that it can be rolled back.
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
-import { createTopics, describeTopics } from '../../../../broker-core/client/admin/topics.ts'
+import { createTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { toClientError, cancelled, badInput, refused } from '../../../base/failures.ts'
+import { toClientError, cancelled } from '../../../base/failures.ts'
 import { discardPath, removePath } from '../../../base/files/file-operations.ts'
-import type { SliceContents, SlicedGroup, SlicedTopic } from '../../../contract/slice-contents.ts'
-import { waitForMetadataSync, pollUntil } from '../../../local-cluster/metadata-sync.ts'
+import type { SliceContents } from '../../../contract/slice-contents.ts'
+import { waitForMetadataSync } from '../../../local-cluster/metadata-sync.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 import type { Slice } from '../bundle/slice.ts'
 import { newImportJournalPath } from '../../../settings/directories.ts'
 import { type RegistryClient, orFailure } from '../../../connections/registry/client.ts'
 import { indexSchemas, type SchemaLookUp } from '../source-schemas.ts'
 import { checkImport, checkDiskSpace } from './check-import.ts'
+import { importGroupOffsets } from './import-group-offsets.ts'
 import { ImportJournal, stepsOfKind } from './import-journal.ts'
+import { importTopicRecords, type LocalTopic } from './import-topic-records.ts'
 import { SchemaImporter } from './import-schemas.ts'
 import { openToProducers, importedSettings, settingsDuringImport } from './import-settings.ts'
 import { BatchRenumberer } from './renumber-batches.ts'
 import { removeGroups, removeSchemas, removeTopics, restoreModes } from './recover-import.ts'
-import { alterGroupOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
-import { alterShareOffsets } from '../../../../broker-core/client/admin/share-offsets.ts'
-import { offsetRanges } from '../../../../broker-core/client/admin/offsets.ts'
-import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
-import { PartitionImport } from './partition-import.ts'
 
 /** The local cluster. */
 export interface ImportTarget {
@@ -64,10 +61,13 @@ class SliceImport {
   readonly #signal: AbortSignal
   readonly #onProgress: ImportOptions['onProgress']
   readonly #journal: ImportJournal
+  /** Undefined if the local cluster has no schema registry. */
   readonly #schemaImporter: SchemaImporter | undefined
+  /** The local topics that have been created so far. */
   readonly #topics: LocalTopic[] = []
   readonly #notes: string[] = []
   readonly #imported = { records: 0, bytes: 0 }
+  /** An index of the slice's schemas. It is built only if records must be renumbered. */
   #schemaLookUp: SchemaLookUp | undefined
 
   constructor(slice: Slice, target: ImportTarget, { names = {}, onProgress, signal }: ImportOptions) {
@@ -87,11 +87,11 @@ class SliceImport {
     await checkImport(this.#target, { topics: topics.map(topic => this.#localName(topic.name)), groups })
     await this.#createTopics()
     await this.#importSchemas()
-    for (const topic of this.#topics) await this.#importTopicRecords(topic)
+    for (const topic of this.#topics) await this.#importRecords(topic)
     await this.#importGroups()
     this.#signal.throwIfAborted()
     await this.#openTopics()
-    // If the file is locked and stays behind, the next start sees from it that the import was complete.
+    // The journal may be locked and stay behind. That is harmless, because its step `open` tells the next start not to roll back.
     await discardPath(this.#journal.path)
     return this.#notes
   }
@@ -106,6 +106,7 @@ class SliceImport {
     await removeTopics(client, names)
     await removeGroups(client, steps, names)
     if (registry !== undefined) {
+      // Importing schemas with their ids changes the mode of their subjects to IMPORT.
       await restoreModes(registry, steps)
       await removeSchemas(registry, steps)
     }
@@ -128,6 +129,7 @@ class SliceImport {
     for (const source of this.#contents.topics) {
       this.#signal.throwIfAborted()
       const name = this.#localName(source.name)
+      // The topic is journaled twice: by name before it is created, and again once its id is known.
       await this.#journal.add({ kind: 'topic', name })
       const [created] = await createTopics(client, [
         { name, partitions: source.partitions.length, configs: settingsDuringImport },
@@ -138,6 +140,7 @@ class SliceImport {
       await this.#journal.add({ kind: 'topic', name, topicId: created.topicId })
       replicationFactor = created.replicationFactor
     }
+    // The topics have the cluster's default replication factor, so the required space is known only now.
     await checkDiskSpace(host.shape.dataDirectory, replicationFactor * this.#slice.bytes)
   }
 
@@ -153,7 +156,7 @@ class SliceImport {
       this.#notes.push(`The id ${id} belongs to another schema here, so that of the slice is now ${newId}, also in the records.`)
   }
 
-  async #importTopicRecords(topic: LocalTopic): Promise<void> {
+  async #importRecords(topic: LocalTopic): Promise<void> {
     const imported = this.#imported
     const onPiece = (records: number, bytes: number) => {
       imported.records += records
@@ -161,16 +164,18 @@ class SliceImport {
       this.#onProgress?.({ records: imported.records, fraction: Math.min(1, imported.bytes / this.#slice.bytes) })
     }
     const renumberer = await this.#createRenumberer(topic)
-    const endOffsets = await importRecords(
+    const endOffsets = await importTopicRecords(
       { ...this.#target, slice: this.#slice, renumberer, signal: this.#signal, onPiece },
       topic,
     )
     if (renumberer?.hasRejected === true)
       this.#notes.push(`Some records of ${topic.name} begin like a schema id but don't match that schema, so they are unchanged.`)
-    if (topic.source.partitions.some(({ to }, partition) => endOffsets[partition] !== to))
+    const endsAfterSlice = topic.source.partitions.some(({ to }, partition) => endOffsets[partition] !== to)
+    if (endsAfterSlice)
       this.#notes.push(`${topic.name} ends within a transaction. Its abort marker takes an offset after the slice.`)
   }
 
+  /** Returns undefined if all schemas have kept their ids. */
   async #createRenumberer({ source }: LocalTopic): Promise<BatchRenumberer | undefined> {
     const newIds = this.#schemaImporter?.newIds
     if (newIds === undefined || newIds.size === 0) return undefined
@@ -183,8 +188,9 @@ class SliceImport {
     const { groups } = this.#contents
     const existing = new Set(groups.length === 0 ? [] : (await listGroups(client)).groups.map(group => group.groupId))
     for (const group of groups) {
+      // A rollback deletes only the groups that the import has created.
       if (!existing.has(group.name)) await this.#journal.add({ kind: 'group', name: group.name, isShare: group.kind === 'share' })
-      this.#notes.push(...(await importGroup(client, group, this.#topics)))
+      this.#notes.push(...(await importGroupOffsets(client, group, this.#topics)))
     }
   }
 
@@ -199,130 +205,4 @@ class SliceImport {
     }
     await waitForMetadataSync(client)
   }
-}
-
-interface RecordImport {
-  readonly slice: Slice
-  readonly client: KafkaClient
-  readonly host: Pick<ClusterHost, 'broker'>
-  /** Undefined if all schemas have kept their ids. */
-  readonly renumberer: BatchRenumberer | undefined
-  readonly signal: AbortSignal
-  /** Reports progress after each piece, which is a few megabytes of whole batches. */
-  readonly onPiece: (records: number, bytes: number) => void
-}
-
-/** A newly created, empty topic, and the slice's topic that is imported into it. */
-interface LocalTopic {
-  readonly name: string
-  readonly topicId: string
-  readonly source: SlicedTopic
-}
-
-/** Resolves with the end offset of each partition, once all in-sync replicas have the records. Throws FailureError. */
-async function importRecords(job: RecordImport, topic: LocalTopic): Promise<readonly number[]> {
-  if (job.renumberer !== undefined) await observeAllRecords(job, topic.source, job.renumberer)
-  const endOffsets: number[] = []
-  for (const partition of topic.source.partitions.keys()) endOffsets.push(await importPartition(job, topic, partition))
-  const partitions = endOffsets.map((_end, partition) => ({ topic: topic.name, partition }))
-  const isReplicated = async () =>
-    (await offsetRanges(job.client, partitions, { signal: job.signal })).every(it => it.endOffset === endOffsets[it.partition])
-  await pollUntil(isReplicated, `the followers have not copied ${topic.name}`)
-  return endOffsets
-}
-
-/** The renumberer has to see all records of a topic before it rewrites any, so that it treats equal keys alike. */
-async function observeAllRecords(
-  { slice, signal }: RecordImport,
-  { name, partitions }: SlicedTopic,
-  renumberer: BatchRenumberer,
-) {
-  for (const partition of partitions.keys())
-    for await (const piece of slice.batchesOf(name, partition)) {
-      signal.throwIfAborted()
-      reportErrorsAsDamage(`${name}-${partition}`, () => renumberer.observe(piece))
-    }
-}
-
-/** Appends the partition's batches to its leader, and returns the new end offset. */
-async function importPartition(job: RecordImport, topic: LocalTopic, partition: number): Promise<number> {
-  const { client, renumberer, onPiece, slice } = job
-  const offsetRange = topic.source.partitions[partition] as SlicedTopic['partitions'][number]
-  const partitionImport = new PartitionImport(offsetRange, client.env)
-  const append = createLeaderAppender(job, topic, partition)
-  for await (const piece of slice.batchesOf(topic.source.name, partition)) {
-    const { endOffset, records: recordsBefore } = partitionImport
-    const batches = reportErrorsAsDamage(`${topic.source.name}-${partition}`, () => {
-      const renumbered = renumberer?.renumber(piece) ?? piece
-      // Validates the batches, rewrites their producer ids in place, and advances `endOffset` and `records`.
-      partitionImport.take(renumbered)
-      return renumbered
-    })
-    await append({ endOffset, batches, isLast: false })
-    onPiece(partitionImport.records - recordsBefore, piece.length)
-  }
-  const { endOffset } = partitionImport
-  // The ending aborts transactions that are still open, or fills the last offsets if they have no records.
-  await append({ endOffset, batches: partitionImport.ending(), isLast: true })
-  return partitionImport.endOffset
-}
-
-function reportErrorsAsDamage<T>(partition: string, check: () => T): T {
-  try {
-    return check()
-  } catch (error) {
-    throw badInput(`the records of ${partition} are damaged: ${(error as Error).message}`, 'Take the slice again.')
-  }
-}
-
-/** Appends batches to a log that currently ends at `endOffset`. */
-type Append = (next: { readonly endOffset: number; readonly batches: Uint8Array; readonly isLast: boolean }) => Promise<void>
-
-/** Appends to the new partition, waiting for a leader if necessary. After a leader change, the log must end at the expected offset. */
-function createLeaderAppender({ client, host, signal }: RecordImport, { name, topicId }: LocalTopic, partition: number): Append {
-  // -1 while the leader is unknown. `place` writes batches directly into a broker's log, at their own offsets.
-  let leader = -1
-  return next =>
-    pollUntil(async () => {
-      signal.throwIfAborted()
-      if (leader < 0) leader = (await describeTopics(client, [name], { signal }))[0]?.partitions[partition]?.leaderId ?? -1
-      const error = leader < 0 ? 'NOT_LEADER_OR_FOLLOWER' : await host.broker(leader).place({ topicId, partition, ...next })
-      if (error === 'NOT_LEADER_OR_FOLLOWER') leader = -1
-      else if (error !== 'NONE') throw createAppendFailure(error, `${name}-${partition}`, leader)
-      return error === 'NONE'
-    }, `${name}-${partition} has got no leader`)
-}
-
-function createAppendFailure(error: KafkaErrorName, partition: string, leader: number): Error {
-  if (error === 'KAFKA_STORAGE_ERROR') return refused(`broker ${leader} could not write ${partition}`, 'Its disk may be full.')
-  const reason = error === 'BROKER_NOT_AVAILABLE' ? `broker ${leader} has ended` : 'its leader has changed'
-  return refused(`${partition} could not be filled, because ${reason}`, 'Try again when all brokers run.')
-}
-
-/** Maps committed offsets to the local topics. Offsets outside the slice are clamped, because `auto.offset.reset` would otherwise apply. */
-function toLocalOffsets({ positions }: SlicedGroup, topics: readonly LocalTopic[]) {
-  const bySource = new Map(topics.map(topic => [topic.source.name, topic]))
-  return positions.flatMap(position => {
-    const topic = bySource.get(position.topic)
-    const offsetRange = topic?.source.partitions[position.partition]
-    if (topic === undefined || offsetRange === undefined) return []
-    const offset = Math.min(Math.max(position.offset, offsetRange.from), offsetRange.to)
-    return [{ ...position, topic: topic.name, offset, isMoved: offset !== position.offset }]
-  })
-}
-
-/** Commits a group's offsets, and returns notes for the user. */
-async function importGroup(client: KafkaClient, group: SlicedGroup, topics: readonly LocalTopic[]): Promise<string[]> {
-  const positions = toLocalOffsets(group, topics)
-  if (positions.length === 0) return []
-  if (group.kind === 'share') await alterShareOffsets(client, group.name, positions)
-  else {
-    const failed = (await alterGroupOffsets(client, group.name, positions)).find(it => it.error !== 'NONE')
-    if (failed !== undefined) throw toClientError(failed.error, 'its position could not be set', { group: group.name })
-  }
-  const clampedCount = positions.filter(it => it.isMoved).length
-  const partitionsText = clampedCount === 1 ? '1 partition' : `${clampedCount} partitions`
-  return clampedCount === 0
-    ? []
-    : [`${group.name} was outside of the slice in ${partitionsText}, and now stands at its nearest end.`]
 }

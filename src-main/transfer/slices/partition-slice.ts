@@ -1,0 +1,73 @@
+// Selects the batches of one partition for a slice, which is a copy of a range of offsets. Most batches are taken as they are. A batch is
+// rewritten only if it crosses an end of the range, or if the slice's filter excludes some of its records.
+// The range may end in the middle of a transaction, so open transactions are tracked, and commit markers can be created for them.
+import type { FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import {
+  batchIsControl,
+  batchIsTransactional,
+  stampOffsetAndEpoch,
+  type BatchHeader,
+} from '../../../broker-core/kafka/records/batch-header.ts'
+import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
+import { encodeTransactionMarker } from '../../../broker-core/kafka/records/control-records.ts'
+import type { PlannedRange } from './plan-slice.ts'
+import { cutBatch, rewriteBatch } from './rewrite-batch.ts'
+
+export class PartitionSlice {
+  readonly #range: PlannedRange
+  readonly #codecs: BatchCodecs
+  /** For each producer with a transaction whose marker hasn't been seen yet, its last included batch. */
+  readonly #openTransactions = new Map<number, Pick<FetchedBatch, 'header' | 'outcome'>>()
+
+  constructor(range: PlannedRange, codecs: BatchCodecs) {
+    this.#range = range
+    this.#codecs = codecs
+  }
+
+  /**
+   * Returns the part of a batch that belongs to the slice, if any. The batch must overlap the range. If the slice has a filter, `matches`
+   * has the offsets that passed it. Throws CorruptRecords or CompressionError if the batch must be rewritten but is unreadable.
+   */
+  take(batch: FetchedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
+    const isFiltered = matches !== undefined
+    return batchIsControl(batch.bytes, 0) ? this.#takeMarker(batch, isFiltered) : this.#takeRecords(batch, matches)
+  }
+
+  /** The producers whose transactions were not aborted, but have no marker in the range. */
+  listProducersWithoutMarker(): number[] {
+    // With read_committed, a transactional batch has the outcome `committed` unless its transaction is known to be aborted.
+    return [...this.#openTransactions].flatMap(([producerId, { outcome }]) => (outcome === 'committed' ? [producerId] : []))
+  }
+
+  /** Creates commit markers at the offsets after the range. A transaction without a marker counts as aborted. */
+  createCommitMarkers(producers: readonly number[]): Uint8Array[] {
+    const headers = producers.flatMap(producerId => this.#openTransactions.get(producerId)?.header ?? [])
+    return headers.map((header, index) => encodeCommitMarker(header, this.#range.to + index, this.#codecs))
+  }
+
+  /** A filtered slice only keeps the markers of transactions from which it has records. */
+  #takeMarker({ header, bytes }: FetchedBatch, isFiltered: boolean): Uint8Array | undefined {
+    const endsIncludedTransaction = this.#openTransactions.delete(header.producerId)
+    return endsIncludedTransaction || !isFiltered ? bytes : undefined
+  }
+
+  #takeRecords({ header, bytes, outcome }: FetchedBatch, matches: ReadonlySet<number> | undefined): Uint8Array | undefined {
+    if (matches?.size === 0) return undefined
+    const inRange = cutBatch(bytes, this.#range, this.#codecs)
+    const taken =
+      matches === undefined ? inRange : rewriteBatch(inRange, it => (matches.has(it.offset) ? 'same' : 'dropped'), this.#codecs)
+    if (batchIsTransactional(bytes, 0)) this.#openTransactions.set(header.producerId, { header, outcome })
+    return taken
+  }
+}
+
+function encodeCommitMarker(
+  { producerId, producerEpoch, maxTimestampMs, leaderEpoch }: BatchHeader,
+  offset: number,
+  codecs: BatchCodecs,
+) {
+  const marker = { producerId, producerEpoch, coordinatorEpoch: 0, committed: true, timestampMs: maxTimestampMs }
+  const bytes = encodeTransactionMarker(marker, codecs)
+  stampOffsetAndEpoch(bytes, 0, offset, leaderEpoch)
+  return bytes
+}

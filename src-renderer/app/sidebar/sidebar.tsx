@@ -1,0 +1,92 @@
+// The sidebar has the button for the command palette, and the navigation tree. It is a resizable column, or a drawer in a narrow window.
+import { useEffect } from 'react'
+import { Search } from 'lucide-react'
+import { Dialog as Radix } from 'radix-ui'
+import { useActiveRoute } from '../../navigation/tabs.ts'
+import { isNumber, useRemembered } from '../../preferences/use-remembered.ts'
+import { followDrag } from '../../widgets/input/follow-drag.ts'
+import styles from '../app.module.css'
+import { setPaletteOpen, setTreeOpen, useOverlays } from '../overlays.ts'
+import { texts } from '../texts.ts'
+import { SideTree } from './sidebar-tree.tsx'
+
+const sideMinPx = 160
+const sideMaxPx = 480
+const sideDefaultPx = 224
+const keyStepPx = 16
+
+/** Returns the sidebar's width and its setter. The width is remembered across restarts. */
+export function useSideWidth(): readonly [number, (widthPx: number) => void] {
+  const [widthPx, save] = useRemembered('side.width', sideDefaultPx, isNumber)
+  return [clamp(widthPx), next => save(clamp(next))]
+}
+
+const clamp = (widthPx: number): number => Math.max(sideMinPx, Math.min(sideMaxPx, Math.round(widthPx)))
+
+interface WidthProps {
+  readonly widthPx: number
+  readonly onResize: (widthPx: number) => void
+}
+
+export const ResizableSidebar = ({ widthPx, onResize }: WidthProps) => (
+  <aside className={styles.side}>
+    <PaletteButton />
+    <SideTree />
+    <Resizer widthPx={widthPx} onResize={onResize} />
+  </aside>
+)
+
+/** The drawer closes when the user opens a page. */
+export function SidebarDrawer() {
+  const isOpen = useOverlays(state => state.isTreeOpen)
+  const route = useActiveRoute()
+  useEffect(() => setTreeOpen(false), [route])
+  return (
+    <Radix.Root open={isOpen} onOpenChange={setTreeOpen}>
+      <Radix.Portal>
+        <Radix.Overlay className={styles.veil} />
+        <Radix.Content className={styles.drawer} aria-describedby={undefined}>
+          <Radix.Title className="visually-hidden">{texts.tools.tree}</Radix.Title>
+          <PaletteButton />
+          <SideTree />
+        </Radix.Content>
+      </Radix.Portal>
+    </Radix.Root>
+  )
+}
+
+function PaletteButton() {
+  const open = () => {
+    setTreeOpen(false)
+    setPaletteOpen(true)
+  }
+  return (
+    <button type="button" className={styles.find} onClick={open}>
+      <Search size={14} aria-hidden />
+      <span className="cut">{texts.tools.palette}</span>
+      <span className="grow" />
+      <kbd>{navigator.platform.startsWith('Mac') ? '⌘ K' : 'Ctrl K'}</kbd>
+    </button>
+  )
+}
+
+/** The handle for resizing the sidebar. */
+function Resizer({ widthPx, onResize }: WidthProps) {
+  return (
+    <div
+      role="separator"
+      aria-orientation="vertical"
+      aria-label={texts.treeWidth}
+      aria-valuenow={widthPx}
+      aria-valuemin={sideMinPx}
+      aria-valuemax={sideMaxPx}
+      tabIndex={0}
+      className={styles.resizer}
+      onPointerDown={event => followDrag(event, ({ x: movedPx }) => onResize(widthPx + movedPx))}
+      onKeyDown={event => {
+        if (event.key === 'ArrowRight') onResize(widthPx + keyStepPx)
+        if (event.key === 'ArrowLeft') onResize(widthPx - keyStepPx)
+      }}
+    />
+  )
+}
