@@ -4,72 +4,35 @@
 //
 //   settings.json         the settings, and the connections that even the first release can read
 //   newer-settings.json   all other connections, and a copy of `registryPort` in case an older release drops it
+//
+// The parameter `path` of the exported functions is always that of `settings.json`.
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { renamePathSync } from '../base/files/file-operations.ts'
-import { security } from '../contract/calls/app.ts'
-import { registry, registryPort } from '../contract/calls/registry.ts'
-import { route } from '../contract/calls/tunnel.ts'
-import type { TunnelOptions } from '../contract/views/tunnels.ts'
+import { registryPort } from '../contract/calls/registry.ts'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
+import { isReadByFirstRelease, storedProfile, toStoredProfile } from './profile-formats.ts'
 
-const profile = z.object({
-  id: z.string().min(1).max(64),
-  name: z.string().min(1).max(100),
-  bootstrap: z.array(z.string().max(300)).min(1).max(100),
-  readOnly: z.boolean(),
-  backgroundLagHistory: z.boolean().optional(),
-  colour: z.string().max(32).nullable(),
-  security: security.nullable().default(null),
-  registry: registry.nullable().default(null),
-})
 /** A saved connection to another cluster, without its secrets. */
-export type ConnectionProfile = z.output<typeof profile> & { readonly route?: TunnelOptions | null | undefined }
+export type ConnectionProfile = z.output<typeof storedProfile>
 
-/**
- * Format 2 is for connections with a `route`, that is, a tunnel or address mappings. In the plain format above, an older release would
- * drop that field and send the password directly to the broker's address. So format 2 nests the fields under `connection`: an older release
- * cannot parse that, and hides the connection but preserves it.
- */
-const tunneledProfile = z
-  .object({ id: profile.shape.id, version: z.literal(2), connection: profile.omit({ id: true }).extend({ route }) })
-  .transform(({ id, connection }): ConnectionProfile => ({ id, ...connection }))
-
-/** Formats 3 and 4 likewise hide a connection from the releases that would ignore some of its OAuth or Kerberos settings. */
-const loginProfile = z
-  .object({
-    id: profile.shape.id,
-    version: z.literal([3, 4]),
-    connection: profile.omit({ id: true }).extend({ route: route.optional() }),
-  })
-  .transform(({ id, connection }): ConnectionProfile => ({ id, ...connection }))
-
-const storedProfile = z.union([loginProfile, tunneledProfile, profile])
-
-/** Converts a connection to the oldest format that supports all its settings. */
-function toStoredProfile({ id, route: tunnel, ...others }: ConnectionProfile): object {
-  const { oauth, kerberos } = others.security ?? {}
-  const connection = tunnel ? { ...others, route: tunnel } : others
-  if (others.registry?.oauth || oauth?.urlencodesHeader || kerberos?.prefersTicketCache || kerberos?.resolvesAliases)
-    return { id, version: 4, connection }
-  if (oauth?.method !== undefined || oauth?.audience !== undefined) return { id, version: 3, connection }
-  return tunnel ? { id, version: 2, connection } : { id, ...others }
-}
-
+/** The content of `settings.json`. Its connections are parsed one by one, so that an unreadable one does not invalidate the file. */
 const mainShape = {
   version: z.literal(1),
   theme: z.enum(['system', 'light', 'dark']),
   density: z.enum(['compact', 'comfortable']),
   timeZone: z.string().min(1).max(64),
   schemaFolder: z.string().max(4_096).nullable().default(null),
+  /** Null if the user has chosen no port. The field is missing if an older release has dropped it. */
   registryPort: registryPort.nullable().optional(),
   window: z.record(z.string(), z.string()),
   profiles: z.array(z.unknown()).max(1_000),
 }
 type MainFile = z.output<z.ZodObject<typeof mainShape>>
 
+/** The content of `newer-settings.json`. */
 const newerShape = {
   version: z.literal(1),
   registryPort: registryPort.nullable().default(null),
@@ -99,34 +62,36 @@ const initialMain: MainFile = {
 }
 const initialNewer: NewerFile = { version: 1, registryPort: null, profiles: [] }
 
-/** Here and below, `path` is that of `settings.json`. */
 export const newerSettingsPath = (path: string): string => join(dirname(path), 'newer-settings.json')
 
 export function readSettingsFiles(path: string, onProblem: (problem: string) => void): SettingsContent {
   const { registryPort: port, profiles, ...main } = readJsonFile(path, mainFile, initialMain, onProblem)
   const newer = readJsonFile(newerSettingsPath(path), newerFile, initialNewer, onProblem)
-  // After a crash between the two writes, a connection may be in both files. The one in the newer file wins.
+  // The files are written one after the other, so a crash may leave a connection in both. The one in the newer file wins.
   const profilesById = new Map([...profiles, ...newer.profiles].map(it => [getProfileId(it), it]))
-  return { ...main, registryPort: port === undefined ? newer.registryPort : port, ...parseProfiles([...profilesById.values()]) }
+  const wasPortDropped = port === undefined
+  return { ...main, registryPort: wasPortDropped ? newer.registryPort : port, ...parseProfiles([...profilesById.values()]) }
 }
 
 /**
- * True if an older release has dropped `registryPort` from `settings.json`. The settings should then be rewritten, because another older
- * release might know the field and would assume its default.
+ * True if an older release has dropped `registryPort` from `settings.json`, so that only the copy is left. The caller should then rewrite
+ * the settings, because some releases read the port only from `settings.json` and would use their default.
  */
 export function lacksFields(path: string): boolean {
-  const port = readJsonFile(path, mainFile, initialMain, () => undefined).registryPort
-  return (
-    port === undefined && readJsonFile(newerSettingsPath(path), newerFile, initialNewer, () => undefined).registryPort !== null
-  )
+  const wasPortDropped = readJsonFile(path, mainFile, initialMain, ignoreProblem).registryPort === undefined
+  return wasPortDropped && readNewerFile(path).registryPort !== null
 }
+
+const ignoreProblem = (): void => undefined
+const readNewerFile = (path: string): NewerFile => readJsonFile(newerSettingsPath(path), newerFile, initialNewer, ignoreProblem)
 
 export function writeSettingsFiles(path: string, { profiles, unreadable, ...main }: SettingsContent): void {
   const stored = profiles.map(toStoredProfile)
-  const newer = { registryPort: main.registryPort, profiles: [...stored.filter(it => !isReadByFirstRelease(it)), ...unreadable] }
-  const before = readJsonFile(newerSettingsPath(path), newerFile, initialNewer, () => undefined)
-  const next = { ...before, ...newer }
-  if (!isDeepStrictEqual(roundTripJson(before), roundTripJson(next))) writeJsonFile(newerSettingsPath(path), next)
+  const newerProfiles = [...stored.filter(it => !isReadByFirstRelease(it)), ...unreadable]
+  const newerBefore = readNewerFile(path)
+  const newerAfter = { ...newerBefore, registryPort: main.registryPort, profiles: newerProfiles }
+  const hasNewerChanged = !isDeepStrictEqual(roundTripJson(newerBefore), roundTripJson(newerAfter))
+  if (hasNewerChanged) writeJsonFile(newerSettingsPath(path), newerAfter)
   writeJsonFile(path, { ...main, profiles: stored.filter(isReadByFirstRelease) })
 }
 
@@ -148,22 +113,23 @@ function parseProfiles(profiles: readonly unknown[]): Pick<SettingsContent, 'pro
 const getProfileId = (raw: unknown): unknown => (typeof raw === 'object' && raw !== null && 'id' in raw ? raw.id : raw)
 
 /**
- * Recovers the settings from `settings.json.bad`, if an older release renamed a file that this one can read, and returns undefined
- * otherwise. What the user has changed since then takes precedence: the current settings that differ from their initial values.
+ * Recovers the settings from `settings.json.bad`, the file that an older release has renamed. Returns undefined if that file is missing or
+ * invalid. The older release started again with defaults, so a current setting that differs from its default was changed by the user since
+ * then, and takes precedence.
  */
 export function mergeRenamedSettings(path: string, current: SettingsContent): SettingsContent | undefined {
-  const renamed = readRenamedSettings(`${path}.bad`)
-  if (renamed === undefined) return undefined
-  const { profiles, ...main } = renamed
+  const renamedFile = readRenamedSettings(`${path}.bad`)
+  if (renamedFile === undefined) return undefined
+  const { profiles: renamedProfiles, ...renamedSettings } = renamedFile
   const knownIds = new Set([...current.profiles, ...current.unreadable].map(getProfileId))
-  const recovered = parseProfiles(profiles.filter(it => !knownIds.has(getProfileId(it))))
+  const recovered = parseProfiles(renamedProfiles.filter(it => !knownIds.has(getProfileId(it))))
   const changedSettings = Object.entries(current).filter(([key, value]) => !isDeepStrictEqual(value, getInitialValue(key)))
   return {
     ...current,
-    ...main,
+    ...renamedSettings,
     ...Object.fromEntries(changedSettings),
-    registryPort: current.registryPort ?? main.registryPort ?? null,
-    window: { ...main.window, ...current.window },
+    registryPort: current.registryPort ?? renamedSettings.registryPort ?? null,
+    window: { ...renamedSettings.window, ...current.window },
     profiles: [...current.profiles, ...recovered.profiles],
     unreadable: [...current.unreadable, ...recovered.unreadable],
   }
@@ -171,7 +137,7 @@ export function mergeRenamedSettings(path: string, current: SettingsContent): Se
 
 const getInitialValue = (key: string): unknown => (initialMain as Record<string, unknown>)[key]
 
-/** Call this when the restored settings are saved, so that a connection that is deleted later does not come back. */
+/** Call this after saving the result of `mergeRenamedSettings`, so that a connection that is deleted later does not come back. */
 export const markRestored = (path: string): void => renamePathSync(`${path}.bad`, `${path}.restored`)
 
 function readRenamedSettings(path: string): MainFile | undefined {
@@ -182,34 +148,3 @@ function readRenamedSettings(path: string): MainFile | undefined {
     return undefined
   }
 }
-
-/** The connection format of the first release. Never change it: it describes versions that users have installed. */
-const firstProfile = z.object({
-  id: z.string().min(1).max(64),
-  name: z.string().min(1).max(100),
-  bootstrap: z.array(z.string().max(300)).min(1).max(100),
-  readOnly: z.boolean(),
-  colour: z.string().max(32).nullable(),
-  security: z
-    .object({
-      protocol: z.enum(['plaintext', 'tls', 'sasl-plaintext', 'sasl-tls']),
-      mechanism: z.enum(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512']).nullable(),
-      username: z.string().min(1).max(1_000).nullable(),
-      caPem: z.string().max(262_144).nullable(),
-      certificatePem: z.string().max(262_144).nullable(),
-      serverName: z.string().min(1).max(253).nullable(),
-      verify: z.boolean(),
-    })
-    .nullable(),
-  registry: z.object({ url: z.string().max(2_000), username: z.string().min(1).max(1_000).nullable() }).nullable(),
-})
-
-/** False if the first release would reject the connection, or lose part of it when saving its settings. */
-function isReadByFirstRelease(connection: unknown): boolean {
-  const { success, data } = firstProfile.safeParse(connection)
-  return success && isDeepStrictEqual(withoutDefaults(data), withoutDefaults(connection))
-}
-
-/** Removes every null and true. For all fields added since the first release, these values mean the same as a missing field. */
-const withoutDefaults = (value: unknown): unknown =>
-  JSON.parse(JSON.stringify(value, (_key, part: unknown) => (part === null || part === true ? undefined : part)))

@@ -1,5 +1,9 @@
-// An association tells serializers which subject holds the schemas for a topic's keys or values. Its lifecycle is STRONG if the subject
-// belongs to that topic alone and can be deleted with it, and WEAK if topics may share the subject. A frozen one cannot be changed.
+// Creates, updates and deletes the schema registry's associations. An association tells serializers which subject holds the schemas for
+// the keys or the values of a topic, which the API calls a *resource*. There are three kinds:
+// - WEAK: topics may share the subject. For example, the values of `orders` and of `archive` both use `shop.Order`.
+// - STRONG: the subject belongs to one topic, and can be deleted with it. By default, it is the topic's *own subject*, which is named
+//   after the topic and its cluster: `:.prod:orders-value`.
+// - Frozen: a STRONG association with the topic's own subject, which cannot be changed after it is created.
 // The functions here write nothing: they validate a request, and return the changes to store along with the result.
 import { checkWritable, purgeSubject } from '../deletion.ts'
 import { findLatestVersion, modeFor } from '../find.ts'
@@ -64,15 +68,13 @@ export function associate(
   const versions = new Map<string, StoredVersion>()
   for (const spec of request.specs) {
     const existing = findExisting(state, request.resource, spec.associationType)
-    const updated =
-      existing === undefined
-        ? createAssociation(state, parsedVersions, request, spec)
-        : updateAssociation(state, parsedVersions, request, spec, existing)
+    const updated = applySpec(state, parsedVersions, request, spec, existing)
     const otherAssociations = [...state.associations().filter(it => it !== existing), ...associations]
     checkSubject(state, updated, spec, otherAssociations)
-    if (spec.schema !== undefined && modeFor(state, updated.subject) !== 'IMPORT') {
+    if (spec.schema !== undefined && !isInImportMode(state, updated.subject)) {
       const registered = register(withPending, parsedVersions, updated.subject, spec.schema, spec.isNormalized)
-      if (registered.changes.length > 0) withPending.add(registered.result)
+      const isNewVersion = registered.changes.length > 0
+      if (isNewVersion) withPending.add(registered.result)
       changes.push(...registered.changes)
       versions.set(spec.associationType, registered.result)
     }
@@ -83,6 +85,9 @@ export function associate(
   )
   return { changes, result: { associations, versions } }
 }
+
+/** In this mode, a subject's schemas are imported from another registry, so associations neither register nor delete any. */
+const isInImportMode = (state: RegistryView, subject: string): boolean => modeFor(state, subject) === 'IMPORT'
 
 /** Finds the topic's association by the topic's id, or by its name and namespace if it has no id yet. */
 function findExisting(
@@ -97,9 +102,19 @@ function findExisting(
   }).at(-1)
 }
 
-/** The subject of a topic's own schemas, in a context named after its cluster. */
-const buildOwnSubject = ({ resourceNamespace, resourceName }: AssociatedResource, type: string): string =>
-  inContext(`${resourceName}-${type}`, `.${resourceNamespace}`)
+/** Returns the association as it will be after the request. If nothing changes, this is the `existing` object itself. */
+function applySpec(
+  state: RegistryView,
+  parsedVersions: ParsedVersions,
+  request: AssociationRequest,
+  spec: AssociationSpec,
+  existing: Association | undefined,
+): Association {
+  if (existing === undefined) return createAssociation(state, parsedVersions, request, spec)
+  if (!request.isCreation) return updateAssociation(request, spec, existing)
+  checkRepeatedCreation(state, parsedVersions, request, spec, existing)
+  return existing
+}
 
 function createAssociation(
   state: RegistryView,
@@ -107,47 +122,61 @@ function createAssociation(
   request: AssociationRequest,
   spec: AssociationSpec,
 ): Association {
-  const { resource, isCreation, nowMs } = request
+  const { resource, nowMs } = request
   const { lifecycle, frozen, subject } = withDefaults(request, spec)
   checkAssociationLimit(state)
-  const latest = findLatestVersion(state, subject)
-  if (frozen && modeFor(state, subject) !== 'IMPORT') {
-    if (isCreation && spec.schema === undefined)
+  if (frozen && !isInImportMode(state, subject)) {
+    if (request.isCreation && spec.schema === undefined)
       throw invalid('schema', 'schema must be provided when creating a frozen association')
-    const hasOtherSchemas =
-      latest !== undefined && (latest.version !== 1 || !isSchemaRegistered(state, parsedVersions, subject, spec))
-    if (hasOtherSchemas) throw invalid('frozen', 'cannot create a frozen association when schemas already exist in the subject')
+    if (hasOtherSchemas(state, parsedVersions, subject, spec))
+      throw invalid('frozen', 'cannot create a frozen association when schemas already exist in the subject')
   }
   const { associationType } = spec
   return { subject, guid: request.newGuid(), ...resource, associationType, lifecycle, frozen, createTs: nowMs, updateTs: nowMs }
 }
 
-/** With a schema, an association is strong, and also frozen if the request is create-only. Otherwise it is weak. */
-function withDefaults(
-  { resource, isCreation }: AssociationRequest,
-  spec: AssociationSpec,
-): Pick<Association, 'lifecycle' | 'frozen' | 'subject'> {
-  const hasOwnSchema = spec.schema !== undefined
-  const contradictsFrozenDefault = hasOwnSchema && spec.frozen === !isCreation
-  if (contradictsFrozenDefault)
-    throw invalid(
-      'frozen',
-      isCreation
-        ? 'cannot be false when schema is provided for create'
-        : 'cannot be true when creating via upsert; use create instead',
-    )
-  const lifecycle = spec.lifecycle ?? (hasOwnSchema ? 'STRONG' : 'WEAK')
-  if (lifecycle === 'WEAK' && spec.subject === undefined) throw invalid('subject', 'must be provided for WEAK associations')
-  const frozen = spec.frozen ?? (hasOwnSchema && isCreation)
-  const resolved = { lifecycle, frozen, subject: spec.subject ?? buildOwnSubject(resource, spec.associationType) }
-  checkLifecycleRules(resource, spec, resolved)
-  return resolved
+/** False if the subject is empty, or if its only version is version 1 with the spec's schema. */
+function hasOtherSchemas(state: RegistryView, parsedVersions: ParsedVersions, subject: string, spec: AssociationSpec): boolean {
+  const latest = findLatestVersion(state, subject)
+  if (latest === undefined) return false
+  return latest.version !== 1 || !isSchemaRegistered(state, parsedVersions, subject, spec)
 }
+
+const isSchemaRegistered = (
+  state: RegistryView,
+  parsedVersions: ParsedVersions,
+  subject: string,
+  { schema, isNormalized }: AssociationSpec,
+): boolean => schema !== undefined && lookUpSchema(state, parsedVersions, subject, schema, { isNormalized }) !== undefined
+
+/** The properties of an association that a request can choose. */
+type ChosenProperties = Pick<Association, 'lifecycle' | 'frozen' | 'subject'>
+
+/**
+ * Fills in and validates the properties of a new association. A spec without a schema is WEAK by default. A spec with a schema is STRONG:
+ * a create-only request always freezes it, and an upsert never does.
+ */
+function withDefaults({ resource, isCreation }: AssociationRequest, spec: AssociationSpec): ChosenProperties {
+  const hasSchema = spec.schema !== undefined
+  if (hasSchema && isCreation && spec.frozen === false)
+    throw invalid('frozen', 'cannot be false when schema is provided for create')
+  if (hasSchema && !isCreation && spec.frozen === true)
+    throw invalid('frozen', 'cannot be true when creating via upsert; use create instead')
+  const lifecycle = spec.lifecycle ?? (hasSchema ? 'STRONG' : 'WEAK')
+  if (lifecycle === 'WEAK' && spec.subject === undefined) throw invalid('subject', 'must be provided for WEAK associations')
+  const frozen = spec.frozen ?? (hasSchema && isCreation)
+  const chosen: ChosenProperties = { lifecycle, frozen, subject: spec.subject ?? buildOwnSubject(resource, spec.associationType) }
+  checkLifecycleRules(resource, spec, chosen)
+  return chosen
+}
+
+const buildOwnSubject = ({ resourceNamespace, resourceName }: AssociatedResource, type: string): string =>
+  inContext(`${resourceName}-${type}`, `.${resourceNamespace}`)
 
 function checkLifecycleRules(
   resource: AssociatedResource,
   spec: AssociationSpec,
-  { lifecycle, frozen, subject }: ReturnType<typeof withDefaults>,
+  { lifecycle, frozen, subject }: ChosenProperties,
 ): void {
   const ownSubject = buildOwnSubject(resource, spec.associationType)
   if (lifecycle === 'WEAK') {
@@ -158,36 +187,35 @@ function checkLifecycleRules(
   if (frozen && subject !== ownSubject) throw invalid('subject', `frozen associations must use subject '${ownSubject}'`)
 }
 
-const isSchemaRegistered = (
-  state: RegistryView,
-  parsedVersions: ParsedVersions,
-  subject: string,
-  { schema, isNormalized }: AssociationSpec,
-): boolean => schema !== undefined && lookUpSchema(state, parsedVersions, subject, schema, { isNormalized }) !== undefined
-
-/** Returns `existing` itself if nothing changes, which makes requests idempotent. */
-function updateAssociation(
+/** A create-only request is idempotent: it succeeds for an existing association if it would change nothing, and throws otherwise. */
+function checkRepeatedCreation(
   state: RegistryView,
   parsedVersions: ParsedVersions,
   request: AssociationRequest,
   spec: AssociationSpec,
   existing: Association,
-): Association {
-  const {
-    subject = existing.subject,
-    lifecycle = existing.lifecycle,
-    frozen = existing.frozen,
-  } = request.isCreation ? withDefaults(request, spec) : spec
+): void {
+  const chosen = withDefaults(request, spec)
+  checkLifecycleRules(request.resource, spec, { ...chosen, frozen: existing.frozen })
+  if (hasSameProperties(existing, chosen)) {
+    const needsNoNewSchema = spec.schema === undefined || isSchemaRegistered(state, parsedVersions, chosen.subject, spec)
+    if (needsNoNewSchema) return
+  }
+  throw new RegistryError(
+    registryCodes.resourceAssociated,
+    `An association of type '${existing.associationType}' already exists for resource '${existing.resourceName}'`,
+  )
+}
+
+const hasSameProperties = (existing: Association, { subject, lifecycle, frozen }: ChosenProperties): boolean =>
+  subject === existing.subject && lifecycle === existing.lifecycle && frozen === existing.frozen
+
+/** Applies an upsert to an existing association. Only the lifecycle may change. */
+function updateAssociation(request: AssociationRequest, spec: AssociationSpec, existing: Association): Association {
+  const { subject = existing.subject, lifecycle = existing.lifecycle, frozen = existing.frozen } = spec
   checkLifecycleRules(request.resource, spec, { subject, lifecycle, frozen: existing.frozen })
-  const isSame = subject === existing.subject && lifecycle === existing.lifecycle && frozen === existing.frozen
-  // An upsert may add a new schema to an unchanged association. A repeated create must name the schema that is already registered.
-  if (isSame && (!request.isCreation || spec.schema === undefined || isSchemaRegistered(state, parsedVersions, subject, spec)))
-    return existing
-  if (request.isCreation)
-    throw new RegistryError(
-      registryCodes.resourceAssociated,
-      `An association of type '${existing.associationType}' already exists for resource '${existing.resourceName}'`,
-    )
+  // The spec may still have a new schema, which `associate` registers.
+  if (hasSameProperties(existing, { subject, lifecycle, frozen })) return existing
   if (spec.lifecycle === undefined && spec.schema === undefined)
     throw invalid('lifecycle', 'at least lifecycle or schema must be provided for update')
   if (subject !== existing.subject)
@@ -203,7 +231,7 @@ const frozenError = ({ associationType, subject }: Association): RegistryError =
     `The association of type '${associationType}' is frozen for subject '${subject}'`,
   )
 
-/** The subject must be writable and have or get a schema, and a strong association must be its only one. */
+/** The subject must be writable, and it needs a schema: an existing one or the spec's. A STRONG association cannot share its subject. */
 function checkSubject(
   state: RegistryView,
   { subject, lifecycle }: Association,
@@ -221,7 +249,10 @@ function checkSubject(
     )
 }
 
-/** With `cascades`, the subjects of strong associations are permanently deleted. Frozen associations can only be deleted that way. */
+/**
+ * Deletes associations. With `cascades`, the subjects of the STRONG ones are permanently deleted too. A frozen association cannot be
+ * deleted without `cascades`.
+ */
 export function dissociate(
   state: RegistryView,
   associations: readonly Association[],
@@ -230,7 +261,7 @@ export function dissociate(
   const changes = associations.flatMap((it): readonly RegistryChange[] => {
     checkWritable(state, it.subject)
     if (it.frozen && !cascades) throw frozenError(it)
-    const deletesSubject = cascades && it.lifecycle === 'STRONG' && modeFor(state, it.subject) !== 'IMPORT'
+    const deletesSubject = cascades && it.lifecycle === 'STRONG' && !isInImportMode(state, it.subject)
     return [
       { kind: 'association', key: associationKey(it), association: null },
       ...(deletesSubject ? purgeSubject(state, it.subject) : []),

@@ -1,75 +1,96 @@
 // The schema registry's REST API for associations. An association tells serializers which subject has the schemas for the keys or the
 // values of a resource, which is always a topic. For example, it links the values of the topic `orders` to the subject `shop.Order`.
+// With the query flag `dryRun`, a request is validated, but nothing is written.
 import { randomUUID } from 'node:crypto'
-import { checkNotGlobal, queryFlag, paginate, schemaOf, resolveSubject, subjectOf } from './request-params.ts'
-import { associate, dissociate, type Associated, type AssociationSpec } from '../associations/associate.ts'
+import { queryFlag, paginate, subjectOf } from './request-params.ts'
+import {
+  type BodyFields,
+  readAssociatedResource,
+  readAssociationFilter,
+  readAssociationSpecs,
+  readAssociationType,
+  readBatchQuery,
+  readObjectList,
+} from './association-requests.ts'
+import { associate, dissociate, type Associated } from '../associations/associate.ts'
 import {
   invalidAssociation,
   filterAssociations,
   type AssociationFilter,
   type AssociatedResource,
 } from '../associations/association.ts'
-import { checkRules } from '../metadata.ts'
 import { findLatestVersion } from '../find.ts'
 import type { ParsedVersions } from '../schema-request.ts'
 import { registryCodes, RegistryError } from '../registry-error.ts'
 import type { StoredVersion } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-state.ts'
 import type { RegistryDecision, SchemaWriter } from '../storage/schema-writer.ts'
-import { inContext } from '../subject-name.ts'
-import { contextName, MultiStatus, type RegistryRequest, type Routes } from './router.ts'
+import { MultiStatus, type RegistryRequest, type Routes } from './router.ts'
 import { versionView } from './views.ts'
-
-type JsonObject = Readonly<Record<string, unknown>>
 
 interface Registry {
   readonly state: RegistryView
+  /** `write` passes the latest state to a callback, stores the changes that the callback returns, and resolves with its result. */
   readonly writer: Pick<SchemaWriter, 'write'>
   /** A cache of parsed schemas. */
   readonly parsed: ParsedVersions
 }
 
-const noAssociations: Associated = { associations: [], versions: new Map() }
-
 /** Routes that associate topics with subjects. */
 export function associationRoutes(registry: Registry): Routes {
   const list = (request: RegistryRequest, filter: AssociationFilter) =>
-    paginate(filterAssociations(registry.state.associations(), { ...readQueryFilter(request), ...filter }), request)
-  const createOrUpdate = async (request: RegistryRequest, body: JsonObject, { isCreation }: { readonly isCreation: boolean }) => {
-    const resource = readResource(body, queryFlag(request, 'dryRun'))
-    return toResourceResponse(
-      resource,
-      await writeAssociations(registry, request, resource, readObjectList(body, 'associations'), isCreation),
-    )
-  }
+    paginate(filterAssociations(registry.state.associations(), { ...readAssociationFilter(request), ...filter }), request)
   return {
     'GET /associations/subjects/{subject}': request => list(request, { subject: subjectOf(request) }),
+    // The variables in these two paths have the same names as the fields of a filter.
     'GET /associations/resources/{resourceNamespace}/{resourceName}': request => list(request, request.path),
     'GET /associations/resources/{resourceId}': request => list(request, request.path),
-    'POST /associations': request => createOrUpdate(request, request.body, { isCreation: true }),
-    'PUT /associations/resources/{resourceId}': request => {
-      const { resourceId } = request.path
-      if ((request.body['resourceId'] ?? resourceId) !== resourceId)
-        throw invalidAssociation(
-          'resourceId',
-          'Resource ID in the path parameter does not match the resource ID in the request body',
-        )
-      return createOrUpdate(request, { ...request.body, resourceId }, { isCreation: false })
-    },
-    'DELETE /associations/resources/{resourceId}': request =>
-      runDecision(registry, request, currentState => {
-        // The empty list overrides the query's `lifecycle`, so that associations of every lifecycle are deleted.
-        const found = filterAssociations(currentState.associations(), {
-          ...readQueryFilter(request),
-          ...request.path,
-          lifecycles: [],
-        })
-        if (found.length > 0) return dissociate(currentState, found, queryFlag(request, 'cascadeLifecycle'))
-        throw new RegistryError(registryCodes.associationNotFound, `Association for '${request.path['resourceId']}' not found.`)
-      }),
+    'POST /associations': request => createOrUpdate(registry, request, request.body, { isCreation: true }),
+    'PUT /associations/resources/{resourceId}': request =>
+      createOrUpdate(registry, request, readBodyWithPathId(request), { isCreation: false }),
+    'DELETE /associations/resources/{resourceId}': request => deleteAssociations(registry, request),
     'POST /associations:batchGet': request => runBatch(request, fields => describeResource(registry.state, request, fields)),
     'POST /associations:batchMutate': request => runBatch(request, fields => mutateResource(registry, request, fields)),
   }
+}
+
+const isDryRun = (request: RegistryRequest): boolean => queryFlag(request, 'dryRun')
+
+function readBodyWithPathId({ path: { resourceId }, body }: RegistryRequest): BodyFields {
+  const idInBody = body['resourceId'] ?? resourceId
+  if (idInBody !== resourceId)
+    throw invalidAssociation('resourceId', 'Resource ID in the path parameter does not match the resource ID in the request body')
+  return { ...body, resourceId }
+}
+
+async function createOrUpdate(
+  registry: Registry,
+  request: RegistryRequest,
+  body: BodyFields,
+  { isCreation }: { readonly isCreation: boolean },
+): Promise<object> {
+  const resource = readAssociatedResource(body, isDryRun(request))
+  const written = await writeAssociations(registry, request, resource, readObjectList(body, 'associations'), { isCreation })
+  return toResourceResponse(resource, written)
+}
+
+/** The result of every dry run. */
+const noAssociations: Associated = { associations: [], versions: new Map() }
+
+/** A creation must not change an existing association, while an upsert may. */
+async function writeAssociations(
+  registry: Registry,
+  request: RegistryRequest,
+  resource: AssociatedResource,
+  items: readonly BodyFields[],
+  { isCreation }: { readonly isCreation: boolean },
+): Promise<Associated> {
+  const writeOptions = { resource, isCreation, nowMs: Date.now(), newGuid: randomUUID }
+  const result = await runDecision(registry, request, currentState => {
+    const specs = readAssociationSpecs(currentState, request, items)
+    return associate(currentState, registry.parsed, { ...writeOptions, specs })
+  })
+  return isDryRun(request) ? noAssociations : result
 }
 
 /** `decide` computes changes and a result from the registry's current state. The changes are written, unless the request is a dry run. */
@@ -77,24 +98,21 @@ const runDecision = async <T>(
   { state, writer }: Registry,
   request: RegistryRequest,
   decide: (currentState: RegistryView) => RegistryDecision<T>,
-): Promise<T> => (queryFlag(request, 'dryRun') ? decide(state).result : await writer.write(decide))
+): Promise<T> => (isDryRun(request) ? decide(state).result : await writer.write(decide))
 
-async function writeAssociations(
-  registry: Registry,
-  request: RegistryRequest,
-  resource: AssociatedResource,
-  items: readonly JsonObject[],
-  isCreation: boolean,
-) {
-  const writeOptions = { resource, isCreation, nowMs: Date.now(), newGuid: randomUUID }
-  const result = await runDecision(registry, request, currentState =>
-    associate(currentState, registry.parsed, { ...writeOptions, specs: parseSpecs(currentState, request, items) }),
-  )
-  return queryFlag(request, 'dryRun') ? noAssociations : result
+function deleteAssociations(registry: Registry, request: RegistryRequest): Promise<undefined> {
+  return runDecision(registry, request, currentState => {
+    // The empty list overrides the query's `lifecycle`, so that associations of every lifecycle are deleted.
+    const filter: AssociationFilter = { ...readAssociationFilter(request), ...request.path, lifecycles: [] }
+    const found = filterAssociations(currentState.associations(), filter)
+    if (found.length === 0)
+      throw new RegistryError(registryCodes.associationNotFound, `Association for '${request.path['resourceId']}' not found.`)
+    return dissociate(currentState, found, queryFlag(request, 'cascadeLifecycle'))
+  })
 }
 
 /** Each request in a batch succeeds or fails independently. */
-async function runBatch(request: RegistryRequest, run: (fields: JsonObject) => object | Promise<object>): Promise<MultiStatus> {
+async function runBatch(request: RegistryRequest, run: (fields: BodyFields) => object | Promise<object>): Promise<MultiStatus> {
   const results: object[] = []
   for (const fields of readObjectList(request.body, 'requests')) {
     try {
@@ -107,25 +125,28 @@ async function runBatch(request: RegistryRequest, run: (fields: JsonObject) => o
   return new MultiStatus(results)
 }
 
-function describeResource(state: RegistryView, request: RegistryRequest, fields: JsonObject): object {
-  const filter = parseBatchQuery(fields)
+/** Returns the associations that one query of a batch selects, optionally with the latest schema of each. */
+function describeResource(state: RegistryView, request: RegistryRequest, fields: BodyFields): object {
+  const filter = readBatchQuery(fields)
   const associations = filterAssociations(state.associations(), filter)
   const latestVersions = associations.flatMap(({ associationType, subject }) => {
     const version = queryFlag(request, 'includeSchemas') ? findLatestVersion(state, subject) : undefined
     return version === undefined ? [] : [[associationType, version] as const]
   })
-  return toResourceResponse(associations[0] ?? filter, { associations, versions: new Map(latestVersions) })
+  // An association has both the name and the id of its resource. Without a match, the response repeats what the query gave.
+  const resource: AssociationFilter = associations[0] ?? filter
+  return toResourceResponse(resource, { associations, versions: new Map(latestVersions) })
 }
 
 /** Applies the operations of one batch entry in order, and returns all associations that its resource has afterwards. */
-async function mutateResource(registry: Registry, request: RegistryRequest, fields: JsonObject): Promise<object> {
-  const resource = readResource(fields, queryFlag(request, 'dryRun'))
+async function mutateResource(registry: Registry, request: RegistryRequest, fields: BodyFields): Promise<object> {
+  const resource = readAssociatedResource(fields, isDryRun(request))
   const { resourceId } = resource
   const versions = new Map<string, StoredVersion>()
   for (const operation of readObjectList(fields, 'associations')) {
     const { opType, cascadeLifecycle } = operation
     if (opType === 'CREATE' || opType === 'UPSERT') {
-      const written = await writeAssociations(registry, request, resource, [operation], opType === 'CREATE')
+      const written = await writeAssociations(registry, request, resource, [operation], { isCreation: opType === 'CREATE' })
       for (const [associationType, version] of written.versions) versions.set(associationType, version)
     } else if (opType === 'DELETE') {
       const filter = { resourceId, types: [readAssociationType(operation)] }
@@ -134,8 +155,9 @@ async function mutateResource(registry: Registry, request: RegistryRequest, fiel
       )
     } else throw invalidAssociation('opType', "must be 'CREATE', 'UPSERT' or 'DELETE'")
   }
-  if (queryFlag(request, 'dryRun')) return toResourceResponse(resource, noAssociations)
-  // A write without changes reads the writer's state. `registry.state` may lack the changes if they have only just created `_schemas`.
+  if (isDryRun(request)) return toResourceResponse(resource, noAssociations)
+  // If the operations have only just created the topic `_schemas`, `registry.state` may not have their changes yet. The writer's state
+  // does, so the associations are read through a write that has no changes.
   const associations = await registry.writer.write(currentState => ({
     changes: [],
     result: filterAssociations(currentState.associations(), { resourceId }),
@@ -153,106 +175,4 @@ function toResourceResponse(
   })
   const resource = { resourceName, resourceNamespace, resourceId: resourceId || undefined, resourceType }
   return associations.length === 0 ? resource : { ...resource, associations }
-}
-
-const nameCharactersMax = 256
-const itemsMax = 1_000
-
-const asNonEmptyString = (given: unknown): string | undefined => (typeof given === 'string' && given !== '' ? given : undefined)
-
-/** Reads a list of objects from a request. Rejects an empty list. */
-function readObjectList(fields: JsonObject, name: string): readonly JsonObject[] {
-  const given = fields[name]
-  if (!Array.isArray(given) || given.length === 0) throw invalidAssociation(name, 'cannot be null or empty')
-  if (given.length > itemsMax) throw invalidAssociation(name, `cannot have more than ${itemsMax} entries`)
-  if (given.some(it => typeof it !== 'object' || it === null)) throw invalidAssociation(name, 'must be a list of objects')
-  return given as JsonObject[]
-}
-
-function readName(fields: JsonObject, property: string): string {
-  const name = asNonEmptyString(fields[property])
-  if (name === undefined) throw invalidAssociation(property, 'cannot be null or empty')
-  if (name.length > nameCharactersMax) throw invalidAssociation(property, `exceeds max length of ${nameCharactersMax}`)
-  const [illegal] = /[^\p{L}\p{Nd}_-]/u.exec(name) ?? []
-  if (illegal !== undefined) throw invalidAssociation(property, `illegal character '${illegal}'`)
-  return name
-}
-
-function readResource(fields: JsonObject, isDryRun: boolean): AssociatedResource {
-  const resourceName = readName(fields, 'resourceName')
-  const resourceNamespace = readName(fields, 'resourceNamespace')
-  const resourceId = asNonEmptyString(fields['resourceId']) ?? ''
-  if (resourceId === '' && !isDryRun) throw invalidAssociation('resourceId', 'cannot be null or empty')
-  if (resourceId.length > nameCharactersMax) throw invalidAssociation('resourceId', `exceeds max length of ${nameCharactersMax}`)
-  if ((asNonEmptyString(fields['resourceType']) ?? 'topic') !== 'topic')
-    throw invalidAssociation('resourceType', "must be 'topic'")
-  return { resourceName, resourceNamespace, resourceId, resourceType: 'topic' }
-}
-
-function readAssociationType(fields: JsonObject): string {
-  const type = asNonEmptyString(fields['associationType']) ?? 'value'
-  if (type !== 'key' && type !== 'value') throw invalidAssociation('associationType', "must be either 'key' or 'value'")
-  return type
-}
-
-function parseSpecs(state: RegistryView, request: RegistryRequest, items: readonly JsonObject[]): readonly AssociationSpec[] {
-  const specs = items.map(fields => parseSpec(state, request, fields))
-  const duplicate = specs.find((spec, index) => specs.findIndex(it => it.associationType === spec.associationType) < index)
-  if (duplicate !== undefined)
-    throw invalidAssociation('associationType', `Duplicate association type: ${duplicate.associationType}`)
-  return specs
-}
-
-function parseSpec(state: RegistryView, request: RegistryRequest, fields: JsonObject): AssociationSpec {
-  const { lifecycle = null, frozen, schema: given } = fields
-  if (lifecycle !== null && lifecycle !== 'STRONG' && lifecycle !== 'WEAK')
-    throw invalidAssociation('lifecycle', "must be 'STRONG' or 'WEAK'")
-  const schema = typeof given === 'object' && given !== null ? schemaOf({ ...request, body: given as JsonObject }) : undefined
-  checkRules(schema?.ruleSet)
-  return {
-    associationType: readAssociationType(fields),
-    subject: readSubject(state, request, fields['subject']),
-    schema,
-    lifecycle: lifecycle ?? undefined,
-    frozen: typeof frozen === 'boolean' ? frozen : undefined,
-    isNormalized: fields['normalize'] === true,
-  }
-}
-
-/** Returns the full name of the subject, in the schema context that the query names. */
-function readSubject(state: RegistryView, request: RegistryRequest, given: unknown): string | undefined {
-  if (given === undefined || given === null) return undefined
-  const name = asNonEmptyString(given)
-  if (name === undefined || /\p{Cc}/u.test(name)) throw invalidAssociation('subject', 'must not be empty')
-  const context = request.query.get('context')
-  const subject = resolveSubject(state, {
-    ...request,
-    path: { subject: context === null ? name : inContext(name, contextName(context)) },
-  })
-  checkNotGlobal(subject)
-  return subject
-}
-
-const readQueryFilter = ({ query }: RegistryRequest): AssociationFilter => ({
-  resourceType: query.get('resourceType') || 'topic',
-  types: query.getAll('associationType'),
-  lifecycles: query.getAll('lifecycle'),
-})
-
-/** Parses one query of a batch, which identifies a resource by id or by name. */
-function parseBatchQuery(fields: JsonObject): AssociationFilter {
-  const [resourceId, resourceName, resourceNamespace] = ['resourceId', 'resourceName', 'resourceNamespace'].map(it =>
-    asNonEmptyString(fields[it]),
-  )
-  if (resourceId === undefined && resourceName === undefined)
-    throw invalidAssociation('resourceId', 'either resourceId or resourceName must be specified')
-  if (resourceName !== undefined && resourceNamespace === undefined)
-    throw invalidAssociation('resourceNamespace', 'resourceNamespace is required when resourceName is specified')
-  const { associationTypes: types, lifecycle } = fields
-  return {
-    ...(resourceId === undefined ? { resourceName, resourceNamespace } : { resourceId }),
-    resourceType: asNonEmptyString(fields['resourceType']) ?? 'topic',
-    types: Array.isArray(types) ? types : [],
-    lifecycles: typeof lifecycle === 'string' ? [lifecycle] : [],
-  }
 }

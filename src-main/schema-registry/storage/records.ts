@@ -1,6 +1,10 @@
-// Converts between the records of the `_schemas` topic, in the format of Confluent's registry, and the changes that they mean. Keys and
-// values are JSON. The key's `keytype` says what a record is about, and a tombstone removes it. A *context* is a namespace for subjects and
-// ids, and an *association* links a subject to a resource such as a topic.
+// Converts between the records of the `_schemas` topic and the changes to the schema registry that they mean. The format is that of
+// Confluent's registry: keys and values are JSON, the key's `keytype` says what a record is about, and a tombstone removes it. For example:
+//
+//   key    {"keytype":"SCHEMA","subject":"orders-value","version":1,"magic":1}
+//   value  {"subject":"orders-value","version":1,"id":7,"md5":"…","schema":"…","deleted":false}
+//
+// A *context* is a namespace for subjects and ids, and an *association* links a subject to a topic.
 import type { SchemaType } from '../../contract/views/registry.ts'
 import type { SchemaReference } from '../../formats/decoders/schemas/schema-references.ts'
 import { type Association, type AssociationKey, associationKey } from '../associations/association.ts'
@@ -9,47 +13,102 @@ import type { Metadata, RuleSet } from '../metadata.ts'
 import { type Mode, type SubjectSettings, updateSettings, modeOf } from '../settings.ts'
 import { isObject } from '../../shared/json/is-object.ts'
 
+/** The content of a schema, independent of its subject. */
+export interface SchemaContent {
+  readonly type: SchemaType
+  readonly schema: string
+  readonly references: readonly SchemaReference[]
+  /** The metadata and the rules are stored for the clients that use them. */
+  readonly metadata?: Metadata
+  readonly ruleSet?: RuleSet
+  /** The schema's GUID, which is an MD5 hash, in Base64. Older releases did not store it. */
+  readonly md5?: string
+}
+
+export interface StoredVersion {
+  /** The name includes the context, as in `:.shop:orders-value`, unless that is the default context. */
+  readonly subject: string
+  readonly version: number
+  readonly id: number
+  readonly content: SchemaContent
+  /** A soft-deleted version stays stored until it is removed permanently. */
+  readonly isDeleted: boolean
+}
+
+/** A change to the registry, stored as one record of `_schemas`. */
+export type RegistryChange =
+  /** Adds a version, or replaces the one with the same subject and number. */
+  | { readonly kind: 'version'; readonly version: StoredVersion }
+  /** Deletes a version permanently. */
+  | { readonly kind: 'version removed'; readonly subject: string; readonly version: number }
+  /** Soft-deletes the versions up to and including `upTo`. */
+  | { readonly kind: 'subject deleted'; readonly subject: string; readonly upTo: number }
+  /** Permanently removes soft-deleted versions. `subject` names a subject or a context, or is null for the whole registry. */
+  | { readonly kind: 'subject cleared'; readonly subject: string | null }
+  /** A null subject means the global settings. Null settings are removed. */
+  | { readonly kind: 'settings'; readonly subject: string | null; readonly settings: SubjectSettings | null }
+  /** A null subject means the global mode. A null mode is removed. */
+  | { readonly kind: 'mode'; readonly subject: string | null; readonly mode: Mode | null }
+  /** Adds a context to the list of contexts, or removes it. A context stays listed until it is deleted, even without subjects. */
+  | { readonly kind: 'context'; readonly context: string; readonly isListed: boolean }
+  /** A null association is removed. */
+  | { readonly kind: 'association'; readonly key: AssociationKey; readonly association: Association | null }
+  /** Remembers the highest id of each context, so that the id of a permanently deleted schema is never assigned again. */
+  | { readonly kind: 'highest ids'; readonly ids: Readonly<Record<string, number>> }
+
+export interface RegistryRecord {
+  readonly key: string
+  readonly value: string | null
+}
+
 /** A parsed JSON object. */
 type Members = Readonly<Record<string, unknown>>
 
-/**
- * Parses a record of `_schemas`. Undefined for records that this registry does not use, for example damaged ones or those of a
- * newer registry.
- */
+/** Returns undefined for a record that this registry ignores, such as a damaged one or one that a newer registry wrote. */
 export function parseRegistryRecord({ key, value }: RegistryRecord): RegistryChange | undefined {
   const keyFields = parseObject(key)
-  const valueFields = value === null ? undefined : parseObject(value)
-  // A value that is neither null nor JSON is ignored, so that it does not count as a deletion.
-  if (keyFields === undefined || (value !== null && valueFields === undefined)) return undefined
+  if (keyFields === undefined) return undefined
+  if (value === null) return parseChange(keyFields, null)
+  const valueFields = parseObject(value)
+  return valueFields === undefined ? undefined : parseChange(keyFields, valueFields)
+}
+
+/** The members of a record's value. As in Kafka, null is a tombstone. */
+type ValueFields = Members | null
+
+function parseChange(keyFields: Members, valueFields: ValueFields): RegistryChange | undefined {
+  const isTombstone = valueFields === null
   const subject = typeof keyFields['subject'] === 'string' ? keyFields['subject'] : null
   switch (keyFields['keytype']) {
     case 'SCHEMA':
       return subject === null ? undefined : parseVersionChange(subject, keyFields['version'], valueFields)
     case 'DELETE_SUBJECT':
-      return subject === null || valueFields === undefined
-        ? undefined
-        : { kind: 'subject deleted', subject, upTo: Number(valueFields['version'] ?? 0) }
+      if (subject === null || isTombstone) return undefined
+      return { kind: 'subject deleted', subject, upTo: Number(valueFields['version'] ?? 0) }
     case 'CLEAR_SUBJECT':
-      return valueFields === undefined ? undefined : { kind: 'subject cleared', subject }
+      return isTombstone ? undefined : { kind: 'subject cleared', subject }
     case 'CONFIG':
-      return { kind: 'settings', subject, settings: valueFields === undefined ? null : updateSettings({}, valueFields) }
+      return { kind: 'settings', subject, settings: isTombstone ? null : parseSettings(valueFields) }
     case 'MODE':
       return { kind: 'mode', subject, mode: modeOf(valueFields?.['mode']) ?? null }
     case 'CONTEXT':
-      return { kind: 'context', context: String(keyFields['context']), isListed: valueFields !== undefined }
+      return { kind: 'context', context: String(keyFields['context']), isListed: !isTombstone }
     case 'ASSOC':
       return parseAssociationChange(keyFields, valueFields)
     case 'NOOP':
-      // This registry stores its highest ids under this key, whose value other registries ignore.
-      return valueFields === undefined ? undefined : { kind: 'highest ids', ids: keepPositiveIntegers(valueFields['highestIds']) }
+      // Other registries ignore the value of a NOOP record, so this registry can keep its highest ids there.
+      return isTombstone ? undefined : { kind: 'highest ids', ids: keepPositiveIntegers(valueFields['highestIds']) }
     default:
       return undefined
   }
 }
 
-function parseVersionChange(subject: string, version: unknown, valueFields: Members | undefined): RegistryChange | undefined {
+/** Applying a value's members to empty settings gives exactly the settings that the value has. */
+const parseSettings = (valueFields: Members): SubjectSettings => updateSettings({}, valueFields)
+
+function parseVersionChange(subject: string, version: unknown, valueFields: ValueFields): RegistryChange | undefined {
   if (!isPositive(version)) return undefined
-  if (valueFields === undefined) return { kind: 'version removed', subject, version }
+  if (valueFields === null) return { kind: 'version removed', subject, version }
   const { id, schema, deleted, md5 } = valueFields
   const type = parseSchemaType(valueFields['schemaType'])
   if (!isPositive(id) || typeof schema !== 'string' || type === undefined) return undefined
@@ -64,9 +123,9 @@ function parseVersionChange(subject: string, version: unknown, valueFields: Memb
   return { kind: 'version', version: storedVersion }
 }
 
-function parseAssociationChange(keyFields: Members, valueFields: Members | undefined): RegistryChange {
+function parseAssociationChange(keyFields: Members, valueFields: ValueFields): RegistryChange {
   const key = associationKey(keyFields)
-  if (valueFields === undefined) return { kind: 'association', key, association: null }
+  if (valueFields === null) return { kind: 'association', key, association: null }
   const { guid, resourceId, lifecycle, frozen, createTs, updateTs } = valueFields
   const association = {
     ...key,
@@ -80,14 +139,14 @@ function parseAssociationChange(keyFields: Members, valueFields: Members | undef
   return { kind: 'association', key, association }
 }
 
-/** The type is omitted for Avro, which used to be the only one. */
+/** A missing type means Avro, which used to be the only type. Returns undefined for an unknown type. */
 export function parseSchemaType(given: unknown): SchemaType | undefined {
   if (given === undefined || given === null || given === '') return 'AVRO'
   const name = String(given).toUpperCase()
   return name === 'AVRO' || name === 'JSON' || name === 'PROTOBUF' ? name : undefined
 }
 
-/** Returns both objects unchanged. Older releases computed a schema's GUID from them, so the order of their members must be kept. */
+/** The metadata and the rules are kept exactly as stored, because the GUIDs of older releases depend on the order of their members. */
 const pickMetadataAndRules = ({ metadata, ruleSet }: Members): Pick<SchemaContent, 'metadata' | 'ruleSet'> => ({
   ...(isObject(metadata) ? { metadata } : {}),
   ...(isObject(ruleSet) ? { ruleSet } : {}),
@@ -117,50 +176,6 @@ function parseObject(text: string): Members | undefined {
   } catch {
     return undefined
   }
-}
-
-/** The content of a schema, independent of its subject. */
-export interface SchemaContent {
-  readonly type: SchemaType
-  readonly schema: string
-  readonly references: readonly SchemaReference[]
-  /** Stored for clients that use them. */
-  readonly metadata?: Metadata
-  readonly ruleSet?: RuleSet
-  /** The schema's GUID, which is an MD5 hash, in Base64. Older releases did not store it. */
-  readonly md5?: string
-}
-
-export interface StoredVersion {
-  /** Including the context, unless it is the default one: `:.shop:orders-value`. */
-  readonly subject: string
-  readonly version: number
-  readonly id: number
-  readonly content: SchemaContent
-  readonly isDeleted: boolean
-}
-
-/** A change to the registry, stored as one record of `_schemas`. */
-export type RegistryChange =
-  | { readonly kind: 'version'; readonly version: StoredVersion }
-  | { readonly kind: 'version removed'; readonly subject: string; readonly version: number }
-  /** Soft-deletes the versions up to and including `upTo`. */
-  | { readonly kind: 'subject deleted'; readonly subject: string; readonly upTo: number }
-  /** Removes deleted versions of a subject, a context or, for null, everything. */
-  | { readonly kind: 'subject cleared'; readonly subject: string | null }
-  /** A null subject means all subjects. Null settings, or a null mode, remove the setting. */
-  | { readonly kind: 'settings'; readonly subject: string | null; readonly settings: SubjectSettings | null }
-  | { readonly kind: 'mode'; readonly subject: string | null; readonly mode: Mode | null }
-  /** A context is listed until it is deleted, even without subjects. */
-  | { readonly kind: 'context'; readonly context: string; readonly isListed: boolean }
-  /** Null if the association is deleted. */
-  | { readonly kind: 'association'; readonly key: AssociationKey; readonly association: Association | null }
-  /** The highest id of each context. Permanently deleted schemas may have had higher ids than the remaining ones. */
-  | { readonly kind: 'highest ids'; readonly ids: Readonly<Record<string, number>> }
-
-export interface RegistryRecord {
-  readonly key: string
-  readonly value: string | null
 }
 
 /** Formats a record like Confluent's registry, with the same order of members, because compaction compares keys byte by byte. */
@@ -193,7 +208,6 @@ export function recordOf(change: RegistryChange): RegistryRecord {
       return toJsonRecord({ keytype: 'ASSOC', tenant, ...key, magic: 0 }, association && { ...association, tenant })
     }
     case 'highest ids':
-      // Other registries ignore the value of this key.
       return toJsonRecord({ keytype: 'NOOP', magic: 0 }, { highestIds: change.ids })
   }
 }

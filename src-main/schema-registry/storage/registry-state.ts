@@ -1,12 +1,14 @@
 // The schema registry's state in memory, as replayed from the topic `_schemas`. The terms are those of Confluent's registry:
 // - A *context* is a namespace of subjects. Each has its own schema ids, but a schema's GUID is a hash of its content, and so is global.
 // - An *association* links a subject to a topic.
+// - A *soft-deleted* version stays stored, with `isDeleted` set, until it is removed.
 // - Settings and modes whose subject is null are the global ones.
 import type { Association, AssociationKey } from '../associations/association.ts'
-import { computeGuid, isLegacyGuid, computeLegacyGuid } from '../guid.ts'
+import { computeGuid, isLegacyGuid } from '../guid.ts'
 import type { Mode, SubjectSettings } from '../settings.ts'
 import { contextOfSubject, isInScope } from '../subject-name.ts'
 import type { RegistryChange, SchemaContent, StoredVersion } from './records.ts'
+import { SchemaIdIndex } from './schema-id-index.ts'
 
 /** The read-only part of the state, against which requests are validated. */
 export type RegistryView = Omit<RegistryState, 'apply' | 'contents'>
@@ -14,92 +16,17 @@ export type RegistryView = Omit<RegistryState, 'apply' | 'contents'>
 /** A change that sets one entry of the registry. */
 export type RegistryEntry = Extract<RegistryChange, { kind: 'version' | 'settings' | 'mode' | 'association' }>
 
-/** A view of `state` plus new versions that have been accepted but not written yet. `state` itself is not changed. */
-export class RegistryWithPending implements RegistryView {
-  readonly #state: RegistryView
-  readonly #added = new RegistryState()
-
-  constructor(state: RegistryView) {
-    this.#state = state
-  }
-
-  add(version: StoredVersion): void {
-    this.#added.apply({ kind: 'version', version })
-  }
-
-  get size(): RegistryState['size'] {
-    const known = this.#state.size
-    const added = this.#added.size
-    // Subjects in both parts are counted twice, so a limit is reached a little early.
-    return { subjects: known.subjects + added.subjects, characters: known.characters + added.characters }
-  }
-
-  subjects(): readonly string[] {
-    return [...new Set([...this.#state.subjects(), ...this.#added.subjects()])].sort()
-  }
-
-  versionsOf(subject: string): readonly StoredVersion[] {
-    return [...this.#state.versionsOf(subject), ...this.#added.versionsOf(subject)]
-  }
-
-  version(subject: string, version: number): StoredVersion | undefined {
-    return this.#added.version(subject, version) ?? this.#state.version(subject, version)
-  }
-
-  withId(context: string, id: number): readonly StoredVersion[] {
-    return [...this.#state.withId(context, id), ...this.#added.withId(context, id)]
-  }
-
-  idOf(context: string, content: StoredVersion['content']): number | undefined {
-    return this.#state.idOf(context, content) ?? this.#added.idOf(context, content)
-  }
-
-  withGuid(guid: string): readonly StoredVersion[] {
-    return [...this.#state.withGuid(guid), ...this.#added.withGuid(guid)]
-  }
-
-  highestId(context: string): number {
-    return Math.max(this.#state.highestId(context), this.#added.highestId(context))
-  }
-
-  contexts(): readonly string[] {
-    return [...new Set([...this.#state.contexts(), ...this.#added.contexts()])].sort()
-  }
-
-  isListed(context: string): boolean {
-    return this.#state.isListed(context)
-  }
-
-  settingsOf(subject: string | null): ReturnType<RegistryState['settingsOf']> {
-    return this.#state.settingsOf(subject)
-  }
-
-  associations(): ReturnType<RegistryState['associations']> {
-    return this.#state.associations()
-  }
-
-  modeOf(subject: string | null): ReturnType<RegistryState['modeOf']> {
-    return this.#state.modeOf(subject)
-  }
-}
-
-/** The schemas of one context by id. */
-interface IdIndex {
-  highest: number
-  /** For each schema id, the subject versions that use it. */
-  readonly versions: Map<number, readonly StoredVersion[]>
-  /** The id of each schema by its GUID. A schema has only one id, however many subjects use it. */
-  readonly byContent: Map<string, number>
-}
-
 /** The content of `_schemas` in memory. Only `apply` changes it. */
 export class RegistryState {
+  /** The versions of each subject, by number. */
   readonly #subjects = new Map<string, Map<number, StoredVersion>>()
-  readonly #contexts = new Map<string, IdIndex>()
+  /** The same versions by id, with one index for each context. */
+  readonly #idIndexes = new Map<string, SchemaIdIndex>()
   readonly #listedContexts = new Set<string>()
   readonly #settings = new Map<string | null, SubjectSettings>()
   readonly #modes = new Map<string | null, Mode>()
-  readonly #associations = new Map<string | null, Association>()
+  /** The map's keys are the JSON of each `AssociationKey`. */
+  readonly #associations = new Map<string, Association>()
   /** The total length of the schemas of all versions. */
   #characters = 0
 
@@ -114,9 +41,7 @@ export class RegistryState {
       case 'version removed':
         return this.#remove(change.subject, change.version)
       case 'subject deleted':
-        for (const version of this.versionsOf(change.subject))
-          if (version.version <= change.upTo && !version.isDeleted) this.#put({ ...version, isDeleted: true })
-        return
+        return this.#softDelete(change.subject, change.upTo)
       case 'subject cleared':
         return this.#removeSoftDeleted(change.subject)
       case 'settings':
@@ -130,36 +55,31 @@ export class RegistryState {
         else this.#listedContexts.delete(change.context)
         return
       case 'highest ids':
-        for (const [context, id] of Object.entries(change.ids)) {
-          const ids = this.#getOrAddIdIndex(context)
-          ids.highest = Math.max(ids.highest, id)
-        }
+        for (const [context, id] of Object.entries(change.ids)) this.#getOrAddIdIndex(context).raiseHighestId(id)
     }
+  }
+
+  #softDelete(subject: string, upToVersion: number): void {
+    for (const stored of this.versionsOf(subject))
+      if (stored.version <= upToVersion && !stored.isDeleted) this.#put({ ...stored, isDeleted: true })
   }
 
   /** `scope` is a subject or a context, or null for all subjects. */
   #removeSoftDeleted(scope: string | null): void {
-    for (const subject of this.subjects())
-      if (isInScope(scope, subject))
-        for (const { version, isDeleted } of this.versionsOf(subject)) if (isDeleted) this.#remove(subject, version)
+    const versionsInScope = this.subjects()
+      .filter(subject => isInScope(scope, subject))
+      .flatMap(subject => this.versionsOf(subject))
+    for (const { subject, version, isDeleted } of versionsInScope) if (isDeleted) this.#remove(subject, version)
   }
 
+  /** Adds a version, or replaces the one with the same subject and number. */
   #put(newVersion: StoredVersion): void {
-    const { subject, version, id, content } = newVersion
+    const { subject, version, content } = newVersion
     this.#remove(subject, version)
     const versions = this.#subjects.get(subject) ?? new Map<number, StoredVersion>()
     this.#subjects.set(subject, versions)
-    const ids = this.#getOrAddIdIndex(contextOfSubject(subject))
-    const versionsWithId = ids.versions.get(id) ?? []
-    const guid = computeGuid(content)
-    // All subjects with the same schema share one text in memory.
-    const versionWithSameSchema = ids.byContent.get(guid) === id ? versionsWithId[0] : undefined
-    const storedVersion =
-      versionWithSameSchema === undefined ? newVersion : { ...newVersion, content: versionWithSameSchema.content }
+    const storedVersion = this.#getOrAddIdIndex(contextOfSubject(subject)).add(newVersion)
     versions.set(version, storedVersion)
-    ids.versions.set(id, [...versionsWithId, storedVersion])
-    ids.highest = Math.max(ids.highest, id)
-    if (!ids.byContent.has(guid)) ids.byContent.set(guid, id)
     this.#characters += content.schema.length
   }
 
@@ -169,26 +89,17 @@ export class RegistryState {
     if (versions === undefined || removedVersion === undefined) return
     versions.delete(version)
     if (versions.size === 0) this.#subjects.delete(subject)
-    const ids = this.#getOrAddIdIndex(contextOfSubject(subject))
-    const remainingVersions = (ids.versions.get(removedVersion.id) ?? []).filter(it => it !== removedVersion)
-    if (remainingVersions.length > 0) ids.versions.set(removedVersion.id, remainingVersions)
-    else {
-      ids.versions.delete(removedVersion.id)
-      const guid = computeGuid(removedVersion.content)
-      if (ids.byContent.get(guid) === removedVersion.id) ids.byContent.delete(guid)
-    }
+    this.#getOrAddIdIndex(contextOfSubject(subject)).remove(removedVersion)
     this.#characters -= removedVersion.content.schema.length
   }
 
-  #getOrAddIdIndex(context: string): IdIndex {
-    const known = this.#contexts.get(context)
-    if (known !== undefined) return known
-    const ids: IdIndex = { highest: 0, versions: new Map(), byContent: new Map() }
-    this.#contexts.set(context, ids)
-    return ids
+  #getOrAddIdIndex(context: string): SchemaIdIndex {
+    const index = this.#idIndexes.get(context) ?? new SchemaIdIndex()
+    this.#idIndexes.set(context, index)
+    return index
   }
 
-  /** Everything except soft-deleted versions and the list of contexts. */
+  /** Returns the versions that are not soft-deleted, and all settings, modes and associations. */
   contents(): RegistryEntry[] {
     const versions = this.subjects().flatMap(subject => this.versionsOf(subject).filter(it => !it.isDeleted))
     return [
@@ -196,7 +107,7 @@ export class RegistryState {
       ...[...this.#settings].map(([subject, settings]) => ({ kind: 'settings', subject, settings }) as const),
       ...[...this.#modes].map(([subject, mode]) => ({ kind: 'mode', subject, mode }) as const),
       ...[...this.#associations].map(
-        ([key, association]) => ({ kind: 'association', key: JSON.parse(key as string) as AssociationKey, association }) as const,
+        ([key, association]) => ({ kind: 'association', key: JSON.parse(key) as AssociationKey, association }) as const,
       ),
     ]
   }
@@ -217,47 +128,47 @@ export class RegistryState {
 
   /** All versions in a context that have the schema with this id. */
   withId(context: string, id: number): readonly StoredVersion[] {
-    return this.#contexts.get(context)?.versions.get(id) ?? []
+    return this.#idIndexes.get(context)?.withId(id) ?? []
   }
 
   idOf(context: string, content: SchemaContent): number | undefined {
-    return this.#contexts.get(context)?.byContent.get(computeGuid(content))
+    return this.#idIndexes.get(context)?.findId(computeGuid(content))
   }
 
   /** Returns the versions with this schema from the first context that has it. The default context is tried first. */
   withGuid(guid: string): readonly StoredVersion[] {
     for (const context of this.contexts()) {
-      const ids = this.#contexts.get(context)
-      const found = ids?.versions.get(ids.byContent.get(guid) ?? 0)
-      if (found !== undefined) return found
+      const versions = this.#idIndexes.get(context)?.withGuid(guid) ?? []
+      if (versions.length > 0) return versions
     }
     return isLegacyGuid(guid) ? this.#withLegacyGuid(guid) : []
   }
 
-  /** Older releases of this app computed GUIDs differently. Such lookups are rare, so they search all schemas. */
+  /** Finds a schema by a GUID that an older release of this app computed in another way. */
   #withLegacyGuid(guid: string): readonly StoredVersion[] {
-    for (const { versions } of this.#contexts.values())
-      for (const versionsWithId of versions.values())
-        if (versionsWithId[0] !== undefined && computeLegacyGuid(versionsWithId[0].content) === guid) return versionsWithId
+    for (const index of this.#idIndexes.values()) {
+      const versions = index.withLegacyGuid(guid)
+      if (versions.length > 0) return versions
+    }
     return []
   }
 
   /** The highest id that was ever used in the context. */
   highestId(context: string): number {
-    return this.#contexts.get(context)?.highest ?? 0
+    return this.#idIndexes.get(context)?.highestId ?? 0
   }
 
-  /** Lists every context that has ever had a schema. */
+  /** Returns every context that has ever had a schema, sorted. This includes deleted contexts. */
   contexts(): readonly string[] {
-    return [...this.#contexts.keys()].sort()
+    return [...this.#idIndexes.keys()].sort()
   }
 
-  /** Whether the context is in the registry's list of contexts. It stays there until it is deleted, even without subjects. */
+  /** Whether the REST API lists the context even if it has no subjects. That is the case until the context is deleted. */
   isListed(context: string): boolean {
     return this.#listedContexts.has(context)
   }
 
-  /** Undefined if there are none for this subject. */
+  /** Returns only the subject's own settings, not those that it inherits. */
   settingsOf(subject: string | null): SubjectSettings | undefined {
     return this.#settings.get(subject)
   }
@@ -271,7 +182,79 @@ export class RegistryState {
   }
 }
 
-function setOrDelete<T>(values: Map<string | null, T>, key: string | null, value: T | null): void {
+function setOrDelete<Key, Value>(values: Map<Key, Value>, key: Key, value: Value | null): void {
   if (value === null) values.delete(key)
   else values.set(key, value)
+}
+
+/**
+ * A view of `state` plus new versions that have been accepted but not written yet. The new versions are kept in a second `RegistryState`,
+ * so that `state` is not changed.
+ */
+export class RegistryWithPending implements RegistryView {
+  readonly #state: RegistryView
+  readonly #added = new RegistryState()
+
+  constructor(state: RegistryView) {
+    this.#state = state
+  }
+
+  add(version: StoredVersion): void {
+    this.#added.apply({ kind: 'version', version })
+  }
+
+  get size(): RegistryState['size'] {
+    const known = this.#state.size
+    const added = this.#added.size
+    // An existing subject that gets a new version is counted twice, so the limit on subjects is reached a little early.
+    return { subjects: known.subjects + added.subjects, characters: known.characters + added.characters }
+  }
+
+  subjects(): readonly string[] {
+    return [...new Set([...this.#state.subjects(), ...this.#added.subjects()])].sort()
+  }
+
+  versionsOf(subject: string): readonly StoredVersion[] {
+    return [...this.#state.versionsOf(subject), ...this.#added.versionsOf(subject)]
+  }
+
+  version(subject: string, version: number): StoredVersion | undefined {
+    return this.#added.version(subject, version) ?? this.#state.version(subject, version)
+  }
+
+  withId(context: string, id: number): readonly StoredVersion[] {
+    return [...this.#state.withId(context, id), ...this.#added.withId(context, id)]
+  }
+
+  idOf(context: string, content: SchemaContent): number | undefined {
+    return this.#state.idOf(context, content) ?? this.#added.idOf(context, content)
+  }
+
+  withGuid(guid: string): readonly StoredVersion[] {
+    return [...this.#state.withGuid(guid), ...this.#added.withGuid(guid)]
+  }
+
+  highestId(context: string): number {
+    return Math.max(this.#state.highestId(context), this.#added.highestId(context))
+  }
+
+  contexts(): readonly string[] {
+    return [...new Set([...this.#state.contexts(), ...this.#added.contexts()])].sort()
+  }
+
+  isListed(context: string): boolean {
+    return this.#state.isListed(context)
+  }
+
+  settingsOf(subject: string | null): SubjectSettings | undefined {
+    return this.#state.settingsOf(subject)
+  }
+
+  associations(): readonly Association[] {
+    return this.#state.associations()
+  }
+
+  modeOf(subject: string | null): Mode | undefined {
+    return this.#state.modeOf(subject)
+  }
 }

@@ -1,39 +1,25 @@
 // Writes the schema registry's changes to the `_schemas` topic. Each write supplies a `decide` function, which looks at the registry's
 // state and returns a "decision": the changes to write, and the result for the caller. For example, registering a schema decides
-// its id and version. Writes are queued, and several of them may share one transaction.
+// its id and version. Writes are queued, and a *batch* of them may share one transaction.
 import { deferred } from '../../base/scheduling/async.ts'
 import { KafkaClientError, Producer } from '../../../broker-core/client/node/index.ts'
 import { RegistryError } from '../registry-error.ts'
 import { type RegistryChange, recordOf } from './records.ts'
-import { RegistryWithPending, type RegistryView } from './registry-state.ts'
+import type { RegistryView } from './registry-state.ts'
 import { type RegistryClientProperties, schemaRecordBytesMax, type SchemaLog, schemasPartition } from './schema-log.ts'
+import { type DecidedWrite, decideWriteBatch, type QueuedWrite } from './write-batch.ts'
 
 /** All registries of a cluster use the same transactional id, so that a new writer fences the previous one. */
 const transactionalId = 'brokerbench-schema-registry'
 const attemptsMax = 5
-/** The maximum number of decisions in one transaction. */
-const batchMax = 50
 const queuedWritesMax = 1_000
-/** How long to wait for more decisions. A transaction takes several times as long, however many decisions it contains. */
+/** How long to wait for more writes. A transaction takes several times as long, however many writes it contains. */
 const batchingMs = 4
 
 export interface RegistryDecision<T> {
   /** Written atomically. */
   readonly changes: readonly RegistryChange[]
   readonly result: T
-}
-
-interface PendingWrite {
-  attempts: number
-  /** Returns the changes to write, and `respond`, which gives the caller its result once they are committed. */
-  decide(state: RegistryView): { readonly changes: readonly RegistryChange[]; respond(): void }
-  reject(error: unknown): void
-}
-
-interface DecidedWrite {
-  readonly request: PendingWrite
-  readonly changes: readonly RegistryChange[]
-  respond(): void
 }
 
 /**
@@ -46,11 +32,11 @@ export class SchemaWriter {
   readonly #state: RegistryView
   readonly #log: Pick<SchemaLog, 'apply' | 'catchUp'>
   #producer: Producer | undefined
-  #queue: PendingWrite[] = []
+  #queue: QueuedWrite[] = []
   #isWorking = false
   #isClosed = false
-  /** Set while `#gather` is waiting. Calling `done` ends the wait, as soon as the queue has `enough` writes. */
-  #gathering: { readonly enough: number; done(): void } | undefined
+  /** Set while the writer is waiting for the queue to reach `targetCount` writes. Calling `done` ends the wait. */
+  #batchWait: { readonly targetCount: number; done(): void } | undefined
 
   constructor(client: RegistryClientProperties, state: RegistryView, log: Pick<SchemaLog, 'apply' | 'catchUp'>) {
     this.#client = client
@@ -64,80 +50,55 @@ export class SchemaWriter {
       throw new RegistryError(503, 'Too many changes wait to be written: try again later.')
     return new Promise((resolve, reject) => {
       this.#queue.push({
-        attempts: 0,
-        reject: reject,
+        failedAttempts: 0,
+        reject,
         decide(state) {
           const { changes, result } = decide(state)
           return { changes, respond: () => resolve(result) }
         },
       })
       if (!this.#isWorking) void this.#processQueue()
-      if (this.#gathering !== undefined && this.#queue.length >= this.#gathering.enough) this.#gathering.done()
+      if (this.#batchWait !== undefined && this.#queue.length >= this.#batchWait.targetCount) this.#batchWait.done()
     })
-  }
-
-  /** Waits briefly for more requests, because clients that got their responses together also send their next requests together. */
-  async #gather(targetCount: number): Promise<void> {
-    if (targetCount < 2 || this.#queue.length >= targetCount) return
-    const { promise, resolve: done } = deferred<void>()
-    this.#gathering = { enough: targetCount, done }
-    const timer = setTimeout(done, batchingMs)
-    await promise
-    clearTimeout(timer)
-    this.#gathering = undefined
   }
 
   async #processQueue(): Promise<void> {
     this.#isWorking = true
     while (this.#queue.length > 0) {
-      let decided: readonly DecidedWrite[] = []
+      let batch: readonly DecidedWrite[] = []
       try {
-        // Taking over includes catching up with the topic.
-        const isStateFresh = this.#producer === undefined
+        const needsTakeOver = this.#producer === undefined
         const producer = this.#producer ?? (await this.#takeOver())
-        decided = await this.#decideBatch(isStateFresh)
-        const changes = decided.flatMap(it => it.changes)
+        batch = await this.#takeBatch({ hasJustCaughtUp: needsTakeOver })
+        const changes = batch.flatMap(it => it.changes)
         if (changes.length > 0) await this.#commit(producer, changes)
-        for (const { respond } of decided) respond()
-        await this.#gather(decided.length)
+        for (const { respond } of batch) respond()
+        await this.#waitForNextBatch(batch.length)
       } catch (error) {
-        await this.#handleFailure(decided, error)
+        await this.#handleFailure(batch, error)
       }
     }
     this.#isWorking = false
   }
 
-  /**
-   * Takes as many writes from the queue as can share one transaction, and decides them. Only writes that add nothing but new schema
-   * versions can share one, because no other uncommitted change can be made visible to the next decision.
-   */
-  async #decideBatch(isStateFresh: boolean): Promise<readonly DecidedWrite[]> {
-    const decided: DecidedWrite[] = []
-    const stateWithBatch = new RegistryWithPending(this.#state)
-    let isUpToDate = isStateFresh
-    while (decided.length < batchMax) {
-      const request = this.#queue[0]
-      if (request === undefined) break
+  /** Takes the next batch of writes from the queue, with their changes. Invalid writes at the front of the queue are rejected. */
+  async #takeBatch({ hasJustCaughtUp }: { readonly hasJustCaughtUp: boolean }): Promise<readonly DecidedWrite[]> {
+    let isUpToDate = hasJustCaughtUp
+    for (;;) {
       try {
-        const { changes, respond } = request.decide(decided.length === 0 ? this.#state : stateWithBatch)
-        const addsOnlyNewVersions = changes.every(change => isNewVersion(this.#state, change))
-        if (decided.length > 0 && !addsOnlyNewVersions) break
-        decided.push({ request, changes, respond })
-        this.#queue.shift()
-        if (!addsOnlyNewVersions) break
-        for (const change of changes) if (change.kind === 'version') stateWithBatch.add(change.version)
+        const batch = decideWriteBatch(this.#state, this.#queue)
+        this.#queue.splice(0, batch.length)
+        return batch
       } catch (error) {
-        // The error may be caused by an uncommitted change of this batch, so the write is decided again in the next batch.
-        if (decided.length > 0) break
-        // Another registry may have made the state outdated. The error only counts if it occurs after catching up.
+        // The first write is invalid. If another registry has written, the cause may be an outdated state, so catch up before rejecting it.
         if (isUpToDate) this.#queue.shift()?.reject(error)
         else await this.#log.catchUp()
         isUpToDate = true
       }
     }
-    return decided
   }
 
+  /** Creates the producer, which fences any other registry's writer, and then reads what the others have written. */
   async #takeOver(): Promise<Producer> {
     const producer = new Producer({
       ...this.#client,
@@ -160,7 +121,7 @@ export class SchemaWriter {
   async #commit(producer: Producer, changes: readonly RegistryChange[]): Promise<void> {
     producer.beginTransaction()
     const sent = changes.map(change => producer.send({ ...schemasPartition, ...recordOf(change) }))
-    // Await both, so that no rejection is unhandled.
+    // The sends are awaited together with the flush, so that a failed send is never an unhandled rejection.
     const [acknowledged] = await Promise.all([Promise.all(sent), producer.flush()])
     await producer.commitTransaction()
     // The offset of a retried record may be unknown (negative). The changes are then read back from the topic.
@@ -169,17 +130,31 @@ export class SchemaWriter {
   }
 
   /**
+   * Clients that got their responses together also send their next requests together. So after a batch of several writes, this waits
+   * briefly until the queue has as many writes again.
+   */
+  async #waitForNextBatch(targetCount: number): Promise<void> {
+    if (targetCount < 2 || this.#queue.length >= targetCount) return
+    const { promise, resolve: done } = deferred<void>()
+    this.#batchWait = { targetCount, done }
+    const timer = setTimeout(done, batchingMs)
+    await promise
+    clearTimeout(timer)
+    this.#batchWait = undefined
+  }
+
+  /**
    * Discards the producer, so that the next attempt takes over and catches up again. The failed writes return to the front of the queue,
    * or are rejected if they cannot be retried.
    */
-  async #handleFailure(decided: readonly DecidedWrite[], error: unknown): Promise<void> {
+  async #handleFailure(batch: readonly DecidedWrite[], error: unknown): Promise<void> {
     const producer = this.#producer
     this.#producer = undefined
     await producer?.close().catch(() => undefined)
-    // If nothing was decided, the failure counts against the first queued write.
-    const failedWrites = decided.length > 0 ? decided.map(it => it.request) : this.#queue.splice(0, 1)
-    for (const it of failedWrites) it.attempts += 1
-    const shouldGiveUp = (it: PendingWrite) => this.#isClosed || it.attempts >= attemptsMax || !isRetriable(error)
+    // If the failure came before a batch was taken, it counts against the first queued write.
+    const failedWrites = batch.length > 0 ? batch.map(it => it.write) : this.#queue.splice(0, 1)
+    for (const it of failedWrites) it.failedAttempts += 1
+    const shouldGiveUp = (it: QueuedWrite) => this.#isClosed || it.failedAttempts >= attemptsMax || !isRetriable(error)
     for (const it of failedWrites.filter(shouldGiveUp)) it.reject(error)
     this.#queue.unshift(...failedWrites.filter(it => !shouldGiveUp(it)))
   }
@@ -189,9 +164,6 @@ export class SchemaWriter {
     await this.#producer?.close().catch(() => undefined)
   }
 }
-
-const isNewVersion = (state: RegistryView, change: RegistryChange): boolean =>
-  change.kind === 'version' && state.version(change.version.subject, change.version.version) === undefined
 
 /** These errors mean that another registry has taken over, or that the outcome is unknown. A new producer can recover from both. */
 const retriableCodes = [

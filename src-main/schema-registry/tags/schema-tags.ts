@@ -6,7 +6,9 @@ import type { SchemaContent } from '../storage/records.ts'
 import { parseJson, writeJson } from '../../formats/compatibility/json-text.ts'
 import { formatDocument } from '../../formats/compatibility/protobuf/document-text.ts'
 import { parseDocument } from '../../formats/decoders/protobuf/parse-document.ts'
-import type { DocumentField, DocumentMessage, OptionValue, ProtoOption } from '../../formats/decoders/protobuf/proto-document.ts'
+import type { DocumentField, DocumentMessage } from '../../formats/decoders/protobuf/proto-document.ts'
+import { listJsonSchemaParts } from './json-schema-parts.ts'
+import { retagProtoOptions } from './protobuf-tag-options.ts'
 
 /** A record or a field of a schema, named as Confluent's registry names it. */
 interface SchemaEntity {
@@ -14,156 +16,14 @@ interface SchemaEntity {
   readonly entityType: 'sr_record' | 'sr_field'
 }
 
-/**
- * Called for each taggable part of a schema. `names` are the ways to address the part, the canonical one first. Returns its new tags, or
- * the same array to leave it unchanged.
- */
-type Retag = (names: readonly [SchemaEntity, ...SchemaEntity[]], tags: readonly string[]) => readonly string[]
+/** All the names by which one record or field can be addressed, such as `shop.Order` and `Order`. The first one is canonical. */
+type EntityNames = readonly [SchemaEntity, ...SchemaEntity[]]
+
+/** Called for each record and field of a schema. Returns its new tags, or the same array to leave it unchanged. */
+type Retag = (names: EntityNames, tags: readonly string[]) => readonly string[]
 
 export const recordEntity = (entityPath: string): SchemaEntity => ({ entityPath, entityType: 'sr_record' })
 export const fieldEntity = (entityPath: string): SchemaEntity => ({ entityPath, entityType: 'sr_field' })
-
-/** Paths leave out the package: `Order.Line.price`. Tags are in the options `confluent.message_meta` and `confluent.field_meta`. */
-function retagProto(text: string, retag: Retag): string {
-  const retagMessage = (message: DocumentMessage, scope: string): DocumentMessage => {
-    const path = `${scope}${message.name}`
-    // A field of a oneof can be addressed with or without the name of the oneof.
-    const retagField = (field: DocumentField, parentPath = path): DocumentField => {
-      const names = [fieldEntity(`${path}.${field.name}`), fieldEntity(`${parentPath}.${field.name}`)] as const
-      return { ...field, options: retagOptions(field.options, 'field_meta', tags => retag(names, tags)) }
-    }
-    return {
-      ...message,
-      options: retagOptions(message.options, 'message_meta', tags => retag([recordEntity(path)], tags)),
-      oneofs: message.oneofs.map(it => ({ ...it, fields: it.fields.map(field => retagField(field, `${path}.${it.name}`)) })),
-      fields: message.fields.map(field => retagField(field)),
-      messages: message.messages.map(nested => retagMessage(nested, `${path}.`)),
-    }
-  }
-  const document = parseDocument(text)
-  return formatDocument({ ...document, messages: document.messages.map(message => retagMessage(message, '')) })
-}
-
-const toItems = (value: OptionValue): readonly OptionValue[] => (value.kind === 'list' ? value.items : [value])
-
-/**
- * An option may be written as one literal, `(confluent.field_meta) = {tags: "PII", doc: "…"}`, or member by member, as in
- * `(confluent.field_meta).tags = "PII"`. If its tags change, it is rewritten as one literal.
- */
-function retagOptions(
-  options: readonly ProtoOption[],
-  optionName: string,
-  retag: (tags: readonly string[]) => readonly string[],
-): readonly ProtoOption[] {
-  // Matches the option's name, and captures the member that may follow it.
-  const pattern = new RegExp(`^\\(\\.?confluent\\.${optionName}\\)(?:\\.(\\w+))?$`)
-  const members = collectMembers(options, pattern)
-  const oldTags = toItems(members.get('tags') ?? { kind: 'list', items: [] }).flatMap(it => ('text' in it ? [it.text] : []))
-  const newTags = retag(oldTags)
-  if (newTags === oldTags) return options
-  if (newTags.length === 0) members.delete('tags')
-  else members.set('tags', { kind: 'list', items: newTags.map(text => ({ kind: 'text', text })) })
-  const otherOptions = options.filter(it => !pattern.test(it.name))
-  return members.size === 0
-    ? otherOptions
-    : [...otherOptions, { name: `(confluent.${optionName})`, value: { kind: 'members', members } }]
-}
-
-/** Merges the members of all options whose name matches. The values of a repeated member are collected into a list. */
-function collectMembers(options: readonly ProtoOption[], pattern: RegExp): Map<string, OptionValue> {
-  const members = new Map<string, OptionValue>()
-  for (const { name, value } of options.filter(it => pattern.test(it.name))) {
-    const memberName = pattern.exec(name)?.[1]
-    const literalMembers = value.kind === 'members' ? [...value.members] : []
-    const optionMembers = memberName === undefined ? literalMembers : [[memberName, value] as const]
-    for (const [key, next] of optionMembers) {
-      const earlier = members.get(key)
-      members.set(key, earlier === undefined ? next : { kind: 'list', items: [...toItems(earlier), ...toItems(next)] })
-    }
-  }
-  return members
-}
-
-/** A JSON object in an Avro schema or a JSON Schema. */
-type JsonObject = Record<string, unknown>
-
-const tagsAttribute = 'confluent:tags'
-
-const isJsonObject = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null && !Array.isArray(value)
-const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
-const listEntries = (value: unknown): readonly [string, unknown][] => Object.entries(isJsonObject(value) ? value : {})
-
-function retagNode(node: JsonObject, names: Parameters<Retag>[0], retag: Retag): void {
-  const oldTags = asArray(node[tagsAttribute]).map(String)
-  const newTags = retag(names, oldTags)
-  if (newTags !== oldTags) node[tagsAttribute] = newTags.length === 0 ? undefined : newTags
-}
-
-/** `text` is in the stored form, in which a record without a namespace inherits that of its enclosing record. */
-function retagAvro(text: string, retag: Retag): string {
-  const visit = (type: unknown, outerNamespace: string): void => {
-    // A union is an array of types. An object without `fields` may be an array or map type, whose items can be records.
-    if (!isJsonObject(type)) return asArray(type).forEach(branch => visit(branch, outerNamespace))
-    if (!Array.isArray(type['fields'])) return visit(type['items'] ?? type['values'], outerNamespace)
-    const name = String(type['name'])
-    const namespace = String(type['namespace'] ?? outerNamespace)
-    const fullName = namespace === '' ? name : `${namespace}.${name}`
-    retagNode(type, [recordEntity(fullName), recordEntity(name)], retag)
-    for (const field of asArray(type['fields']).filter(isJsonObject)) {
-      retagNode(field, [fieldEntity(`${fullName}.${field['name']}`), fieldEntity(`${name}.${field['name']}`)], retag)
-      visit(field['type'], namespace)
-    }
-  }
-  const schema = parseJson(text)
-  visit(schema, '')
-  return writeJson(schema)
-}
-
-/**
- * Paths name the kind of each schema on the way: `object.lines.array.object.price`. `isField` marks the schema of a property, whose tags
- * were already handled with the object that has the property.
- */
-function retagJsonSchema(text: string, retag: Retag): string {
-  const visitObject = (node: JsonObject, path: string, isField: boolean): void => {
-    if (!isField) retagNode(node, [recordEntity(path)], retag)
-    for (const [name, property] of listEntries(node['properties'])) {
-      if (!isJsonObject(property)) continue
-      retagNode(property, [fieldEntity(`${path}.${name}`), recordEntity(`${path}.${name}.object`)], retag)
-      visit(property, `${path}.${name}.`, true)
-    }
-    for (const keyword of ['definitions', '$defs'])
-      for (const [name, definition] of listEntries(node[keyword])) visit(definition, `${path}.${keyword}.${name}.`, false)
-  }
-  const visit = (node: unknown, scope: string, isField: boolean): void => {
-    if (!isJsonObject(node)) return
-    const types = asArray(node['type']).map(String).toSorted()
-    // A list of types, such as `["null", "object"]`, is addressed like an `anyOf` with its types in alphabetical order.
-    const buildPath = (type: string): string => `${scope}${types.length > 1 ? `anyof.${types.indexOf(type)}.` : ''}${type}`
-    if (types.includes('object') || findSchemaKind(node) === 'object') visitObject(node, buildPath('object'), isField)
-    visit(node['items'], `${buildPath('array')}.`, false)
-    visit(node['not'], `${scope}not.`, false)
-    for (const keyword of ['allOf', 'anyOf', 'oneOf'])
-      sortBranches(node[keyword]).forEach((branch, index) => visit(branch, `${scope}${keyword.toLowerCase()}.${index}.`, false))
-  }
-  // Numbers stay exactly as they are written.
-  const schema = parseJson(text, token => token)
-  visit(schema, '', false)
-  return writeJson(schema)
-}
-
-function findSchemaKind(node: JsonObject): string {
-  if (node['$ref'] !== undefined) return 'reference'
-  if (typeof node['type'] === 'string') return node['type'] === 'integer' ? 'number' : node['type']
-  if (node['properties'] !== undefined) return 'object'
-  return ['const', 'enum', 'not'].find(keyword => keyword in node) ?? 'combined'
-}
-
-/** Branches are numbered by kind, title and description, so that their order in the text does not affect paths. */
-function sortBranches(branches: unknown): readonly unknown[] {
-  const toSortKey = (it: unknown): string =>
-    isJsonObject(it) ? [findSchemaKind(it), it['title'] ?? '', it['description'] ?? ''].join('\0') : String(it)
-  return asArray(branches).toSorted((a, b) => Number(toSortKey(a) > toSortKey(b)) - Number(toSortKey(a) < toSortKey(b)))
-}
 
 /** The tags of one record or field. */
 export interface SchemaTags {
@@ -175,7 +35,7 @@ type SchemaText = Pick<SchemaContent, 'type' | 'schema'>
 
 const retagFunctions = { AVRO: retagAvro, JSON: retagJsonSchema, PROTOBUF: retagProto }
 
-/** The parts of a valid schema that have tags. */
+/** Returns the records and fields of a valid schema that have tags. */
 export function findTags({ type, schema }: SchemaText): readonly SchemaTags[] {
   const found: SchemaTags[] = []
   retagFunctions[type](schema, ([schemaEntity], tags) => {
@@ -188,17 +48,19 @@ export function findTags({ type, schema }: SchemaText): readonly SchemaTags[] {
 /** Adds and then removes tags in a valid schema. Rejects a path that the schema does not have. */
 export function withTags({ type, schema }: SchemaText, added: readonly SchemaTags[], removed: readonly SchemaTags[]): string {
   const unappliedChanges = new Set([...added, ...removed])
+  /** Each change is applied only once, so a short name that matches several parts refers to the first of them. */
+  const takeTags = (changes: readonly SchemaTags[], names: EntityNames): readonly string[] => {
+    const matchingChanges = changes.filter(
+      it => unappliedChanges.has(it) && names.some(name => isSameEntity(name, it.schemaEntity)),
+    )
+    for (const change of matchingChanges) unappliedChanges.delete(change)
+    return matchingChanges.flatMap(it => it.tags)
+  }
   const text = retagFunctions[type](schema, (names, tags) => {
-    // Each change is applied only once, so a short name that matches several parts refers to the first one.
-    const takeTags = (changes: readonly SchemaTags[]): readonly string[] =>
-      changes
-        .filter(it => names.some(name => isSameEntity(name, it.schemaEntity)) && unappliedChanges.delete(it))
-        .flatMap(it => it.tags)
-    const tagsToAdd = takeTags(added)
-    const tagsToRemove = takeTags(removed)
-    return tagsToAdd.length + tagsToRemove.length === 0
-      ? tags
-      : [...new Set([...tags, ...tagsToAdd])].filter(tag => !tagsToRemove.includes(tag))
+    const tagsToAdd = takeTags(added, names)
+    const tagsToRemove = takeTags(removed, names)
+    if (tagsToAdd.length === 0 && tagsToRemove.length === 0) return tags
+    return [...new Set([...tags, ...tagsToAdd])].filter(tag => !tagsToRemove.includes(tag))
   })
   const [missing] = unappliedChanges
   if (missing === undefined) return text
@@ -228,4 +90,73 @@ function isSchemaTags(given: unknown): given is SchemaTags {
   const isEntity =
     typeof entity?.entityPath === 'string' && (entity.entityType === 'sr_record' || entity.entityType === 'sr_field')
   return isEntity && Array.isArray(tags) && tags.every(tag => typeof tag === 'string')
+}
+
+/** Paths leave out the package: `Order.Line.price`. Tags are in the options `confluent.message_meta` and `confluent.field_meta`. */
+function retagProto(text: string, retag: Retag): string {
+  const document = parseDocument(text)
+  return formatDocument({ ...document, messages: document.messages.map(it => retagMessage(it, it.name, retag)) })
+}
+
+function retagMessage(message: DocumentMessage, path: string, retag: Retag): DocumentMessage {
+  // A field of a oneof can be addressed with or without the name of the oneof. For any other field, the two names are the same.
+  const retagField = (field: DocumentField, parentPath: string): DocumentField => {
+    const names: EntityNames = [fieldEntity(`${path}.${field.name}`), fieldEntity(`${parentPath}.${field.name}`)]
+    return { ...field, options: retagProtoOptions(field.options, 'field_meta', tags => retag(names, tags)) }
+  }
+  return {
+    ...message,
+    options: retagProtoOptions(message.options, 'message_meta', tags => retag([recordEntity(path)], tags)),
+    oneofs: message.oneofs.map(it => ({ ...it, fields: it.fields.map(field => retagField(field, `${path}.${it.name}`)) })),
+    fields: message.fields.map(field => retagField(field, path)),
+    messages: message.messages.map(nested => retagMessage(nested, `${path}.${nested.name}`, retag)),
+  }
+}
+
+/** A JSON object in an Avro schema or a JSON Schema. */
+type JsonObject = Record<string, unknown>
+
+const tagsAttribute = 'confluent:tags'
+
+const isJsonObject = (value: unknown): value is JsonObject => typeof value === 'object' && value !== null && !Array.isArray(value)
+const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
+
+/** Changes the tags of a record or field in place. Avro and JSON Schema both keep them in the attribute `confluent:tags`. */
+function retagNode(node: JsonObject, names: EntityNames, retag: Retag): void {
+  const oldTags = asArray(node[tagsAttribute]).map(String)
+  const newTags = retag(names, oldTags)
+  if (newTags !== oldTags) node[tagsAttribute] = newTags.length === 0 ? undefined : newTags
+}
+
+/** A record can be addressed with or without its namespace. A record that declares none inherits that of its enclosing record. */
+function retagAvro(text: string, retag: Retag): string {
+  const visit = (type: unknown, outerNamespace: string): void => {
+    // A union is written as a list of types.
+    if (Array.isArray(type)) return type.forEach(branch => visit(branch, outerNamespace))
+    if (!isJsonObject(type)) return
+    // Only a record has `fields`. The `items` of an array and the `values` of a map can be records too.
+    if (!Array.isArray(type['fields'])) return visit(type['items'] ?? type['values'], outerNamespace)
+    const name = String(type['name'])
+    const namespace = String(type['namespace'] ?? outerNamespace)
+    const fullName = namespace === '' ? name : `${namespace}.${name}`
+    retagNode(type, [recordEntity(fullName), recordEntity(name)], retag)
+    for (const field of asArray(type['fields']).filter(isJsonObject)) {
+      retagNode(field, [fieldEntity(`${fullName}.${field['name']}`), fieldEntity(`${name}.${field['name']}`)], retag)
+      visit(field['type'], namespace)
+    }
+  }
+  const schema = parseJson(text)
+  visit(schema, '')
+  return writeJson(schema)
+}
+
+/** A property is a field, but it can also be addressed as the record that is its value. */
+function retagJsonSchema(text: string, retag: Retag): string {
+  // Numbers stay exactly as they are written.
+  const schema = parseJson(text, token => token)
+  for (const { kind, path, node } of listJsonSchemaParts(schema)) {
+    const names: EntityNames = kind === 'object' ? [recordEntity(path)] : [fieldEntity(path), recordEntity(`${path}.object`)]
+    retagNode(node, names, retag)
+  }
+  return writeJson(schema)
 }

@@ -11,14 +11,12 @@
 //
 // Text that is not valid syntax counts as plain words, so that a pasted log line can be searched for.
 // Functions named `peek…` consume nothing. Those named `take…` and `parse…` advance the cursor, and record tokens for highlighting.
-import type { RecordField } from '../fields/record-field.ts'
-import { splitWords } from '../text/text-search.ts'
-import { peekFieldAndOperator, peekSqlTerm } from './condition-lookahead.ts'
-import { describeAmbiguousList, type Operator, parseOperand } from './parse-operand.ts'
+import { peekFieldAndOperator } from './condition-lookahead.ts'
+import { type FieldAndOperator, parseCondition, parseSqlTerm, parseValueInGroup } from './parse-condition.ts'
 import { sqlKeyword } from './parse-sql-condition.ts'
 import { QueryCursor, QueryError, type QueryToken } from './query-cursor.ts'
 import { isAtScript, peekKeyword, startsWithSyntax, takeKeyword, takeMinus } from './query-keywords.ts'
-import { type Condition, type ConditionSource, poisonTerm, type QueryNode, type ValueTest } from './query-node.ts'
+import type { QueryNode } from './query-node.ts'
 
 export interface ParsedQuery {
   /** Null if the query is empty, invalid or only a script. */
@@ -51,6 +49,14 @@ export function parseQuery(text: string): ParsedQuery {
   }
 }
 
+function takeScript(cursor: QueryCursor): ParsedQuery['script'] {
+  const from = cursor.at
+  cursor.take('keyword', from + 'js:'.length)
+  const expression = cursor.take('script', cursor.text.length).trim()
+  if (expression === '') throw new QueryError('add a JavaScript expression, such as value.total > value.limit', from, cursor.at)
+  return { expression, from }
+}
+
 /** Matches `lower` in `lower(first`. */
 const nameBeforeUnclosedParenthesis = /\w+(?=\([^)]*$)/
 
@@ -60,14 +66,6 @@ function createUnopenedParenthesisError({ text, at, tokens }: QueryCursor): Quer
   const functionName = words.map(word => nameBeforeUnclosedParenthesis.exec(word)?.[0]).find(name => name !== undefined)
   const cause = functionName === undefined ? '' : `; a query has no functions such as ${functionName}()`
   return new QueryError(`this parenthesis was never opened${cause}`, at, at + 1)
-}
-
-/** The start of a condition, such as `status:`. */
-interface FieldAndOperator {
-  readonly field: RecordField
-  readonly operator: Operator
-  /** The field and the operator as they were typed. */
-  readonly source: string
 }
 
 /** Where in the query the parser is. */
@@ -81,21 +79,6 @@ interface Scope {
 const enterNested = (scope: Scope): Scope => ({ ...scope, nesting: scope.nesting + 1 })
 const isInValueGroup = (scope: Scope): boolean => scope.valueGroup !== null
 
-/** Where a condition is in the query (`from` and `to`), and where its operand starts (`operandFrom`). */
-type OperandSpan = Omit<ConditionSource, 'subject'>
-
-/** Matches text in quotes that contains a space. */
-const quotedPhrase = /"(?<inner>[^"]*\s[^"]*)"/y
-const comparisonSign = /[<>]=?/y
-
-function takeScript(cursor: QueryCursor): ParsedQuery['script'] {
-  const from = cursor.at
-  cursor.take('keyword', from + 'js:'.length)
-  const expression = cursor.take('script', cursor.text.length).trim()
-  if (expression === '') throw new QueryError('add a JavaScript expression, such as value.total > value.limit', from, cursor.at)
-  return { expression, from }
-}
-
 function combine(kind: 'and' | 'or', children: readonly QueryNode[]): QueryNode | null {
   return children.length > 1 ? { kind, children } : (children[0] ?? null)
 }
@@ -108,19 +91,20 @@ function createMissingTermError(cursor: QueryCursor, side: 'before' | 'after'): 
   return new QueryError(`a term is missing ${side} ${word}; to search for the text, write \\${word}`, from, to)
 }
 
+/** Returns null if there is no term. */
 function parseOr(cursor: QueryCursor, scope: Scope): QueryNode | null {
-  const children: QueryNode[] = []
-  for (;;) {
-    const child = parseAnd(cursor, scope)
-    const followsOr = children.length > 0
-    if (child === null && followsOr) throw createMissingTermError(cursor, 'after')
-    if (child !== null) children.push(child)
-    if (!takeKeyword(cursor, isInValueGroup(scope), 'OR')) return combine('or', children)
-    if (child === null) throw createMissingTermError(cursor, 'before')
+  const first = parseAnd(cursor, scope)
+  const children: QueryNode[] = first === null ? [] : [first]
+  while (takeKeyword(cursor, isInValueGroup(scope), 'OR')) {
+    if (first === null) throw createMissingTermError(cursor, 'before')
+    const next = parseAnd(cursor, scope)
+    if (next === null) throw createMissingTermError(cursor, 'after')
+    children.push(next)
   }
+  return combine('or', children)
 }
 
-/** Terms that follow each other are joined by AND, even without the keyword. Neighboring words are merged into one node. */
+/** Terms that follow each other are joined by AND, even without the keyword. Returns null if there is no term. */
 function parseAnd(cursor: QueryCursor, scope: Scope): QueryNode | null {
   const children: QueryNode[] = []
   for (;;) {
@@ -131,11 +115,16 @@ function parseAnd(cursor: QueryCursor, scope: Scope): QueryNode | null {
     // `a AND js:…` is valid, because a script is always combined with the rest of the query by AND.
     if (child === null && hasAndKeyword && !isAtScript(cursor)) throw createMissingTermError(cursor, 'after')
     if (child === null) return combine('and', children)
-    const previousChild = children.at(-1)
-    if (previousChild?.kind === 'words' && child.kind === 'words')
-      children[children.length - 1] = { kind: 'words', words: [...previousChild.words, ...child.words] }
-    else children.push(child)
+    appendTerm(children, child)
   }
+}
+
+/** Neighboring words are merged into one node. */
+function appendTerm(terms: QueryNode[], term: QueryNode): void {
+  const previous = terms.at(-1)
+  if (previous?.kind === 'words' && term.kind === 'words')
+    terms[terms.length - 1] = { kind: 'words', words: [...previous.words, ...term.words] }
+  else terms.push(term)
 }
 
 /** Returns null if no term starts here. */
@@ -156,12 +145,14 @@ function parseTerm(cursor: QueryCursor, scope: Scope): QueryNode | null {
   if (scope.valueGroup !== null) return parseValueInGroup(cursor, scope.valueGroup)
   const pattern = cursor.takeRegex()
   if (pattern !== undefined) return { kind: 'regex', pattern }
-  return parseCondition(cursor, scope) ?? parseSqlTerm(cursor) ?? { kind: 'words', words: [takeWord(cursor)] }
+  const parseValueGroup = (valueGroup: FieldAndOperator): QueryNode => parseGroup(cursor, { ...scope, valueGroup })
+  return parseCondition(cursor, parseValueGroup) ?? parseSqlTerm(cursor) ?? { kind: 'words', words: [takeWord(cursor)] }
 }
 
 function parseGroup(cursor: QueryCursor, scope: Scope): QueryNode {
   const from = cursor.at
   cursor.take('parenthesis', from + 1)
+  // While the depth is above zero, a closing parenthesis ends a word instead of being part of it.
   cursor.depth += 1
   const node = parseOr(cursor, enterNested(scope))
   if (isAtScript(cursor))
@@ -173,110 +164,8 @@ function parseGroup(cursor: QueryCursor, scope: Scope): QueryNode {
   return node
 }
 
-/** Parses one term of a value group. It may have its own operator, as in `total:(<10 OR >100)`. */
-function parseValueInGroup(cursor: QueryCursor, { field, operator, source }: FieldAndOperator): QueryNode {
-  const from = cursor.at
-  const ownOperator = cursor.peek(comparisonSign)?.[0] as Operator | undefined
-  if (ownOperator !== undefined) cursor.take('operator', from + ownOperator.length)
-  // A boundary is where a term ends: at a space, at the parenthesis that closes a group, or at the end of the query.
-  if (cursor.isBoundary(cursor.at)) throw new QueryError(`a value is missing after ${ownOperator}`, from, cursor.at)
-  const test = parseOperand(cursor, field, ownOperator ?? operator)
-  return createConditionNode({ field, operator, source }, cursor.text, { from, operandFrom: from, to: cursor.at }, test)
-}
-
-/** Parses a condition such as `total > 100` or `status:(NEW OR PAID)`. Returns undefined if none starts here. */
-function parseCondition(cursor: QueryCursor, scope: Scope): QueryNode | undefined {
-  const from = cursor.at
-  const peeked = peekFieldAndOperator(cursor, from)
-  if (peeked === undefined) return undefined
-  const { field, operator, fieldEnd, end: operatorEnd } = peeked
-  const operandAt = findOperand(cursor, operatorEnd)
-  cursor.take('field', fieldEnd)
-  cursor.skipSpace()
-  cursor.take('operator', operatorEnd)
-  // Without an operand, it is plain text, such as `ERROR:`. The two tokens were still recorded, so that the UI can suggest values.
-  if (operandAt === undefined) return { kind: 'words', words: splitWords(cursor.text.slice(from, operatorEnd)) }
-  cursor.at = operandAt
-  const fieldAndOperator: FieldAndOperator = { field, operator, source: cursor.text.slice(from, operandAt) }
-  const startsGroup = cursor.text[operandAt] === '('
-  if (startsGroup && (operator === ':' || operator === '=')) return parseGroup(cursor, { ...scope, valueGroup: fieldAndOperator })
-  if (startsGroup && operator === '!=')
-    throw new QueryError('to exclude several values, write field!=a,b', fieldEnd, operandAt + 1)
-  const test = parseOperand(cursor, field, operator)
-  return createConditionNode(fieldAndOperator, cursor.text, { from, operandFrom: operandAt, to: cursor.at }, test)
-}
-
-/**
- * Returns where the operand starts, or undefined if there is none. A space may follow the operator, as in `total > 100`. After a
- * space, a keyword or another condition is not taken for the operand, so `ERROR: status:NEW` has two terms.
- */
-function findOperand(cursor: QueryCursor, operatorEnd: number): number | undefined {
-  const spaceCount = cursor.peek(/\s*/y, operatorEnd)?.[0].length ?? 0
-  const at = operatorEnd + spaceCount
-  if (cursor.isBoundary(at)) return undefined
-  if (spaceCount === 0) return at
-  const startsNextTerm = startsWithSyntax(cursor, at) || peekFieldAndOperator(cursor, at) !== undefined
-  return startsNextTerm ? undefined : at
-}
-
-/** Builds the node of a condition. `is:poison`, which finds records that break their topic's format, gets a node of its own. */
-function createConditionNode(
-  { field, operator, source: prefix }: FieldAndOperator,
-  text: string,
-  span: OperandSpan,
-  test: ValueTest,
-): QueryNode {
-  const operand = text.slice(span.operandFrom, span.to)
-  const condition: Condition = {
-    kind: 'condition',
-    field,
-    test,
-    literals: listLiterals(prefix, operand),
-    source: { ...span, subject: prefix },
-  }
-  // `total:1,500` and the exclusion `total!=1,500` could mean two values or one number. The user gets a hint about that.
-  const isExclusion = test.kind === 'none'
-  const mayBeList = operator === ':' || isExclusion
-  const ambiguity = mayBeList ? describeAmbiguousList(field, prefix.trim(), operand) : undefined
-  if (ambiguity !== undefined) return { ...condition, ambiguity }
-  return (prefix.trim() + operand).toLowerCase() === poisonTerm ? { kind: 'poison', condition } : condition
-}
-
-/**
- * A condition also matches a record that contains it as text, such as a log line with `status:NEW`. Returns the spellings to search
- * for, each as a list of words that must all occur.
- */
-function listLiterals(prefix: string, operand: string): string[][] {
-  const hasSpacedOperator = /\s/.test(prefix) && !prefix.trim().endsWith(':')
-  if (!hasSpacedOperator) return [splitWords(prefix + operand)]
-  // `paid = true` is searched for as a phrase, and as `paid=true`. Its separate words would match far too many records.
-  const asTyped = prefix + operand
-  const withoutSpaces = prefix.replaceAll(/\s+/g, '') + operand
-  return [[asTyped], [withoutSpaces]]
-}
-
-/** Parses a condition such as `status IN (NEW, PAID)` or `total BETWEEN 10 AND 20`. */
-function parseSqlTerm(cursor: QueryCursor): QueryNode | undefined {
-  const from = cursor.at
-  const sqlTerm = peekSqlTerm(cursor, from)
-  if (sqlTerm === undefined) return undefined
-  const firstValue = sqlTerm.tokens.find(token => token.kind === 'value')
-  const end = sqlTerm.tokens.at(-1)?.to ?? from
-  if (firstValue === undefined || !cursor.isBoundary(end)) return undefined
-  cursor.take('field', sqlTerm.fieldEnd)
-  for (const token of sqlTerm.tokens) {
-    cursor.at = token.from
-    cursor.take(token.kind, token.to)
-  }
-  const { field, test } = sqlTerm
-  const source = { from, to: cursor.at, operandFrom: firstValue.from, subject: cursor.text.slice(from, firstValue.from) }
-  const asTyped = cursor.text.slice(from, cursor.at)
-  // Like any condition, this one also matches a record that contains it as text. A range such as `disk between 80 and 90` is searched
-  // for word by word. Other SQL conditions are searched for as a whole phrase, because `is` and `in` occur in too many records.
-  const isRange = /\sbetween\s/i.test(source.subject)
-  const literal = isRange ? splitWords(asTyped).filter(word => word !== 'AND') : [asTyped]
-  return { kind: 'condition', field, test, literals: [literal], source }
-}
+/** Matches text in quotes that contains a space. */
+const quotedPhrase = /"(?<inner>[^"]*\s[^"]*)"/y
 
 /**
  * Consumes a word or a quoted phrase. Quotes around a single word are literal, so that `"A-1"` finds exactly that JSON string. A

@@ -5,6 +5,8 @@
 // 4. Anything else is Windows-1252, but is rejected if it looks like another legacy encoding or like damaged UTF-8.
 import { FailureError } from '../../contract/failure.ts'
 import type { TextEncoding } from './decode-text.ts'
+import { type InvalidByte, Utf8Check } from './utf8-check.ts'
+import { Windows1252Check } from './windows-1252-check.ts'
 
 /** The number of bytes that are checked for alternating zeros. */
 const sampleBytes = 65_536
@@ -40,8 +42,9 @@ const binaryFiles: readonly { readonly signature: readonly number[]; readonly de
   },
 ]
 
-/** Detects the encoding of a text chunk by chunk, in constant memory. */
+/** Pass a text to `take` chunk by chunk, and then call `encoding` or `encodingAs`. The detector needs only constant memory. */
 export class EncodingDetector {
+  /** The first bytes of the file. */
   readonly #head: number[] = []
   #byteCount = 0
   readonly #zerosInSample = { even: 0, odd: 0 }
@@ -62,7 +65,7 @@ export class EncodingDetector {
     }
   }
 
-  /** A fast path for most bytes: an ASCII character changes nothing unless it is a line break or follows a byte that is not ASCII. */
+  /** A fast path for most bytes: ordinary ASCII changes nothing while both checks are idle, that is, after another ASCII character. */
   #canSkip(byte: number): boolean {
     const isOrdinaryAscii = byte > carriageReturn && byte < 0x80
     return isOrdinaryAscii && this.#utf8.isIdle && this.#windows1252.isIdle && !this.#wasCarriageReturn
@@ -89,14 +92,24 @@ export class EncodingDetector {
   encoding(isTruncated = false): TextEncoding {
     this.#rejectBinary()
     if (!isTruncated) this.#utf8.end(this.#line)
-    const unicodeEncoding = this.#detectByMark() ?? this.#detectByZeros()
+    const markedEncoding = this.#detectByMark()
     // A text with UTF-8's byte order mark must be valid UTF-8 too.
-    if (unicodeEncoding === 'utf-8') this.#requireUtf8()
-    if (unicodeEncoding !== undefined) return unicodeEncoding
+    if (markedEncoding === 'utf-8') this.#requireUtf8()
+    if (markedEncoding !== undefined) return markedEncoding
+    const utf16Encoding = this.#detectByZeros()
+    if (utf16Encoding !== undefined) return utf16Encoding
     const { firstInvalidByte } = this.#utf8
     if (firstInvalidByte === undefined) return 'utf-8'
     this.#requireWindows1252(firstInvalidByte)
     return 'windows-1252'
+  }
+
+  /** Returns the encoding that the user chose, or else detects it. Throws BAD_INPUT if they chose UTF-8 for a text that is not. */
+  encodingAs(chosen: TextEncoding | undefined, isTruncated = false): TextEncoding {
+    if (chosen === undefined) return this.encoding(isTruncated)
+    if (!isTruncated) this.#utf8.end(this.#line)
+    if (chosen === 'utf-8') this.#requireUtf8()
+    return chosen
   }
 
   /** Throws BAD_INPUT if a text that is not valid UTF-8 looks like another legacy encoding, or like damaged UTF-8. */
@@ -109,14 +122,6 @@ export class EncodingDetector {
       )
     const isDamagedUtf8 = invalidByteCount < commonCharacterCount * invalidBytesPerCharacterMin
     if (isDamagedUtf8) throw mixedEncodingError(firstInvalidByte)
-  }
-
-  /** Returns the encoding that the user chose, or else detects it. Throws BAD_INPUT if they chose UTF-8 for a text that is not. */
-  encodingAs(chosen: TextEncoding | undefined, isTruncated = false): TextEncoding {
-    if (chosen === undefined) return this.encoding(isTruncated)
-    if (!isTruncated) this.#utf8.end(this.#line)
-    if (chosen === 'utf-8') this.#requireUtf8()
-    return chosen
   }
 
   #requireUtf8(): void {
@@ -148,137 +153,8 @@ export class EncodingDetector {
 
 const badInput = (message: string, hint: string): FailureError => new FailureError({ code: 'BAD_INPUT', message, hint })
 
-interface InvalidByte {
-  readonly byte: number
-  readonly line: number
-}
-
 const mixedEncodingError = ({ byte, line }: InvalidByte): FailureError =>
   badInput(
     `line ${line} has a byte that is not UTF-8 (0x${byte.toString(16).toUpperCase()}), while the rest of the text is`,
     'Correct that line, or save the whole file as UTF-8.',
   )
-
-/** Whether a valid lead byte starts a character of a common script. */
-function isCommonScript(lead: number): boolean {
-  const isLatin = lead <= 0xc5
-  const isGreekOrCyrillic = lead >= 0xce && lead <= 0xd1
-  const isHebrewOrArabic = lead >= 0xd7 && lead <= 0xd9
-  const hasThreeOrFourBytes = lead >= 0xe0
-  return isLatin || isGreekOrCyrillic || isHebrewOrArabic || hasThreeOrFourBytes
-}
-
-/** Validates UTF-8 byte by byte (Unicode, table 3-7). */
-class Utf8Check {
-  firstInvalidByte: InvalidByte | undefined
-  invalidByteCount = 0
-  /**
-   * The number of valid multi-byte characters in common scripts. Characters of rare scripts are not counted, because those are more
-   * likely to be accented letters of another encoding that are valid UTF-8 by chance.
-   */
-  commonCharacterCount = 0
-  /** The first byte of the current sequence, how many bytes it still needs, and the valid range of the next one. */
-  #lead = 0
-  #missingBytes = 0
-  #nextByteMin = 0x80
-  #nextByteMax = 0xbf
-
-  /** True between two characters. */
-  get isIdle(): boolean {
-    return this.#missingBytes === 0
-  }
-
-  take(byte: number, line: number): void {
-    if (this.#missingBytes > 0) {
-      if (byte >= this.#nextByteMin && byte <= this.#nextByteMax) return this.#continue()
-      this.#noteInvalidByte(this.#lead, line)
-      this.#missingBytes = 0
-    }
-    if (byte >= 0x80) this.#begin(byte, line)
-  }
-
-  end(line: number): void {
-    if (this.#missingBytes > 0) this.#noteInvalidByte(this.#lead, line)
-    this.#missingBytes = 0
-  }
-
-  #continue(): void {
-    this.#missingBytes -= 1
-    this.#nextByteMin = 0x80
-    this.#nextByteMax = 0xbf
-    if (this.#missingBytes === 0 && isCommonScript(this.#lead)) this.commonCharacterCount += 1
-  }
-
-  #begin(byte: number, line: number): void {
-    this.#lead = byte
-    if (byte >= 0xc2 && byte <= 0xdf) this.#missingBytes = 1
-    else if (byte >= 0xe0 && byte <= 0xef) this.#missingBytes = 2
-    else if (byte >= 0xf0 && byte <= 0xf4) this.#missingBytes = 3
-    else return this.#noteInvalidByte(byte, line)
-    this.#nextByteMin = 0x80
-    this.#nextByteMax = 0xbf
-    // Four lead bytes narrow the range, which rules out overlong forms, surrogates and code points beyond U+10FFFF.
-    if (byte === 0xe0) this.#nextByteMin = 0xa0
-    else if (byte === 0xf0) this.#nextByteMin = 0x90
-    else if (byte === 0xed) this.#nextByteMax = 0x9f
-    else if (byte === 0xf4) this.#nextByteMax = 0x8f
-  }
-
-  #noteInvalidByte(byte: number, line: number): void {
-    this.firstInvalidByte ??= { byte, line }
-    this.invalidByteCount += 1
-  }
-}
-
-const undefinedIn1252: ReadonlySet<number> = new Set([0x81, 0x8d, 0x8f, 0x90, 0x9d])
-/** In Windows-1252, these bytes are the symbols ƒ † ‡ ˆ ‰ ˜, which Western text does not put before a letter. */
-const neverBeforeLetters: ReadonlySet<number> = new Set([0x83, 0x86, 0x87, 0x88, 0x89, 0x98])
-/** ä ö ü Ä Ö Ü ß. A long run of these is not suspicious, because people type them in a row to test encodings. */
-const umlauts: ReadonlySet<number> = new Set([0xe4, 0xf6, 0xfc, 0xc4, 0xd6, 0xdc, 0xdf])
-
-const mayBeLetter = (byte: number): boolean => byte > 0xa0 || /[a-z]/i.test(String.fromCharCode(byte))
-
-/**
- * Decides whether text that is not UTF-8 looks like Windows-1252. Western languages have one or two accented letters in a row. In
- * Cyrillic, Chinese, Korean and Japanese encodings, whole words consist of such bytes.
- */
-class Windows1252Check {
-  #nonAsciiBytes = 0
-  /** The bytes in combinations that Western text rarely has. */
-  #unlikelyBytes = 0
-  #hasUndefinedByte = false
-  /** The number of bytes above 0xA0 in a row, which are mostly accented letters. */
-  #runLength = 0
-  #hasOnlyUmlauts = true
-  #previous = 0
-
-  /** True if the previous byte was ASCII. */
-  get isIdle(): boolean {
-    return this.#runLength === 0 && this.#previous < 0x80
-  }
-
-  take(byte: number): void {
-    if (byte >= 0x80) this.#nonAsciiBytes += 1
-    if (undefinedIn1252.has(byte)) this.#hasUndefinedByte = true
-    // Both the symbol and the letter after it count as unlikely.
-    if (neverBeforeLetters.has(this.#previous) && mayBeLetter(byte)) this.#unlikelyBytes += 2
-    // Quotation marks and dashes (up to 0xA0) are next to accented letters in every language, so they end a run.
-    if (byte > 0xa0) {
-      this.#runLength += 1
-      this.#hasOnlyUmlauts &&= umlauts.has(byte)
-    } else this.#endRun()
-    this.#previous = byte
-  }
-
-  #endRun(): void {
-    if (this.#runLength > 2 && !this.#hasOnlyUmlauts) this.#unlikelyBytes += this.#runLength
-    this.#runLength = 0
-    this.#hasOnlyUmlauts = true
-  }
-
-  /** True if a byte is undefined in Windows-1252, or if the unlikely bytes exceed a quarter of those beyond ASCII. */
-  isUnlikely(): boolean {
-    this.#endRun()
-    return this.#hasUndefinedByte || this.#unlikelyBytes * 4 > this.#nonAsciiBytes
-  }
-}

@@ -1,9 +1,10 @@
 // Parses the times that users type or that files contain. A date and time without its zone is first computed as if it were in
 // UTC (`asUtc`), and the zone is applied afterwards. For example, `13.08.2024 11:42 CEST` first becomes 11:42 UTC, and then 09:42 UTC.
-import { dayMs, hourMs, minuteMs } from './time-units.ts'
+import { dayMs } from './time-units.ts'
 import { parseDurationMs } from '../text/amounts.ts'
 import { parseCalendarDate, type DateOrder } from './parse-date.ts'
-import { isTimeZone, resolveLocalTime, zoneOffsetMs } from './time-zone.ts'
+import { applyTypedZone, parseClockMs, trailingTimeOfDay } from './time-of-day.ts'
+import { resolveLocalTime, zoneOffsetMs } from './time-zone.ts'
 
 /** A parsed time, or the reason why the input is invalid. */
 export type ParsedTime =
@@ -55,17 +56,18 @@ export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
  */
 export function parseTimeAfter(text: string, options: TimeParseOptions, from: string): ParsedTime {
   const { nowMs, timeZone } = options
-  const isOnlyTimeOfDay = timeOfDayPattern.exec(text.trim())?.index === 0
-  const fromMs = findAbsoluteStartMs(from, options)
-  const dependsOnStart = isOnlyTimeOfDay && nowMs !== null && fromMs !== undefined
+  const isOnlyTimeOfDay = trailingTimeOfDay.exec(text.trim())?.index === 0
+  const startMs = findAbsoluteStartMs(from, options)
+  const dependsOnStart = isOnlyTimeOfDay && nowMs !== null && startMs !== undefined
   if (!dependsOnStart) return parseTime(text, options)
   /** A time of day is parsed as being on the day of `nowMs`, so replacing `nowMs` selects another day. */
   const parseOnDayOf = (timestampMs: number) => parseTime(text, { ...options, nowMs: timestampMs })
-  const timeOnStartDay = parseOnDayOf(fromMs)
-  if ('problem' in timeOnStartDay || timeOnStartDay.timestampMs > fromMs) return timeOnStartDay
-  const sinceMidnightMs = (fromMs + zoneOffsetMs(fromMs, timeZone)) % dayMs
-  const nextMidnightMs = fromMs - sinceMidnightMs + dayMs
-  // If the next day is still in the future, the user has probably swapped start and end, so the time stays on the start's day.
+  const timeOnStartDay = parseOnDayOf(startMs)
+  if ('problem' in timeOnStartDay || timeOnStartDay.timestampMs > startMs) return timeOnStartDay
+  // The time is not after the start, so it moves to the day after the start.
+  const sinceMidnightMs = (startMs + zoneOffsetMs(startMs, timeZone)) % dayMs
+  const nextMidnightMs = startMs - sinceMidnightMs + dayMs
+  // If that day has not begun yet, the user has probably swapped start and end, so the time stays on the start's day.
   if (nowMs < nextMidnightMs) return timeOnStartDay
   // Unlike midnight, noon is on the next day even if the clocks change.
   const nextNoonMs = nextMidnightMs + dayMs / 2
@@ -154,24 +156,20 @@ function parseEpochTime(text: string): ParsedTime | undefined {
   return { timestampMs: Math.floor(Number(text) / unit.perMs + roundingToleranceMs), note: unit.note }
 }
 
-/** `9:05`, `14:03:07` or `14:03:07.250`. */
-const clockDigits = /(?<hour>\d{1,2}):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,:](?<fraction>\d{1,9}))?)?/
-const amOrPm = /(?<meridiem>am\b|pm\b|a\.m\.|p\.m\.)/
-/** `CEST`, `+02:00` or `Europe/Berlin`. */
-const zoneName = /(?<zone>[A-Za-z+\-−][\w+\-−:/]*)/
-/** A time of day at the end of a text, with the separator before it. */
-const timeOfDayPattern = new RegExp(`(?:^|[T ,:]+)${clockDigits.source} ?${amOrPm.source}? ?${zoneName.source}?$`, 'i')
-
+/** Parses a date, a time of day, or a date followed by a time of day. A date alone means its midnight, and a time alone means today. */
 function parseDateTime(typedText: string, options: TimeParseOptions): ParsedTime {
   const text = normalizeDateTimeOrder(typedText)
-  const timeOfDay = timeOfDayPattern.exec(text)
-  const date = parseCalendarDate(timeOfDay === null ? text : text.slice(0, timeOfDay.index), options.dateOrder ?? null)
-  // `parseCalendarDate` has no message for text that does not even resemble a date, so the general one is used.
+  const timeOfDay = trailingTimeOfDay.exec(text)
+  const dateText = timeOfDay === null ? text : text.slice(0, timeOfDay.index)
+  const date = parseCalendarDate(dateText, options.dateOrder ?? null)
+  // The problem is empty if the text does not even resemble a date. The general message is used then.
   if ('problem' in date) return date.problem === '' ? describeInvalidTime(options) : date
   const midnightAsUtc = date.isMissing ? todayAsUtc(timeOfDay, options) : date.asUtc
   const timeMs = timeOfDay === null ? 0 : parseClockMs(timeOfDay)
   if (midnightAsUtc === undefined || timeMs === undefined) return describeInvalidTime(options)
-  return applyZone(midnightAsUtc + timeMs, timeOfDay?.groups?.zone, options)
+  const asUtc = midnightAsUtc + timeMs
+  const typedZone = timeOfDay?.groups?.zone
+  return typedZone === undefined ? resolveLocalTime(asUtc, options.timeZone) : applyTypedZone(asUtc, typedZone)
 }
 
 const describeInvalidTime = ({ nowMs }: TimeParseOptions): ParsedTime => ({
@@ -192,57 +190,9 @@ function normalizeDateTimeOrder(text: string): string {
   return `${date} ${hour}:${minute}:${second}${text.slice(compactMatch[0].length)}`
 }
 
-/** Returns the start of today, for a time of day without a date. */
+/** Returns the start of today, for a time of day without a date. Undefined if there is no time of day either, or if a date is required. */
 function todayAsUtc(timeOfDay: RegExpExecArray | null, { nowMs, timeZone }: TimeParseOptions): number | undefined {
   if (timeOfDay === null || nowMs === null) return undefined
   const localMs = nowMs + zoneOffsetMs(nowMs, timeZone)
   return localMs - (localMs % dayMs)
-}
-
-/** Returns the milliseconds since midnight, or undefined for an invalid time such as 25:00. */
-function parseClockMs(timeOfDay: RegExpExecArray): number | undefined {
-  const { hour: hourText, minute, second = '0', fraction = '', meridiem } = timeOfDay.groups ?? {}
-  const isTwelveHourClock = meridiem !== undefined
-  const typedHour = Number(hourText)
-  const isHourValid = isTwelveHourClock ? typedHour >= 1 && typedHour <= 12 : typedHour <= 23
-  if (!isHourValid || Number(minute) > 59 || Number(second) > 59) return undefined
-  const afternoonHours = isTwelveHourClock && /^p/i.test(meridiem) ? 12 : 0
-  const hour = isTwelveHourClock ? (typedHour % 12) + afternoonHours : typedHour
-  const milliseconds = Number(fraction.slice(0, 3).padEnd(3, '0'))
-  return hour * hourMs + Number(minute) * minuteMs + Number(second) * 1_000 + milliseconds
-}
-
-/** The offsets of time zone abbreviations in hours, as in e-mail and JavaScript. Others, such as the ambiguous IST, are rejected. */
-const zoneHours: Readonly<Record<string, number>> = {
-  Z: 0,
-  UTC: 0,
-  GMT: 0,
-  EST: -5,
-  EDT: -4,
-  CST: -6,
-  CDT: -5,
-  MST: -7,
-  MDT: -6,
-  PST: -8,
-  PDT: -7,
-  CET: 1,
-  CEST: 2,
-  EET: 2,
-  EEST: 3,
-}
-
-/** `+02:00`, `-0500` or `GMT+2`. The sign may also be a typographic minus. */
-const zoneOffsetPattern = /^(?:UTC|GMT)?(?<sign>[+\-−])(?<hours>\d{1,2}):?(?<minutes>\d\d)?$/i
-
-function applyZone(asUtc: number, zone: string | undefined, { timeZone }: TimeParseOptions): ParsedTime {
-  if (zone === undefined) return resolveLocalTime(asUtc, timeZone)
-  const offset = zoneOffsetPattern.exec(zone)?.groups
-  if (offset !== undefined) {
-    const minutes = Number(offset.hours) * 60 + Number(offset.minutes ?? 0)
-    return { timestampMs: asUtc - (offset.sign === '+' ? minutes : -minutes) * minuteMs, note: null }
-  }
-  const hours = zoneHours[zone.toUpperCase()]
-  if (hours !== undefined) return { timestampMs: asUtc - hours * hourMs, note: null }
-  if (zone.includes('/') && isTimeZone(zone)) return resolveLocalTime(asUtc, zone)
-  return { problem: `unknown time zone “${zone}”: use +01:00 or Europe/Berlin, for example` }
 }

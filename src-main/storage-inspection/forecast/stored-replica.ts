@@ -1,20 +1,14 @@
 // Builds the input of a forecast from a replica's files. A forecast predicts when retention will delete each segment, and when
-// compaction will clean it. Timestamps are read from disk only when they are needed.
-import { readFileSync, closeSync, openSync, readSync } from 'node:fs'
+// compaction will clean it. A log can have thousands of segments, so their timestamps are read from disk only when they are needed, and
+// are cached from one forecast to the next.
+import { closeSync, openSync, readSync } from 'node:fs'
 import { createYielder } from '../../base/scheduling/async.ts'
 import type { PartitionCheckpoints } from '../../contract/views/storage.ts'
 import type { StoredSegment } from '../segments/stored-segments.ts'
-import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
-import {
-  batchIsControl,
-  batchProducerId,
-  batchHeaderBytes,
-  batchMaxTimestamp,
-} from '../../../broker-core/kafka/records/batch-header.ts'
-import { decodeProducerSnapshot } from '../../../broker-core/broker/storage/producers/producer-snapshot.ts'
-import { batchSpans, type SegmentFile } from '../../log-files/batch-spans.ts'
+import { batchHeaderBytes, batchMaxTimestamp } from '../../../broker-core/kafka/records/batch-header.ts'
 import { newestIfReadable } from '../segments/segment-states.ts'
 import type { SegmentSummary } from '../../../broker-core/broker/storage/retention.ts'
+import { findEarlierOpenTransaction } from './open-transactions.ts'
 
 /** The properties of a log that a forecast needs. */
 export interface ReplicaLog {
@@ -28,8 +22,9 @@ export interface ReplicaLog {
   readonly firstDirtyOffset: number | undefined
 }
 
+/** `SegmentSummary` has a segment's base and end offsets, its size, and its largest timestamp (`newestMs`). */
 export interface ReplicaSegment extends SegmentSummary {
-  /** -1 if it is empty, or if its first batch has no timestamp. */
+  /** -1 if the segment is empty, or if its first batch has no timestamp. */
   readonly firstBatchTimestampMs: number
 }
 
@@ -43,6 +38,62 @@ export interface ForecastGroupOffset {
 export const dueAfter = (afterMs: number): number | null =>
   afterMs >= Number.MAX_SAFE_INTEGER ? null : Math.max(0, Math.floor(afterMs) + 1)
 
+/** Offsets reported by a running broker, which are more recent than the checkpoints on its disk. */
+export interface LiveOffsets {
+  readonly logStart: number
+  readonly highWatermark: number
+  readonly lastStable: number
+}
+
+interface StoredState {
+  /** The cache of the segments' timestamps. */
+  readonly times: SegmentTimes
+  readonly checkpoints: PartitionCheckpoints
+  /** Undefined without a broker. */
+  readonly live: LiveOffsets | undefined
+}
+
+/** Describes a log from its files. Reads no records, and loads segment details lazily. */
+export function toReplicaLog(segments: readonly StoredSegment[], { times, checkpoints, live }: StoredState): ReplicaLog {
+  const lazySegments = segments.map(segment => times.segment(segment))
+  const logEndOffset = lazySegments.at(-1)?.endOffset ?? 0
+  const highWatermark = Math.min(live?.highWatermark ?? logEndOffset, logEndOffset)
+  // Finding an open transaction may read a whole segment's batch headers, so it is done on first use.
+  let lastStableOffset = live?.lastStable
+  return {
+    segments: lazySegments,
+    logEndOffset,
+    highWatermark,
+    logStartOffset: Math.max(live?.logStart ?? checkpoints.logStart ?? 0, lazySegments[0]?.baseOffset ?? 0),
+    firstDirtyOffset: checkpoints.cleaned ?? undefined,
+    get lastStableOffset() {
+      lastStableOffset ??= findOpenTransactionOffset(segments) ?? highWatermark
+      return Math.min(lastStableOffset, highWatermark)
+    },
+  }
+}
+
+function findOpenTransactionOffset(segments: readonly StoredSegment[]): number | undefined {
+  const active = segments.at(-1)
+  return active === undefined ? undefined : findEarlierOpenTransaction(active)
+}
+
+/** Preloads the timestamps of all segments, yielding in between so that a log with thousands of them does not block the event loop. */
+export async function preloadTimestamps(
+  { segments }: ReplicaLog,
+  { needsNewest, needsFirst }: { readonly needsNewest: boolean; readonly needsFirst: boolean },
+  signal: AbortSignal,
+): Promise<void> {
+  if (!needsNewest && !needsFirst) return
+  const yieldToEventLoop = createYielder(signal)
+  for (const segment of segments) {
+    // Calling a getter loads its value into the cache.
+    if (needsNewest) void segment.newestMs
+    if (needsFirst) void segment.firstBatchTimestampMs
+    await yieldToEventLoop()
+  }
+}
+
 /** The cache is cleared when it reaches this size. */
 const cacheSizeMax = 50_000
 
@@ -55,17 +106,15 @@ interface CachedTimes {
   newestMs: number | undefined
   /** The largest timestamp of its first batch. */
   firstMs: number | undefined
-  /** For an active segment, the offset after the last record within `sizeBytes`. */
+  /** The next segment's base offset. The active segment has no next one, so its end offset must be read from the file. */
   endOffset: number | undefined
 }
 
-/**
- * Reads segment timestamps lazily and caches them until the segment grows. With thousands of segments, reading them dominates the cost of
- * a forecast.
- */
+/** Caches what has been read from each segment, until the segment's file changes. */
 export class SegmentTimes {
   readonly #cache = new Map<string, CachedTimes>()
 
+  /** Returns a segment whose timestamps and end offset come from the cache, or are read into it on first use. */
   segment(stored: StoredSegment): ReplicaSegment {
     return new LazySegment(stored, this.#getCacheEntry(stored))
   }
@@ -143,92 +192,4 @@ function readFirstBatchTimestampMs(path: string): number {
   } finally {
     closeSync(file)
   }
-}
-
-/** Offsets reported by a running broker, which are more recent than the checkpoints on its disk. */
-export interface LiveOffsets {
-  readonly logStart: number
-  readonly highWatermark: number
-  readonly lastStable: number
-}
-
-interface StoredState {
-  readonly times: SegmentTimes
-  readonly checkpoints: PartitionCheckpoints
-  /** Undefined without a broker. */
-  readonly live: LiveOffsets | undefined
-}
-
-/** Describes a log from its files. Reads no records, and loads segment details lazily. */
-export function toReplicaLog(segments: readonly StoredSegment[], { times, checkpoints, live }: StoredState): ReplicaLog {
-  const lazySegments = segments.map(segment => times.segment(segment))
-  const logEndOffset = lazySegments.at(-1)?.endOffset ?? 0
-  const highWatermark = Math.min(live?.highWatermark ?? logEndOffset, logEndOffset)
-  const findLastStableOffset = once(() => live?.lastStable ?? findEarlierOpenTransaction(segments.at(-1)) ?? highWatermark)
-  return {
-    segments: lazySegments,
-    logEndOffset,
-    highWatermark,
-    logStartOffset: Math.max(live?.logStart ?? checkpoints.logStart ?? 0, lazySegments[0]?.baseOffset ?? 0),
-    firstDirtyOffset: checkpoints.cleaned ?? undefined,
-    get lastStableOffset() {
-      return Math.min(findLastStableOffset(), highWatermark)
-    },
-  }
-}
-
-function once<T>(read: () => T): () => T {
-  let cached: { readonly value: T } | undefined
-  return () => {
-    cached ??= { value: read() }
-    return cached.value
-  }
-}
-
-/** Preloads the timestamps of all segments, yielding in between so that a log with thousands of them does not block the event loop. */
-export async function preloadTimestamps(
-  { segments }: ReplicaLog,
-  { needsNewest, needsFirst }: { readonly needsNewest: boolean; readonly needsFirst: boolean },
-  signal: AbortSignal,
-): Promise<void> {
-  if (!needsNewest && !needsFirst) return
-  const yieldToEventLoop = createYielder(signal)
-  for (const segment of segments) {
-    // Calling a getter loads its value into the cache.
-    if (needsNewest) void segment.newestMs
-    if (needsFirst) void segment.firstBatchTimestampMs
-    await yieldToEventLoop()
-  }
-}
-
-/**
- * The offset of the oldest transaction that began before the active segment and is still open; undefined if there is none. Later
- * ones do not matter, since the active segment is not compacted anyway. Reads the headers of this segment only if a transaction
- * was open when it began.
- */
-function findEarlierOpenTransaction(active: SegmentFile | undefined): number | undefined {
-  const firstOffsetsByProducer = active === undefined ? new Map<number, number>() : readOpenTransactions(active)
-  if (active === undefined || firstOffsetsByProducer.size === 0) return undefined
-  // A control batch is the marker that ends its producer's transaction. `header` is undefined for bytes that are not a batch.
-  for (const { header } of batchSpans(active, 0)) {
-    if (header !== undefined && batchIsControl(header, 0)) firstOffsetsByProducer.delete(batchProducerId(header, 0))
-    if (firstOffsetsByProducer.size === 0) return undefined
-  }
-  return Math.min(...firstOffsetsByProducer.values())
-}
-
-/** The transactions that were open at the start of the segment, from its producer snapshot: first offsets by producer id. */
-function readOpenTransactions({ path }: SegmentFile): Map<number, number> {
-  let bytes: Uint8Array
-  try {
-    bytes = readFileSync(path.replace(/\.log$/, '.snapshot'))
-  } catch {
-    return new Map()
-  }
-  const entries = decodeProducerSnapshot(bytes, crc32c) ?? []
-  return new Map(
-    entries
-      .filter(entry => entry.currentTransactionFirstOffset >= 0)
-      .map(entry => [entry.producerId, entry.currentTransactionFirstOffset]),
-  )
 }

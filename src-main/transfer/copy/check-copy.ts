@@ -4,15 +4,15 @@
 // the same check before it starts.
 import type { CompressionName } from '../../../broker-core/kafka/env/codec.ts'
 import { notFound } from '../../base/failures.ts'
-import { formatDuration, plural } from '../../shared/text/numbers.ts'
 import type { CopyPosition } from '../../contract/views/copy.ts'
 import { CopiedSchemas } from './copied-schemas.ts'
 import { sumLeftOut } from './copy-position.ts'
 import { resolveCopyRanges, readRounds } from './copy-source.ts'
-import { codecOf, type CopyTarget, findTarget, hasPolicy, limitOf, usesLogAppendTime } from './copy-target.ts'
+import { codecOf, type CopyTarget, findTarget, hasPolicy, limitOf } from './copy-target.ts'
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { type CheckedRecords, checkCopiedRecords } from './check-records.ts'
 import { type Coverage, fullCoverage, listGaps, toSentence } from '../../contract/coverage.ts'
+import { warnOfOlderMasking, warnOfPartitions, warnOfSettings } from './copy-warnings.ts'
 import { type CopyWriteCheck, openCopyWriteCheck } from './copy-write-check.ts'
 import { checkedRecordsMax, summarizeWarnings } from '../../records/produce/write-check/write-check.ts'
 
@@ -64,18 +64,29 @@ export async function checkCopy(context: CopyContext, { readsAll }: { readonly r
   const dryRun = { target, schemas, writeCheck, counts, problems }
   const { codec, filterNotes } = await checkRecords(context, sourceRanges, dryRun, { readsAll })
   await schemas.checkCompatibility().catch(problems.addSchemaProblem)
-  const formatSummary = await compareFormats(context, dryRun)
+  const formatCheck = await compareFormats(context, dryRun)
 
-  const results = { sourceRanges, target, keepsPartitions, codec, schemas, writeCheck, counts, problem: problems.first }
-  const differences = [
-    ...formatSummary.warnings,
-    ...warnOfPartitions(context, results, partitions.length),
-    ...warnOfSettings(context, results),
+  const partitioning = { sourcePartitionCount: partitions.length, keepsPartitions, changesKeys: schemas.changesKeys() }
+  const warnings = [
+    ...warnOfOlderMasking(request),
+    ...formatCheck.warnings,
+    ...warnOfPartitions(request, target, partitioning),
+    ...warnOfSettings(request, target, counts),
+    // Each gap in the coverage says which of the selected records cannot be read.
+    ...listGaps(coverage).map(toSentence),
+    ...schemas.notes(),
   ]
   return {
-    ...results,
-    ...formatSummary,
-    warnings: [...warnOfOlderMasking(request), ...differences, ...listGaps(coverage).map(toSentence), ...schemas.notes()],
+    sourceRanges,
+    target,
+    keepsPartitions,
+    codec,
+    schemas,
+    writeCheck,
+    counts,
+    problem: problems.first,
+    ...formatCheck,
+    warnings,
     coverage,
     filterNotes,
   }
@@ -113,32 +124,38 @@ async function checkRecords(
   { target, schemas, writeCheck, counts, problems }: DryRun,
   { readsAll }: { readonly readsAll: boolean },
 ): Promise<Pick<CopyCheck, 'codec' | 'filterNotes'>> {
-  const untilMs = performance.now() + checkTimeoutMs
+  const deadlineMs = performance.now() + checkTimeoutMs
   let codec: CompressionName | undefined
-  // The callback gets the records of one round of fetches at a time.
+  // The callback gets a *round* of a few thousand records at a time, along with the ranges that remain to be read.
   const { filterNotes } = await readRounds(context, sourceRanges, async ({ records, ranges: remainingRanges }) => {
     if (records.length > 0) codec ??= codecOf(records[0]?.record)
+    // `checked.kept` has the records that would be copied. The others are skipped, or would be rejected by the target.
     const checked = await checkCopiedRecords(context, { target, codec: codec ?? 'none' }, records)
     const isFirstRejection = checked.rejectionError !== undefined && counts.rejected === 0
     if (isFirstRejection) problems.add(checked.rejectionError)
     counts.add(checked, { isLastRound: remainingRanges.length === 0 })
     const recordsToCopy = checked.kept.map(it => it.record)
-    // The target's schema may have rules, such as field encryption, which copied records must not bypass.
+    // The target's schema may have rules, such as field encryption, which copied records must not bypass. A failure of either step below
+    // sets `hasSchemaProblem`, and the steps are skipped from then on.
     if (!problems.hasSchemaProblem) await writeCheck.assertRulesApplied(recordsToCopy).catch(problems.addSchemaProblem)
     if (!problems.hasSchemaProblem) await schemas.collect(recordsToCopy).catch(problems.addSchemaProblem)
-    const shouldContinue = readsAll || (counts.records < readRecordsMax && performance.now() < untilMs)
+    const shouldContinue = readsAll || (counts.records < readRecordsMax && performance.now() < deadlineMs)
     return shouldContinue
   })
   return { codec: codec ?? 'none', filterNotes }
 }
 
 /** Warns if the first records have another format than those in the target. A new target and a resumed copy are not checked. */
-async function compareFormats({ request }: CopyContext, { target, schemas, writeCheck, counts, problems }: DryRun) {
+async function compareFormats(
+  { request }: CopyContext,
+  { target, schemas, writeCheck, counts, problems }: DryRun,
+): Promise<Pick<CopyCheck, 'warnings' | 'encodeAs'>> {
   const isResumed = request.continueFrom !== undefined
   const recordsToCompare = target.exists && !isResumed ? counts.firstRecords.map(it => it.record) : []
-  // Schemas that are copied along get their ids from the target's registry.
+  // If the copy registers the schemas in the target's registry, the records will get new schema ids, and the check must allow for that.
   const copiesSchemas = schemas.describe().length > 0
   const warnings = await writeCheck.findWarnings(recordsToCompare, copiesSchemas).catch(problems.addSchemaProblem)
+  // There are no warnings if the comparison has failed.
   return summarizeWarnings(warnings ?? [])
 }
 
@@ -161,6 +178,7 @@ class Problems {
     this.#errors.push(error)
   }
 
+  /** Throws instead if the copy was stopped, because the stop has then caused the error. */
   readonly addSchemaProblem = (error: unknown): void => {
     this.#signal.throwIfAborted()
     this.add(error)
@@ -170,6 +188,7 @@ class Problems {
 
 /** What the check has found in the records that it has read. */
 class RecordTally {
+  /** Records that would be copied. */
   records = 0
   /** Records that the target would reject. */
   rejected = 0
@@ -181,6 +200,7 @@ class RecordTally {
   leftOut: CopyPosition['leftOut'] = []
   /** At most `checkedRecordsMax` records, for the preview and the comparison of formats. */
   readonly firstRecords: SourceRecord[] = []
+  /** The oldest timestamp that the target's retention keeps. */
   readonly #retainedFromMs: number
 
   constructor(retainedFromMs: number) {
@@ -200,56 +220,3 @@ class RecordTally {
 
 /** Kafka uses -1 for a record without a timestamp. */
 export const hasTimestamp = (record: SourceRecord['record']): boolean => record.timestampMs >= 0
-
-function warnOfOlderMasking({ continueFrom }: CopyContext['request']): string[] {
-  const maskingState = continueFrom?.masking
-  // Releases up to 0.3.0 did not store the field `hexDomains`.
-  const wasMaskedByOldRelease = maskingState !== undefined && maskingState.hexDomains === undefined
-  if (!wasMaskedByOldRelease) return []
-  return [
-    'An earlier release began this copy, so some values are masked differently in the rest. To avoid that, delete its records and start again.',
-  ]
-}
-
-type CheckResults = Omit<CopyCheck, 'warnings' | 'coverage' | 'filterNotes'>
-
-/** Warns if a key's copied records may end up in another partition than the user, or a producer to the target, expects. */
-function warnOfPartitions(
-  { request }: CopyContext,
-  { target, keepsPartitions, schemas }: CheckResults,
-  sourcePartitionCount: number,
-): string[] {
-  const partitionCounts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourcePartitionCount}`
-  const consequence = 'so producers may send a key to a different partition than its copied records.'
-  const targetHasTooFewPartitions = request.keepPartition && !keepsPartitions
-  if (targetHasTooFewPartitions) return [`${partitionCounts}, so the key decides where each record goes.`]
-  // A record keeps its partition number, but a producer chooses one from the key's bytes and the target's number of partitions.
-  const mayDifferFromProducers = keepsPartitions && target.partitionCount !== 1
-  if (!mayDifferFromProducers) return []
-  if (target.partitionCount !== sourcePartitionCount) return [`${partitionCounts}, ${consequence}`]
-  return schemas.changesKeys() ? [`Keys may get another schema id, ${consequence}`] : []
-}
-
-function warnOfSettings({ request }: CopyContext, { target, counts }: CheckResults): string[] {
-  if (target.settings === null)
-    return [
-      target.exists
-        ? 'This user may not read the settings of the target, so the records were not checked against them.'
-        : 'This user may not read the settings of the source, so the target gets its cluster’s defaults.',
-    ]
-  const describeCount = (count: number, singular: string, pluralForm: string) =>
-    `${counts.hasReadAll ? '' : 'At least '}${plural(count, singular, pluralForm)}`
-  const retention = formatDuration(limitOf(target, 'retention.ms'))
-  const warnings: string[] = []
-  if (request.keepTimestamp && usesLogAppendTime(target))
-    warnings.push('The target has LogAppendTime, so the records get the time of the copy instead of their own timestamps.')
-  else if (request.keepTimestamp && counts.beyondRetention > 0)
-    warnings.push(
-      `${describeCount(counts.beyondRetention, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there immediately. Raise retention.ms, or do not keep the timestamps.`,
-    )
-  if (target.exists && hasPolicy(target, 'compact') && counts.tombstones > 0)
-    warnings.push(
-      `${describeCount(counts.tombstones, 'value is', 'values are')} null. The target is compacted, so a null value deletes its key.`,
-    )
-  return warnings
-}

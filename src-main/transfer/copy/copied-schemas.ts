@@ -1,57 +1,21 @@
 // Carries schemas along with the records of a copy. The same schema has different ids in different registries, so a copy takes three steps:
 // find the schema ids in the records and fetch their schemas from the source's registry, register those in the target's registry, and
 // replace the ids in the records. A preview does the first step, and only checks that the second would succeed.
-// A *framing* is the prefix or header with which a serializer names the schema of a key or value. Other data can look like a prefix
-// by chance, so a schema is only a *candidate* until a record is known to use it.
-import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
+// Bytes can look like a schema id by chance, so a fetched schema is only a *candidate* until a record is known to use it.
 import { refused } from '../../base/failures.ts'
-import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import { plural } from '../../shared/text/numbers.ts'
-import { type Framing, isApicurioHeader } from '../../formats/decoders/schemas/framings.ts'
-import {
-  findFraming,
-  type RecordPart,
-  recordParts,
-  type SchemaId,
-  SchemaIdFinder,
-  type SourceSchema,
-  withSchemaId,
-} from '../../formats/decoders/schemas/schema-ids.ts'
+import { type RecordPart, type SchemaId, SchemaIdFinder, withSchemaId } from '../../formats/decoders/schemas/schema-ids.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { registryClient, type RegistryClient, orFailure } from '../../connections/registry/client.ts'
-import { schemaReader } from '../../connections/registry/schema-reader.ts'
-import { schemasById } from '../../connections/registry/schemas-by-id.ts'
+import { registryClient, type RegistryClient } from '../../connections/registry/client.ts'
+import { type CandidateSchema, CandidateSchemas, copyWithoutSchemasHint } from './candidate-schemas.ts'
 import type { CopyContext } from './copy-context.ts'
-import { findOrRegisterSchema, type TargetSchema, withoutContext } from './register-copied-schema.ts'
-
-/** A schema of the source's registry that the keys, or the values, seem to refer to. `part` says which of the two. */
-interface CandidateSchema extends SourceSchema {
-  readonly part: RecordPart
-  readonly schema: SlicedSchema
-  /** The schema and everything that it references. */
-  readonly sourceSchemas: readonly SlicedSchema[]
-  readonly subjectInTarget: string
-  /** Its version under the source topic's subject, if it is registered there. */
-  readonly sourceVersion: number | undefined
-  /** Set once a record really refers to it. Other bytes, such as a number, may only look like its id. */
-  isUsed: boolean
-  /** Set once it has been found or registered in the target's registry. */
-  inTarget?: TargetSchema | undefined
-}
-
-type SourceLookup = CandidateSchema | 'not-in-source'
-
-/** The cache must be bounded, because numeric keys and values can look like any schema id. */
-const cachedLookupsMax = 10_000
-const copyWithoutSchemasHint = 'To copy the bytes as they are, copy without schemas.'
+import { findOrRegisterSchema, withoutContext } from './register-copied-schema.ts'
 
 export class CopiedSchemas {
   readonly #context: CopyContext
   readonly #sourceRegistry: RegistryClient | null
   readonly #targetRegistry: RegistryClient | null
-  readonly #cachedLookups = new Map<string, SourceLookup>()
-  /** The lookups for the records that are being processed. There may be more of them than the cache can hold. */
-  readonly #currentLookups = new Map<string, SourceLookup>()
+  readonly #candidates: CandidateSchemas
   /** Tells real schema ids from bytes that only look like one. */
   readonly #idFinder: SchemaIdFinder<CandidateSchema>
 
@@ -60,10 +24,8 @@ export class CopiedSchemas {
     this.#context = context
     this.#sourceRegistry = source.registry && registryClient(source.registry)
     this.#targetRegistry = target.registry && registryClient(target.registry)
-    this.#idFinder = new SchemaIdFinder(context.request.topic, (framing, part) => {
-      const lookup = this.#currentLookups.get(toLookupKey(part, framing))
-      return lookup === 'not-in-source' ? undefined : lookup
-    })
+    this.#candidates = new CandidateSchemas(context, this.#sourceRegistry)
+    this.#idFinder = new SchemaIdFinder(context.request.topic, this.#candidates.find)
   }
 
   /** Collects the schemas of these records for `register`. */
@@ -90,12 +52,12 @@ export class CopiedSchemas {
 
   /** Returns a sentence for each collected schema, which says what it becomes in the target. */
   describe(): string[] {
-    return [...new Set(this.#listUsedSchemas().map(describeSchema))]
+    return [...new Set(this.#candidates.listUsed().map(it => describeSchema(it, this.#findSubjectInTarget(it))))]
   }
 
   /** Whether the bytes of some keys may change, and with them their hash. */
   changesKeys(): boolean {
-    return this.#listUsedSchemas().some(({ part, schema, inTarget }) => part === 'key' && inTarget?.id !== schema.id)
+    return this.#candidates.listUsed().some(({ part, schema, inTarget }) => part === 'key' && inTarget?.id !== schema.id)
   }
 
   /** Warnings about the records seen so far. */
@@ -106,83 +68,24 @@ export class CopiedSchemas {
     return [`Some records seem to have a schema ID, but ${reason}. Their bytes are copied unchanged.`]
   }
 
-  #listUsedSchemas(): CandidateSchema[] {
-    return [...this.#cachedLookups.values()].filter(it => it !== 'not-in-source').filter(it => it.isUsed)
-  }
-
-  /** Returns the real schema ids in each record, and marks their schemas as used. */
+  /** Returns the real schema ids in each record, and marks their schemas as used. The `source` of an id is its candidate. */
   async #findSchemaIds(records: readonly LogRecord[]): Promise<SchemaId<CandidateSchema>[][]> {
     if (!this.#context.request.withSchemas) return []
-    await this.#lookUpCandidates(records)
-    // The finder decides better if it has seen all of the records first.
+    await this.#candidates.lookUp(records)
+    // The finder judges each record with the help of the others, so it observes all of them first.
     for (const record of records) this.#idFinder.observe(record)
     const schemaIdsByRecord = records.map(record => this.#idFinder.find(record))
-    for (const { source: schema } of schemaIdsByRecord.flat()) schema.isUsed = true
+    for (const { source: candidate } of schemaIdsByRecord.flat()) candidate.isUsed = true
     return schemaIdsByRecord
   }
 
-  /** Fills `#currentLookups` for everything in the records that looks like a schema id. */
-  async #lookUpCandidates(records: readonly LogRecord[]): Promise<void> {
-    this.#currentLookups.clear()
-    for (const part of recordParts)
-      for (const record of records) {
-        const framing = findFraming(this.#context.request.topic, part, record)
-        if (framing === undefined) continue
-        const key = toLookupKey(part, framing)
-        if (this.#currentLookups.has(key)) continue
-        this.#currentLookups.set(key, this.#cachedLookups.get(key) ?? (await this.#fetchFromSource(framing, part)))
-      }
-    this.#cacheCurrentLookups()
-  }
-
-  /** A full cache evicts its oldest entries. The schemas are added after the unknown ids, so that those ids cannot displace them. */
-  #cacheCurrentLookups(): void {
-    for (const [key, lookup] of this.#currentLookups)
-      if (lookup === 'not-in-source') setNewest(this.#cachedLookups, key, lookup, cachedLookupsMax)
-    for (const [key, lookup] of this.#currentLookups)
-      if (lookup !== 'not-in-source') setNewest(this.#cachedLookups, key, lookup, cachedLookupsMax)
-  }
-
-  async #fetchFromSource(framing: Framing, part: RecordPart): Promise<SourceLookup> {
-    const registry = this.#sourceRegistry
-    const { request, signal } = this.#context
-    // Ids in the headers of Apicurio's serializers are not supported, so they are treated as unknown.
-    if (registry === null || isApicurioHeader(framing)) return 'not-in-source'
-    // A record names its schema by an id or a GUID. The result has that schema, the schemas that it references, and its numeric id.
-    const { schema: idOrGuid } = framing
-    const { schemas, ids: numericIds, problems } = await schemasById(registry, [idOrGuid], signal)
-    // A missing schema is no error, because the bytes may only look like an id. Any other problem stops the copy.
-    const problem = problems.find(it => !it.isMissing)?.problem
-    if (problem !== undefined)
-      throw refused(
-        `cannot fetch ${framing.name} from the source registry: ${problem}`,
-        copyWithoutSchemasHint,
-        'SCHEMAS_UNAVAILABLE',
-      )
-    const schema = schemas.find(it => it.id === numericIds.get(idOrGuid))
-    if (schema === undefined) return 'not-in-source'
-    const subjects = schema.versions.map(it => it.subject)
-    // `built` is the parsed schema, with which the id finder tries to decode records. It is not tied to a subject.
-    const fetchWithReferences = () => schemaReader(registry).built({ ...schema, subject: '' })
-    return {
-      id: schema.id,
-      subjects,
-      built: await orFailure(`fetch ${framing.name}`, fetchWithReferences),
-      part,
-      schema,
-      sourceSchemas: schemas,
-      subjectInTarget: targetSubject(subjects, part, request.topic, request.to.topic),
-      sourceVersion: schema.versions.find(it => it.subject === `${request.topic}-${part}`)?.version,
-      isUsed: false,
-    }
-  }
-
+  /** Sets `inTarget` for each used schema. In a dry run, it stays undefined for a schema that the target's registry lacks. */
   async #resolveInTarget({ isDryRun }: { readonly isDryRun: boolean }): Promise<void> {
-    const unresolvedSchemas = this.#listUsedSchemas().filter(it => it.inTarget === undefined)
+    const unresolvedSchemas = this.#candidates.listUsed().filter(it => it.inTarget === undefined)
     const registry = this.#targetRegistry
     const { signal } = this.#context
     for (const candidate of unresolvedSchemas.toSorted(compareOldestFirst)) {
-      const { schema, sourceSchemas, built: resolvedSchema, subjectInTarget } = candidate
+      const { schema, sourceSchemas, built: resolvedSchema } = candidate
       if (registry === null)
         throw refused(
           `the records use schema ${schema.id}, but the target has no schema registry`,
@@ -190,14 +93,15 @@ export class CopiedSchemas {
           'SCHEMAS_UNAVAILABLE',
         )
       const registration = { registry, sourceSchemas, resolvedSchema, isDryRun, signal }
-      candidate.inTarget = await findOrRegisterSchema(registration, schema, subjectInTarget)
+      candidate.inTarget = await findOrRegisterSchema(registration, schema, this.#findSubjectInTarget(candidate))
     }
   }
-}
 
-/** An id in Apicurio's headers is always treated as unknown, so it must not share a cache entry with the same id in a prefix. */
-const toLookupKey = (part: RecordPart, framing: Framing): string =>
-  `${part} ${isApicurioHeader(framing) ? 'apicurio' : framing.schema}`
+  #findSubjectInTarget({ subjects, part }: CandidateSchema): string {
+    const { request } = this.#context
+    return targetSubject(subjects, part, request.topic, request.to.topic)
+  }
+}
 
 const compareOldestFirst = (a: CandidateSchema, b: CandidateSchema): number =>
   (a.sourceVersion ?? 0) - (b.sourceVersion ?? 0) || a.schema.id - b.schema.id
@@ -211,7 +115,7 @@ function withTargetIds(record: LogRecord, schemaIds: readonly SchemaId<Candidate
   return rewritten
 }
 
-function describeSchema({ schema: { id, references }, subjectInTarget, inTarget }: CandidateSchema): string {
+function describeSchema({ schema: { id, references }, inTarget }: CandidateSchema, subjectInTarget: string): string {
   if (inTarget === undefined) {
     const referencesSuffix = references.length === 0 ? '' : `, with ${plural(references.length, 'reference')}`
     return `Schema ${id} will be registered under ${subjectInTarget}${referencesSuffix}.`

@@ -86,40 +86,111 @@ export async function readRounds(
   from: CopyRanges,
   onRound: (round: Round) => Promise<boolean>,
 ): Promise<ReadOutcome> {
-  const reader = new RoundReader(context, from, onRound)
+  const reader = new SourceReader(context, from, new RoundBuilder(from.ranges, onRound))
   // A fetch can read each partition at only one offset, so several ranges of one partition are read in separate groups.
   for (const group of groupRangesForFetch(from.ranges)) await reader.read(group)
   return await reader.end()
 }
 
-class RoundReader {
-  readonly #context: CopyContext
-  readonly #reader: TopicReader
+const newRound = () => ({ records: [] as SourceRecord[], bytes: 0, expired: 0, startMs: performance.now() })
+
+/** Collects records into rounds, and tracks how far each range has been read. */
+class RoundBuilder {
   readonly #onRound: (round: Round) => Promise<boolean>
-  /** Applies the user's filter and time range to the fetched records. */
-  readonly #search: RecordSearch
   /** For each range, the first offset that isn't part of a round yet. */
   readonly #nextOffsets: Map<OffsetRange, number>
   readonly #lastRead = new Map<number, LastReadOffset>()
   #round = newRound()
   #hasStopped = false
 
-  constructor(context: CopyContext, { sourceId, ranges }: CopyRanges, onRound: (round: Round) => Promise<boolean>) {
+  constructor(ranges: readonly OffsetRange[], onRound: (round: Round) => Promise<boolean>) {
+    this.#onRound = onRound
+    this.#nextOffsets = new Map(ranges.map(it => [it, it.fromOffset]))
+  }
+
+  /** True once `onRound` has returned false, or `stop` was called. */
+  get hasStopped(): boolean {
+    return this.#hasStopped
+  }
+
+  stop(): void {
+    this.#hasStopped = true
+  }
+
+  getNextOffset(range: OffsetRange): number | undefined {
+    return this.#nextOffsets.get(range)
+  }
+
+  /** Moves past offsets that have no selected records. */
+  advance(range: OffsetRange, nextOffset: number): void {
+    this.#nextOffsets.set(range, nextOffset)
+  }
+
+  addExpired(offsetCount: number): void {
+    this.#round.expired += offsetCount
+  }
+
+  /** A chunk has the fetched batches of one partition, for the offsets from `from` up to `to`. */
+  updateLastRead({ partition, batches, to }: FetchedChunk): void {
+    const lastBatch = batches.findLast((it): it is FetchedBatch => !isDamaged(it) && it.header.baseOffset < to)
+    if (lastBatch === undefined) return
+    const offset = Math.min(lastBatch.lastOffset, to - 1)
+    this.#lastRead.set(partition, { partition, offset, leaderEpoch: lastBatch.header.leaderEpoch })
+  }
+
+  /** Ends the round whenever it is full. Returns false if reading must stop. */
+  async add(range: OffsetRange, records: readonly SourceRecord[]): Promise<boolean> {
+    for (const sourceRecord of records) {
+      this.#round.records.push(sourceRecord)
+      this.#round.bytes += sizeOf(sourceRecord.record)
+      this.#nextOffsets.set(range, Math.min(range.toOffset, endOf(sourceRecord.record)))
+      const isFull = this.#round.records.length >= roundRecordsMax || this.#round.bytes >= roundBytesMax
+      if (!isFull) continue
+      const shouldContinue = await this.endRound()
+      if (!shouldContinue) return false
+    }
+    return true
+  }
+
+  isRoundOverdue(): boolean {
+    return performance.now() - this.#round.startMs >= roundMs
+  }
+
+  /** Passes the round to `onRound`, and begins the next. Returns false if reading must stop. */
+  async endRound(): Promise<boolean> {
+    const { records, expired } = this.#round
+    const remainingRanges = [...this.#nextOffsets].map(([range, fromOffset]) => ({ ...range, fromOffset }))
+    const ranges = remainingRanges.filter(it => it.fromOffset < it.toOffset)
+    const shouldContinue = await this.#onRound({ records, expired, ranges, lastRead: [...this.#lastRead.values()] })
+    this.#hasStopped ||= !shouldContinue
+    this.#round = newRound()
+    return !this.#hasStopped
+  }
+}
+
+/** Fetches and filters the records of the source, and adds them to the rounds. */
+class SourceReader {
+  readonly #context: CopyContext
+  readonly #reader: TopicReader
+  readonly #rounds: RoundBuilder
+  /** Applies the user's filter and time range to the fetched records. */
+  readonly #search: RecordSearch
+
+  constructor(context: CopyContext, { sourceId }: CopyRanges, rounds: RoundBuilder) {
     this.#context = context
     this.#reader = new TopicReader(context.source.client, { ...toSelection(context), topicId: sourceId ?? undefined })
-    this.#onRound = onRound
+    this.#rounds = rounds
     // A copy passes on the raw bytes, so it decodes neither the key nor the value of a match.
     const partsToDecode = [] as const
     this.#search = createSearch(toSelection(context), { ...context, client: context.source.client }, partsToDecode)
-    this.#nextOffsets = new Map(ranges.map(it => [it, it.fromOffset]))
   }
 
   /** Reads ranges that are all in different partitions. */
   async read(rangeGroup: readonly OffsetRange[]): Promise<void> {
-    if (this.#hasStopped) return
+    if (this.#rounds.hasStopped) return
     const ranges = new Map(rangeGroup.map(range => [range.partition, range]))
-    // A chunk has the fetched batches of one partition, for the offsets `from` to `to`. Several leaders respond concurrently, so each
-    // chunk waits until the previous one has been added to the round. The promise resolves with whether to continue.
+    // Several leaders respond concurrently, but their chunks must be added to the round one at a time, so the reads form a promise chain.
+    // `lastChunkRead` is the end of that chain, and resolves with whether to continue.
     let lastChunkRead = Promise.resolve(true)
     try {
       await this.#reader.readRanges({
@@ -131,22 +202,22 @@ class RoundReader {
         },
       })
     } catch (error) {
-      this.#hasStopped = true
+      this.#rounds.stop()
       await lastChunkRead.catch(() => undefined)
       throw error
     }
     // A range may end in offsets for which no fetch has returned anything.
-    for (const range of rangeGroup) if (!this.#hasStopped) await this.#skipTo(range, range.toOffset)
+    for (const range of rangeGroup) if (!this.#rounds.hasStopped) await this.#skipTo(range, range.toOffset)
   }
 
   async end(): Promise<ReadOutcome> {
-    if (!this.#hasStopped) await this.#endRound()
+    if (!this.#rounds.hasStopped) await this.#rounds.endRound()
     const failure = this.#search.failure()
     if (failure !== null) throw badInput(failure)
-    // A gap is a message about records that could not be read, or that the filter could not check. Only the second kind becomes a
-    // note, because a copy already counts damaged and deleted records in its progress.
+    // A gap is a message about records that were missed. Only the filter's gaps, the records that it could not check, become notes.
+    // Damaged and deleted records need none, because a copy counts them in its progress.
     const uncheckedRecordNotes = this.#search.filter.gaps().map(gap => toSentence(gap.message))
-    const hasReadEverything = !this.#hasStopped
+    const hasReadEverything = !this.#rounds.hasStopped
     const { explanation: fullExplanation } = this.#search.explain(hasReadEverything)
     // The explanation of the query may quote values, which a masked copy must not reveal.
     const explanation = this.#context.masker === undefined ? fullExplanation : withoutValues(fullExplanation)
@@ -156,40 +227,19 @@ class RoundReader {
 
   /** Adds the selected records of a fetched chunk to the round. Returns false if reading must stop. */
   async #readChunk(range: OffsetRange, chunk: FetchedChunk): Promise<boolean> {
-    if (this.#hasStopped) return false
+    if (this.#rounds.hasStopped) return false
     await this.#skipTo(range, chunk.from)
-    this.#updateLastRead(chunk)
+    this.#rounds.updateLastRead(chunk)
     const matches: SourceRecord[] = []
     const takeMatches = () => matches.splice(0)
-    // The search reports each match to `found`, and calls `flush` whenever those so far should be processed.
+    // The search reports each match to `found`, and calls `flush` whenever the matches so far should be processed.
     const shouldContinue = await this.#search.read(chunk, {
       found: record => matches.push({ partition: chunk.partition, record }),
-      flush: () => this.#addToRound(range, takeMatches()),
+      flush: () => this.#rounds.add(range, takeMatches()),
     })
     if (!shouldContinue) return false
-    this.#nextOffsets.set(range, findOffsetAfter(chunk))
-    const hasRoundTimedOut = performance.now() - this.#round.startMs >= roundMs
-    return hasRoundTimedOut ? await this.#endRound() : true
-  }
-
-  #updateLastRead({ partition, batches, to }: FetchedChunk): void {
-    const lastBatch = batches.findLast((it): it is FetchedBatch => !isDamaged(it) && it.header.baseOffset < to)
-    if (lastBatch === undefined) return
-    const offset = Math.min(lastBatch.lastOffset, to - 1)
-    this.#lastRead.set(partition, { partition, offset, leaderEpoch: lastBatch.header.leaderEpoch })
-  }
-
-  /** Ends the round whenever it is full. Returns false if reading must stop. */
-  async #addToRound(range: OffsetRange, records: readonly SourceRecord[]): Promise<boolean> {
-    for (const sourceRecord of records) {
-      this.#round.records.push(sourceRecord)
-      this.#round.bytes += sizeOf(sourceRecord.record)
-      this.#nextOffsets.set(range, Math.min(range.toOffset, endOf(sourceRecord.record)))
-      const isFull = this.#round.records.length >= roundRecordsMax || this.#round.bytes >= roundBytesMax
-      if (!isFull) continue
-      const shouldContinue = await this.#endRound()
-      if (!shouldContinue) return false
-    }
+    this.#rounds.advance(range, findOffsetAfter(chunk))
+    if (this.#rounds.isRoundOverdue()) return await this.#rounds.endRound()
     return true
   }
 
@@ -198,26 +248,15 @@ class RoundReader {
    * bounds don't: they simply have no record, for example because of compaction.
    */
   async #skipTo(range: OffsetRange, to: number): Promise<void> {
-    const from = this.#nextOffsets.get(range) ?? to
+    const from = this.#rounds.getNextOffset(range) ?? to
     if (from >= to) return
     const { source, request, signal } = this.#context
     const [bounds] = await offsetRanges(source.client, [{ topic: request.topic, partition: range.partition }], { signal })
     const { startOffset: logStart, endOffset: logEnd } = bounds ?? { startOffset: 0, endOffset: 0 }
     const skippedCount = to - from
     const countWithinLog = Math.max(0, Math.min(to, logEnd) - Math.max(from, logStart))
-    this.#round.expired += skippedCount - countWithinLog
-    this.#nextOffsets.set(range, to)
-  }
-
-  /** Passes the round to `onRound`, and begins the next. Returns false if reading must stop. */
-  async #endRound(): Promise<boolean> {
-    const { records, expired } = this.#round
-    const remainingRanges = [...this.#nextOffsets].map(([range, fromOffset]) => ({ ...range, fromOffset }))
-    const ranges = remainingRanges.filter(it => it.fromOffset < it.toOffset)
-    const shouldContinue = await this.#onRound({ records, expired, ranges, lastRead: [...this.#lastRead.values()] })
-    this.#hasStopped ||= !shouldContinue
-    this.#round = newRound()
-    return !this.#hasStopped
+    this.#rounds.addExpired(skippedCount - countWithinLog)
+    this.#rounds.advance(range, to)
   }
 }
 
@@ -226,5 +265,3 @@ function findOffsetAfter({ batches, to }: FetchedChunk): number {
   const lastBatch = batches.at(-1)
   return lastBatch === undefined ? to : Math.min(to, lastBatch.lastOffset + 1)
 }
-
-const newRound = () => ({ records: [] as SourceRecord[], bytes: 0, expired: 0, startMs: performance.now() })

@@ -1,0 +1,62 @@
+// Parses the time of day and the optional time zone at the end of a typed time, such as `11:42 PM CEST` in `8/13/2024 11:42 PM CEST`.
+import { hourMs, minuteMs } from './time-units.ts'
+import { isTimeZone, resolveLocalTime } from './time-zone.ts'
+
+/** `9:05`, `14:03:07` or `14:03:07.250`. */
+const clockDigits = /(?<hour>\d{1,2}):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,:](?<fraction>\d{1,9}))?)?/
+const amOrPm = /(?<meridiem>am\b|pm\b|a\.m\.|p\.m\.)/
+/** `CEST`, `+02:00` or `Europe/Berlin`. */
+const zoneName = /(?<zone>[A-Za-z+\-−][\w+\-−:/]*)/
+/** Matches a time of day at the end of a text. The match includes the separator before it, so its `index` is where the date ends. */
+export const trailingTimeOfDay = new RegExp(`(?:^|[T ,:]+)${clockDigits.source} ?${amOrPm.source}? ?${zoneName.source}?$`, 'i')
+
+/** Converts a match of `trailingTimeOfDay` to the milliseconds since midnight. Returns undefined for an invalid time such as 25:00. */
+export function parseClockMs(timeOfDay: RegExpExecArray): number | undefined {
+  const { hour: hourText, minute, second = '0', fraction = '', meridiem } = timeOfDay.groups ?? {}
+  const isTwelveHourClock = meridiem !== undefined
+  const typedHour = Number(hourText)
+  const isHourValid = isTwelveHourClock ? typedHour >= 1 && typedHour <= 12 : typedHour <= 23
+  if (!isHourValid || Number(minute) > 59 || Number(second) > 59) return undefined
+  const afternoonHours = isTwelveHourClock && /^p/i.test(meridiem) ? 12 : 0
+  const hour = isTwelveHourClock ? (typedHour % 12) + afternoonHours : typedHour
+  const milliseconds = Number(fraction.slice(0, 3).padEnd(3, '0'))
+  return hour * hourMs + Number(minute) * minuteMs + Number(second) * 1_000 + milliseconds
+}
+
+/** The offsets of time zone abbreviations in hours, as in e-mail and JavaScript. Others, such as the ambiguous IST, are rejected. */
+const zoneHours: Readonly<Record<string, number>> = {
+  Z: 0,
+  UTC: 0,
+  GMT: 0,
+  EST: -5,
+  EDT: -4,
+  CST: -6,
+  CDT: -5,
+  MST: -7,
+  MDT: -6,
+  PST: -8,
+  PDT: -7,
+  CET: 1,
+  CEST: 2,
+  EET: 2,
+  EEST: 3,
+}
+
+/** `+02:00`, `-0500` or `GMT+2`. The sign may also be a typographic minus. */
+const zoneOffsetPattern = /^(?:UTC|GMT)?(?<sign>[+\-−])(?<hours>\d{1,2}):?(?<minutes>\d\d)?$/i
+
+/**
+ * Converts a date and time in the typed zone to a timestamp. `asUtc` is the timestamp that they would have in UTC. For example, 11:42 UTC
+ * with the zone `CEST` gives 09:42 UTC.
+ */
+export function applyTypedZone(asUtc: number, zone: string): ReturnType<typeof resolveLocalTime> | { readonly problem: string } {
+  const offset = zoneOffsetPattern.exec(zone)?.groups
+  if (offset !== undefined) {
+    const minutes = Number(offset.hours) * 60 + Number(offset.minutes ?? 0)
+    return { timestampMs: asUtc - (offset.sign === '+' ? minutes : -minutes) * minuteMs, note: null }
+  }
+  const hours = zoneHours[zone.toUpperCase()]
+  if (hours !== undefined) return { timestampMs: asUtc - hours * hourMs, note: null }
+  if (zone.includes('/') && isTimeZone(zone)) return resolveLocalTime(asUtc, zone)
+  return { problem: `unknown time zone “${zone}”: use +01:00 or Europe/Berlin, for example` }
+}
