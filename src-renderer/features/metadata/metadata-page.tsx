@@ -1,12 +1,12 @@
 // The Metadata page: the KRaft metadata log, and the cluster state that it builds up. A slider moves back to any earlier state.
 // A state is identified by the offset `before`: it results from all records before that offset. Null means the current state.
 // A subject is a part of the state, such as `topic orders`. Choosing one lists only the records that have changed it.
-import { ChevronDown, ChevronRight, ChevronLeft } from 'lucide-react'
+import { ChevronDown, ChevronRight } from 'lucide-react'
 import { useState } from 'react'
 import type { MetadataLogRecord, MetadataState } from '../../../src-main/contract/views/metadata.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { Button, IconButton } from '../../widgets/controls/button.tsx'
+import { Button } from '../../widgets/controls/button.tsx'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { Grow, Page, Section } from '../../widgets/layout/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/display/states.tsx'
@@ -14,94 +14,17 @@ import { formatTime } from '../../widgets/display/time.ts'
 import styles from './metadata.module.css'
 import { StateTree } from './state-tree.tsx'
 import { texts } from './texts.ts'
-import { PageHead } from '../../common/monitoring/headline.tsx'
-
-/** Consecutive records of one type that were written together, such as the partitions of a new topic. */
-type RecordRun = readonly [MetadataLogRecord, ...MetadataLogRecord[]]
-
-/** Shorter runs are listed as individual records. */
-const runMin = 4
-
-export function groupIntoRuns(records: readonly MetadataLogRecord[]): readonly RecordRun[] {
-  const runs: [MetadataLogRecord, ...MetadataLogRecord[]][] = []
-  for (const record of records) {
-    const run = runs.at(-1)
-    if (run !== undefined && isAlike(run[0], record)) run.push(record)
-    else runs.push([record])
-  }
-  return runs.flatMap(run => (run.length < runMin ? run.map((record): RecordRun => [record]) : [run]))
-}
-
-const isAlike = (a: MetadataLogRecord, b: MetadataLogRecord): boolean => a.type === b.type && a.atMs === b.atMs
-
-const stateTexts = texts.state
-
-interface HeadProps {
-  readonly connection: string
-  readonly state: MetadataState
-  readonly isNow: boolean
-  readonly onSeek: (before: number | null) => void
-}
-
-/** Summarizes the metadata at the slider's offset, and its last change. The height is fixed, so the slider stays under the pointer. */
-function MetadataHead({ connection, state, isNow, onSeek }: HeadProps) {
-  const timeZone = useTimeZone()
-  // An idle cluster keeps writing records that change nothing. `changedUntil` is the offset after the last real change.
-  const before = isNow ? (state.changedUntil ?? state.offset) : state.offset
-  const lastRecord = useCall('metadata.records', { connection, subject: null, find: '', before, count: 1 }).data?.records[0]
-  const countItems = (kind: 'brokers' | 'topics') => state.sections.find(section => section.kind === kind)?.count ?? 0
-  const contentsText = stateTexts.holds(countItems('brokers'), countItems('topics'))
-  const change = lastRecord === undefined ? '' : stateTexts.lastChange(formatTime(lastRecord.atMs, timeZone), lastRecord.summary)
-  return (
-    <>
-      <PageHead
-        tone="muted"
-        main={isNow ? stateTexts.now(contentsText) : stateTexts.after(state.offset - 1, contentsText)}
-        rest=""
-        isTitle
-        isOneLine
-        isLive={false}
-        note={<span className={`${styles.change} cut`}>{change}</span>}
-      >
-        {!isNow && <Button onClick={() => onSeek(null)}>{stateTexts.backToNow}</Button>}
-      </PageHead>
-      <OffsetSlider state={state} onSeek={onSeek} />
-    </>
-  )
-}
-
-function OffsetSlider({ state, onSeek }: Pick<HeadProps, 'state' | 'onSeek'>) {
-  // The buttons step to the previous and the next state that differs. These offsets are null if there is none.
-  const { startOffset, offset, endOffset, earlierOffset = offset - 1, laterOffset = offset + 1 } = state
-  const seek = (to: number) => onSeek(to >= endOffset ? null : to)
-  return (
-    <div className={styles.slider}>
-      <IconButton label={stateTexts.earlier} disabled={earlierOffset === null} onClick={() => seek(earlierOffset ?? startOffset)}>
-        <ChevronLeft aria-hidden />
-      </IconButton>
-      <input
-        type="range"
-        aria-label={stateTexts.slider}
-        title={stateTexts.slider}
-        min={startOffset}
-        max={endOffset}
-        value={offset}
-        onChange={event => seek(Number(event.target.value))}
-      />
-      <IconButton label={stateTexts.later} disabled={offset >= endOffset} onClick={() => seek(laterOffset ?? endOffset)}>
-        <ChevronRight aria-hidden />
-      </IconButton>
-    </div>
-  )
-}
+import { MetadataHead } from './metadata-head.tsx'
 
 const refreshMs = 2_000
 
 /** Shows the cluster metadata, now or at an earlier offset, next to the records of the metadata log. */
 export function MetadataPage({ connection }: { readonly connection: string }) {
   const [before, setBefore] = useState<number | null>(null)
+  // The text in the search field.
   const [find, setFind] = useState('')
   const [subject, setSubject] = useState<string | null>(null)
+  // Only the current state can change, so an earlier one is not refreshed.
   const state = useCall('metadata.state', { connection, before, find }, before === null ? { refreshMs } : {})
   if (state.failure?.code === 'NOT_FOUND' && state.data === undefined)
     return (
@@ -122,10 +45,11 @@ export function MetadataPage({ connection }: { readonly connection: string }) {
                 connection={connection}
                 subject={subject}
                 find={find}
+                // An idle cluster keeps writing records that change nothing. `changedUntil` is the offset after the last real change.
                 endOffset={data.changedUntil ?? data.endOffset}
-                shownBefore={before}
-                onRecord={record => setBefore(record.offset + 1)}
-                onAll={() => setSubject(null)}
+                selectedOffset={before === null ? null : before - 1}
+                onSelect={record => setBefore(record.offset + 1)}
+                onClearSubject={() => setSubject(null)}
               />
             </div>
           </>
@@ -144,17 +68,16 @@ interface RecordsProps {
   readonly subject: string | null
   /** Lists only records whose subject contains this text. */
   readonly find: string
-  /** New records are loaded when this increases. */
+  /** Lists only records before this offset. */
   readonly endOffset: number
-  /** The `before` offset of the displayed state. The record just before it is highlighted. */
-  readonly shownBefore: number | null
-  readonly onRecord: (record: MetadataLogRecord) => void
-  /** Clears the subject. */
-  readonly onAll: () => void
+  /** The offset of the record whose resulting state is displayed. Null while the current state is displayed. */
+  readonly selectedOffset: number | null
+  readonly onSelect: (record: MetadataLogRecord) => void
+  readonly onClearSubject: () => void
 }
 
 /** Lists the metadata log, newest record first. Clicking a record shows the state right after it. */
-function RecordList({ subject, onAll, ...list }: RecordsProps) {
+function RecordList({ subject, onClearSubject, ...list }: RecordsProps) {
   return (
     <Section
       title={recordTexts.title}
@@ -163,25 +86,25 @@ function RecordList({ subject, onAll, ...list }: RecordsProps) {
           <>
             <span className="muted cut">{recordTexts.about(subject)}</span>
             <Grow />
-            <Button onClick={onAll}>{recordTexts.all}</Button>
+            <Button onClick={onClearSubject}>{recordTexts.all}</Button>
           </>
         )
       }
     >
       <div className={styles.records}>
-        <RecordPage {...list} subject={subject} before={list.endOffset} />
+        <RecordPage {...list} subject={subject} />
       </div>
     </Section>
   )
 }
 
-type ListProps = Omit<RecordsProps, 'endOffset' | 'onAll'> & { readonly before: number }
+type RecordPageProps = Omit<RecordsProps, 'onClearSubject'>
 
-/** Lists one page of records before an offset, with a button that loads the previous page. */
-function RecordPage(props: ListProps) {
-  const { connection, subject, find, before, ...rest } = props
+/** Lists one page of the records before `endOffset`. Its button appends another `RecordPage`, which has the earlier records. */
+function RecordPage(props: RecordPageProps) {
+  const { connection, subject, find, endOffset, selectedOffset, onSelect } = props
   const [showsEarlier, setShowsEarlier] = useState(false)
-  const state = useCall('metadata.records', { connection, subject, find, before, count: pageSize })
+  const state = useCall('metadata.records', { connection, subject, find, before: endOffset, count: pageSize })
   return (
     <Loaded state={state} lines={10}>
       {({ records, hasEarlier }) => (
@@ -191,61 +114,82 @@ function RecordPage(props: ListProps) {
           ) : (
             <ol>
               {groupIntoRuns(records).map(run => (
-                <Run key={run[0].offset} run={run} {...rest} />
+                <Run key={run[0].offset} run={run} selectedOffset={selectedOffset} onSelect={onSelect} />
               ))}
             </ol>
           )}
           {hasEarlier && !showsEarlier && <Button onClick={() => setShowsEarlier(true)}>{recordTexts.earlier}</Button>}
-          {hasEarlier && showsEarlier && <RecordPage {...props} before={records.at(-1)?.offset ?? 0} />}
+          {hasEarlier && showsEarlier && <RecordPage {...props} endOffset={records.at(-1)?.offset ?? 0} />}
         </>
       )}
     </Loaded>
   )
 }
 
-interface RunProps extends Pick<RecordsProps, 'shownBefore' | 'onRecord'> {
+/** Consecutive records of one type that were written together, such as the partitions of a new topic. */
+type RecordRun = readonly [MetadataLogRecord, ...MetadataLogRecord[]]
+
+/** Shorter runs are listed as individual records. */
+const runMin = 4
+
+/** Groups records for the list, which shows a run as its first record and an expandable row for the rest. */
+export function groupIntoRuns(records: readonly MetadataLogRecord[]): readonly RecordRun[] {
+  const runs: [MetadataLogRecord, ...MetadataLogRecord[]][] = []
+  for (const record of records) {
+    const run = runs.at(-1)
+    if (run !== undefined && belongToSameRun(run[0], record)) run.push(record)
+    else runs.push([record])
+  }
+  return runs.flatMap(run => (run.length < runMin ? run.map((record): RecordRun => [record]) : [run]))
+}
+
+const belongToSameRun = (a: MetadataLogRecord, b: MetadataLogRecord): boolean => a.type === b.type && a.atMs === b.atMs
+
+interface RunProps extends Pick<RecordsProps, 'selectedOffset' | 'onSelect'> {
   readonly run: RecordRun
 }
 
 /** A run stays collapsed until the user expands it or selects one of its records. */
-function Run({ run, shownBefore, onRecord }: RunProps) {
+function Run({ run, selectedOffset, onSelect }: RunProps) {
   const [isOpen, setOpen] = useState(false)
-  const isShown = (record: MetadataLogRecord) => record.offset + 1 === shownBefore
+  const isSelected = (record: MetadataLogRecord) => record.offset === selectedOffset
   const renderRow = (record: MetadataLogRecord) => (
-    <Row key={record.offset} record={record} isShown={isShown(record)} onRecord={onRecord} />
+    <Row key={record.offset} record={record} isSelected={isSelected(record)} onSelect={onSelect} />
   )
-  if (run.length === 1) return renderRow(run[0])
-  const isExpanded = isOpen || run.slice(1).some(isShown)
+  const [firstRecord, ...otherRecords] = run
+  if (otherRecords.length === 0) return renderRow(firstRecord)
+  const isExpanded = isOpen || otherRecords.some(isSelected)
   return (
     <>
-      {renderRow(run[0])}
+      {renderRow(firstRecord)}
       <li>
         <button type="button" aria-expanded={isExpanded} onClick={() => setOpen(!isExpanded)}>
           <span className={styles.fold}>{isExpanded ? <ChevronDown size={13} /> : <ChevronRight size={13} />}</span>
           <span />
-          <span className="muted">{recordTexts.like(run.length - 1)}</span>
+          <span className="muted">{recordTexts.like(otherRecords.length)}</span>
         </button>
       </li>
-      {isExpanded && run.slice(1).map(renderRow)}
+      {isExpanded && otherRecords.map(renderRow)}
     </>
   )
 }
 
-interface RowProps extends Pick<RecordsProps, 'onRecord'> {
+interface RowProps extends Pick<RecordsProps, 'onSelect'> {
   readonly record: MetadataLogRecord
-  readonly isShown: boolean
+  readonly isSelected: boolean
 }
 
-function Row({ record, isShown, onRecord }: RowProps) {
+/** The selected row also shows the record as JSON. */
+function Row({ record, isSelected, onSelect }: RowProps) {
   const timeZone = useTimeZone()
   return (
-    <li data-shown={isShown}>
-      <button type="button" title={recordTexts.travel(record.offset)} aria-pressed={isShown} onClick={() => onRecord(record)}>
+    <li data-shown={isSelected}>
+      <button type="button" title={recordTexts.travel(record.offset)} aria-pressed={isSelected} onClick={() => onSelect(record)}>
         <span className="mono faint">{formatCount(record.offset)}</span>
         <span className="mono faint">{formatTime(record.atMs, timeZone, 'time')}</span>
         <span className="cut">{record.summary}</span>
       </button>
-      {isShown && (
+      {isSelected && (
         <pre className="mono" tabIndex={0}>
           {`${record.type} · ${recordTexts.epoch(record.epoch)}\n${record.json}`}
         </pre>

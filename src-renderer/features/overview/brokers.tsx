@@ -1,26 +1,22 @@
-import { memo, type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react'
+import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { LayoutGrid, List } from 'lucide-react'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
-import { newestRange } from '../../charts/series.ts'
-import { Sparkline } from '../../charts/sparkline.tsx'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
 import { IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { formatBytes, formatCount, plural } from '../../../src-main/shared/text/numbers.ts'
-import { Facts } from '../../widgets/layout/layout.tsx'
-import { Chip, Status } from '../../widgets/display/marks.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
 import { useNow } from '../../widgets/display/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { brokerActions, localOverview, unavailableReason, type BrokerAction, describeStopEffects } from './broker-actions.ts'
 import { buildColumns, type BrokerColumnOptions, RowActions } from './broker-columns.tsx'
-import { type BrokerRow, formatDelay, describeDisk } from './broker-rows.ts'
+import type { BrokerRow } from './broker-rows.ts'
 import styles from './overview.module.css'
 import { texts } from './broker-texts.ts'
+import { BrokerCard } from './broker-card.tsx'
 
 const words = texts.brokers
 const actionWords = texts.brokerActions
@@ -37,7 +33,7 @@ export interface BrokersProps {
   readonly highlighted?: number | undefined
 }
 
-/** An action that is awaiting confirmation. */
+/** An action that is awaiting confirmation. A `BrokerAction` has a `verb`, such as `Stop`, and the name of the `call` that performs it. */
 interface RequestedAction {
   readonly action: BrokerAction
   readonly row: BrokerRow
@@ -66,8 +62,9 @@ export function Brokers({ rows, samples, aside, moreActions, highlighted: highli
     [moreActions, requestAction],
   )
   const [isList, setList] = useRemembered('overview.brokerList', rows.length > cardsMax, isBoolean)
+  const sectionRef = useScrollTo(highlightedId)
   return (
-    <section ref={useScrollTo(highlightedId)} className={styles.brokers} aria-label={words.title}>
+    <section ref={sectionRef} className={styles.brokers} aria-label={words.title}>
       <div className={styles.sectionHead}>
         <h2>{words.title}</h2>
         <span className="grow" />
@@ -125,12 +122,14 @@ function useScrollTo(highlightedId: number | undefined) {
   return sectionRef
 }
 
-function StopBrokerDialog({
-  action,
-  row,
-  rows,
-  onClose,
-}: RequestedAction & { readonly rows: readonly BrokerRow[]; readonly onClose: () => void }) {
+interface StopBrokerDialogProps extends RequestedAction {
+  /** All brokers, because the effects of stopping one depend on the others. */
+  readonly rows: readonly BrokerRow[]
+  readonly onClose: () => void
+}
+
+/** Confirms stopping or killing a broker, and describes the effects. */
+function StopBrokerDialog({ action, row, rows, onClose }: StopBrokerDialogProps) {
   const { verb, call } = action
   const { brokerId } = row
   return (
@@ -146,6 +145,7 @@ function StopBrokerDialog({
   )
 }
 
+/** Lists the actions on a broker's process. `row.local` describes that process, and is null for a broker of a remote cluster. */
 function listLocalMenuEntries(row: BrokerRow, requestAction: BrokerColumnOptions['act']): MenuEntry[] {
   const { local, brokerId } = row
   if (local === null) return []
@@ -161,6 +161,7 @@ function listLocalMenuEntries(row: BrokerRow, requestAction: BrokerColumnOptions
 function listCopyMenuEntries({ address, local }: BrokerRow): MenuEntry[] {
   if (address === null) return []
   const copy = { label: words.copyAddress, hint: address, run: () => void copyText(address, words.copied(address)) }
+  // Only a local broker's menu has entries above this one.
   return local === null ? [copy] : [{ kind: 'separator' }, copy]
 }
 
@@ -172,102 +173,3 @@ async function runAction({ verb, call }: BrokerAction, brokerId: number): Promis
     toast({ level: 'error', title: actionWords.failed(verb, brokerId, message), detail: hint ?? '' })
   }
 }
-
-interface BrokerCardProps {
-  readonly row: BrokerRow
-  readonly samples: readonly RateSample[]
-  readonly isHighlighted: boolean
-  readonly actions: ReactNode
-}
-
-/** Shows one broker's state, throughput and storage. */
-function BrokerCard({ row, samples, isHighlighted, actions }: BrokerCardProps) {
-  const { state, address, brokerId } = row
-  return (
-    <li className={styles.broker} data-active={isHighlighted}>
-      <div className={styles.brokerHead}>
-        <span title={state.reason ?? undefined}>
-          <Status tone={state.tone}>
-            <h3>{words.name(brokerId)}</h3>
-          </Status>
-        </span>
-        {state.tone === 'good' ? <span className="visually-hidden">{state.word}</span> : <Chip>{state.word}</Chip>}
-        {row.roles.includes('controller') && <Chip>{words.controller}</Chip>}
-        {row.rack !== null && <Chip>{row.rack}</Chip>}
-        <span className="grow" />
-        {actions}
-      </div>
-      <div className={styles.brokerBody}>
-        <div className={styles.brokerRate}>
-          <b>{formatCount(row.recordsInPerSecond)}</b>{' '}
-          <span className="muted">{words.perSecond(formatCount(row.recordsInPerSecond))}</span>
-          <RecentRate brokerId={brokerId} samples={samples} />
-        </div>
-        <Facts facts={listBrokerDetails(row)} />
-      </div>
-      <div className="mono muted cut" title={address ?? undefined}>
-        {address}
-      </div>
-    </li>
-  )
-}
-
-function listBrokerDetails(row: BrokerRow): (readonly [string, ReactNode])[] {
-  const { failedDirectories } = row
-  return [
-    [words.leads, row.leaderCount === null ? formatCount(null) : plural(row.leaderCount, 'partition')],
-    [
-      words.stores,
-      <span key="stores" className={failedDirectories.length > 0 ? 'bad' : undefined} title={describeDisk(row)}>
-        {formatBytes(row.logBytes)}
-      </span>,
-    ],
-    chooseHealthDetail(row),
-  ]
-}
-
-/** A card's third detail: the in-sync replicas if some are missing, else a local broker's event loop delay, else the replica count. */
-function chooseHealthDetail({ inSyncCount, replicaCount, eventLoopDelayMs }: BrokerRow): readonly [string, ReactNode] {
-  if (inSyncCount !== null && replicaCount !== null && inSyncCount < replicaCount)
-    return [
-      words.columns.inSync,
-      <span key="sync" className="warn" title={words.outOfSync(replicaCount - inSyncCount)}>
-        {words.inSyncOf(inSyncCount, replicaCount)}
-      </span>,
-    ]
-  if (eventLoopDelayMs === null) return [words.columns.replicas, <span key="delay">{formatCount(replicaCount)}</span>]
-  return [
-    words.delay,
-    <span key="delay" title={words.delayHint}>
-      {formatDelay(eventLoopDelayMs)}
-    </span>,
-  ]
-}
-
-const sparklineSpanMs = 300_000
-
-/** A sparkline of the broker's produce rate over the last five minutes. */
-const RecentRate = memo(function RecentRate({
-  brokerId,
-  samples,
-}: {
-  readonly brokerId: number
-  readonly samples: readonly RateSample[]
-}) {
-  const toMs = samples.at(-1)?.atMs
-  if (toMs === undefined) return null
-  const points = samples.map(({ atMs, brokers }) => ({
-    atMs,
-    value: brokers.find(broker => broker.brokerId === brokerId)?.recordsInPerSecond ?? null,
-  }))
-  return (
-    <Sparkline
-      points={points}
-      range={newestRange(toMs, sparklineSpanMs, points[0]?.atMs ?? toMs)}
-      colour="var(--written)"
-      widthPx={200}
-      heightPx={34}
-      isArea
-    />
-  )
-})

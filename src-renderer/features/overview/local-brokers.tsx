@@ -1,29 +1,18 @@
-import { useCallback, useEffect, useRef, useState } from 'react'
+import { useCallback, useState } from 'react'
 import type { BrokerView, ClusterOverview, RateSample } from '../../../src-main/contract/views/cluster.ts'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
-import { parseThrottle } from '../../common/configs/typed-setting.ts'
 import { openWithAction, usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
-import { Dialog } from '../../widgets/dialogs/dialog.tsx'
-import { TextField } from '../../widgets/controls/fields.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
-import { FailureText } from '../../widgets/display/states.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { localOverview } from './broker-actions.ts'
 import type { BrokerRow } from './broker-rows.ts'
 import { Brokers } from './brokers.tsx'
-import {
-  retireFraction,
-  listRetireSteps,
-  describeRetireProgress,
-  retire,
-  useRetirements,
-  type Retirement,
-} from './retirements.ts'
+import { useRetirements } from './retirements.ts'
 import { texts } from './broker-texts.ts'
-import styles from './overview.module.css'
+import { RetireDialog } from './retire-dialog.tsx'
 
 const brokerTexts = texts.members
 
@@ -37,6 +26,7 @@ export interface LocalBrokersProps {
   readonly highlighted: number | undefined
 }
 
+/** The action whose dialog is open. */
 type RequestedAction = { readonly action: 'retire' | 'empty'; readonly brokerId: number }
 
 /** Shows the local cluster's brokers, with actions to add one, retire one (move its replicas away and remove it), or empty its disk. */
@@ -50,6 +40,7 @@ export function LocalBrokers({ rows, samples, local, overview, highlighted }: Lo
   const moreActions = useCallback(
     (row: BrokerRow): readonly MenuEntry[] => {
       const { brokerId } = row
+      // A voter of the KRaft quorum cannot be retired.
       const cannotRetireReason = row.local?.isVoter === true ? brokerTexts.voterStays : undefined
       return [
         {
@@ -113,91 +104,15 @@ function AddBroker({ disabledReason }: { readonly disabledReason: string | undef
   )
 }
 
-interface BrokerDialogProps {
+interface EmptyDiskDialogProps {
   readonly brokerId: number
+  /** Undefined if the broker is not in the cluster's metadata. */
   readonly broker: BrokerView | undefined
   readonly onClose: () => void
 }
 
-/** Explains what retiring a broker does, prompts for a throttle, and then shows the progress. */
-function RetireDialog({ brokerId, broker, onClose }: BrokerDialogProps) {
-  const [throttleText, setThrottle] = useState('')
-  const retirement = useRetirements(state => state[brokerId])
-  const isRunning = retirement?.isRunning === true
-  const hasRun = useRef(false)
-  // Close once the retirement has finished or been cancelled. A toast reports which.
-  useEffect(() => {
-    if (isRunning) hasRun.current = true
-    else if (hasRun.current && retirement === undefined) onClose()
-  }, [isRunning, retirement, onClose])
-  // `throttle` is undefined if the text is invalid. `ambiguity` explains a number that can be read in two ways.
-  const { value: throttle, ambiguity } = parseThrottle(throttleText)
-  const start = () => {
-    if (throttle !== undefined && !isRunning) void retire(brokerId, throttle)
-  }
-  return (
-    <Dialog
-      title={brokerTexts.retireTitle(brokerId)}
-      isOpen
-      onClose={onClose}
-      onSubmit={start}
-      note={retirement?.failure !== undefined && <FailureText failure={retirement.failure} />}
-      actions={
-        isRunning ? (
-          <>
-            <Button disabled={!canCancel(retirement)} onClick={retirement.cancel}>
-              {brokerTexts.cancelRetirement}
-            </Button>
-            <Button onClick={onClose}>{brokerTexts.inBackground}</Button>
-          </>
-        ) : (
-          <>
-            <Button onClick={onClose}>Cancel</Button>
-            <Button tone="danger" submits>
-              {brokerTexts.retireTitle(brokerId)}
-            </Button>
-          </>
-        )
-      }
-    >
-      {isRunning ? (
-        <RetirementProgress retirement={retirement} />
-      ) : (
-        <>
-          <ol className={styles.steps}>
-            {listRetireSteps(broker).map(step => (
-              <li key={step}>{step}</li>
-            ))}
-          </ol>
-          <TextField
-            label={brokerTexts.throttle}
-            value={throttleText}
-            onChange={setThrottle}
-            placeholder={brokerTexts.throttlePlaceholder}
-            hint={brokerTexts.throttleHint}
-            error={throttle === undefined ? (ambiguity ?? brokerTexts.throttleError) : undefined}
-          />
-        </>
-      )}
-    </Dialog>
-  )
-}
-
-/** A retirement can be cancelled only until its replicas have been moved. */
-const canCancel = ({ progress }: Retirement): boolean => progress.phase === 'planning' || progress.phase === 'moving'
-
-function RetirementProgress({ retirement: { progress } }: { readonly retirement: Retirement }) {
-  const fraction = retireFraction(progress)
-  return (
-    <div className={styles.retiring} role="status">
-      <span>{describeRetireProgress(progress)}</span>
-      <progress aria-label={brokerTexts.retired} max={1} {...(fraction === null ? {} : { value: fraction })} />
-    </div>
-  )
-}
-
 /** Deletes a broker's data, as if its disk had been replaced. */
-function EmptyDiskDialog({ brokerId, broker, onClose }: BrokerDialogProps) {
+function EmptyDiskDialog({ brokerId, broker, onClose }: EmptyDiskDialogProps) {
   const replicasText =
     broker === undefined ? brokerTexts.itsReplicas : brokerTexts.replicasOf(broker.replicaCount, broker.logBytes)
   const empty = async () => {

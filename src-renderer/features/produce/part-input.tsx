@@ -1,4 +1,6 @@
-import { useEffect, type ReactNode, useState, type KeyboardEvent } from 'react'
+// The inputs for the key and the value of a record that is being produced. A "part" is the key or the value: its text, plus the encoding
+// that turns the text into bytes. For example, the text `42` with the encoding `int32` is sent as four bytes.
+import type { ReactNode, KeyboardEvent } from 'react'
 import { CustomDecoderSelect } from '../../common/decoders/decoder-select.tsx'
 import { CodeInput } from '../../editor/code-input.tsx'
 import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
@@ -9,16 +11,11 @@ import { type Encoding, type PartField, takesJson, withSchemaChoice, withText } 
 import { texts } from './texts.ts'
 import type { TypeMismatch } from './value-warning.ts'
 import styles from './produce.module.css'
-import type { CodeEditor } from '../../editor/monaco.ts'
 import { otherEncodings } from '../../../src-main/shared/text/decode-text.ts'
 import { decoderTitle } from '../../common/decoders/decoder-choice.ts'
 import { EnvelopeNote } from './envelope-fields.tsx'
 import { RegistryFields, SchemaSelect } from './schema-fields.tsx'
-
-/**
- * The inputs for the key and the value of a record that is being produced. A "part" is either of them: its text, plus the
- * encoding that turns the text into bytes.
- */
+import { useValueEditor } from './use-value-editor.ts'
 
 const words = texts.record
 
@@ -46,10 +43,11 @@ export interface PartInputProps {
   /** The label of the text field, such as `Key`. */
   readonly label: string
   readonly part: PartField
-  /** `isAutomatic` marks a default that was filled in without the user. */
+  /** `isAutomatic` is true if the input has filled in a default by itself, such as example data for a schema. */
   readonly onChange: (part: PartField, isAutomatic?: boolean) => void
-  /** `Null key` or `Tombstone`. */
+  /** The label of the checkbox that makes the part null: `Null key` or `Tombstone`. */
   readonly nullLabel: string
+  /** Why the text is invalid. */
   readonly problem: string | undefined
   readonly onSubmit: () => void
 }
@@ -73,8 +71,13 @@ export function KeyInput(props: PartInputProps) {
   )
 }
 
+interface ValueInputProps extends PartInputProps {
+  /** A JSON field whose type is unusual for the topic. The code editor highlights its line. */
+  readonly mismatch: TypeMismatch | undefined
+}
+
 /** The value of a record, in a code editor or a plain text field. */
-export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMismatch | undefined }) {
+export function ValueInput(props: ValueInputProps) {
   const { part, label, onChange } = props
   const [editor, setEditor] = useValueEditor(part.text, props.mismatch)
   const isJson = takesJson(part.encoding)
@@ -134,12 +137,23 @@ export function ValueInput(props: PartInputProps & { readonly mismatch: TypeMism
   )
 }
 
+interface PartFrameProps extends PartInputProps {
+  /** Whether the part takes the remaining height. */
+  readonly grows?: boolean
+  /** Additional buttons for the heading. */
+  readonly tools?: ReactNode
+  /** The text field. */
+  readonly children: ReactNode
+}
+
 /** Surrounds a part's text field with its title, its encoding and schema controls, and the checkbox for null. */
-function PartFrame(
-  props: PartInputProps & { readonly grows?: boolean; readonly tools?: ReactNode; readonly children: ReactNode },
-) {
+function PartFrame(props: PartFrameProps) {
   const { label, part, onChange } = props
   const name = label.toLowerCase()
+  // `withSchemaChoice` also drops what belonged to the previous choice, such as the schema's version.
+  const chooseEncoding = (encoding: Encoding) =>
+    onChange(encoding === part.encoding ? part : withSchemaChoice(part, { encoding }))
+  const chooseSchema = (schema: string) => onChange(withSchemaChoice(part, { schema }))
   return (
     <div className={props.grows === true ? styles.partGrowing : styles.part} role="group" aria-label={words.part(label)}>
       <div className={styles.partHead}>
@@ -150,73 +164,25 @@ function PartFrame(
           label={words.encoding(name)}
           value={part.encoding}
           options={encodingOptions}
-          onChange={encoding => onChange(encoding === part.encoding ? part : withSchemaChoice(part, { encoding }))}
+          onChange={chooseEncoding}
         />
-        {part.encoding === 'schema' && (
-          <SchemaSelect
-            label={words.schema(name)}
-            value={part.schema}
-            onChange={schema => onChange(withSchemaChoice(part, { schema }))}
-          />
-        )}
-        {part.encoding === 'custom' && (
-          <CustomDecoderSelect
-            part={name}
-            value={part.schema}
-            onChange={schema => onChange(withSchemaChoice(part, { schema }))}
-          />
-        )}
+        {part.encoding === 'schema' && <SchemaSelect label={words.schema(name)} value={part.schema} onChange={chooseSchema} />}
+        {part.encoding === 'custom' && <CustomDecoderSelect part={name} value={part.schema} onChange={chooseSchema} />}
         {part.encoding === 'registry' && <RegistryFields {...props} name={name} />}
         <span className="grow" />
         {props.tools}
         <Checkbox label={props.nullLabel} checked={part.isNull} onChange={isNull => onChange({ ...part, isNull })} />
       </div>
       {props.children}
+      {/* An envelope is how a record names its schema, such as Confluent's magic byte and schema id. */}
       <EnvelopeNote part={part} />
     </div>
   )
 }
 
-/** Configures the value's code editor once it has loaded: disables auto-closing and suggestions, and marks a type mismatch. */
-function useValueEditor(text: string, mismatch: TypeMismatch | undefined) {
-  const [editor, setEditor] = useState<CodeEditor | undefined>(undefined)
-  useEffect(() => {
-    editor?.updateOptions({
-      autoClosingBrackets: 'never',
-      autoClosingQuotes: 'never',
-      autoSurround: 'never',
-      quickSuggestions: false,
-      suggestOnTriggerCharacters: false,
-    })
-  }, [editor])
-  useMismatchMark(editor, text, mismatch)
-  return [editor, setEditor] as const
-}
-
-/** Highlights the line of a JSON field whose type is unusual for the topic, and adds a remark such as `usually a number` after it. */
-function useMismatchMark(editor: CodeEditor | undefined, text: string, mismatch: TypeMismatch | undefined): void {
-  const mismatchLine = mismatch === undefined ? undefined : text.slice(0, mismatch.at).split(/\r\n?|\n/).length
-  const remark = mismatch?.remark
-  useEffect(() => {
-    const model = editor?.getModel()
-    if (editor === undefined || !model || mismatchLine === undefined || mismatchLine > model.getLineCount()) return undefined
-    const range = {
-      startLineNumber: mismatchLine,
-      startColumn: 1,
-      endLineNumber: mismatchLine,
-      endColumn: model.getLineMaxColumn(mismatchLine),
-    }
-    const inlineRemark = { content: `    ${remark}`, inlineClassName: styles.remark ?? '' }
-    const decorations = editor.createDecorationsCollection([
-      { range, options: { isWholeLine: true, className: styles.mismatchLine ?? '', after: inlineRemark } },
-    ])
-    return () => decorations.clear()
-    // `text` is a dependency because setting the text programmatically also clears the decorations.
-  }, [editor, mismatchLine, remark, text])
-}
-
 /**
- * Requires Shift+Enter for line breaks in keys and headers, where they are rarely intended. A single-line input would strip existing ones.
+ * Keys and headers use a text area, because a single-line input would strip the line breaks of a copied record. A new line break is
+ * rarely intended there, so it requires Shift+Enter.
  */
 export function preventLineBreak(event: KeyboardEvent): void {
   if (event.key === 'Enter' && !event.shiftKey) event.preventDefault()

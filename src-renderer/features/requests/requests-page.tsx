@@ -1,48 +1,17 @@
 // The Requests page and the Findings page, which both show what a cluster's clients do. The routes and API calls say `wire` for requests.
-import { Download, Pause, Play } from 'lucide-react'
-import { type ReactNode, useMemo, useRef, useState } from 'react'
-import type { RecordedRequestView } from '../../../src-main/contract/views/requests.ts'
+import { type ReactNode, useState } from 'react'
 import { useLatest } from '../../bridge/use-stream.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { NeedsProxy, proxySetting, useProxy } from '../../common/cluster/proxy.tsx'
 import type { RouteOf } from '../../navigation/pages.ts'
 import { openPage } from '../../navigation/tabs.ts'
-import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { Button, IconButton } from '../../widgets/controls/button.tsx'
-import { Checkbox, TextField } from '../../widgets/controls/fields.tsx'
-import { useScreenKeys } from '../../widgets/input/keys.ts'
-import { Bar, Grow, Page } from '../../widgets/layout/layout.tsx'
-import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
-import { filterRows } from '../../widgets/table/sort-and-filter.ts'
-import { useAction } from '../../widgets/use-action.ts'
+import { Checkbox } from '../../widgets/controls/fields.tsx'
+import { Bar, Page } from '../../widgets/layout/layout.tsx'
+import { EmptyState } from '../../widgets/display/states.tsx'
 import { selectClients, ClientPicker } from './client-picker.tsx'
 import { ClientFindings } from './client-findings.tsx'
-import { requestColumns } from './request-columns.tsx'
-import { RequestDetail } from './request-detail.tsx'
-import { RequestCounts, RequestList, RoutineSwitch } from './request-list.tsx'
-import { sortNewestFirst, type LiveRequests, useRequests } from './use-requests.ts'
 import { texts } from './texts.ts'
-import styles from './requests.module.css'
-import { bridge } from '../../bridge/bridge.ts'
-import { downloadText } from '../../common/files/file-transfer.ts'
-
-const idsPerCall = 100
-
-/** Downloads the requests as JSON Lines, oldest first, including their decoded fields. */
-async function saveRequests(connection: string, newestFirst: readonly RecordedRequestView[]): Promise<void> {
-  const lines: string[] = []
-  // Fetch the oldest first, because their bytes are the next to be evicted.
-  const requests = newestFirst.toReversed()
-  for (let from = 0; from < requests.length; from += idsPerCall) {
-    const chunk = requests.slice(from, from + idsPerCall)
-    const fields = await bridge.call('wire.fields', { connection, ids: chunk.map(it => it.id) })
-    for (const [index, request] of chunk.entries())
-      lines.push(`${JSON.stringify({ time: new Date(request.atMs).toISOString(), ...request, ...fields[index] })}\n`)
-  }
-  downloadText('requests.jsonl', lines.join(''), 'application/x-ndjson')
-}
-
-const words = texts.requests
+import { RequestBrowser } from './request-browser.tsx'
 
 /** Shows the requests that clients send. */
 export const RequestsPage = ({ connection, clients }: RouteOf<'wire'>) => (
@@ -58,21 +27,22 @@ export const FindingsPage = ({ connection, clients }: RouteOf<'findings'>) => (
   </ClientsPage>
 )
 
-/**
- * Shows its children if the connection's clients can be observed, and otherwise explains why they cannot. Our own brokers record requests:
- * those of the `local` cluster and of a lab's `practice` cluster. A remote (`foreign`) cluster needs a proxy.
- */
-function ClientsPage({
-  label,
-  connection,
-  children,
-}: {
+interface ClientsPageProps {
   readonly label: string
   readonly connection: string
   readonly children: ReactNode
-}) {
+}
+
+/**
+ * Shows its children if the connection's clients can be observed, and otherwise explains why they cannot. Our own brokers record requests:
+ * those of the `local` cluster and of a lab's `practice` cluster. A remote (`foreign`) cluster needs a proxy.
+ * A `directory` connection only reads the files of a stopped broker, so it has no clients.
+ */
+function ClientsPage({ label, connection, children }: ClientsPageProps) {
   const kind = useConnection(connection)?.kind ?? 'foreign'
+  // `proxy` is undefined while it is loading, and null if none is running.
   const proxy = useProxy(connection)
+  const canObserveClients = kind === 'local' || kind === 'practice' || Boolean(proxy)
   return (
     <Page label={label}>
       {proxy && (
@@ -82,7 +52,7 @@ function ClientsPage({
           </span>
         </Bar>
       )}
-      {(kind === 'local' || kind === 'practice' || proxy) && children}
+      {canObserveClients && children}
       {kind === 'directory' && <EmptyState title={texts.elsewhere.directory}>{texts.elsewhere.directoryWhy}</EmptyState>}
       {kind === 'foreign' && proxy === null && <NeedsProxy connection={connection} />}
     </Page>
@@ -96,113 +66,35 @@ interface Selection {
 }
 
 function Findings({ connection, keys }: Selection) {
-  const all = useLatest('wire.clients', { connection }).data
+  const allClients = useLatest('wire.clients', { connection }).data
   const choose = (clients: Selection['keys']) => openPage({ kind: 'findings', connection, ...(clients && { clients }) })
   // Brokerbench's own clients are left out.
   const includesOwn = false
   return (
     <>
       <Bar isOpen>
-        <ClientPicker all={all} keys={keys} includesOwn={includesOwn} onChange={choose} />
+        <ClientPicker all={allClients} keys={keys} includesOwn={includesOwn} onChange={choose} />
       </Bar>
-      <ClientFindings connection={connection} keys={keys} clients={all && selectClients(all, keys, includesOwn)} />
+      <ClientFindings connection={connection} keys={keys} clients={allClients && selectClients(allClients, keys, includesOwn)} />
     </>
   )
 }
 
 function ClientRequests({ connection, keys }: Selection) {
   const [includesOwn, setIncludesOwn] = useState(false)
-  const all = useLatest('wire.clients', { connection }).data
+  const allClients = useLatest('wire.clients', { connection }).data
   const choose = (clients: Selection['keys']) => openPage({ kind: 'wire', connection, ...(clients && { clients }) })
   return (
-    <Requests
+    <RequestBrowser
+      // Another selection of clients starts with a fresh list.
       key={JSON.stringify(keys ?? includesOwn)}
       connection={connection}
       keys={keys}
       includesOwn={includesOwn}
-      clientPicker={<ClientPicker all={all} keys={keys} includesOwn={includesOwn} onChange={choose} />}
+      clientPicker={<ClientPicker all={allClients} keys={keys} includesOwn={includesOwn} onChange={choose} />}
       ownClientsCheckbox={
         keys === undefined && <Checkbox label={texts.clients.own} checked={includesOwn} onChange={setIncludesOwn} />
       }
     />
-  )
-}
-
-interface RequestsProps extends Selection {
-  /** Whether "all" also includes Brokerbench's own clients. */
-  readonly includesOwn: boolean
-  /** The client picker and the checkbox for `includesOwn` are passed in as elements, so that new requests don't re-render them. */
-  readonly clientPicker: ReactNode
-  readonly ownClientsCheckbox: ReactNode
-}
-
-function Requests({ clientPicker, connection, includesOwn, keys, ownClientsCheckbox }: RequestsProps) {
-  const live = useRequests(connection, keys, includesOwn)
-  const [text, setText] = useState('')
-  const [showsRoutine, setShowsRoutine] = useState(false)
-  const [opened, setOpened] = useState<RecordedRequestView | undefined>(undefined)
-  const timeZone = useTimeZone()
-  const showsClientColumn = keys?.length !== 1
-  const columns = useMemo(() => requestColumns(timeZone, showsClientColumn), [timeZone, showsClientColumn])
-  // Routine requests are heartbeats, empty fetches and expected errors. They are hidden by default.
-  const { requests, routine } = live.log
-  const rows = useMemo(
-    () => filterRows(showsRoutine ? sortNewestFirst([...requests, ...routine]) : requests, columns, text),
-    [requests, routine, showsRoutine, columns, text],
-  )
-  // The list is frozen while a request is open, so that its rows don't move.
-  const open = (request: RecordedRequestView | undefined) => {
-    setOpened(request)
-    if (request === undefined) live.unfreeze()
-    else live.freeze()
-  }
-  const waitingText = routine.length > 0 ? words.onlyRoutine : words.waiting
-  const emptyText = text !== '' ? words.noMatch(text) : live.isRecording ? waitingText : ''
-  return (
-    <>
-      <Bar isOpen>
-        {clientPicker}
-        <Grow />
-        <Tools connection={connection} live={live} rows={rows} text={text} onText={setText} />
-      </Bar>
-      <div className={styles.wire} data-open={opened !== undefined} onKeyDown={({ key }) => key === 'Escape' && open(undefined)}>
-        <RequestList live={live} rows={rows} columns={columns} nothing={emptyText} opened={opened} onOpen={open}>
-          {live.failure !== undefined && <FailureText failure={live.failure} />}
-          <RequestCounts live={live} listed={rows.length} />
-          <RoutineSwitch log={live.log} isShown={showsRoutine} onChange={setShowsRoutine} />
-          {ownClientsCheckbox}
-        </RequestList>
-        {opened && <RequestDetail key={opened.id} connection={connection} request={opened} onClose={() => open(undefined)} />}
-      </div>
-    </>
-  )
-}
-
-interface ToolsProps {
-  readonly connection: string
-  readonly live: LiveRequests
-  readonly rows: readonly RecordedRequestView[]
-  readonly text: string
-  readonly onText: (text: string) => void
-}
-
-function Tools({ connection, live: { isPaused, setPaused }, rows, text, onText }: ToolsProps) {
-  const save = useAction(() => saveRequests(connection, rows))
-  const filterRef = useRef<HTMLDivElement>(null)
-  useScreenKeys([{ key: '/', label: words.filter, run: () => filterRef.current?.querySelector('input')?.focus() }])
-  return (
-    <>
-      {save.failure !== undefined && <FailureText failure={save.failure} />}
-      <div ref={filterRef} className={styles.filter}>
-        <TextField label={words.filter} hideLabel placeholder={words.filter} type="search" value={text} onChange={onText} />
-      </div>
-      <Button onClick={() => setPaused(!isPaused)}>
-        {isPaused ? <Play aria-hidden /> : <Pause aria-hidden />}
-        {isPaused ? words.resume : words.pause}
-      </Button>
-      <IconButton label={words.save} tone="plain" disabled={rows.length === 0 || save.isRunning} onClick={() => void save.run()}>
-        <Download aria-hidden />
-      </IconButton>
-    </>
   )
 }

@@ -1,29 +1,24 @@
-import { Plus, RefreshCw } from 'lucide-react'
-import { useEffect, useMemo, useState } from 'react'
+import { RefreshCw } from 'lucide-react'
+import { useMemo, useState } from 'react'
 import type { SchemaType, SubjectList } from '../../../src-main/contract/views/registry.ts'
-import { useIsActiveTab } from '../../bridge/active.ts'
 import { isDesktop } from '../../bridge/port.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useTopicNames, useTopics } from '../../bridge/use-topics.ts'
-import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
-import { usePageAction } from '../../navigation/page-actions.ts'
+import { useConnection } from '../../common/cluster/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/controls/button.tsx'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { Checkbox } from '../../widgets/controls/fields.tsx'
 import { Bar, Page, Title } from '../../widgets/layout/layout.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/display/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { SuggestField } from '../../widgets/controls/suggest-field.tsx'
 import { LevelSelect } from './level-select.tsx'
-import styles from './schemas.module.css'
 import { isSummaryColumn, subjectColumns } from './subject-columns.tsx'
-import { addSummaries, buildSubjectRows, type SubjectRow } from './subject-rows.ts'
+import type { SubjectRow } from './subject-rows.ts'
 import { texts } from './texts.ts'
-import { useSubjectSummaries, type LoadedSummaries } from './summary-loader.ts'
+import { NewSchemaButton } from './new-schema-button.tsx'
+import { useSubjectRows } from './use-subject-rows.ts'
 
 const words = texts.list
 /** Polls, because other clients may register schemas. The list is also refreshed when the user returns to the tab. */
@@ -60,12 +55,27 @@ export function SchemasPage({ connection }: { readonly connection: string }) {
   )
 }
 
+const toRowKey = ({ subject }: SubjectRow): string => subject
+const bySubject = { column: 'subject', descending: false } as const
+const typeOptions = [
+  { value: 'any', label: words.anyType },
+  { value: 'AVRO', label: texts.types.AVRO },
+  { value: 'JSON', label: texts.types.JSON },
+  { value: 'PROTOBUF', label: texts.types.PROTOBUF },
+] as const
+
+const buildMenu = (connection: string, subject: string): readonly MenuEntry[] => [
+  { label: words.open, hint: 'Enter', run: () => openPage({ kind: 'subject', connection, subject }) },
+  { label: words.copyName, run: () => void copyText(subject, words.nameCopied) },
+]
+
 interface SubjectsProps {
   readonly connection: string
   readonly list: SubjectList
   readonly reload: () => void
+  /** Whether soft-deleted subjects are listed too. */
   readonly withDeleted: boolean
-  readonly onWithDeleted: (isWanted: boolean) => void
+  readonly onWithDeleted: (withDeleted: boolean) => void
 }
 
 function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: SubjectsProps) {
@@ -76,6 +86,10 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
     needsAllSummaries,
   })
   const columns = useMemo(() => subjectColumns(connection, loader), [connection, loader])
+  const filterByType = (next: SchemaType | 'any') => {
+    setType(next)
+    if (next !== 'any') setNeedsAllSummaries(true)
+  }
   const refresh = () => {
     loader.refresh()
     reload()
@@ -94,7 +108,7 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
         <IconButton label={words.refresh} onClick={refresh}>
           <RefreshCw aria-hidden />
         </IconButton>
-        <NewSchema connection={connection} />
+        <NewSchemaButton connection={connection} />
       </Bar>
       <DataTable
         {...words.table}
@@ -114,90 +128,23 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
               <span className="muted">{words.reading(summaryCount, list.subjects.length)}</span>
             )}
             <Checkbox label={words.showDeleted} checked={withDeleted} onChange={onWithDeleted} />
-            <Select
-              label={words.typeFilter}
-              value={type}
-              options={typeOptions}
-              onChange={next => {
-                setType(next)
-                if (next !== 'any') setNeedsAllSummaries(true)
-              }}
-            />
+            <Select label={words.typeFilter} value={type} options={typeOptions} onChange={filterByType} />
           </>
         }
-        empty={
-          list.subjects.length > 0 ? (
-            <EmptyState title={words.noneOfType} />
-          ) : (
-            <EmptyState title={words.none} actions={<NewSchema connection={connection} />}>
-              {words.noneDetail(list.url)}
-            </EmptyState>
-          )
-        }
+        empty={<NoSubjects connection={connection} list={list} />}
       />
     </>
   )
 }
 
-function NewSchema({ connection }: { readonly connection: string }) {
-  const [isOpen, setOpen] = useState(false)
-  usePageAction({ kind: 'schemas', connection }, 'add-schema', () => setOpen(true))
+/** Shown if the table has no rows. If the registry has subjects, the type filter has hidden them all. */
+function NoSubjects({ connection, list }: Pick<SubjectsProps, 'connection' | 'list'>) {
+  if (list.subjects.length > 0) return <EmptyState title={words.noneOfType} />
   return (
-    <>
-      <Button tone="primary" disabledReason={useReadOnlyReason(connection)} onClick={() => setOpen(true)}>
-        <Plus aria-hidden />
-        {texts.newSchema.open}
-      </Button>
-      {isOpen && <NewSchemaDialog connection={connection} onClose={() => setOpen(false)} />}
-    </>
+    <EmptyState title={words.none} actions={<NewSchemaButton connection={connection} />}>
+      {words.noneDetail(list.url)}
+    </EmptyState>
   )
-}
-
-const toRowKey = ({ subject }: SubjectRow): string => subject
-const bySubject = { column: 'subject', descending: false } as const
-const typeOptions = [
-  { value: 'any', label: words.anyType },
-  { value: 'AVRO', label: texts.types.AVRO },
-  { value: 'JSON', label: texts.types.JSON },
-  { value: 'PROTOBUF', label: texts.types.PROTOBUF },
-] as const
-
-const buildMenu = (connection: string, subject: string): readonly MenuEntry[] => [
-  { label: words.open, hint: 'Enter', run: () => openPage({ kind: 'subject', connection, subject }) },
-  { label: words.copyName, run: () => void copyText(subject, words.nameCopied) },
-]
-
-interface RowOptions {
-  /** Null means any type. */
-  readonly type: SchemaType | null
-  /** Whether the summaries of all subjects are needed, not just those of visible rows. */
-  readonly needsAllSummaries: boolean
-}
-
-/** Returns the subject list's rows, with the summaries loaded so far. */
-function useSubjectRows(
-  connection: string,
-  { subjects, level: defaultCompatibility }: SubjectList,
-  { type, needsAllSummaries }: RowOptions,
-): { readonly rows: readonly SubjectRow[]; readonly loader: LoadedSummaries['loader']; readonly summaryCount: number } {
-  const { loader, known: summaries } = useSubjectSummaries(connection)
-  const isActive = useIsActiveTab()
-  useEffect(() => {
-    if (isActive) loader.refresh()
-  }, [isActive, loader])
-  useEffect(() => {
-    if (needsAllSummaries) loader.requestAll(subjects.map(({ subject }) => subject))
-  }, [needsAllSummaries, loader, subjects])
-  // Topics are polled every few seconds, but their names rarely change. Joining them into one string keeps the memoized rows valid.
-  const joinedTopicNames = useTopics(connection)
-    ?.topics.map(topic => topic.name)
-    .join('\n')
-  const baseRows = useMemo(() => buildSubjectRows(subjects, new Set(joinedTopicNames?.split('\n'))), [subjects, joinedTopicNames])
-  const rows = useMemo(
-    () => addSummaries({ rows: baseRows, level: defaultCompatibility, summaries, type }),
-    [baseRows, defaultCompatibility, summaries, type],
-  )
-  return { rows, loader, summaryCount: summaries.size }
 }
 
 /** Shown if the connection has no registry. Explains where schemas come from, or how to add one. */
@@ -205,6 +152,7 @@ function NoRegistry({ connection }: { readonly connection: string }) {
   const { noRegistry } = texts
   const kind = useConnection(connection)?.kind
   if (kind === 'directory') return <EmptyState title={noRegistry.title}>{noRegistry.directory}</EmptyState>
+  // The local cluster's built-in registry is not running. Only the desktop app has a setting for it.
   if (kind === 'local' && isDesktop())
     return (
       <EmptyState
@@ -221,38 +169,5 @@ function NoRegistry({ connection }: { readonly connection: string }) {
     >
       {kind === 'local' ? noRegistry.offInBrowser : noRegistry.detail}
     </EmptyState>
-  )
-}
-
-/** Prompts only for the subject name. The schema itself is written on the subject's page. */
-function NewSchemaDialog({ connection, onClose }: { readonly connection: string; readonly onClose: () => void }) {
-  const [subject, setSubject] = useState('')
-  const topics = useTopicNames(connection)
-  const suggestions = useMemo(() => topics.flatMap(name => [`${name}-value`, `${name}-key`]), [topics])
-  const open = () => {
-    if (subject.trim() === '') return
-    onClose()
-    openPage({ kind: 'subject', connection, subject: subject.trim() })
-  }
-  return (
-    <FormDialog
-      title={texts.newSchema.title}
-      isOpen
-      onClose={onClose}
-      onSubmit={open}
-      action={texts.newSchema.next}
-      disabled={subject.trim() === ''}
-    >
-      <div className={styles.form}>
-        <SuggestField
-          label={texts.newSchema.subject}
-          hint={texts.newSchema.hint}
-          value={subject}
-          onChange={setSubject}
-          mono
-          suggestions={suggestions}
-        />
-      </div>
-    </FormDialog>
   )
 }

@@ -1,10 +1,7 @@
 import { type RecordId, isSameRecord, markForCompare, useComparePair } from '../../../common/records/compare-pair.ts'
-import { columnsMax, formatColumnTitle } from '../../../../src-main/shared/fields/column-path.ts'
 import type { DamagedRecords, RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { bridge, failureOf } from '../../../bridge/bridge.ts'
-import { useConnections } from '../../../common/cluster/connections.ts'
 import { damagedOffsets, damagedPosition } from '../../../common/records/damage-text.ts'
-import { readRecordBytes } from '../../../common/records/read-part.ts'
 import { recordResetEntries } from '../../../common/records/record-reset.tsx'
 import { loadDraft } from '../../../common/records/resend-draft.ts'
 import { setProduceDraft } from '../../../common/records/produce-draft.ts'
@@ -16,14 +13,13 @@ import { copyText } from '../../../widgets/input/clipboard.ts'
 import type { MenuEntry } from '../../../widgets/controls/menu.tsx'
 import { toast } from '../../../widgets/dialogs/toasts.ts'
 import type { ReadContext } from '../reading/read-context.ts'
-import { type RecordWithBytes, recordEnvelope } from '../../../common/records/record-envelope.ts'
 import type { RowPart } from '../grid/message-row.tsx'
 import { rowReader, sameKeyQuery } from '../grid/full-rows.ts'
-import { clientCode, clientLanguages, copiedText, kcatLine } from './row-copies.ts'
 import { requestScan } from '../scan/use-search.ts'
 import { texts } from '../texts.ts'
-import { columnPaths, pathAt } from './column-paths.ts'
 import { listRelatedSearches } from './related-searches.ts'
+import { listAddColumnEntries, listClickedFieldEntries } from './column-entries.ts'
+import { listRecordCopyEntries } from './copy-entries.ts'
 
 const words = texts.row
 
@@ -34,9 +30,10 @@ export interface RowMenuOptions {
   readonly part: RowPart | null
   /** The paths of the fields that have a column of their own. */
   readonly fields: readonly string[]
-  readonly readOnlyReason: string | undefined
   readonly setFields: (fields: readonly string[]) => void
-  /** Called when the menu starts a scan, so that a view which does not show matches can switch to one that does. */
+  /** Why the connection allows no changes, or undefined if it allows them. */
+  readonly readOnlyReason: string | undefined
+  /** Called when the menu starts a search (a scan), so that a view which does not show matches can switch to one that does. */
   readonly onScan?: () => void
   /** Opens the dialog for copying the record to another topic. */
   readonly onCopyTo?: () => void
@@ -48,53 +45,46 @@ export function rowMenu(options: RowMenuOptions): readonly MenuEntry[] {
   const { connection, topic } = context
   const record = { connection, topic, partition: row.partition, offset: row.offset }
   if (row.damage !== undefined) return damagedEntries(row, row.damage)
+  const isTransactionMarker = row.control !== null
   // The user can mark two records to compare them.
   const isMarked = useComparePair.getState().records.some(marked => isSameRecord(marked, record))
   return [
-    ...clickedFieldEntries(options),
-    ...copyEntries(context, row),
+    ...listClickedFieldEntries(options),
+    ...listRecordCopyEntries(context, row),
     { kind: 'separator' },
     { label: words.resend, disabledReason: options.readOnlyReason, run: () => void resend(context, row) },
     ...(options.onCopyTo === undefined ? [] : [{ label: words.copyTo, run: options.onCopyTo }]),
-    // These entries make a group skip or replay the record. They are not offered for a transaction marker (`control`).
-    ...(row.control === null ? recordResetEntries(record, options.readOnlyReason) : []),
+    // The reset entries change a group's committed offset, so that the group skips or replays the record.
+    ...(isTransactionMarker ? [] : recordResetEntries(record, options.readOnlyReason)),
     keyEntry(options, record),
     { label: commonTexts.recordHistory, run: () => openRecordHistory(connection, record) },
     traceEntry(connection, row),
-    {
-      label: words.around,
-      run: () =>
-        openPage({
-          kind: 'topic',
-          connection,
-          topic,
-          view: 'messages',
-          at: { kind: 'record', partition: row.partition, offset: row.offset },
-        }),
-    },
+    { label: words.around, run: () => openSurroundingRecords(record) },
     {
       label: isMarked ? words.uncompare : words.compare,
       hint: words.compareKey,
       run: () => markForCompare(record),
     },
-    ...addColumnEntries(options),
+    ...listAddColumnEntries(options),
   ]
+}
+
+function openSurroundingRecords({ connection, topic, partition, offset }: RecordId): void {
+  openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } })
 }
 
 /** The submenu for the record's key: search, history and the Keys view. */
 function keyEntry({ context, row, onScan }: RowMenuOptions, record: RecordId): MenuEntry {
   const { connection, topic } = context
   const noKeyReason = row.key === null ? words.noKey : undefined
+  const searchForKey = async () => {
+    // The row may show only the start of a long key, so building the query may need to read the record.
+    const query = await sameKeyQuery(row, rowReader(context, []))
+    requestScan(connection, topic, query)
+    onScan?.()
+  }
   const entries: MenuEntry[] = [
-    {
-      label: words.sameKey,
-      disabledReason: noKeyReason,
-      run: () =>
-        void showErrors(words.sameKeyFailed, async () => {
-          requestScan(connection, topic, await sameKeyQuery(row, rowReader(context, [])))
-          onScan?.()
-        }),
-    },
+    { label: words.sameKey, disabledReason: noKeyReason, run: () => void showErrors(words.sameKeyFailed, searchForKey) },
     {
       label: words.keyHistory,
       disabledReason: noKeyReason,
@@ -127,77 +117,6 @@ function damagedEntries(row: RecordRow, damage: DamagedRecords): readonly MenuEn
   return [{ label: words.copyDamage, run }]
 }
 
-function copyEntries(context: ReadContext, row: RecordRow): MenuEntry[] {
-  const bootstrap = findBootstrapServers(context.connection)
-  const entry = (label: string, toText: (record: RecordWithBytes) => string, disabledReason?: string): MenuEntry => ({
-    label: words.copy(label),
-    disabledReason,
-    run: () => void copy(context, row, label, toText),
-  })
-  return [
-    entry(words.asJson, recordEnvelope),
-    entry(words.value, record => copiedText(record.value), row.value === null ? words.noValue : undefined),
-    entry(words.key, record => copiedText(record.key), row.key === null ? words.noKey : undefined),
-    {
-      kind: 'group',
-      label: words.code,
-      entries: [
-        ...clientLanguages.map(language => ({
-          label: language,
-          run: () => void copy(context, row, words.codeOf(language), record => clientCode(record, bootstrap, language)),
-        })),
-        { label: words.sendWithKcat, run: () => void copy(context, row, words.kcat, record => kcatLine(record, bootstrap)) },
-      ],
-    },
-  ]
-}
-
-const findBootstrapServers = (connection: string): string =>
-  useConnections
-    .getState()
-    .connections.find(one => one.id === connection)
-    ?.bootstrap.join(',') ?? 'localhost:9092'
-
-/** Offers to remove the clicked field column, whose id is `field PATH`, or to add a column for the clicked field of the value. */
-function clickedFieldEntries({ row, part, fields, setFields }: RowMenuOptions): MenuEntry[] {
-  const columnPath = part?.column.startsWith('field ') === true ? part.column.slice('field '.length) : null
-  if (columnPath !== null)
-    return [
-      {
-        label: words.removeField(formatColumnTitle(columnPath)),
-        run: () => setFields(fields.filter(path => path !== columnPath)),
-      },
-      { kind: 'separator' },
-    ]
-  // The path of the JSON field under the pointer, if that is in the value.
-  const clickedPath =
-    part?.column === 'value' && part.at !== null && row.value !== null ? pathAt(row.value.text, part.at) : undefined
-  const canAdd = fields.length < columnsMax && clickedPath !== undefined && !fields.includes(clickedPath)
-  return canAdd
-    ? [
-        { label: words.addField(formatColumnTitle(clickedPath)), run: () => setFields([...fields, clickedPath]) },
-        { kind: 'separator' },
-      ]
-    : []
-}
-
-function addColumnEntries({ row, fields, setFields }: RowMenuOptions): MenuEntry[] {
-  const paths = columnPaths(row).filter(path => !fields.includes(path))
-  if (paths.length === 0) return []
-  const disabledReason = fields.length < columnsMax ? undefined : words.tooManyColumns(columnsMax)
-  const entries = paths.map(path => ({ label: formatColumnTitle(path), disabledReason, run: () => setFields([...fields, path]) }))
-  return [{ kind: 'separator' }, { kind: 'group', label: words.addColumn, entries }]
-}
-
-async function copy(
-  context: ReadContext,
-  row: RecordRow,
-  what: string,
-  toText: (record: RecordWithBytes) => string,
-): Promise<void> {
-  await showErrors(words.copyFailed, async () => await copyText(toText(await loadWholeRecord(context, row)), words.copied(what)))
-}
-
 /** Opens the Produce page with a copy of the record. */
 async function resend(context: ReadContext, row: RecordRow): Promise<void> {
   await showErrors(words.resendFailed, async () => {
@@ -209,17 +128,11 @@ async function resend(context: ReadContext, row: RecordRow): Promise<void> {
   })
 }
 
+/** Runs `work`, and shows a toast with this title if it fails. */
 async function showErrors(title: string, work: () => Promise<void>): Promise<void> {
   try {
     await work()
   } catch (error) {
     toast({ level: 'error', title, detail: failureOf(error).message })
   }
-}
-
-/** Loads all bytes of a record, even if the row shows only a part. Throws if the record is too large for the clipboard. */
-async function loadWholeRecord({ connection, topic }: ReadContext, { partition, offset }: RecordRow): Promise<RecordWithBytes> {
-  const record = { connection, topic, partition, offset }
-  const detail = await bridge.call('records.detail', record)
-  return { ...detail, ...(await readRecordBytes(record, detail)) }
 }

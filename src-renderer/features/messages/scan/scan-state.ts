@@ -3,6 +3,7 @@
 // A scan consists of one or more *runs*. A run ends at the match limit or when it is stopped, and the next one continues with the remaining
 // offset ranges. Example: a scan of offsets 0 to 1,000 is stopped at 400 and continued. In `ScanState`, `whole` is still 0 to 1,000,
 // `remaining` is 400 to 1,000, and the first run's counts move from `now` to `before`.
+// `scanReducer` builds the state. The functions after it derive what the UI shows: totals, progress and status texts.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import { compareByTime } from '../../../../src-main/shared/fields/view-order.ts'
@@ -34,8 +35,9 @@ export interface ScanRun {
 }
 
 export interface ScanCounts {
+  /** The number of offsets that have been searched. */
   readonly offsetsDone: number
-  /** The number of records. It is below `offsetsDone` if some offsets have no record, as after compaction. */
+  /** The number of records searched. It is below `offsetsDone` if some offsets have no record, as after compaction. */
   readonly scanned: number
   readonly matched: number
   readonly bytes: number
@@ -46,6 +48,7 @@ export interface ScanCounts {
 
 type ScanPhase =
   | { readonly kind: 'running' }
+  /** `ScanEnd` is the main process's reason, such as `range-done` or `hits-reached`. `reloaded` means that the page was reloaded. */
   | { readonly kind: 'ended'; readonly reason: ScanEnd | 'cancelled' | 'reloaded'; readonly message: string | null }
   /** The scan could not start or was interrupted, for example because of an invalid filter or a lost connection. */
   | { readonly kind: 'failed'; readonly failure: Failure }
@@ -58,6 +61,7 @@ export interface ScanState {
   readonly lostRows: number
   /** All ranges that the scan has to search. Empty until the first progress report. */
   readonly whole: readonly OffsetRange[]
+  /** The number of offsets in `whole`. */
   readonly offsetsTotal: number
   /** The ranges that are still to be searched. Null until the first progress report. */
   readonly remaining: readonly OffsetRange[] | null
@@ -99,47 +103,54 @@ export function scanReducer(state: ScanState, event: ScanEvent): ScanState {
     case 'cancelled':
       return { ...state, phase: { kind: 'ended', reason: 'cancelled', message: null } }
     case 'failed':
-      // Losing the connection after the final report is not a failure.
-      if (state.phase.kind === 'ended') return state
-      if (state.remaining?.length === 0) return { ...state, phase: { kind: 'ended', reason: 'range-done', message: null } }
-      return { ...state, phase: { kind: 'failed', failure: event.failure } }
+      return withFailure(state, event.failure)
     case 'resumed':
       return withNewRun(state)
   }
 }
 
+/** A failure, such as a lost connection, does not count if the scan has already ended or has searched everything. */
+function withFailure(state: ScanState, failure: Failure): ScanState {
+  if (state.phase.kind === 'ended') return state
+  if (hasSearchedEverything(state)) return { ...state, phase: { kind: 'ended', reason: 'range-done', message: null } }
+  return { ...state, phase: { kind: 'failed', failure } }
+}
+
+const hasSearchedEverything = ({ remaining }: ScanState): boolean => remaining !== null && remaining.length === 0
+
 /** Starts the next run. The counts so far move to `before`, as do the gaps that the new run will not retry. */
 function withNewRun(state: ScanState): ScanState {
-  // Without a progress report, the whole scan is repeated, so every gap is retried.
-  const lastingGaps = state.remaining === null ? [] : findLastingGaps(toScanCoverage(state), state.remaining)
+  const { remaining } = state
+  // If no progress was ever reported, the whole scan is repeated, so no match and no gap is kept.
+  const keptRows = remaining === null ? [] : withoutRowsIn(state.rows, remaining)
+  const keptGaps = remaining === null ? [] : findLastingGaps(toScanCoverage(state), remaining)
   return {
     ...state,
     phase: { kind: 'running' },
-    rows: withoutRowsIn(state.rows, state.remaining),
+    rows: keptRows,
     before: totals(state),
     now: noCounts,
-    gaps: { before: lastingGaps, now: [] },
+    gaps: { before: keptGaps, now: [] },
   }
 }
 
-function withItem(state: ScanState, item: ScanItem): ScanState {
-  if (item.kind === 'hits') return { ...state, rows: [...state.rows, ...item.rows].slice(0, rowsKeptMax).sort(compareByTime) }
-  const updatedState = withProgress(state, item)
-  if (item.kind !== 'done') return updatedState
-  return { ...updatedState, phase: { kind: 'ended', reason: item.reason, message: item.message } }
-}
-
 /**
- * Removes the matches in the ranges that the next run will search, because it would find them a second time. There can be such matches
- * because they may arrive ahead of the progress report that covers them.
+ * Removes the matches in the ranges that the next run will search, so that they are not listed twice. A match can lie in a remaining
+ * range, because matches may arrive before the progress report that marks their offsets as searched.
  */
-function withoutRowsIn(rows: readonly RecordRow[], ranges: readonly OffsetRange[] | null): readonly RecordRow[] {
-  // Without a progress report, the whole scan is repeated.
-  if (ranges === null) return []
+function withoutRowsIn(rows: readonly RecordRow[], ranges: readonly OffsetRange[]): readonly RecordRow[] {
   const byPartition = groupedBy(ranges, range => range.partition)
   const isInRanges = (row: RecordRow) =>
     (byPartition.get(row.partition) ?? []).some(range => row.offset >= range.fromOffset && row.offset < range.toOffset)
   return rows.filter(row => !isInRanges(row))
+}
+
+function withItem(state: ScanState, item: ScanItem): ScanState {
+  if (item.kind === 'hits') return { ...state, rows: [...state.rows, ...item.rows].slice(0, rowsKeptMax).sort(compareByTime) }
+  // The final `done` item is a progress report too.
+  const updatedState = withProgress(state, item)
+  if (item.kind !== 'done') return updatedState
+  return { ...updatedState, phase: { kind: 'ended', reason: item.reason, message: item.message } }
 }
 
 function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): ScanState {
@@ -149,6 +160,7 @@ function withProgress(state: ScanState, progress: Omit<ScanProgress, 'kind'>): S
     whole: isFirstReport ? progress.partitions : state.whole,
     offsetsTotal: isFirstReport ? progress.offsetsTotal : state.offsetsTotal,
     remaining: progress.remaining,
+    // A report has the counts of the whole run so far, so it replaces the previous counts.
     now: progress,
     gaps: { ...state.gaps, now: progress.coverage.gaps },
   }
@@ -173,13 +185,13 @@ export function totals({ before, now, rows }: ScanState): ScanCounts {
   }
 }
 
-/** From 0 to 1, or null until the range is known. */
+/** Returns the searched share of the offsets, from 0 to 1, or null until the range is known. */
 export function computeProgress(state: ScanState): number | null {
   if (state.remaining === null) return null
+  if (state.offsetsTotal > 0) return Math.min(1, totals(state).offsetsDone / state.offsetsTotal)
   // A total of 0 usually means an empty range, which is complete. But the scan may also have ended before it had looked up its range.
   const hasEndedEarly = state.phase.kind === 'ended' && state.phase.reason !== 'range-done'
-  if (state.offsetsTotal === 0) return hasEndedEarly ? null : 1
-  return Math.min(1, totals(state).offsetsDone / state.offsetsTotal)
+  return hasEndedEarly ? null : 1
 }
 
 /** A rate that is measured over a shorter time is unreliable. */
@@ -193,7 +205,7 @@ export const computeRate = ({ now }: ScanState): number | null =>
 export function canContinueScan(state: ScanState): boolean {
   if (state.phase.kind === 'running' || state.rows.length >= rowsKeptMax) return false
   if (state.phase.kind === 'ended' && state.phase.reason === 'filter-failed') return false
-  return state.remaining === null || state.remaining.length > 0
+  return !hasSearchedEverything(state)
 }
 
 /** Describes the error that ended the scan. Returns null if there was none, or if it is already shown as a gap. */
@@ -201,8 +213,9 @@ export function describeScanFailure({ phase, gaps }: ScanState): string | null {
   if (phase.kind === 'failed') return scanTexts.failed([phase.failure.message, phase.failure.hint].filter(Boolean).join(' '))
   if (phase.kind === 'running') return null
   if (phase.reason === 'filter-failed') return scanTexts.failed(phase.message ?? scanTexts.filterFailed)
+  if (phase.reason !== 'cluster-failed') return null
   const isShownAsGap = gaps.now.some(isFailedRead)
-  return phase.reason === 'cluster-failed' && !isShownAsGap ? scanTexts.failed(phase.message ?? scanTexts.clusterFailed) : null
+  return isShownAsGap ? null : scanTexts.failed(phase.message ?? scanTexts.clusterFailed)
 }
 
 const countOffsets = (ranges: readonly OffsetRange[]): number =>
@@ -217,6 +230,7 @@ export function progressText(state: ScanState): string {
     case 'range-done':
       return describeCompletion(state, phase.message)
     case 'hits-reached':
+      // The run has reached its match limit, possibly with the very last record.
       if (countRemainingOffsets(state) === 0) return describeCompletion(state, phase.message)
       return state.rows.length >= rowsKeptMax ? scanTexts.limit(rowsKeptMax) : describeRemainder(state)
     case 'reloaded':
@@ -243,15 +257,17 @@ function describeRemainder(state: ScanState): string {
   return scanTexts.left(remainingOffsets, hasOffsetsWithoutRecords, remainingMs)
 }
 
-/** The searched part of a partition, for a bar drawn to scale. `open` has the ranges that are still to be searched. */
+/** A scan's progress in one partition, for a bar drawn to scale. */
 export interface ScannedRange {
   readonly partition: number
   readonly fromOffset: number
   readonly toOffset: number
   readonly doneOffsets: number
+  /** The ranges that are still to be searched. */
   readonly open: readonly OffsetRange[]
 }
 
+/** Returns the progress in each partition, ordered by partition. */
 export function partitionRanges(state: ScanState): ScannedRange[] {
   const remainingByPartition = groupedBy(state.remaining ?? state.whole, range => range.partition)
   return [...groupedBy(state.whole, range => range.partition)]

@@ -1,3 +1,5 @@
+// The controls of the import dialog that correct how a file is parsed: its character encoding, its CSV dialect, and which of its fields
+// become which part of a record. For example, the column `order_id` becomes the key, and the whole row becomes the value.
 import type { ReactNode } from 'react'
 import type { ImportPreview, ImportParseOptions } from '../../../../src-main/contract/views/transfer.ts'
 import { Checkbox } from '../../../widgets/controls/fields.tsx'
@@ -20,17 +22,17 @@ interface ChoicesProps {
 /** Which field of the file becomes the key, value, headers, partition and timestamp of a record. */
 type Fields = NonNullable<ImportParseOptions['fields']>
 
-/** Chooses how the file is read, and which of its fields become which part of a record. */
 export function ImportChoices(props: ChoicesProps) {
+  const { format, preview, onChange } = props
+  const { fields, encoding } = preview.reading
   return (
     <div className={styles.choicesGrid}>
       <div className={styles.choiceRow}>
-        {props.format !== 'text' && props.preview.reading.fields !== null && (
-          <FieldChoices {...props} fields={props.preview.reading.fields} />
-        )}
-        {props.format !== 'csv' && <EncodingSelect encoding={props.preview.reading.encoding} onChange={props.onChange} />}
+        {format !== 'text' && fields !== null && <FieldChoices {...props} fields={fields} />}
+        {/* For CSV, the encoding is in the next row, among the other CSV options. */}
+        {format !== 'csv' && <EncodingSelect encoding={encoding} onChange={onChange} />}
       </div>
-      {props.format === 'csv' && <CsvChoices {...props} />}
+      {format === 'csv' && <CsvChoices {...props} />}
       <RowOptions {...props} />
     </div>
   )
@@ -57,17 +59,6 @@ const encodings: readonly SelectOption<NonNullable<ImportParseOptions['encoding'
   { value: 'shift_jis', label: 'Shift JIS', hint: hints.japanese },
   { value: 'euc-kr', label: 'EUC-KR', hint: hints.korean },
 ]
-const separators: readonly SelectOption<NonNullable<ImportParseOptions['separator']>>[] = [
-  { value: ',', label: words.separators.commas },
-  { value: ';', label: words.separators.semicolons },
-  { value: '\t', label: words.separators.tabs },
-  { value: '|', label: words.separators.bars },
-]
-const dateOrders: readonly SelectOption<'auto' | NonNullable<ImportParseOptions['dateOrder']>>[] = [
-  { value: 'auto', label: words.dateOrders.auto },
-  { value: 'day-first', label: words.dateOrders.dayFirst, hint: '31/12/2026' },
-  { value: 'month-first', label: words.dateOrders.monthFirst, hint: '12/31/2026' },
-]
 
 export const EncodingSelect = (props: {
   readonly encoding: ImportParseOptions['encoding']
@@ -83,6 +74,22 @@ export const EncodingSelect = (props: {
   </Labelled>
 )
 
+const separators: readonly SelectOption<NonNullable<ImportParseOptions['separator']>>[] = [
+  { value: ',', label: words.separators.commas },
+  { value: ';', label: words.separators.semicolons },
+  { value: '\t', label: words.separators.tabs },
+  { value: '|', label: words.separators.bars },
+]
+const dateOrders: readonly SelectOption<'auto' | NonNullable<ImportParseOptions['dateOrder']>>[] = [
+  { value: 'auto', label: words.dateOrders.auto },
+  { value: 'day-first', label: words.dateOrders.dayFirst, hint: '31/12/2026' },
+  { value: 'month-first', label: words.dateOrders.monthFirst, hint: '12/31/2026' },
+]
+
+/**
+ * `hasNames` says whether the first row has the column names. A new separator resets `hasNames` and `fields` to null, so that they are
+ * detected again. For the same reason, a change to `hasNames` resets `fields`.
+ */
 function CsvChoices({ preview: { reading }, onChange }: ChoicesProps) {
   return (
     <div className={styles.choiceRow}>
@@ -119,11 +126,9 @@ const whole = 'whole'
 const toOptionValue = (name: string): `field ${string}` => `field ${name}`
 const toFieldName = (value: string): string => value.slice('field '.length)
 
-function FieldChoices({ format, preview: { names }, onChange, fields }: ChoicesProps & { readonly fields: Fields }) {
-  const options = names.filter(name => name !== '').map(name => ({ value: toOptionValue(name), label: name }))
-  const wholeOption = { value: whole, label: format === 'csv' ? words.wholeRow : words.wholeObject, hint: words.wholeHint }
-  const noneOption = { value: none, label: words.none, hint: words.noneHint }
-  const { value } = fields
+/** Chooses a field of the file for each part of a record. */
+function FieldChoices({ format, preview, onChange, fields }: ChoicesProps & { readonly fields: Fields }) {
+  const options = preview.names.filter(name => name !== '').map(name => ({ value: toOptionValue(name), label: name }))
   return (
     <>
       <PartSelect
@@ -132,16 +137,12 @@ function FieldChoices({ format, preview: { names }, onChange, fields }: ChoicesP
         chosen={fields.key}
         onChange={key => onChange({ fields: { ...fields, key } })}
       />
-      <Labelled label={words.parts.value}>
-        <Select
-          label={words.parts.value}
-          value={typeof value === 'string' ? value : toOptionValue(value.field)}
-          options={[wholeOption, ...options, noneOption]}
-          onChange={next =>
-            onChange({ fields: { ...fields, value: next === whole || next === none ? next : { field: toFieldName(next) } } })
-          }
-        />
-      </Labelled>
+      <ValueSelect
+        format={format}
+        options={options}
+        chosen={fields.value}
+        onChange={value => onChange({ fields: { ...fields, value } })}
+      />
       {(['headers', 'partition', 'timestamp'] as const).map(part => (
         <PartSelect
           key={part}
@@ -158,19 +159,20 @@ function FieldChoices({ format, preview: { names }, onChange, fields }: ChoicesP
 interface PartSelectProps {
   readonly label: string
   readonly options: readonly SelectOption<string>[]
+  /** The name of the field, or null for none. */
   readonly chosen: string | null
   readonly onChange: (name: string | null) => void
 }
 
-/** Chooses the field of the file for one part of the record, such as its key. */
+/** Chooses the field for one part of the record, such as its key. Shows `none` if the file does not have the chosen field. */
 function PartSelect({ label, options, chosen, onChange }: PartSelectProps) {
-  // Shows none if the file does not have the chosen field.
-  const value = options.find(option => chosen !== null && option.value === toOptionValue(chosen))?.value ?? none
+  const chosenValue: string = chosen === null ? none : toOptionValue(chosen)
+  const isInFile = options.some(option => option.value === chosenValue)
   return (
     <Labelled label={label}>
       <Select
         label={label}
-        value={value}
+        value={isInFile ? chosenValue : none}
         options={[{ value: none, label: words.none }, ...options]}
         onChange={next => onChange(next === none ? null : toFieldName(next))}
       />
@@ -178,7 +180,34 @@ function PartSelect({ label, options, chosen, onChange }: PartSelectProps) {
   )
 }
 
-/** Asks what cannot be detected: whether to skip a last row that looks like a total, and to remove the apostrophe from `'=1+1`. */
+interface ValueSelectProps {
+  readonly format: ImportFormat
+  readonly options: readonly SelectOption<string>[]
+  /** `whole`, `none`, or a field such as `{ field: 'payload' }`. */
+  readonly chosen: Fields['value']
+  readonly onChange: (chosen: Fields['value']) => void
+}
+
+/** Chooses what becomes the record's value. Unlike the other parts, the value can be the whole row or object. */
+function ValueSelect({ format, options, chosen, onChange }: ValueSelectProps) {
+  const wholeOption = { value: whole, label: format === 'csv' ? words.wholeRow : words.wholeObject, hint: words.wholeHint }
+  const noneOption = { value: none, label: words.none, hint: words.noneHint }
+  return (
+    <Labelled label={words.parts.value}>
+      <Select
+        label={words.parts.value}
+        value={typeof chosen === 'string' ? chosen : toOptionValue(chosen.field)}
+        options={[wholeOption, ...options, noneOption]}
+        onChange={next => onChange(next === whole || next === none ? next : { field: toFieldName(next) })}
+      />
+    </Labelled>
+  )
+}
+
+/**
+ * Offers to undo two habits of spreadsheets: a last row with totals, and an apostrophe that keeps text such as `'=1+1` from being a
+ * formula. `totalRowLine` and `apostropheLine` are the line numbers at which the preview has found them, or null if it has not.
+ */
 function RowOptions({ preview: { totalRowLine, apostropheLine, reading }, onChange }: ChoicesProps) {
   return (
     <>

@@ -11,16 +11,22 @@ import { useDebounced } from '../../../widgets/use-debounced.ts'
 import { SuggestField } from '../../../widgets/controls/suggest-field.tsx'
 import { FileChoice } from '../../../common/files/file-choice.tsx'
 import { FolderHint } from './file-export.tsx'
-import { importFormats, guessImportFormat, type ImportFormat } from './file-names.ts'
+import { importFormats, type ImportFormat } from './file-names.ts'
 import { EncodingSelect, ImportChoices } from './import-choices.tsx'
 import { ImportPreviewView } from './import-preview.tsx'
 import { TransferActions, TransferState } from './transfer-progress.tsx'
 import { continueTransfer, startTransfer, unfinishedTransfer, useTransferRuns } from './transfer-runs.ts'
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
-import type { InputOf } from '../../../../src-main/contract/contract.ts'
-import type { Failure } from '../../../../src-main/contract/failure.ts'
 import { EncodeChoice } from '../../../common/records/encode-choice.tsx'
+import {
+  buildImportRequest,
+  chooseImportFormat,
+  emptyImportForm,
+  importDisabledReason,
+  type ImportForm,
+  withImportFile,
+} from './import-form.ts'
 
 const importTexts = texts.import
 
@@ -28,27 +34,6 @@ export interface ImportDialogProps {
   readonly connection: string
   readonly topic: string
   readonly onClose: () => void
-}
-
-/** The fields of the form. */
-interface ImportForm {
-  readonly path: string
-  /** Null to use the file extension. */
-  readonly format: ImportFormat | null
-  readonly keepPartition: boolean
-  readonly keepTimestamp: boolean
-  readonly encode: boolean
-  /** The parse options that the user has overridden. The rest are detected. */
-  readonly parseOverrides: Partial<ImportParseOptions>
-}
-
-const emptyForm: ImportForm = {
-  path: '',
-  format: null,
-  keepPartition: true,
-  keepTimestamp: true,
-  encode: false,
-  parseOverrides: {},
 }
 
 const formWidthPx = 940
@@ -62,21 +47,21 @@ const debounceMs = 300
  */
 export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) {
   const timeZone = useTimeZone()
-  const [form, setForm] = useState<ImportForm>(emptyForm)
+  const [form, setForm] = useState<ImportForm>(emptyImportForm)
   const [runId, setRunId] = useState<number | null>(() => unfinishedTransfer('import', connection, topic)?.id ?? null)
   // The running or finished import. It is undefined while the form is shown.
   const run = useTransferRuns(state => state.runs.find(candidate => candidate.id === runId))
-  const request = run === undefined ? buildPreviewRequest({ connection, topic }, form, timeZone) : null
+  const request = run === undefined ? buildImportRequest({ connection, topic }, form, timeZone) : null
   const debouncedRequest = useDebounced(request, debounceMs)
   const preview = useCall('transfer.preview', debouncedRequest)
-  // While a newly entered path is being debounced, there is no preview for it yet.
+  // `debouncedRequest` is null for a moment after each change to the form. There is no preview for that change yet.
   const currentPreview = debouncedRequest === null ? { data: undefined, failure: undefined } : preview
   const disabledReason = importDisabledReason(form, currentPreview)
   const start = () => {
     const canStart = run === undefined && disabledReason === undefined
     if (!canStart || request === null || preview.data === undefined) return
-    const detectedParseOptions = preview.data.reading
-    setRunId(startTransfer({ kind: 'import', ...request, reading: detectedParseOptions }))
+    // Parse the file exactly as the preview did. Its `reading` has the user's parse options, completed by the detected ones.
+    setRunId(startTransfer({ kind: 'import', ...request, reading: preview.data.reading }))
   }
   return (
     <Dialog
@@ -123,14 +108,14 @@ interface ImportFieldsProps {
 }
 
 function ImportFields({ form, onForm, preview, hasFile }: ImportFieldsProps) {
-  const format = chosenFormat(form)
+  const format = chooseImportFormat(form)
   const overrideParsing = (parseOverrides: Partial<ImportParseOptions>) =>
     onForm({ ...form, parseOverrides: { ...form.parseOverrides, ...parseOverrides } })
   return (
     <>
       <div className={styles.fileRow}>
-        <FileChoice onPath={path => onForm(withFile(form, { path }))}>
-          <PathField path={form.path} onChange={path => onForm(withFile(form, { path }))} />
+        <FileChoice onPath={path => onForm(withImportFile(form, { path }))}>
+          <PathField path={form.path} onChange={path => onForm(withImportFile(form, { path }))} />
         </FileChoice>
         <div className={styles.field}>
           <span className="muted">{texts.transfer.format}</span>
@@ -138,7 +123,7 @@ function ImportFields({ form, onForm, preview, hasFile }: ImportFieldsProps) {
             label={texts.transfer.format}
             value={format}
             options={importFormats}
-            onChange={next => onForm(withFile(form, { format: next }))}
+            onChange={next => onForm(withImportFile(form, { format: next }))}
           />
         </div>
       </div>
@@ -162,11 +147,12 @@ function ImportFields({ form, onForm, preview, hasFile }: ImportFieldsProps) {
 
 interface ParsedFileProps {
   readonly preview: CallState<ImportPreview>
-  readonly format: ReturnType<typeof chosenFormat>
+  readonly format: ImportFormat
   readonly form: ImportForm
   readonly onChange: (parseOverrides: Partial<ImportParseOptions>) => void
 }
 
+/** Shows the parse options and the first records, or why the file could not be parsed. */
 function ParsedFile({ preview: { data, failure }, format, form, onChange }: ParsedFileProps) {
   if (data !== undefined)
     return (
@@ -202,49 +188,4 @@ function PathField({ path, onChange }: { readonly path: string; readonly onChang
       hint={<FolderHint />}
     />
   )
-}
-
-const chosenFormat = ({ path, format }: ImportForm): ImportFormat => format ?? guessImportFormat(path.trim())
-
-/** A new file or format resets the parse options, because they depend on it. */
-const withFile = (form: ImportForm, change: Partial<Pick<ImportForm, 'path' | 'format'>>): ImportForm => ({
-  ...form,
-  ...change,
-  parseOverrides: {},
-})
-
-type PreviewInput = InputOf<'transfer.preview'>
-
-/** The request for the preview, or null without a file. */
-function buildPreviewRequest(
-  target: { connection: string; topic: string },
-  form: ImportForm,
-  timeZone: string,
-): PreviewInput | null {
-  const path = form.path.trim()
-  if (path === '') return null
-  const { keepPartition, keepTimestamp, encode, parseOverrides } = form
-  return {
-    ...target,
-    path,
-    format: chosenFormat(form),
-    keepPartition,
-    keepTimestamp,
-    ...(encode && { encode }),
-    reading: { timeZone, ...parseOverrides },
-  }
-}
-
-interface ShownPreview {
-  readonly data: ImportPreview | undefined
-  readonly failure: Failure | undefined
-}
-
-/** Why the import cannot start, or undefined if it can. */
-function importDisabledReason({ path }: ImportForm, { data, failure }: ShownPreview): string | undefined {
-  if (path.trim() === '') return importTexts.noFile
-  if (failure !== undefined) return failure.message
-  if (data === undefined) return importTexts.reading
-  if (data.problem !== null) return data.problem
-  return data.counts.records === 0 ? importTexts.noRecords : undefined
 }

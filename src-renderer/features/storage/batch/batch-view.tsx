@@ -1,6 +1,6 @@
 // Shows one record batch of a log segment: its header as a hex dump, the list of its records, and the bytes of the selected record.
-import { useEffect, useRef, useState } from 'react'
-import type { BatchDetail, BytesField, StoredRecord } from '../../../../src-main/contract/views/storage.ts'
+import { useState } from 'react'
+import type { BatchDetail, BytesField } from '../../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import { crcText } from '../../../common/records/bytes-text.ts'
 import { openPage } from '../../../navigation/tabs.ts'
@@ -10,9 +10,7 @@ import { formatBytes, formatCount, plural } from '../../../../src-main/shared/te
 import { Section } from '../../../widgets/layout/layout.tsx'
 import { Status } from '../../../widgets/display/marks.tsx'
 import { Loaded } from '../../../widgets/display/states.tsx'
-import type { Column } from '../../../widgets/table/column.ts'
-import { DataTable } from '../../../widgets/table/data-table.tsx'
-import { formatTime, recordTime } from '../../../widgets/display/time.ts'
+import { formatTime } from '../../../widgets/display/time.ts'
 import { useLast } from '../../../widgets/use-debounced.ts'
 import { formatHeaderField, formatCompressionRatio } from './batch-format.ts'
 import { batchTexts } from './batch-texts.ts'
@@ -20,9 +18,9 @@ import { BytesView, countBytes } from './bytes-view.tsx'
 import { headerMeanings, recordMeanings } from './field-meanings.ts'
 import type { Replica } from '../use-batches.ts'
 import styles from '../storage.module.css'
+import { BatchRecordList, batchRecordsPerPage } from './batch-record-list.tsx'
 
 const words = batchTexts.batch
-const recordsPerPage = 200
 
 interface BatchPanelProps {
   readonly replica: Replica
@@ -36,11 +34,11 @@ interface BatchPanelProps {
 }
 
 export function BatchPanel({ replica, segment, position, record, onRecord }: BatchPanelProps) {
-  const pageOfSelectedRecord = Math.floor((record ?? 0) / recordsPerPage)
+  const pageOfSelectedRecord = Math.floor((record ?? 0) / batchRecordsPerPage)
   // The page that the user has chosen only applies to the batch for which it was chosen.
   const [paging, setPaging] = useState({ position, page: pageOfSelectedRecord })
   const page = paging.position === position ? paging.page : pageOfSelectedRecord
-  const response = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * recordsPerPage })
+  const response = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * batchRecordsPerPage })
   // The previous batch or page stays on screen while the next one is loading.
   const state = { ...response, data: useLast(response.data) }
   const setPage = (next: number) => setPaging({ position, page: next })
@@ -50,7 +48,7 @@ export function BatchPanel({ replica, segment, position, record, onRecord }: Bat
         {batch => (
           <>
             <Header batch={batch} />
-            <Records replica={replica} batch={batch} page={page} record={record} onRecord={onRecord} onPage={setPage} />
+            <BatchRecordList batch={batch} page={page} record={record} onRecord={onRecord} onPage={setPage} />
             {record !== null && (
               <RecordBytes key={record} replica={replica} segment={segment} position={position} record={record} />
             )}
@@ -85,6 +83,7 @@ function BatchSummary({ batch }: { readonly batch: BatchDetail }) {
   )
 }
 
+/** Shows the hex dump of the batch header, with an explanation of each field. */
 function Header({ batch }: { readonly batch: BatchDetail }) {
   const timeZone = useTimeZone()
   return (
@@ -99,102 +98,6 @@ function Header({ batch }: { readonly batch: BatchDetail }) {
   )
 }
 
-interface RecordsProps extends Omit<BatchPanelProps, 'segment' | 'position'> {
-  readonly batch: BatchDetail
-  readonly page: number
-  readonly onPage: (page: number) => void
-}
-
-function Records({ batch, page, record, onRecord, onPage }: RecordsProps) {
-  const timeZone = useTimeZone()
-  const { records, problem, recordCount } = batch
-  const recordsBeforePage = page * recordsPerPage
-  const listRef = useRef<HTMLDivElement>(null)
-  useEffect(() => scrollToSelected(listRef.current), [record, records])
-  return (
-    <>
-      {problem !== null && <p className="bad">{words.problem(problem)}</p>}
-      {problem === null && recordCount === 0 && <p className={styles.note}>{words.noRecords}</p>}
-      {records.length > 0 && (
-        <div ref={listRef} className={styles.table}>
-          <DataTable
-            name={words.records}
-            rowNoun={words.record}
-            rows={records}
-            columns={recordColumns(timeZone)}
-            rowKey={row => String(row.index)}
-            storageKey="storage-records"
-            isFitted
-            selectedKey={record === null ? null : String(record)}
-            onSelect={row => onRecord(row.index)}
-            empty={null}
-          />
-        </div>
-      )}
-      {recordCount > recordsPerPage && (
-        <div className={styles.pager}>
-          <Button disabled={page === 0} onClick={() => onPage(page - 1)}>
-            {words.previous}
-          </Button>
-          {words.more(recordsBeforePage + 1, recordsBeforePage + records.length, recordCount)}
-          <Button disabled={recordsBeforePage + recordsPerPage >= recordCount} onClick={() => onPage(page + 1)}>
-            {words.next}
-          </Button>
-        </div>
-      )}
-    </>
-  )
-}
-
-/** Scrolls the record list to the selected row, without scrolling the page. */
-function scrollToSelected(listElement: HTMLElement | null): void {
-  const row = listElement?.querySelector('[aria-selected="true"]')
-  if (!listElement || !row) return
-  const listRect = listElement.getBoundingClientRect()
-  const rowRect = row.getBoundingClientRect()
-  // The table's header covers about one row at the top.
-  const isVisible = rowRect.top >= listRect.top + rowRect.height && rowRect.bottom <= listRect.bottom
-  const distanceFromMiddlePx = rowRect.top - listRect.top - listRect.height / 2
-  if (!isVisible) listElement.scrollTop += distanceFromMiddlePx
-}
-
-const countColumn = (
-  id: string,
-  title: string,
-  hint: string,
-  value: (row: StoredRecord) => number | null,
-): Column<StoredRecord> => ({
-  id,
-  title,
-  hint,
-  value,
-  widthPx: 82,
-  align: 'end',
-  mono: true,
-  render: row => {
-    const count = value(row)
-    return count === null ? <span className="faint">{words.isNull}</span> : formatCount(count)
-  },
-})
-
-const recordColumns = (timeZone: string): readonly Column<StoredRecord>[] => [
-  countColumn('offset', words.columns.offset, words.columns.offset, row => row.offset),
-  {
-    id: 'time',
-    title: words.columns.time,
-    widthPx: 170,
-    grows: true,
-    mono: true,
-    value: row => row.timestampMs,
-    render: row => recordTime(row.timestampMs, timeZone).text,
-  },
-  countColumn('key', words.columns.key, words.bytesHint, row => row.keyBytes),
-  countColumn('value', words.columns.value, words.bytesHint, row => row.valueBytes),
-  countColumn('headers', words.columns.headers, words.columns.headers, row => row.headerCount),
-  countColumn('size', words.columns.size, words.bytesHint, row => row.sizeBytes),
-  countColumn('at', words.columns.at, words.atHint, row => row.at),
-]
-
 interface RecordBytesProps {
   readonly replica: Replica
   readonly segment: number
@@ -202,6 +105,7 @@ interface RecordBytesProps {
   readonly record: number
 }
 
+/** Shows the hex dump of a record. A large record arrives truncated. */
 function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
   const state = useCall('storage.record', { ...replica, segment, position, record })
   const { connection, topic, partition } = replica
@@ -231,5 +135,6 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
   )
 }
 
+/** A field that is not a number, such as the key, has no `value`. It is described by its length. */
 const formatRecordField = ({ value, length }: BytesField): string =>
   value === null ? batchTexts.bytes.text(length) : formatCount(value)

@@ -9,8 +9,7 @@ import type { SeekPath } from './seek-path.ts'
 import { pixelScale, layoutStripPieces, type StripItem, type StripPiece, type StripView } from './strip-layout.ts'
 import { texts } from '../texts.ts'
 import type { VisibleBatches } from '../use-batches.ts'
-
-const words = texts.map
+import { drawEmptyRows, drawRowHint } from './row-hints.ts'
 
 export interface MapPicture {
   readonly layers: readonly Layer[]
@@ -28,37 +27,27 @@ export interface MapPicture {
   readonly zero: number
 }
 
+type ToX = (byte: number) => number
+
 /** Boxes are clipped this far outside the canvas, so that their cut edges are not visible. */
 const overhangPx = 4
-/** The row of each entry in `MapPicture.selected`. */
-const selectionRows = ['segments', 'batches', 'records'] as const
-/** Narrower boxes get no label. */
-const labelledBoxMinPx = 20
 
+/** Draws the whole map, from back to front. */
 export function drawMap(paint: Paint, picture: MapPicture): void {
-  const { layers, view, selected, hovered } = picture
+  const { layers, view, selected } = picture
   const toX = pixelScale(view, paint.widthPx)
   drawScale(paint, picture, toX)
   const innermost = selected.at(-1)
   if (innermost !== undefined) shadeSelection(paint, toX(innermost.start), toX(innermost.start + innermost.size))
   for (const layer of layers) drawLayer(paint, layer, view)
   drawEmptyRows(paint, picture)
+  // The entries of the offset index and the time index have rows of their own, above the batches.
   drawIndexes(paint, picture.batches, toX)
   drawSeek(paint, picture.seek, toX)
   if (picture.bytes !== undefined) drawBytes(paint, picture.bytes, toX)
-  const toBox = ({ start, size }: StripItem, row: MapRow): Box => {
-    const from = Math.max(-overhangPx, toX(start))
-    const to = Math.min(paint.widthPx + overhangPx, toX(start + size))
-    return { ...mapRows[row], x: from, width: Math.max(3, to - from - 1) }
-  }
-  if (hovered !== null) drawOutline(paint, toBox(hovered.item, hovered.name), 'text', 1)
-  if (hovered?.name === 'fields') drawOutline(paint, toBox(hovered.item, 'bytes'), 'text', 1)
-  const isVisible = ({ start, size }: StripItem) => toX(start + size) >= 0 && toX(start) <= paint.widthPx
-  for (const [index, item] of selected.entries())
-    if (item !== undefined && isVisible(item)) drawOutline(paint, toBox(item, selectionRows[index] ?? 'records'), 'accent', 2)
+  outlineHovered(paint, picture, toX)
+  outlineSelected(paint, picture, toX)
 }
-
-type ToX = (byte: number) => number
 
 function drawScale(paint: Paint, { view, zero }: MapPicture, toX: ToX): void {
   for (const { at, text } of computeByteTicks(view, paint.widthPx, zero)) {
@@ -70,7 +59,9 @@ function drawScale(paint: Paint, { view, zero }: MapPicture, toX: ToX): void {
 
 /** Extends the selected item's highlight through the rows below, which show its contents. */
 function shadeSelection({ context, colour, widthPx, heightPx }: Paint, from: number, to: number): void {
-  if (from > widthPx || to < 0 || to - from > widthPx * 2) return
+  const isOffScreen = from > widthPx || to < 0
+  const isFarWiderThanCanvas = to - from > widthPx * 2
+  if (isOffScreen || isFarWiderThanCanvas) return
   context.globalAlpha = 0.07
   context.fillStyle = colour('accent')
   context.fillRect(from, mapRows.segments.y, Math.max(1, to - from), heightPx)
@@ -85,14 +76,18 @@ export function visiblePieces({ items }: Layer, view: StripView, widthPx: number
   return layoutStripPieces(items, view, widthPx)
 }
 
+/** Narrower boxes get no label. */
+const labelledBoxMinPx = 20
+
 function drawLayer(paint: Paint, layer: Layer, view: StripView): void {
   const { y, height } = mapRows[layer.name]
   for (const piece of visiblePieces(layer, view, paint.widthPx)) {
-    // A piece is labelled only if one item makes up almost all of it.
+    // `tone` names the colour. `main` is set if one item makes up almost all of the piece, and only then does the piece get a label.
     const { x, width, tone, main: mainItemIndex } = piece
-    const gap = width > 6 ? 1.5 : 0.5
+    const gapToNextPx = width > 6 ? 1.5 : 0.5
     const left = Math.max(-overhangPx, x)
-    const box = { x: left, y, height, width: Math.min(paint.widthPx + overhangPx, x + width - gap) - left }
+    const right = Math.min(paint.widthPx + overhangPx, x + width - gapToNextPx)
+    const box = { x: left, y, height, width: right - left }
     if (box.width <= 0) continue
     drawBox(paint, box, tone)
     if (mainItemIndex !== undefined && box.width > labelledBoxMinPx) drawLabel(paint, layer, mainItemIndex, { ...box, tone })
@@ -106,57 +101,21 @@ function drawLabel(
   index: number,
   { x, y, width, height, tone }: Box & { readonly tone: string },
 ): void {
+  // `labels` are alternative texts, from the longest to the shortest. `notes` are alternatives for a second line, if the item has one.
   const { labels, notes } = textOf(index)
   const left = Math.max(0, x) + 8
   const textArea = { x: left, width: Math.min(x + width, paint.widthPx) - left - 5 }
-  const isMono = name !== 'fields'
   const middle = y + height / 2 + 0.5
-  const style = { colour: 'text', mono: isMono, sizePx: isMono ? 12 : 11 }
-  // Give the label a background, or the lines of a hatched item would run through it.
-  const background = isHatched(tone) ? { background: `tone-${tone}` } : {}
-  // Field names are still recognizable when truncated; numbers are not.
-  if (name === 'fields') drawText(paint, labels[0] ?? '', { ...textArea, y: middle }, style)
-  else drawFirstThatFits(paint, labels, { ...textArea, y: notes === undefined ? middle : y + 16 }, { ...style, ...background })
+  if (name === 'fields') {
+    // A field's name may be truncated, because it stays recognizable. The other rows have numbers, which must be drawn in full.
+    drawText(paint, labels[0] ?? '', { ...textArea, y: middle }, { colour: 'text', mono: false, sizePx: 11 })
+  } else {
+    const labelY = notes === undefined ? middle : y + 16
+    // Give the label a background, or the lines of a hatched item would run through it.
+    const background = isHatched(tone) ? { background: `tone-${tone}` } : {}
+    drawFirstThatFits(paint, labels, { ...textArea, y: labelY }, { colour: 'text', mono: true, sizePx: 12, ...background })
+  }
   if (notes !== undefined) drawFirstThatFits(paint, notes, { ...textArea, y: y + 32 }, { colour: 'muted' })
-}
-
-function drawHint(paint: Paint, row: MapRow, text: string): void {
-  const { y, height } = mapRows[row]
-  drawBox(paint, { x: 0, y, width: paint.widthPx, height }, 'empty')
-  drawText(paint, text, { x: 8, y: y + height / 2 + 0.5, width: paint.widthPx }, { colour: 'faint' })
-}
-
-/** Says how many visible batches are not loaded. Otherwise the log would look empty after the last loaded batch. */
-function drawMissingBatches(paint: Paint, { batches: { loaded: loadedRuns, estimate }, view }: MapPicture): void {
-  // Batches are loaded in consecutive runs. `estimate` is the number of visible batches, and null unless there are too many to load.
-  const lastRun = loadedRuns.at(-1)
-  const lastBatch = lastRun?.window.batches.at(-1)
-  const missing = (estimate ?? 0) - loadedRuns.reduce((count, { window }) => count + window.batches.length, 0)
-  if (lastRun === undefined || lastBatch === undefined || missing <= 0) return
-  const end = lastRun.start + lastBatch.position + lastBatch.sizeBytes
-  const x = ((end - view.from) / (view.to - view.from)) * paint.widthPx + 8
-  const { y, height } = mapRows.batches
-  drawText(paint, words.moreBatches(missing), { x, y: y + height / 2, width: paint.widthPx - x }, { colour: 'muted' })
-}
-
-/** Fills empty rows with a hint about what appears there when zooming in. */
-function drawEmptyRows(paint: Paint, picture: MapPicture): void {
-  const { layers, bytes } = picture
-  const hint = (row: MapRow, text: string) => drawHint(paint, row, text)
-  const has = (name: LayerName) => layers.some(layer => layer.name === name && layer.items.length > 0)
-  if (!has('batches')) hint('batches', explainEmptyBatchRow(picture))
-  else drawMissingBatches(paint, picture)
-  if (!has('records')) hint('records', has('batches') ? words.zoomForRecords : '')
-  if (bytes !== undefined) return
-  hint('fields', has('records') ? words.zoomForFields : '')
-  hint('bytes', '')
-}
-
-function explainEmptyBatchRow({ layers, batches: { estimate, loaded } }: MapPicture): string {
-  const isLogEmpty = layers.every(({ items }) => items.every(({ size }) => size === 0))
-  if (isLogEmpty) return words.noRecords
-  const areTooManyToLoad = estimate !== null && loaded.length === 0
-  return areTooManyToLoad ? words.tooMany(estimate) : ''
 }
 
 /** The minimum byte width that fits two hex digits. The font grows with the width, up to its normal size. */
@@ -166,13 +125,14 @@ const hexSizePx = 11.5
 /** Draws the bytes in hex with their characters below, once there is room. */
 function drawBytes(paint: Paint, { start, scale, hex, fields }: OpenBytes, toX: ToX): void {
   const { y } = mapRows.bytes
+  // `scale` is the number of file bytes per shown byte. It is below 1 for a compressed record, whose bytes are shown uncompressed.
   const bytePx = toX(start + scale) - toX(start)
-  if (bytePx < hexByteMinPx) return drawHint(paint, 'bytes', words.zoomForBytes)
+  if (bytePx < hexByteMinPx) return drawRowHint(paint, 'bytes', texts.map.zoomForBytes)
   const sizePx = Math.min(hexSizePx, bytePx * 0.66)
-  const first = Math.max(0, Math.floor(-toX(start) / bytePx))
-  const last = Math.min(hex.length / 2, first + Math.ceil(paint.widthPx / bytePx) + 1)
+  const firstVisible = Math.max(0, Math.floor(-toX(start) / bytePx))
+  const visibleEnd = Math.min(hex.length / 2, firstVisible + Math.ceil(paint.widthPx / bytePx) + 1)
   const findFieldIndex = (at: number) => fields.findIndex(field => at >= field.at && at < field.at + field.length)
-  for (let at = first; at < last; at += 1) {
+  for (let at = firstVisible; at < visibleEnd; at += 1) {
     const textArea = { x: toX(start + at * scale), width: bytePx }
     const field = findFieldIndex(at)
     const digits = hex.slice(at * 2, at * 2 + 2)
@@ -186,7 +146,7 @@ function drawBytes(paint: Paint, { start, scale, hex, fields }: OpenBytes, toX: 
   }
 }
 
-/** Highlights what a broker scans in a lookup: from the index entry, drawn as a thicker pin, up to the batch. */
+/** Shows how a broker looks up an offset or a time: it starts at an index entry (`path.from`), and scans up to the batch (`path.to`). */
 function drawSeek(paint: Paint, path: SeekPath | undefined, toX: ToX): void {
   if (path === undefined) return
   const from = toX(path.from)
@@ -196,8 +156,10 @@ function drawSeek(paint: Paint, path: SeekPath | undefined, toX: ToX): void {
   const { y, height } = mapRows.batches
   const pinHeadY = mapRows.offsets.y + 4
   context.fillStyle = colour('accent')
+  // A vertical line marks the index entry, and a bar below the batches marks the scanned bytes.
   context.fillRect(from - 0.5, pinHeadY, 2, y + height + 3 - pinHeadY)
   context.fillRect(from - 0.5, y + height + 1.5, Math.max(3, to - from), 3)
+  // A dot on top makes the line look like a pin.
   context.beginPath()
   context.arc(Math.max(3.5, from + 0.5), pinHeadY, 3.5, 0, 2 * Math.PI)
   context.fill()
@@ -205,4 +167,30 @@ function drawSeek(paint: Paint, path: SeekPath | undefined, toX: ToX): void {
   const textArea = { x: Math.max(0, from) + 9, y: mapRows.times.y + mapRows.times.height / 2, width: 260 }
   const text = scannedBytes === 0 ? texts.segment.found : texts.segment.scanned(scannedBytes, scannedBatches)
   drawText(paint, text, textArea, { colour: 'accent', sizePx: 10.5, background: 'panel' })
+}
+
+function outlineHovered(paint: Paint, { hovered }: MapPicture, toX: ToX): void {
+  if (hovered === null) return
+  drawOutline(paint, computeOutlineBox(paint, hovered.item, hovered.name, toX), 'text', 1)
+  // A field's bytes are outlined too.
+  if (hovered.name === 'fields') drawOutline(paint, computeOutlineBox(paint, hovered.item, 'bytes', toX), 'text', 1)
+}
+
+/** The row of each entry in `MapPicture.selected`. */
+const selectionRows = ['segments', 'batches', 'records'] as const
+
+function outlineSelected(paint: Paint, { selected }: MapPicture, toX: ToX): void {
+  for (const [index, item] of selected.entries()) {
+    if (item === undefined) continue
+    const row = selectionRows[index] ?? 'records'
+    const isVisible = toX(item.start + item.size) >= 0 && toX(item.start) <= paint.widthPx
+    if (isVisible) drawOutline(paint, computeOutlineBox(paint, item, row, toX), 'accent', 2)
+  }
+}
+
+/** Returns the box around an item in a row. It is at least 3 pixels wide, so that a tiny item can still be seen. */
+function computeOutlineBox(paint: Paint, { start, size }: StripItem, row: MapRow, toX: ToX): Box {
+  const left = Math.max(-overhangPx, toX(start))
+  const right = Math.min(paint.widthPx + overhangPx, toX(start + size))
+  return { ...mapRows[row], x: left, width: Math.max(3, right - left - 1) }
 }

@@ -1,0 +1,64 @@
+// The entries of a record's context menu that copy it to the clipboard: as JSON, only its value or key, or as code that produces it.
+import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
+import { bridge, failureOf } from '../../../bridge/bridge.ts'
+import { useConnections } from '../../../common/cluster/connections.ts'
+import { readRecordBytes } from '../../../common/records/read-part.ts'
+import { copyText } from '../../../widgets/input/clipboard.ts'
+import type { MenuEntry } from '../../../widgets/controls/menu.tsx'
+import { toast } from '../../../widgets/dialogs/toasts.ts'
+import type { ReadContext } from '../reading/read-context.ts'
+import { type RecordWithBytes, recordEnvelope } from '../../../common/records/record-envelope.ts'
+import { clientCode, clientLanguages, copiedText, kcatLine } from './row-copies.ts'
+import { texts } from '../texts.ts'
+
+const words = texts.row
+
+/** Converts a record to the text for the clipboard. */
+type RecordFormatter = (record: RecordWithBytes) => string
+
+export function listRecordCopyEntries(context: ReadContext, row: RecordRow): MenuEntry[] {
+  const bootstrap = findBootstrapServers(context.connection)
+  const copy = (what: string, toText: RecordFormatter) => void copyRecord(context, row, what, toText)
+  const codeEntries: MenuEntry[] = clientLanguages.map(language => ({
+    label: language,
+    run: () => copy(words.codeOf(language), record => clientCode(record, bootstrap, language)),
+  }))
+  const kcatEntry: MenuEntry = { label: words.sendWithKcat, run: () => copy(words.kcat, record => kcatLine(record, bootstrap)) }
+  return [
+    { label: words.copy(words.asJson), run: () => copy(words.asJson, recordEnvelope) },
+    {
+      label: words.copy(words.value),
+      disabledReason: row.value === null ? words.noValue : undefined,
+      run: () => copy(words.value, record => copiedText(record.value)),
+    },
+    {
+      label: words.copy(words.key),
+      disabledReason: row.key === null ? words.noKey : undefined,
+      run: () => copy(words.key, record => copiedText(record.key)),
+    },
+    { kind: 'group', label: words.code, entries: [...codeEntries, kcatEntry] },
+  ]
+}
+
+const findBootstrapServers = (connection: string): string =>
+  useConnections
+    .getState()
+    .connections.find(one => one.id === connection)
+    ?.bootstrap.join(',') ?? 'localhost:9092'
+
+/** `what` names the copied content in the toast that confirms the copy. */
+async function copyRecord(context: ReadContext, row: RecordRow, what: string, toText: RecordFormatter): Promise<void> {
+  try {
+    const record = await loadWholeRecord(context, row)
+    await copyText(toText(record), words.copied(what))
+  } catch (error) {
+    toast({ level: 'error', title: words.copyFailed, detail: failureOf(error).message })
+  }
+}
+
+/** Loads all bytes of a record, even if the row shows only a part. Throws if the record is too large for the clipboard. */
+async function loadWholeRecord({ connection, topic }: ReadContext, { partition, offset }: RecordRow): Promise<RecordWithBytes> {
+  const record = { connection, topic, partition, offset }
+  const detail = await bridge.call('records.detail', record)
+  return { ...detail, ...(await readRecordBytes(record, detail)) }
+}
