@@ -1,23 +1,18 @@
+// The permission matrix on the Access page. It has a row for each user. A column stands for one topic or for several, such as
+// `orders.*`, and two more columns cover groups and all other resources. A cell lists grants: the operations, such as Read, that the
+// ACLs allow or deny to the user there.
 import { useMemo, useState } from 'react'
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
 import { Button } from '../../widgets/controls/button.tsx'
-import { classes } from '../../widgets/classes.ts'
 import { TextField } from '../../widgets/controls/fields.tsx'
 import { EmptyState, FailureText } from '../../widgets/display/states.tsx'
-import {
-  buildMatrixRow,
-  buildTopicColumns,
-  listPrincipals,
-  type Grant,
-  type MatrixCell,
-  type MatrixRow,
-  type TopicColumn,
-} from './access-matrix.ts'
+import { buildMatrixRow, buildTopicColumns, listPrincipals, type MatrixRow, type TopicColumn } from './access-matrix.ts'
 import styles from './access.module.css'
 import { texts } from './texts.ts'
 import { useVerdicts } from './use-access.ts'
 import { UserDialog } from './user-dialog.tsx'
+import { GrantLegend, ResourceGrants, TopicGrants } from './grant-marks.tsx'
 
 const matrixTexts = texts.matrix
 const rowsPerPage = { min: 5, max: 30 }
@@ -39,12 +34,9 @@ interface MatrixProps {
   readonly activity: LocalPermissions | undefined
 }
 
-/**
- * The permission matrix, with users as rows. A column stands for one or more topics, and two more columns cover groups and all
- * other resources. A cell lists grants: the operations, such as Read, that the ACLs allow or deny to the user there.
- */
 export function MatrixView({ administrator, acls, activity, topics, users }: MatrixProps) {
   const [search, setSearch] = useState('')
+  // The table starts with one page of users, and a button below it appends the next page.
   const [pageCount, setPageCount] = useState(1)
   const rowsMax = pageCount * countRowsPerPage(topics.length)
   const [selectedUser, setSelectedUser] = useState<string | null>(null)
@@ -78,7 +70,7 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
               key={row.principal}
               row={row}
               activity={activity}
-              topicCounts={columns.map(it => it.topics.length)}
+              columns={columns}
               isSuperUser={row.principal === superUser}
               onSelect={setSelectedUser}
             />
@@ -89,7 +81,7 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
         {principals.length > rowsMax && (
           <Button onClick={() => setPageCount(pageCount + 1)}>{matrixTexts.more(principals.length - rowsMax)}</Button>
         )}
-        {activity !== undefined && <Legend />}
+        {activity !== undefined && <GrantLegend />}
         {administrator === undefined && <p className="muted">{matrixTexts.superUsersUnknown}</p>}
         {failure !== undefined && <FailureText failure={failure} />}
       </div>
@@ -106,7 +98,17 @@ export function MatrixView({ administrator, acls, activity, topics, users }: Mat
   )
 }
 
-/** Evaluates the ACLs for the users on every topic. A user gets a row once the result has arrived. */
+/** Returns the matching names, or all names if none match. Users and topics share one search, so `alice` must not hide all topics. */
+function filterOrKeepAll(names: readonly string[], search: string): readonly string[] {
+  const searchText = search.trim().toLowerCase()
+  const matchingNames = names.filter(name => {
+    const shownName = name.replace(/^User:/, '')
+    return shownName.toLowerCase().includes(searchText)
+  })
+  return matchingNames.length === 0 ? names : matchingNames
+}
+
+/** Has the main process evaluate the ACLs for each user on every topic. A user gets a row once these results (verdicts) have arrived. */
 function useMatrixRows(
   shownPrincipals: readonly string[],
   columns: readonly TopicColumn[],
@@ -145,31 +147,19 @@ function MatrixHead({ columns }: { readonly columns: readonly TopicColumn[] }) {
   )
 }
 
-/** One search text filters both users and topics, so a list without any match is left unfiltered. */
-function filterOrKeepAll(names: readonly string[], search: string): readonly string[] {
-  const searchText = search.trim().toLowerCase()
-  const matchingNames = names.filter(name => {
-    const shownName = name.replace(/^User:/, '')
-    return shownName.toLowerCase().includes(searchText)
-  })
-  return matchingNames.length === 0 ? names : matchingNames
-}
-
 interface RowProps {
   readonly row: MatrixRow
-  /** The number of topics in each column. */
-  readonly topicCounts: readonly number[]
+  readonly columns: readonly TopicColumn[]
   readonly activity: LocalPermissions | undefined
   readonly isSuperUser: boolean
   readonly onSelect: (principal: string) => void
 }
 
-function UserRow({ isSuperUser, onSelect, row, activity, topicCounts }: RowProps) {
+function UserRow({ isSuperUser, onSelect, row, activity, columns }: RowProps) {
   const { groups: groupsCell, others: othersCell, principal, topics: topicCells } = row
   const clients = activity?.clients.filter(({ user }) => `User:${user}` === principal) ?? []
   const connections = clients.reduce((sum, client) => sum + client.connections, 0)
-  const renderCell = (cell: MatrixCell, topicCount?: number) =>
-    isSuperUser ? <span className="muted">{matrixTexts.all}</span> : <Grants cell={cell} topicCount={topicCount} />
+  const allAllowed = <span className="muted">{matrixTexts.all}</span>
   return (
     <tr>
       <th scope="row">
@@ -183,64 +173,11 @@ function UserRow({ isSuperUser, onSelect, row, activity, topicCounts }: RowProps
       {topicCells.map((cell, index) => (
         // oxlint-disable-next-line react/no-array-index-key -- cells have no state
         <td key={index} className={styles.topic}>
-          {renderCell(cell, topicCounts[index])}
+          {isSuperUser ? allAllowed : <TopicGrants cell={cell} topicCount={columns[index]?.topics.length ?? 0} />}
         </td>
       ))}
-      <td className={styles.apart}>{renderCell(groupsCell)}</td>
-      <td>{renderCell(othersCell)}</td>
+      <td className={styles.apart}>{isSuperUser ? allAllowed : <ResourceGrants cell={groupsCell} />}</td>
+      <td>{isSuperUser ? allAllowed : <ResourceGrants cell={othersCell} />}</td>
     </tr>
   )
 }
-
-/** `topicCount` is the number of topics in the column; undefined for a column of other resources. */
-const Grants = ({ cell, topicCount }: { readonly cell: MatrixCell; readonly topicCount: number | undefined }) => (
-  <div className={styles.grants}>
-    {cell.grants.map(grant => (
-      <GrantMark key={`${grant.isDenied} ${grant.operation}`} grant={grant} topicCount={topicCount} />
-    ))}
-    {/* The number of the user's requests for these resources that the brokers have denied. */}
-    {cell.refusals > 0 && <span className={classes(styles.grant, styles.refused)}>{matrixTexts.refused(cell.refusals)}</span>}
-  </div>
-)
-
-const namesInCellMax = 3
-const namesInTooltipMax = 20
-
-/** `usedCount` is how many of the grant's resources the user has accessed, or undefined if the cluster does not report that. */
-function GrantMark({ grant, topicCount }: { readonly grant: Grant; readonly topicCount: number | undefined }) {
-  const { isDenied, operation, resources, usedCount } = grant
-  const operationLabel = isDenied ? matrixTexts.deny(texts.operation(operation)) : texts.operation(operation)
-  const isUnused = usedCount === 0 && !isDenied
-  const resourceList = `${resources.slice(0, namesInTooltipMax).join(', ')}${resources.length > namesInTooltipMax ? ', …' : ''}`
-  return (
-    <span
-      className={classes(styles.grant, isDenied && styles.denied, isUnused && styles.unused)}
-      title={matrixTexts.tooltip(operationLabel, resourceList, isDenied ? undefined : usedCount)}
-    >
-      {formatGrant(operationLabel, resources, topicCount)}
-      {isUnused && <span className="visually-hidden"> ({matrixTexts.unused})</span>}
-    </span>
-  )
-}
-
-/**
- * In a topic column, the header names the topics, so a grant shows only its operation, and how many of several topics it covers.
- * In the other columns, it also lists its resources, or counts them if there are many.
- */
-function formatGrant(operationLabel: string, resources: readonly string[], topicCount: number | undefined): string {
-  if (topicCount !== undefined)
-    return topicCount > 1 ? matrixTexts.operationOnSome(operationLabel, resources.length, topicCount) : operationLabel
-  return resources.length > namesInCellMax
-    ? matrixTexts.operationWithCount(operationLabel, resources.length)
-    : `${operationLabel} ${resources.join(', ')}`
-}
-
-/** Shows how a grant looks if the user has used it, and if not. */
-const Legend = () => (
-  <p className={classes(styles.buttons, 'muted')}>
-    <span className={styles.grant}>{texts.operation('READ')}</span>
-    {matrixTexts.used}
-    <span className={classes(styles.grant, styles.unused)}>{texts.operation('READ')}</span>
-    {matrixTexts.unusedSince}
-  </p>
-)

@@ -1,5 +1,6 @@
-// The columns of the table of groups. A column with `spare` is dropped when the table is too narrow, the lowest number first.
+// The columns of the table of groups. Each row has a group's summary and its `finding`, the worst issue that has been diagnosed, or null.
 // A column's `value` is used for sorting, filtering and copying. Its `render`, if there is one, draws the cell.
+// A column with a `spare` number is dropped when the table is too narrow, the lowest number first.
 import { createContext, useContext } from 'react'
 import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { GroupLagLine, GroupSummary, WatchedGroup } from '../../../src-main/contract/views/groups.ts'
@@ -28,19 +29,6 @@ import { texts } from './texts.ts'
 
 const columnTexts = texts.groups.columns
 
-/** Figures younger than this are shown as "now". The visible rows are sampled every 5 s. */
-const currentAgeMaxMs = 10_000
-
-/** Returns the warning colour for a group whose finding (its diagnosed issue) is serious. */
-const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
-const hasSeriousFinding = (group: WatchedGroup): boolean => findAlarmTone(group) !== undefined
-
-/**
- * The recent lag of each group, for the sparklines. It is passed as a context, so that the columns stay the same when it changes.
- * New columns would make the table filter all rows again.
- */
-export const RecentLines = createContext<readonly GroupLagLine[] | undefined>(undefined)
-
 interface ColumnOptions {
   /** True if only the groups with the highest lag have a sparkline. */
   readonly hasMoreGroups: boolean
@@ -51,49 +39,13 @@ interface ColumnOptions {
 }
 
 export function groupColumns({ hasMoreGroups, isSampledInTurns, idLength }: ColumnOptions): readonly Column<WatchedGroup>[] {
-  const sparklineColumn: Column<WatchedGroup> = {
-    id: 'recent',
-    title: hasMoreGroups ? columnTexts.recentOfTop : columnTexts.recent,
-    hint: hasMoreGroups ? columnTexts.recentHint : columnTexts.lagHint,
-    widthPx: hasMoreGroups ? 150 : 100,
-    grows: true,
-    spare: 6,
-    value: () => null,
-    render: ({ group }) => <RecentLag group={group} />,
-  }
   return [
     createIdColumn(idLength),
     findingColumn,
-    sparklineColumn,
+    createSparklineColumn({ hasMoreGroups }),
     ...standardColumns,
     ...(isSampledInTurns ? [updatedColumn] : []),
   ]
-}
-
-function RecentLag({ group }: { readonly group: string }) {
-  const lines = useContext(RecentLines) ?? []
-  const line = lines.find(it => it.group === group)
-  if (line === undefined) return null
-  const toMs = Math.max(0, ...lines.map(it => it.atMs.at(-1) ?? 0))
-  const range = { fromMs: toMs - liveHistoryMs, toMs }
-  return <Sparkline points={toLinePoints(line)} range={range} colour="var(--behind)" heightPx={18} isArea />
-}
-
-const updatedColumn: Column<WatchedGroup> = {
-  id: 'updated',
-  title: columnTexts.updated,
-  hint: columnTexts.updatedHint,
-  widthPx: 88,
-  align: 'end',
-  isUnfiltered: true,
-  value: ({ asOfMs }) => asOfMs,
-  render: ({ asOfMs }) =>
-    asOfMs === null ? <span className="faint">{columnTexts.notRead}</span> : <SampleAge asOfMs={asOfMs} />,
-}
-
-function SampleAge({ asOfMs }: { readonly asOfMs: number }) {
-  const ageMs = useNow(5_000) - asOfMs
-  return ageMs < currentAgeMaxMs ? <span className="faint">{columnTexts.now}</span> : columnTexts.ago(formatSampleAge(ageMs))
 }
 
 const characterPx = 7.2
@@ -113,6 +65,7 @@ const createIdColumn = (idLength: number): Column<WatchedGroup> => ({
   render: ({ group }) => (group === '' ? <span className="muted">{texts.groups.emptyId}</span> : group),
 })
 
+/** A group without a finding is not necessarily healthy: `isChecked` is false until it has been diagnosed. */
 const findingColumn: Column<WatchedGroup> = {
   id: 'finding',
   title: columnTexts.finding,
@@ -121,6 +74,46 @@ const findingColumn: Column<WatchedGroup> = {
   value: ({ finding, isChecked }) => finding?.sentence ?? (isChecked ? null : columnTexts.notChecked),
   render: row => <FindingCell {...row} />,
 }
+
+function FindingCell({ group, finding, isChecked }: WatchedGroup) {
+  if (finding === null) return <span className="faint">{isChecked ? columnTexts.nothingFound : columnTexts.notChecked}</span>
+  return (
+    <span title={`${finding.sentence} ${finding.evidence}`}>
+      <Status tone={levelTones[finding.level]}>{omitGroupId(finding.sentence, group)}</Status>
+    </span>
+  )
+}
+
+/**
+ * The recent lag of each group, for the sparklines. It is passed as a context, so that the columns stay the same when it changes.
+ * New columns would make the table filter all rows again.
+ */
+export const RecentLines = createContext<readonly GroupLagLine[] | undefined>(undefined)
+
+const createSparklineColumn = ({ hasMoreGroups }: Pick<ColumnOptions, 'hasMoreGroups'>): Column<WatchedGroup> => ({
+  id: 'recent',
+  title: hasMoreGroups ? columnTexts.recentOfTop : columnTexts.recent,
+  hint: hasMoreGroups ? columnTexts.recentHint : columnTexts.lagHint,
+  widthPx: hasMoreGroups ? 150 : 100,
+  grows: true,
+  spare: 6,
+  value: () => null,
+  render: ({ group }) => <RecentLag group={group} />,
+})
+
+function RecentLag({ group }: { readonly group: string }) {
+  const lines = useContext(RecentLines) ?? []
+  const line = lines.find(it => it.group === group)
+  if (line === undefined) return null
+  // A line's `atMs` has the times of its samples. All sparklines end at the newest sample of any group, so that they share a time axis.
+  const toMs = Math.max(0, ...lines.map(it => it.atMs.at(-1) ?? 0))
+  const range = { fromMs: toMs - liveHistoryMs, toMs }
+  return <Sparkline points={toLinePoints(line)} range={range} colour="var(--behind)" heightPx={18} isArea />
+}
+
+/** Returns the warning colour of a group whose finding is serious, which means more than a hint. Undefined for any other group. */
+const findAlarmTone = ({ finding }: WatchedGroup): Tone | undefined => alarmTone(finding)
+const hasSeriousFinding = (group: WatchedGroup): boolean => findAlarmTone(group) !== undefined
 
 const standardColumns: readonly Column<WatchedGroup>[] = [
   { id: 'state', title: columnTexts.state, widthPx: 98, spare: 3, value: ({ state }) => formatGroupState(state) },
@@ -213,16 +206,10 @@ const standardColumns: readonly Column<WatchedGroup>[] = [
   },
 ]
 
-function FindingCell({ group, finding, isChecked }: WatchedGroup) {
-  if (finding === null) return <span className="faint">{isChecked ? columnTexts.nothingFound : columnTexts.notChecked}</span>
-  return (
-    <span title={`${finding.sentence} ${finding.evidence}`}>
-      <Status tone={levelTones[finding.level]}>{omitGroupId(finding.sentence, group)}</Status>
-    </span>
-  )
-}
-
-/** Names the partition whose committed offset is past its end, or else the one with the highest lag. Null if there is no lag. */
+/**
+ * Names the group's worst partition. That is one whose committed offset is beyond its end offset (`pastEnd`), or else the one with the
+ * highest lag (`worstLag`). Returns null if there is neither.
+ */
 function formatWorstPartition({ worstLag, pastEnd }: GroupSummary): string | null {
   if (pastEnd !== null && pastEnd !== undefined) return texts.pastEnd.cell(partitionName(pastEnd), pastEnd.records)
   return worstLag === null || worstLag.lag === 0 ? null : formatPartitionLag(worstLag)
@@ -246,4 +233,25 @@ export function TrendText({ trend, growthPerSecond }: { readonly trend: LagTrend
       {text}
     </span>
   )
+}
+
+/** Shows how long ago the group was sampled. `asOfMs` is null until its first sample. */
+const updatedColumn: Column<WatchedGroup> = {
+  id: 'updated',
+  title: columnTexts.updated,
+  hint: columnTexts.updatedHint,
+  widthPx: 88,
+  align: 'end',
+  isUnfiltered: true,
+  value: ({ asOfMs }) => asOfMs,
+  render: ({ asOfMs }) =>
+    asOfMs === null ? <span className="faint">{columnTexts.notRead}</span> : <SampleAge asOfMs={asOfMs} />,
+}
+
+/** Figures younger than this are shown as "now". The visible rows are sampled every 5 s. */
+const currentAgeMaxMs = 10_000
+
+function SampleAge({ asOfMs }: { readonly asOfMs: number }) {
+  const ageMs = useNow(5_000) - asOfMs
+  return ageMs < currentAgeMaxMs ? <span className="faint">{columnTexts.now}</span> : columnTexts.ago(formatSampleAge(ageMs))
 }

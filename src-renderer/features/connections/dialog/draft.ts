@@ -1,5 +1,7 @@
-// Converts between a saved connection and its draft, which is what the fields of the connection dialog contain, and validates it.
-// Stored secrets never reach the UI: it only knows which ones exist, and sends only those that the user has entered or deleted.
+// The *draft* is what the fields of the connection dialog contain. This file follows its life in three steps: it creates a draft,
+// validates it, and builds the input of the calls that add, update or test the connection. The parts for SASL, TLS, the tunnel and the
+// services (a schema registry, AWS Glue and Kafka Connect) have files of their own.
+// Stored secrets never reach the UI. `secretsKept` says which ones exist, and only those that the user enters or deletes are sent.
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { type ConnectionSecurity, type ConnectionView, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
 import { tunnelSecretNames } from '../../../../src-main/contract/views/tunnels.ts'
@@ -37,32 +39,32 @@ import {
   buildSaslSettings,
   type SaslDraft,
 } from '../security/sasl-draft.ts'
+import {
+  buildTlsSettings,
+  createTlsDraft,
+  hasEncryptedKey,
+  settingsWithoutTls,
+  type TlsDraft,
+  validateTlsDraft,
+} from '../security/tls-draft.ts'
 import { texts } from '../texts.ts'
 
-const { signIn: saslTexts, tls: tlsTexts } = dialogTexts
+const saslTexts = dialogTexts.signIn
 
 export type Protocol = ConnectionSecurity['protocol']
 
 /** The connection dialog's raw input. */
-export interface ConnectionDraft extends SaslDraft, AllServicesDraft, TunnelDraft {
+export interface ConnectionDraft extends SaslDraft, TlsDraft, AllServicesDraft, TunnelDraft {
   readonly name: string
   readonly bootstrap: string
   readonly protocol: Protocol
   readonly username: string
-  readonly caPem: string
-  readonly certificatePem: string
-  readonly serverName: string
-  /** Whether the broker's certificate is verified at all. */
-  readonly verify: boolean
-  /** Whether the host name in that certificate is verified too. */
-  readonly verifyName: boolean
   readonly colour: string | null
   readonly readOnly: boolean
   readonly backgroundLagHistory: boolean
+  /** For each secret, empty `text` keeps the stored value, and `isForgotten` deletes it. */
   readonly password: SecretDraft
-  readonly keyPem: SecretDraft
-  /** Decrypts the entered private key. Never stored. */
-  readonly keyPassword: string
+  /** Belongs to temporary AWS credentials. */
   readonly sessionToken: SecretDraft
 }
 
@@ -75,12 +77,13 @@ export interface FieldsProps {
   readonly change: (patch: Partial<ConnectionDraft>) => void
   readonly problems: DraftProblems
   readonly storedSecrets: ConnectionView['secretsKept'] | undefined
-  /** Key store passwords from pasted settings whose key store files are on another machine. */
+  /** Passwords from pasted client settings, for key stores whose files are on another machine. */
   readonly storePasswords: readonly string[]
 }
 
 export const blankDraft: ConnectionDraft = {
   ...blankSaslDraft,
+  ...createTlsDraft(null),
   ...createServiceDraft({}),
   ...createRegistryOauthDraft(undefined),
   ...createGlueDraft(null),
@@ -89,17 +92,10 @@ export const blankDraft: ConnectionDraft = {
   bootstrap: '',
   protocol: 'plaintext',
   username: '',
-  caPem: '',
-  certificatePem: '',
-  serverName: '',
-  verify: true,
-  verifyName: true,
   colour: null,
   readOnly: true,
   backgroundLagHistory: false,
   password: noSecret,
-  keyPem: noSecret,
-  keyPassword: '',
   sessionToken: noSecret,
   registryClientSecret: noSecret,
   logicalCluster: '',
@@ -108,7 +104,6 @@ export const blankDraft: ConnectionDraft = {
 
 export function createConnectionDraft(view: ConnectionView): ConnectionDraft {
   const { security } = view
-  const savedTokenSource = security?.oauth ? createOauthDraft(security.oauth).tokenFrom : null
   return {
     ...blankDraft,
     name: view.name,
@@ -121,23 +116,27 @@ export function createConnectionDraft(view: ConnectionView): ConnectionDraft {
     protocol: security?.protocol ?? 'plaintext',
     mechanism: security?.mechanism ?? 'PLAIN',
     username: security?.username ?? '',
-    caPem: security?.caPem ?? '',
-    certificatePem: security?.certificatePem ?? '',
-    serverName: security?.serverName ?? '',
-    verify: security?.verify ?? true,
-    verifyName: security?.verifyName ?? true,
-    // A connection that was saved without AWS settings uses a profile. Saved settings override this in `createSaslDraft`.
+    ...createTlsDraft(security),
+    // A connection that was saved without AWS settings uses a profile. If it has AWS settings, the next line overrides this one.
     ...(security?.mechanism === 'AWS_MSK_IAM' ? { awsCredentials: 'profile' } : {}),
     ...createSaslDraft(security ?? {}),
-    savedTokenFrom: savedTokenSource,
-    // The user has already agreed to the token command and the files of a saved connection.
-    allowedCommand: savedTokenSource,
-    allowedFiles: listTokenFiles(security?.oauth),
+    ...restoreOauthConsent(security),
     ...createRegistryOauthDraft(view.registry?.oauth),
     ...createServiceDraft(view),
     ...createGlueDraft(view.glue),
     ...createTunnelDraft(view.route),
   }
+}
+
+/**
+ * An OAuth token source (`tokenFrom`) may run a cloud provider's CLI or read local files, which needs the user's consent. For the source
+ * of a saved connection, the user has already given it.
+ */
+function restoreOauthConsent(
+  security: ConnectionSecurity | null,
+): Pick<SaslDraft, 'savedTokenFrom' | 'allowedCommand' | 'allowedFiles'> {
+  const savedSource = security?.oauth ? createOauthDraft(security.oauth).tokenFrom : null
+  return { savedTokenFrom: savedSource, allowedCommand: savedSource, allowedFiles: listTokenFiles(security?.oauth) }
 }
 
 export const draftUsesTls = (draft: Pick<ConnectionDraft, 'protocol'>): boolean =>
@@ -152,22 +151,31 @@ export const parseAddresses = (text: string): string[] =>
     .filter(part => part !== '')
     .map(part => part.replace(/^[A-Za-z][A-Za-z0-9_]*:\/\//, ''))
 
-const hostAndPort = /^(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/]+):(?<port>\d{1,5})$/
-const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
-
 /** Returns the validation errors by field. Secrets that are already stored don't have to be entered again. */
 export function validateDraft(draft: ConnectionDraft, storedSecrets: ConnectionView['secretsKept'] | undefined): DraftProblems {
   const problems: { [Field in DraftField]?: string } = {}
   const bootstrapProblem = validateBootstrap(draft.bootstrap)
   if (bootstrapProblem !== undefined) problems.bootstrap = bootstrapProblem
-  // A secret that the user has asked to delete (`isForgotten`) no longer counts as stored.
+  // A secret that the user has asked to delete no longer counts as stored. `validateSasl` checks that itself for the OAuth secret.
   const isPasswordStored = storedSecrets?.password === true && !draft.password.isForgotten
   const isOauthSecretStored = storedSecrets?.oauthSecret === true
   const isKeyStored = storedSecrets?.key === true && !draft.keyPem.isForgotten
   if (draftUsesSasl(draft) && needsPassword(draft)) Object.assign(problems, validateCredentials(draft, isPasswordStored))
   if (draftUsesSasl(draft)) Object.assign(problems, validateSasl(draft, isOauthSecretStored))
-  if (draftUsesTls(draft)) Object.assign(problems, validatePem(draft, isKeyStored))
+  if (draftUsesTls(draft)) Object.assign(problems, validateTlsDraft(draft, isKeyStored))
   return { ...problems, ...validateTunnel(draft), ...validateServices(draft, storedSecrets) }
+}
+
+const hostAndPort = /^(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/]+):(?<port>\d{1,5})$/
+
+function validateBootstrap(text: string): string | undefined {
+  const addresses = parseAddresses(text)
+  if (addresses.length === 0) return texts.bootstrapMissing
+  const invalidAddress = addresses.find(address => {
+    const port = Number(hostAndPort.exec(address)?.groups?.['port'] ?? 0)
+    return port < 1 || port > 65_535
+  })
+  return invalidAddress === undefined ? undefined : texts.bootstrapError(invalidAddress)
 }
 
 function validateCredentials(draft: ConnectionDraft, isPasswordStored: boolean): DraftProblems {
@@ -186,107 +194,7 @@ export function credentialLabels(mechanism: Mechanism): { readonly user: string;
     : { user: saslTexts.user, password: saslTexts.password }
 }
 
-const isEncrypted = (pem: string): boolean => /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(pem)
-export const needsKeyPassword = (draft: ConnectionDraft): boolean => draftUsesTls(draft) && isEncrypted(draft.keyPem.text)
-
-function validateBootstrap(text: string): string | undefined {
-  const addresses = parseAddresses(text)
-  if (addresses.length === 0) return texts.bootstrapMissing
-  const invalidAddress = addresses.find(address => {
-    const port = Number(hostAndPort.exec(address)?.groups?.['port'] ?? 0)
-    return port < 1 || port > 65_535
-  })
-  return invalidAddress === undefined ? undefined : texts.bootstrapError(invalidAddress)
-}
-
-function validatePem(draft: ConnectionDraft, isKeyStored: boolean): DraftProblems {
-  const problems: { [Field in DraftField]?: string } = {}
-  const notPemMessage = tlsTexts.notPem
-  if (draft.caPem !== '' && !pemStart.test(draft.caPem)) problems.caPem = notPemMessage
-  if (draft.certificatePem !== '' && !pemStart.test(draft.certificatePem)) problems.certificatePem = notPemMessage
-  const isKeyEntered = draft.keyPem.text !== ''
-  const hasKey = isKeyEntered || isKeyStored
-  if (isKeyEntered && !pemStart.test(draft.keyPem.text)) problems.keyPem = notPemMessage
-  if (draft.certificatePem !== '' && !hasKey) problems.keyPem = tlsTexts.keyMissing
-  if (needsKeyPassword(draft) && draft.keyPassword === '') problems.keyPassword = tlsTexts.keyPasswordMissing
-  return problems
-}
-
-type SecurityInput = NonNullable<InputOf<'connections.add'>['security']>
-type SecretsInput = NonNullable<InputOf<'connections.add'>['secrets']>
-
-function buildSecurity(draft: ConnectionDraft): SecurityInput | null {
-  if (draft.protocol === 'plaintext') return null
-  const isTls = draftUsesTls(draft)
-  const isSasl = draftUsesSasl(draft)
-  const usesUsername = isSasl && (needsPassword(draft) || acceptsOptionalClientId(draft))
-  return {
-    protocol: draft.protocol,
-    mechanism: isSasl ? draft.mechanism : null,
-    username: usesUsername && draft.username !== '' ? draft.username : null,
-    caPem: isTls ? orNull(draft.caPem) : null,
-    certificatePem: isTls ? orNull(draft.certificatePem) : null,
-    serverName: isTls ? orNull(draft.serverName.trim()) : null,
-    verify: isTls ? draft.verify : true,
-    ...(isTls && !draft.verifyName ? { verifyName: false } : {}),
-    ...(isSasl ? buildSaslSettings(draft) : {}),
-  }
-}
-
-/** Says for each secret whether the selected settings use it. */
-function findUsedSecrets(draft: ConnectionDraft): Partial<Record<DraftField, boolean>> {
-  const hasUrl = (service: Service) => draft[`${service}Url`].trim() !== ''
-  return {
-    password: draftUsesSasl(draft) && acceptsPassword(draft),
-    oauthSecret: draftUsesSasl(draft) && draft.mechanism === 'OAUTHBEARER' && usesOauthSecret(draft.tokenFrom),
-    keyPem: draftUsesTls(draft),
-    ...Object.fromEntries(services.flatMap(service => serviceSecrets(service).map(name => [name, hasUrl(service)] as const))),
-    registryClientSecret: hasUrl('registry') && draft.registryTokenUrl.trim() !== '',
-    sessionToken: draft.mechanism === 'AWS_MSK_IAM' && draft.awsCredentials === 'keys',
-    ...Object.fromEntries(listUsedTunnelSecrets(draft).map(name => [name, true])),
-  }
-}
-
-const secretNames = [
-  'password',
-  'keyPem',
-  'sessionToken',
-  'oauthSecret',
-  'registryClientSecret',
-  ...services.flatMap(serviceSecrets),
-  ...tunnelSecretNames,
-] as const
-
-/** The stored OAuth secret belongs to the saved token source, so it is of no use once the user has chosen another source. */
-const isOauthSecretObsolete = ({ savedTokenFrom: savedSource, tokenFrom: chosenSource }: ConnectionDraft): boolean =>
-  savedSource !== null && usesOauthSecret(savedSource) && savedSource !== chosenSource
-
-/** Returns only the secrets that changed; null deletes one. Secrets that the selected protocol does not use are omitted. */
-export function buildSecrets(draft: ConnectionDraft): SecretsInput | null {
-  const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
-  const usedSecrets = findUsedSecrets(draft)
-  for (const name of secretNames) {
-    const { text, isForgotten: shouldDelete } = draft[name]
-    if (text !== '' && usedSecrets[name]) secrets[name] = text
-    else if (shouldDelete) secrets[name] = null
-  }
-  if (isOauthSecretObsolete(draft)) secrets.oauthSecret ??= null
-  if (typeof secrets.keyPem === 'string' && needsKeyPassword(draft)) secrets.keyPassword = draft.keyPassword
-  return Object.keys(secrets).length === 0 ? null : secrets
-}
-
-const nameCharsMax = 100
-
-/** The name defaults to the first bootstrap address. */
-const chooseName = (draft: ConnectionDraft): string =>
-  (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, nameCharsMax)
-
-/** The settings of the services beside the brokers: a schema registry, Kafka Connect and AWS Glue. */
-const buildServices = (draft: ConnectionDraft) => ({
-  registry: buildServiceSettings('registry', draft),
-  connect: buildServiceSettings('connect', draft),
-  glue: buildGlueSettings(draft),
-})
+export const needsKeyPassword = (draft: ConnectionDraft): boolean => draftUsesTls(draft) && hasEncryptedKey(draft)
 
 /** The input of the call that saves a new connection. In the API, `route` is the tunnel. */
 export const buildAddInput = (draft: ConnectionDraft): InputOf<'connections.add'> => ({
@@ -328,4 +236,79 @@ export const buildTestInput = (draft: ConnectionDraft, connection: string | null
   ...buildServices(draft),
 })
 
-const orNull = (text: string): string | null => (text.trim() === '' ? null : text)
+const nameCharsMax = 100
+
+/** The name defaults to the first bootstrap address. */
+const chooseName = (draft: ConnectionDraft): string =>
+  (draft.name.trim() || (parseAddresses(draft.bootstrap)[0] ?? '')).slice(0, nameCharsMax)
+
+/** The settings of the services beside the brokers: a schema registry, Kafka Connect and AWS Glue. */
+const buildServices = (draft: ConnectionDraft) => ({
+  registry: buildServiceSettings('registry', draft),
+  connect: buildServiceSettings('connect', draft),
+  glue: buildGlueSettings(draft),
+})
+
+type SecurityInput = NonNullable<InputOf<'connections.add'>['security']>
+type SecretsInput = NonNullable<InputOf<'connections.add'>['secrets']>
+
+function buildSecurity(draft: ConnectionDraft): SecurityInput | null {
+  if (draft.protocol === 'plaintext') return null
+  const isSasl = draftUsesSasl(draft)
+  const usesUsername = isSasl && (needsPassword(draft) || acceptsOptionalClientId(draft))
+  return {
+    protocol: draft.protocol,
+    mechanism: isSasl ? draft.mechanism : null,
+    username: usesUsername && draft.username !== '' ? draft.username : null,
+    ...(draftUsesTls(draft) ? buildTlsSettings(draft) : settingsWithoutTls),
+    ...(isSasl ? buildSaslSettings(draft) : {}),
+  }
+}
+
+const secretNames = [
+  'password',
+  'keyPem',
+  'sessionToken',
+  'oauthSecret',
+  'registryClientSecret',
+  ...services.flatMap(serviceSecrets),
+  ...tunnelSecretNames,
+] as const
+
+/**
+ * Returns the secrets that have changed, or null if none has. Each has its new text, or null to delete it. Text that was entered for a
+ * secret that the selected settings don't use is ignored.
+ */
+export function buildSecrets(draft: ConnectionDraft): SecretsInput | null {
+  const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
+  const usedSecrets = findUsedSecrets(draft)
+  for (const name of secretNames) {
+    const { text, isForgotten: shouldDelete } = draft[name]
+    if (text !== '' && usedSecrets[name]) secrets[name] = text
+    else if (shouldDelete) secrets[name] = null
+  }
+  if (isOauthSecretObsolete(draft) && secrets.oauthSecret === undefined) secrets.oauthSecret = null
+  const sendsKey = typeof secrets.keyPem === 'string'
+  if (sendsKey && needsKeyPassword(draft)) secrets.keyPassword = draft.keyPassword
+  return Object.keys(secrets).length === 0 ? null : secrets
+}
+
+/** Says for each secret whether the selected settings use it. */
+function findUsedSecrets(draft: ConnectionDraft): Partial<Record<DraftField, boolean>> {
+  const hasUrl = (service: Service) => draft[`${service}Url`].trim() !== ''
+  // The secrets of a service, such as the schema registry's password, are used if the service has a URL.
+  const serviceEntries = services.flatMap(service => serviceSecrets(service).map(name => [name, hasUrl(service)] as const))
+  return {
+    password: draftUsesSasl(draft) && acceptsPassword(draft),
+    oauthSecret: draftUsesSasl(draft) && draft.mechanism === 'OAUTHBEARER' && usesOauthSecret(draft.tokenFrom),
+    keyPem: draftUsesTls(draft),
+    ...Object.fromEntries(serviceEntries),
+    registryClientSecret: hasUrl('registry') && draft.registryTokenUrl.trim() !== '',
+    sessionToken: draft.mechanism === 'AWS_MSK_IAM' && draft.awsCredentials === 'keys',
+    ...Object.fromEntries(listUsedTunnelSecrets(draft).map(name => [name, true])),
+  }
+}
+
+/** The stored OAuth secret belongs to the saved token source, so it is of no use once the user has chosen another source. */
+const isOauthSecretObsolete = ({ savedTokenFrom: savedSource, tokenFrom: chosenSource }: ConnectionDraft): boolean =>
+  savedSource !== null && usesOauthSecret(savedSource) && savedSource !== chosenSource

@@ -1,7 +1,10 @@
-// The OAUTHBEARER fields of the connection dialog. Which ones appear depends on the token source: a token endpoint, a command, a cloud
-// provider's CLI and so on. `draft` is the form's unsaved state, and `problems` has the error message of each invalid field.
+// The OAUTHBEARER fields of the connection dialog. `draft` is the form's unsaved state, and `problems` has the error message of each
+// invalid field. Which fields appear depends on the token source, `draft.tokenFrom`. For example:
+// - `command` runs a command that prints a token, and has a field for that command.
+// - `refresh-token` sends a secret to a token endpoint, and has fields for the endpoint, the scope and the secret.
+// - `jwt-bearer` sends an assertion (a signed JWT) instead. Its secret is the private key, and it also has fields for the JWT's claims.
 import { useState } from 'react'
-import { type AssertionSettings, listTokenFiles } from '../../../../src-main/contract/views/app.ts'
+import { listTokenFiles } from '../../../../src-main/contract/views/app.ts'
 import { Checkbox, TextArea, TextField } from '../../../widgets/controls/fields.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
 import styles from '../connections.module.css'
@@ -17,21 +20,46 @@ import {
   usesScope,
 } from './oauth-draft.ts'
 import { oauthTexts } from './oauth-texts.ts'
-import { SecretField } from '../dialog/secret-field.tsx'
 import type { FieldsProps } from '../dialog/draft.ts'
+import { AssertionFields, OauthSecretFields } from './oauth-secret-fields.tsx'
 
 const tokenSources = Object.entries(oauthTexts.sources).map(([value, texts]) => ({ value: value as TokenSource, ...texts }))
-const algorithms = (['RS256', 'ES256'] as const).map(value => ({ value, label: value }))
 
 export function OauthFields(props: FieldsProps) {
   const { draft, change, problems } = props
   const { tokenFrom: source } = draft
   return (
     <>
+      <SourceChoice {...props} />
+      {source === 'command' && (
+        <TextArea
+          label={dialogTexts.signIn.command}
+          rows={2}
+          value={draft.command}
+          onChange={command => change({ command })}
+          placeholder="vault read -field=token identity/oidc/token/kafka"
+          hint={dialogTexts.signIn.commandHint}
+          error={problems.command}
+        />
+      )}
+      {usesEndpoint(source) && <EndpointFields {...props} />}
+      {usesOauthSecret(source) && <OauthSecretFields {...props} />}
+      {usesAssertion(source) && <AssertionFields {...props} />}
+      <FileConsent {...props} />
+      <AdvancedOauthFields draft={draft} change={change} problems={problems} />
+    </>
+  )
+}
+
+/** Selects the token source. A cloud provider's CLI is run only after the user has allowed that with a checkbox. */
+function SourceChoice({ draft, change, problems }: FieldsProps) {
+  const { tokenFrom: source } = draft
+  return (
+    <>
       <div className={styles.choices}>
         <Select
           label={dialogTexts.signIn.tokenFrom}
-          value={draft.tokenFrom}
+          value={source}
           options={tokenSources}
           onChange={tokenFrom => change({ tokenFrom })}
         />
@@ -48,46 +76,40 @@ export function OauthFields(props: FieldsProps) {
           {problems.allowedCommand}
         </span>
       )}
-      {source === 'command' && (
-        <TextArea
-          label={dialogTexts.signIn.command}
-          rows={2}
-          value={draft.command}
-          onChange={command => change({ command })}
-          placeholder="vault read -field=token identity/oidc/token/kafka"
-          hint={dialogTexts.signIn.commandHint}
-          error={problems.command}
-        />
-      )}
-      {usesEndpoint(source) && (
-        <div className={usesScope(source) ? styles.pair : undefined}>
-          <TextField
-            label={dialogTexts.signIn.endpoint}
-            mono
-            value={draft.tokenUrl}
-            onChange={tokenUrl => change({ tokenUrl })}
-            placeholder={usesScope(source) ? 'https://login.example.com/oauth2/token' : oauthTexts.imdsExample}
-            error={problems.tokenUrl}
-          />
-          {usesScope(source) && (
-            <TextField
-              label={dialogTexts.signIn.scope}
-              value={draft.scope}
-              onChange={scope => change({ scope })}
-              placeholder={dialogTexts.signIn.none}
-            />
-          )}
-        </div>
-      )}
-      {usesOauthSecret(source) && <OauthSecretFields {...props} />}
-      {usesAssertion(source) && <AssertionFields {...props} />}
-      <FileConsent {...props} />
-      <AdvancedOauthFields draft={draft} change={change} problems={problems} />
     </>
   )
 }
 
-/** Asks for permission to use the local files that the settings name. Their content is sent, so a pasted configuration cannot allow it. */
+/** The URL of the token endpoint, and the scope to request. */
+function EndpointFields({ draft, change, problems }: FieldsProps) {
+  // Only an Azure managed identity has no scope. It gets its token from the Instance Metadata Service (IMDS), with parameters in the URL.
+  const hasScope = usesScope(draft.tokenFrom)
+  return (
+    <div className={hasScope ? styles.pair : undefined}>
+      <TextField
+        label={dialogTexts.signIn.endpoint}
+        mono
+        value={draft.tokenUrl}
+        onChange={tokenUrl => change({ tokenUrl })}
+        placeholder={hasScope ? 'https://login.example.com/oauth2/token' : oauthTexts.imdsExample}
+        error={problems.tokenUrl}
+      />
+      {hasScope && (
+        <TextField
+          label={dialogTexts.signIn.scope}
+          value={draft.scope}
+          onChange={scope => change({ scope })}
+          placeholder={dialogTexts.signIn.none}
+        />
+      )}
+    </div>
+  )
+}
+
+/**
+ * Asks for permission to read the token or key files that the settings name. Their content leaves this computer, so only the user can
+ * allow that, and never a pasted configuration.
+ */
 function FileConsent({ draft, change, problems }: FieldsProps) {
   const files = listTokenFiles(buildOauthSettings(draft))
   if (files.length === 0) return null
@@ -107,7 +129,7 @@ function FileConsent({ draft, change, problems }: FieldsProps) {
   )
 }
 
-/** Collapsed by default, because these settings are rarely needed. */
+/** These settings are rarely needed, so they are collapsed unless one of them has a value. */
 function AdvancedOauthFields({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) {
   const hasValues = draft.extensions !== '' || draft.tokenCaPem !== '' || draft.tokenAudience !== '' || draft.urlencodesHeader
   const [isOpen, setOpen] = useState(hasValues)
@@ -148,81 +170,6 @@ function AdvancedOauthFields({ draft, change, problems }: Pick<FieldsProps, 'dra
             onChange={urlencodesHeader => change({ urlencodesHeader })}
           />
         )}
-      </div>
-    </details>
-  )
-}
-
-/** The token, password or private key that the source needs. A token or key can also be read from a file. */
-function OauthSecretFields({ draft, change, problems, storedSecrets }: FieldsProps) {
-  const { tokenFrom: source } = draft
-  // Without a key file, the secret field takes the key itself. With one, it takes the file's passphrase.
-  const isPrivateKey = usesAssertion(source) && draft.oauthFile.trim() === ''
-  return (
-    <div className={styles.pair}>
-      {source === 'password' ? (
-        <TextField
-          label={dialogTexts.signIn.user}
-          value={draft.oauthUser}
-          onChange={oauthUser => change({ oauthUser })}
-          error={problems.oauthUser}
-        />
-      ) : (
-        <TextField
-          label={usesAssertion(source) ? oauthTexts.keyFile : oauthTexts.tokenFile}
-          mono
-          value={draft.oauthFile}
-          onChange={oauthFile => change({ oauthFile })}
-          placeholder={dialogTexts.signIn.none}
-        />
-      )}
-      <SecretField
-        label={isPrivateKey ? oauthTexts.key : chooseSecretLabel(source)}
-        value={draft.oauthSecret}
-        isStored={storedSecrets?.oauthSecret === true && draft.savedTokenFrom === source}
-        onChange={oauthSecret => change({ oauthSecret })}
-        error={problems.oauthSecret}
-        {...(isPrivateKey ? { rows: 2 } : {})}
-      />
-    </div>
-  )
-}
-
-function chooseSecretLabel(source: TokenSource): string {
-  if (usesAssertion(source)) return oauthTexts.passphrase
-  return source === 'password' ? dialogTexts.signIn.password : oauthTexts.sources[source].label
-}
-
-/** The claims and the algorithm of the assertion, which is a JWT that the client signs and sends to the token endpoint. */
-function AssertionFields({ draft: { assertion }, change }: FieldsProps) {
-  const assertionTexts = oauthTexts.assertion
-  const changeAssertion = (patch: Partial<AssertionSettings>) => change({ assertion: { ...assertion, ...patch } })
-  return (
-    <details className={styles.more}>
-      <summary>{assertionTexts.title}</summary>
-      <div className={styles.pair}>
-        {(['issuer', 'subject', 'audience', 'templateFile'] as const).map(field => (
-          <TextField
-            key={field}
-            label={assertionTexts[field]}
-            value={assertion[field] ?? ''}
-            onChange={text => changeAssertion({ [field]: text === '' ? null : text })}
-            placeholder={dialogTexts.signIn.none}
-          />
-        ))}
-        <div className={styles.choices}>
-          <Select
-            label={assertionTexts.algorithm}
-            value={assertion.algorithm}
-            options={algorithms}
-            onChange={algorithm => changeAssertion({ algorithm })}
-          />
-          <Checkbox
-            label={assertionTexts.includesId}
-            checked={assertion.includesId}
-            onChange={includesId => changeAssertion({ includesId })}
-          />
-        </div>
       </div>
     </details>
   )

@@ -1,20 +1,17 @@
-import { useMemo, useState } from 'react'
+// The form for resetting a group's offsets. It has two choices:
+// - The *scope* says which partitions to reset: `all`, those of some `topics`, or single `partitions`.
+// - The *target* says where to reset them to, such as `earliest` or a `time`. `form.texts` keeps the typed text for each kind of target.
+import { useState } from 'react'
 import { decodeText } from '../../../../src-main/shared/text/decode-text.ts'
-import type { GroupDetail, GroupPartition } from '../../../../src-main/contract/views/groups.ts'
-import { useTopics } from '../../../bridge/use-topics.ts'
+import type { GroupDetail } from '../../../../src-main/contract/views/groups.ts'
 import { FileButton } from '../../../common/files/file-button.tsx'
-import { groupedBy } from '../../../common/grouped-by.ts'
-import { partitionName } from '../../../common/topics/partition-name.ts'
-import { Checkbox, TextArea, TextField } from '../../../widgets/controls/fields.tsx'
-import { PartitionBadge } from '../../../widgets/display/marks.tsx'
-import { SearchList } from '../../../widgets/controls/search-list.tsx'
-import { toOption } from '../../../widgets/controls/search-options.ts'
+import { TextArea, TextField } from '../../../widgets/controls/fields.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
-import { FailureText } from '../../../widgets/display/states.tsx'
-import { type ResetForm, type ScopeKind, partitionKey } from './reset-form.ts'
+import type { ResetForm, ScopeKind } from './reset-form.ts'
 import type { TargetKind, ParsedTarget } from './reset-target.ts'
 import { texts } from './texts.ts'
 import styles from './reset.module.css'
+import { ResetScopePicker } from './scope-picker.tsx'
 
 const resetTexts = texts.reset
 
@@ -22,8 +19,9 @@ interface ResetChoicesProps {
   readonly connection: string
   readonly form: ResetForm
   readonly onForm: (form: ResetForm) => void
+  /** The group with its partitions. Undefined until it has loaded. */
   readonly detail: GroupDetail | undefined
-  /** `form.target` is the kind of target, such as `time`. This is the result of parsing the text that the user typed for it. */
+  /** The result of parsing the typed text. A valid `target` has a description in `words`, and an `error` has a `message`. */
   readonly parsedTarget: ParsedTarget
 }
 
@@ -36,9 +34,7 @@ const targetOptions = (
   ['earliest', 'latest', 'offset', 'time', 'duration', 'shift', 'offsets'] as const satisfies readonly TargetKind[]
 ).map(value => ({ value, label: resetTexts.targets[value] }))
 
-/** Lets the user select the partitions to reset and their new offsets. */
 export function ResetChoices({ connection, form, onForm, detail, parsedTarget }: ResetChoicesProps) {
-  const pickerProps = { form, onForm, partitions: detail?.partitions ?? [] }
   return (
     <div className={styles.choices}>
       <div className={styles.choice}>
@@ -51,13 +47,7 @@ export function ResetChoices({ connection, form, onForm, detail, parsedTarget }:
         />
         <span className="muted">{describeScope(form, detail)}</span>
       </div>
-      {form.scope === 'topics' && <TopicSearch connection={connection} {...pickerProps} />}
-      {form.scope === 'partitions' &&
-        (pickerProps.partitions.length > checkboxesMax ? (
-          <PartitionSearch {...pickerProps} />
-        ) : (
-          <PartitionCheckboxes {...pickerProps} />
-        ))}
+      <ResetScopePicker connection={connection} form={form} onForm={onForm} partitions={detail?.partitions ?? []} />
       <div className={styles.choice}>
         <span className={styles.choiceName}>{resetTexts.to}</span>
         <Select
@@ -70,11 +60,12 @@ export function ResetChoices({ connection, form, onForm, detail, parsedTarget }:
         <TargetField form={form} onForm={onForm} parsedTarget={parsedTarget} />
         {parsedTarget.kind === 'target' && <span className="muted">{parsedTarget.words}</span>}
       </div>
-      {form.target === 'offsets' && <FileField form={form} onForm={onForm} parsedTarget={parsedTarget} />}
+      {form.target === 'offsets' && <OffsetsCsvField form={form} onForm={onForm} parsedTarget={parsedTarget} />}
     </div>
   )
 }
 
+/** Counts what is selected. The scope `all` covers the partitions for which the group has committed offsets. */
 function describeScope(form: ResetForm, detail: GroupDetail | undefined): string {
   if (form.scope === 'topics') return resetTexts.selected(form.topics.size)
   if (form.scope === 'partitions') return resetTexts.selected(form.partitions.size)
@@ -89,57 +80,7 @@ function describeScope(form: ResetForm, detail: GroupDetail | undefined): string
   return resetTexts.scopeSize(committed.length, new Set(committed.map(it => it.topic)).size)
 }
 
-interface ScopePickerProps {
-  readonly form: ResetForm
-  readonly onForm: (form: ResetForm) => void
-  readonly partitions: readonly GroupPartition[]
-}
-
-/** Returns a copy of the set with the values added, or removed if `isSelected` is false. */
-function withSelection<T>(set: ReadonlySet<T>, values: readonly T[], isSelected: boolean): ReadonlySet<T> {
-  const next = new Set(set)
-  for (const value of values) {
-    if (isSelected) next.add(value)
-    else next.delete(value)
-  }
-  return next
-}
-
-/** Up to this many partitions have a checkbox each. */
-const checkboxesMax = 100
-
-function PartitionCheckboxes({ form, onForm, partitions }: ScopePickerProps) {
-  const byTopic = groupedBy(partitions, it => it.topic)
-  const choose = (topicPartitions: readonly GroupPartition[], isSelected: boolean) =>
-    onForm({ ...form, partitions: withSelection(form.partitions, topicPartitions.map(partitionKey), isSelected) })
-  return (
-    <div className={styles.list} role="group" aria-label={resetTexts.partitions}>
-      {[...byTopic].map(([topic, topicPartitions]) => (
-        <div key={topic} className={styles.topicRow}>
-          <Checkbox
-            label={<span className="mono">{topic}</span>}
-            checked={topicPartitions.every(it => form.partitions.has(partitionKey(it)))}
-            onChange={isSelected => choose(topicPartitions, isSelected)}
-          />
-          {topicPartitions.map(entry => (
-            <Checkbox
-              key={entry.partition}
-              label={
-                <>
-                  <PartitionBadge partition={entry.partition} />
-                  <span className="visually-hidden">{resetTexts.partitionOf(topic)}</span>
-                </>
-              }
-              checked={form.partitions.has(partitionKey(entry))}
-              onChange={isSelected => choose([entry], isSelected)}
-            />
-          ))}
-        </div>
-      ))}
-    </div>
-  )
-}
-
+/** The targets that need one line of text. `earliest` and `latest` need none, and `offsets` has a larger field of its own. */
 const targetFields: Readonly<Partial<Record<TargetKind, { readonly label: string; readonly placeholder: string }>>> = {
   offset: { label: resetTexts.fields.offset, placeholder: '0' },
   time: { label: resetTexts.fields.time, placeholder: '2026-11-20 14:03' },
@@ -179,16 +120,20 @@ async function readTextFile(file: File): Promise<{ readonly text: string } | { r
   }
 }
 
-function FileField({ form, onForm, parsedTarget }: TargetFieldProps) {
-  const [problem, setProblem] = useState<string | null>(null)
+/** Takes an offset for each partition as CSV, which the user types or loads from a file. */
+function OffsetsCsvField({ form, onForm, parsedTarget }: TargetFieldProps) {
+  const [fileProblem, setFileProblem] = useState<string | null>(null)
   const setText = (text: string) => {
-    setProblem(null)
+    setFileProblem(null)
     onForm({ ...form, texts: { ...form.texts, offsets: text } })
   }
   const read = async (file: File) => {
     const result = await readTextFile(file)
-    setText('text' in result ? result.text : '')
-    if ('problem' in result) setProblem(result.problem)
+    if ('text' in result) setText(result.text)
+    else {
+      setText('')
+      setFileProblem(result.problem)
+    }
   }
   return (
     <div className={styles.file}>
@@ -198,65 +143,12 @@ function FileField({ form, onForm, parsedTarget }: TargetFieldProps) {
         placeholder={'topic,partition,offset\norders,0,1200'}
         value={form.texts.offsets ?? ''}
         onChange={setText}
-        error={problem ?? (parsedTarget.kind === 'error' ? parsedTarget.message : undefined)}
+        error={fileProblem ?? (parsedTarget.kind === 'error' ? parsedTarget.message : undefined)}
         hint={resetTexts.linesHint}
       />
       <FileButton label={resetTexts.file} accept=".csv,text/csv,text/plain" onFile={file => void read(file)}>
         {resetTexts.chooseFile}
       </FileButton>
-    </div>
-  )
-}
-
-/** Lets the user select any of the cluster's topics. The group's own topics are listed first. */
-function TopicSearch({ connection, form, onForm, partitions }: ScopePickerProps & { readonly connection: string }) {
-  const list = useTopics(connection)
-  const topics = list?.topics
-  const options = useMemo(
-    () => [...new Set([...partitions.map(it => it.topic), ...(topics ?? []).map(it => it.name)])].map(toOption),
-    [partitions, topics],
-  )
-  return (
-    <div className={styles.picker}>
-      <SearchList
-        label={resetTexts.topics}
-        placeholder={resetTexts.findTopic}
-        nothing={list === undefined ? resetTexts.loadingTopics : resetTexts.noTopic}
-        options={options}
-        isMultiple
-        isChosen={topic => form.topics.has(topic)}
-        onChoose={topic => onForm({ ...form, topics: withSelection(form.topics, [topic], !form.topics.has(topic)) })}
-      />
-      {list?.failure !== undefined && <FailureText failure={list.failure} />}
-    </div>
-  )
-}
-
-/** Lists each topic, which selects all its partitions, and below it the partitions themselves. */
-function PartitionSearch({ form, onForm, partitions }: ScopePickerProps) {
-  const byTopic = useMemo(() => groupedBy(partitions, it => it.topic), [partitions])
-  const options = useMemo(
-    () =>
-      [...byTopic].flatMap(([topic, topicPartitions]) => [
-        { value: topic, label: topic, hint: resetTexts.allPartitions },
-        ...topicPartitions.map(it => ({ value: partitionKey(it), label: partitionName(it) })),
-      ]),
-    [byTopic],
-  )
-  // An option's value is either a topic, which stands for all its partitions, or the key of one partition.
-  const listKeys = (value: string) => byTopic.get(value)?.map(partitionKey) ?? [value]
-  const isChosen = (value: string) => listKeys(value).every(key => form.partitions.has(key))
-  return (
-    <div className={styles.picker}>
-      <SearchList
-        label={resetTexts.partitions}
-        placeholder={resetTexts.findPartition}
-        nothing={resetTexts.noPartition}
-        options={options}
-        isMultiple
-        isChosen={isChosen}
-        onChoose={value => onForm({ ...form, partitions: withSelection(form.partitions, listKeys(value), !isChosen(value)) })}
-      />
     </div>
   )
 }

@@ -1,6 +1,7 @@
-// Prepares the in-flight records of a share group (KIP-932) for display: counts by status, a strip of cells per partition, and table rows.
-// A "run" is a range of consecutive offsets in the same state. A "drop" is a range that the group has given up on, because it was rejected
-// or reached the delivery count limit. A `PartitionFlight` has the runs and the recent drops of one share partition.
+// Prepares the in-flight records of a share group (KIP-932) for display, in this order: counts by status, a strip of cells for each
+// partition, the rows of a table, and the activity of each member. The input has a `PartitionFlight` for each share partition, with:
+// - `runs`: ranges of consecutive offsets in the same state, from the start offset on. For example, 100 to 104 are acquired.
+// - `dropped`: the recent *drops*. A drop is a range that the group has given up on, because it was rejected or delivered too often.
 import { memberName } from '../../../../src-main/shared/wording/member-name.ts'
 import type { PartitionPosition } from '../../../../src-main/contract/views/findings.ts'
 import type { GroupMember } from '../../../../src-main/contract/views/groups.ts'
@@ -12,24 +13,28 @@ import {
   type PartitionFlight,
   countRunRecords,
 } from '../../../../src-main/contract/views/in-flight.ts'
+import { computeAcceptRate, countHeldRecords, readShareCounters } from './member-counters.ts'
 
-/** `empty` marks offsets with nothing to deliver, such as transaction markers. */
+/** The display names of Kafka's record states. `empty` marks offsets with nothing to deliver, such as transaction markers. */
 export type RecordStatus = 'held' | 'waiting' | 'dropped' | 'done' | 'empty'
 
 function toStatus({ state, deliveryCount }: FlightRun): RecordStatus {
   if (state === 'acquired') return 'held'
   if (state === 'available') return 'waiting'
   if (state === 'acknowledged') return 'done'
+  // The remaining states are `archiving` and `archived`.
   return deliveryCount === 0 ? 'empty' : 'dropped'
 }
 
-const isOpen = ({ state }: FlightRun): boolean => state === 'acquired' || state === 'available'
-/** Whether the records are still unfinished after several deliveries. */
-export const comesBack = (run: FlightRun): boolean => isOpen(run) && run.deliveryCount >= repeatedDeliveryMin
-const sumRecords = (ranges: readonly (FlightRun | FlightDrop)[]): number =>
-  ranges.reduce((sum, it) => sum + countRunRecords(it), 0)
+const isUnfinished = ({ state }: FlightRun): boolean => state === 'acquired' || state === 'available'
+/** Whether the records keep coming back, which means that they are still unfinished after several deliveries. */
+export const comesBack = (run: FlightRun): boolean => isUnfinished(run) && run.deliveryCount >= repeatedDeliveryMin
 
-/** Returns a partition's runs, followed by one for the records that have never been delivered. */
+type OffsetRange = Pick<FlightRun, 'firstOffset' | 'lastOffset'>
+
+const sumRecords = (ranges: readonly OffsetRange[]): number => ranges.reduce((sum, it) => sum + countRunRecords(it), 0)
+
+/** The reported runs stop at `endOffset`, after the last delivered record. This appends a run for the readable records beyond it. */
 const listAllRuns = ({ runs, endOffset, readableEndOffset }: PartitionFlight): readonly FlightRun[] =>
   readableEndOffset > endOffset
     ? [...runs, { firstOffset: endOffset, lastOffset: readableEndOffset - 1, state: 'available', deliveryCount: 0 }]
@@ -50,10 +55,11 @@ export function countByStatus(partitions: readonly PartitionFlight[]): StatusCou
   return counts
 }
 
+/** One square in a partition's strip. It covers one offset, or several if there are more in-flight records than cells. */
 export interface StripCell {
   readonly firstOffset: number
   readonly lastOffset: number
-  /** The offset of the cell's most significant record. The following fields describe that record. */
+  /** The offset of the record that represents the cell. The following fields describe that record. */
   readonly offset: number
   readonly status: RecordStatus
   readonly deliveryCount: number
@@ -64,25 +70,23 @@ const cellsMax = 50
 const weights: Readonly<Record<RecordStatus, number>> = { empty: 0, done: 1, waiting: 2, held: 3, dropped: 4 }
 const comesBackWeight = 5
 
-/** Ranks a run by its status, and within a status by its delivery count. Repeatedly redelivered records rank highest. */
+/** Ranks a run by its status, and within a status by its delivery count. Records that keep coming back rank highest. */
 function rankRun(run: FlightRun): number {
   const statusWeight = comesBack(run) ? comesBackWeight : weights[toStatus(run)]
   return statusWeight * 100 + run.deliveryCount
 }
 
-/**
- * Builds a strip's cells, beginning at the start offset. With more in-flight records than cells, each cell covers several and shows the
- * most significant one.
- */
+/** Builds a strip's cells, beginning at the start offset. If a cell has to cover several records, it shows the highest-ranked one. */
 export function buildCells(partition: PartitionFlight): readonly StripCell[] {
   const { startOffset, endOffset } = partition
   const recordsPerCell = Math.max(1, Math.ceil((endOffset - startOffset) / cellsMax))
   const lastOffset = Math.max(endOffset, partition.readableEndOffset) - 1
   const runByCell: FlightRun[] = []
+  const findCell = (offset: number) => Math.floor((offset - startOffset) / recordsPerCell)
   for (const run of listAllRuns(partition)) {
-    const firstCell = Math.floor((run.firstOffset - startOffset) / recordsPerCell)
-    const lastCell = Math.min(cellsMax - 1, Math.floor((run.lastOffset - startOffset) / recordsPerCell))
-    for (let cell = firstCell; cell <= lastCell; cell += 1) {
+    // The in-flight records always fit, but the records that have never been delivered are cut off at the end of the strip.
+    const lastCell = Math.min(cellsMax - 1, findCell(run.lastOffset))
+    for (let cell = findCell(run.firstOffset); cell <= lastCell; cell += 1) {
       const bestSoFar = runByCell[cell]
       if (bestSoFar === undefined || rankRun(run) > rankRun(bestSoFar)) runByCell[cell] = run
     }
@@ -111,43 +115,45 @@ export interface FlightRow extends PartitionPosition {
 
 export const rowsMax = 5_000
 
-/**
- * Builds up to `rowsMax` rows: repeatedly redelivered records, then the oldest locks, then records awaiting redelivery, then dropped
- * ones. `leftOut` is the number of records that did not fit.
- */
+/** Builds a row for each record, up to `rowsMax`: first the unfinished records, then the dropped ones. `leftOut` counts the rest. */
 export function buildFlightRows(partitions: readonly PartitionFlight[], members: readonly GroupMember[]) {
-  const nameOf = createMemberNameLookup(partitions, members)
-  const open = partitions
-    .flatMap(source => source.runs.filter(run => isOpen(run) && run.deliveryCount > 0).map(run => ({ source, run })))
-    .sort(({ run: a }, { run: b }) => rankUrgency(b) - rankUrgency(a) || (b.lock?.ageMs ?? -1) - (a.lock?.ageMs ?? -1))
-  const dropped = partitions
-    .flatMap(source => source.dropped.map(run => ({ source, run })))
-    .sort((a, b) => a.run.agoMs - b.run.agoMs)
+  const findName = createMemberNameLookup(partitions, members)
+  const ranges = [...listUnfinishedRanges(partitions), ...listDroppedRanges(partitions)]
   const rows: FlightRow[] = []
-  for (const { source, run } of [...open, ...dropped]) {
-    // A run has a `state`, and a drop does not.
-    const lock = 'state' in run ? run.lock : undefined
-    const drop = 'state' in run ? undefined : run
-    const memberId = (lock ?? drop)?.memberId
+  for (const range of ranges) {
+    const { source, lock, drop, deliveryCount, comesBack } = range
     const { topic, partition, deliveryCountLimit: limit } = source
-    const worker = memberId === undefined ? null : nameOf(memberId)
-    const commonFields = {
-      topic,
-      partition,
-      limit,
-      lock,
-      drop,
-      worker,
-      deliveryCount: run.deliveryCount,
-      comesBack: 'state' in run && comesBack(run),
-    }
-    for (let offset = run.firstOffset; offset <= run.lastOffset && rows.length < rowsMax; offset += 1)
-      rows.push({ ...commonFields, offset })
+    const memberId = (lock ?? drop)?.memberId
+    const worker = memberId === undefined ? null : findName(memberId)
+    for (let offset = range.firstOffset; offset <= range.lastOffset && rows.length < rowsMax; offset += 1)
+      rows.push({ topic, partition, limit, lock, drop, worker, deliveryCount, comesBack, offset })
   }
-  return { rows, leftOut: sumRecords([...open, ...dropped].map(it => it.run)) - rows.length }
+  return { rows, leftOut: sumRecords(ranges) - rows.length }
 }
 
-const rankUrgency = (run: FlightRun): number => (comesBack(run) ? run.deliveryCount : 0)
+/** A run or a drop, with the partition that it belongs to. Its rows differ only in their offset. */
+interface RowRange extends OffsetRange, Pick<FlightRow, 'lock' | 'drop' | 'deliveryCount' | 'comesBack'> {
+  readonly source: PartitionFlight
+}
+
+/** Lists the delivered, unfinished runs: those that keep coming back, then the oldest locks, then the runs that await redelivery. */
+function listUnfinishedRanges(partitions: readonly PartitionFlight[]): RowRange[] {
+  const ranges: RowRange[] = partitions.flatMap(source =>
+    source.runs
+      .filter(run => isUnfinished(run) && run.deliveryCount > 0)
+      .map(run => ({ ...run, source, lock: run.lock, drop: undefined, comesBack: comesBack(run) })),
+  )
+  const rankUrgency = (range: RowRange) => (range.comesBack ? range.deliveryCount : 0)
+  // A run without a lock is awaiting redelivery. It ranks below even the newest lock.
+  const rankLockAge = ({ lock }: RowRange) => lock?.ageMs ?? -1
+  return ranges.sort((a, b) => rankUrgency(b) - rankUrgency(a) || rankLockAge(b) - rankLockAge(a))
+}
+
+/** Lists the drops, most recent first. */
+const listDroppedRanges = (partitions: readonly PartitionFlight[]): RowRange[] =>
+  partitions
+    .flatMap(source => source.dropped.map(drop => ({ ...drop, source, lock: undefined, drop, comesBack: false })))
+    .sort((a, b) => a.agoMs - b.agoMs)
 
 /** Returns a function that names a member. For one that has left, it uses the client id that the partition's leader remembers. */
 function createMemberNameLookup(partitions: readonly PartitionFlight[], members: readonly GroupMember[]) {
@@ -159,52 +165,24 @@ function createMemberNameLookup(partitions: readonly PartitionFlight[], members:
 export interface ShareMemberActivity {
   readonly memberId: string
   readonly name: string
-  /** The number of records that the member holds. This and the rate are null if one of its partitions has not been reported. */
+  /** The number of records that the member holds. Both numbers are null if one of the member's partitions has not been reported. */
   readonly held: number | null
   readonly acceptedPerSecond: number | null
 }
 
-const partitionKey = (topic: string, partition: number): string => `${topic} ${partition}`
-
-/** Returns how many records each member has accepted, keyed by partition and member id. */
-function mapAcceptedCounts({ partitions }: InFlight): Map<string, number> {
-  return new Map(
-    partitions.flatMap(it =>
-      it.workers.map(({ memberId, accepted }) => [`${partitionKey(it.topic, it.partition)} ${memberId}`, accepted]),
-    ),
-  )
-}
-
-/** Computes each member's activity. Rates cover the time since `earlier`. */
+/** Computes each member's activity, sorted by name. Rates cover the time since the response `earlier`, and are null without one. */
 export function computeMemberActivity(
   members: readonly GroupMember[],
   now: InFlight,
   earlier: InFlight | undefined,
 ): readonly ShareMemberActivity[] {
-  const partitionKeysOf = (flight: InFlight) => new Set(flight.partitions.map(it => partitionKey(it.topic, it.partition)))
-  const reportedKeys = partitionKeysOf(now)
-  const reportedKeysBefore = partitionKeysOf(earlier ?? now)
-  const accepted = mapAcceptedCounts(now)
-  const acceptedBefore = mapAcceptedCounts(earlier ?? now)
-  const seconds = (now.asOfMs - (earlier ?? now).asOfMs) / 1_000
-  const held = new Map<string, number>()
-  for (const run of now.partitions.flatMap(it => it.runs))
-    if (run.lock !== undefined) held.set(run.lock.memberId, (held.get(run.lock.memberId) ?? 0) + countRunRecords(run))
-  const activity = members.map(({ memberId, assigned }) => {
-    const assignedKeys = assigned.flatMap(it => it.partitions.map(partition => partitionKey(it.topic, partition)))
-    const increases = assignedKeys.map(
-      key => (accepted.get(`${key} ${memberId}`) ?? 0) - (acceptedBefore.get(`${key} ${memberId}`) ?? 0),
-    )
-    const isKnown = assignedKeys.every(key => reportedKeys.has(key))
-    // A counter that has decreased gives no rate. That happens when a new leader starts counting from zero.
-    const hasRate =
-      isKnown && seconds > 0 && assignedKeys.every(key => reportedKeysBefore.has(key)) && increases.every(it => it >= 0)
-    return {
-      memberId,
-      name: memberName(members, memberId),
-      held: isKnown ? (held.get(memberId) ?? 0) : null,
-      acceptedPerSecond: hasRate ? increases.reduce((sum, it) => sum + it, 0) / seconds : null,
-    }
-  })
+  const counters = readShareCounters(now)
+  const earlierCounters = earlier && readShareCounters(earlier)
+  const activity = members.map(member => ({
+    memberId: member.memberId,
+    name: memberName(members, member.memberId),
+    held: countHeldRecords(member, counters),
+    acceptedPerSecond: earlierCounters === undefined ? null : computeAcceptRate(member, counters, earlierCounters),
+  }))
   return activity.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
 }

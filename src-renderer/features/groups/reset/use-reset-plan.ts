@@ -1,0 +1,48 @@
+// Requests the plan for resetting a group's offsets, keeps it up to date, and says whether it can be applied.
+// While the group has members, a plan cannot be applied, and its field `blocked` says why. So a plan becomes outdated when the first member
+// joins or the last one leaves, as often happens when a consumer is in a crash loop. The group's polled `detail` lists the members.
+import { useEffect } from 'react'
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import type { GroupDetail } from '../../../../src-main/contract/views/groups.ts'
+import type { ResetPlan } from '../../../../src-main/contract/views/resets.ts'
+import { useCall, type CallState } from '../../../bridge/use-call.ts'
+import type { PlanReview } from './reset-form.ts'
+import { texts } from './texts.ts'
+
+/** Requests no plan while `input` is null. */
+export function useResetPlan(input: InputOf<'groups.planReset'> | null, detail: CallState<GroupDetail>): CallState<ResetPlan> {
+  const plan = useCall('groups.planReset', input)
+  const { reload } = plan
+  // This is the time of the poll instead of a flag, so that it changes with each poll. The effect thus repeats until the plan is current.
+  const outdatedAtMs = isPlanOutdated(plan.data, detail.data) ? detail.asOfMs : null
+  useEffect(() => {
+    if (outdatedAtMs !== null) void reload()
+  }, [outdatedAtMs, reload])
+  return plan
+}
+
+function isPlanOutdated(plan: ResetPlan | undefined, detail: GroupDetail | undefined): boolean {
+  if (plan === undefined || detail === undefined) return false
+  // The detail of a very large group is `abridged`, and its list of members can be older than the plan.
+  if (detail.abridged !== undefined) return false
+  const hasMembers = detail.members.length > 0
+  const isBlocked = plan.blocked !== null
+  return hasMembers !== isBlocked
+}
+
+/**
+ * Returns why the plan cannot be applied, or undefined if it can. `review` is a dialog's own verdict on the plan, if it has one.
+ * `moveCount` is the number of partitions whose offset would change.
+ */
+export function findPlanObstacle(
+  plan: CallState<ResetPlan>,
+  review: PlanReview | undefined,
+  moveCount: number,
+): string | undefined {
+  const dialogTexts = texts.reset
+  if (plan.data === undefined) return plan.failure === undefined ? dialogTexts.planning : plan.failure.message
+  if (review?.isAllowed === false) return review.text
+  if (plan.data.blocked !== null) return plan.data.blocked
+  if (plan.data.rows.length === 0) return dialogTexts.nothingToReset
+  return moveCount === 0 ? dialogTexts.alreadyThere : undefined
+}
