@@ -1,16 +1,17 @@
-// The model of the inspector's tree. It scans JSON text one level at a time, so numbers keep their digits and large values stay cheap.
+// The model of the tree in which the inspector shows the fields of a key, a value or the headers. Each node holds its value as JSON text.
 // A node with more than 100 children gets ranges as its children: an array of 250 items has `0 … 99`, `100 … 199` and `200 … 249`.
 // A node is cut if only the start of a large value was loaded, and its JSON ends early, as in `{"name": "Ad`.
 import { everyElement, type PathStep } from '../../../src-main/shared/fields/field-path.ts'
-import { forEachChild, isJson, parseString, skipWhitespace, valueEnd } from '../../../src-main/shared/json/json-scanner.ts'
+import { isJson, parseString } from '../../../src-main/shared/json/json-scanner.ts'
 import type { RecordField } from '../../../src-main/shared/fields/record-field.ts'
 import type { DecodedPart, RecordDetail } from '../../../src-main/contract/views/records.ts'
+import { scanJsonChildren, type ScannedJsonChild } from './json-children.ts'
 
 export interface FieldTreeNode {
   /** The same for the same field of every record. */
   readonly id: string
   readonly label: string
-  /** Null for a range of children, and inside a header, where queries cannot reach. */
+  /** How a query refers to this node. Null for a range of children, and for the fields inside a header, which cannot be queried. */
   readonly field: RecordField | null
   /** The value as JSON text. Empty for a range. */
   readonly json: string
@@ -26,16 +27,16 @@ interface Children {
   readonly list: () => readonly FieldTreeNode[]
 }
 
-/** More children are grouped into ranges, which bounds the rows that one click can add. */
+/** Any more children than this are grouped into ranges, which limits the rows that one click can add. */
 const childrenMax = 100
+
+const oneShortLine = /^.{1,200}$/
 
 /** Whether a key or value can be shown as a tree: it is JSON, a quoted string or one short line. The rest is easier to read as text. */
 export function hasTree(part: DecodedPart | null): boolean {
   if (typeof part?.text !== 'string' || part.decoder === 'hex' || part.language === 'xml') return false
   return part.language === 'json' || part.text.startsWith('"') || oneShortLine.test(part.text)
 }
-
-const oneShortLine = /^.{1,200}$/
 
 type PartText = Pick<DecodedPart, 'text' | 'language' | 'truncated'>
 
@@ -59,8 +60,8 @@ export function listHeaderNodes(headers: RecordDetail['headers']): readonly Fiel
 }
 
 /**
- * Returns a key, value or header as JSON. Other text becomes a JSON string with only its first line, because the line breaks of
- * some formats exist only in the inspector.
+ * Returns a key, value or header as JSON. Text in another format becomes a JSON string, which is cut after the first line. Later lines are
+ * left out because some decoders insert line breaks that the record itself does not have.
  */
 function readPartJson(part: PartText | null): Pick<FieldTreeNode, 'json' | 'isCut'> {
   if (part === null) return { json: 'null', isCut: false }
@@ -77,58 +78,20 @@ type NodeWithoutChildren = Omit<FieldTreeNode, 'children'>
 
 /** Completes a node with its children, which are only created when they are first listed. */
 function createNode(node: NodeWithoutChildren): FieldTreeNode {
-  const text = unwrapEmbeddedJson(node)
-  const from = skipWhitespace(text, 0)
-  if (text[from] !== '{' && text[from] !== '[') return { ...node, children: null }
-  const kind = text[from] === '{' ? 'object' : 'array'
-  const { names, starts } = scanChildren(text, from, node.isCut)
-  function createChild(index: number): FieldTreeNode {
-    const step = names[index] ?? index
-    const start = starts[index] ?? 0
-    const end = valueEnd(text, start)
-    const { field } = node
-    return createNode({
-      id: `${node.id}/${JSON.stringify(step)}`,
-      label: String(step),
-      field: field !== null && 'steps' in field ? { ...field, steps: [...field.steps, step] } : null,
-      json: text.slice(start, end),
-      isCut: node.isCut && end >= text.length,
-    })
-  }
-  const count = starts.length
-  return { ...node, children: count === 0 ? null : { kind, count, list: once(() => listRange(node.id, 0, count, createChild)) } }
+  const children = scanJsonChildren(node)
+  if (children === null) return { ...node, children: null }
+  const { kind, count, read } = children
+  const list = once(() => listRange(node.id, 0, count, index => createChildNode(node, read(index))))
+  return { ...node, children: { kind, count, list } }
 }
 
-/** Matches a JSON string whose content starts like an object or an array. Only the start of a value is tested. */
-const embeddedJsonStart = /^"(?:\s|\\[nrt])*[{[]/
-const testedCharsMax = 200
-
-/** Returns the JSON inside a string such as `"{\"id\": 1}"`, so that it can be expanded too. Any other JSON is returned as it is. */
-function unwrapEmbeddedJson({ json, isCut }: NodeWithoutChildren): string {
-  const mayEmbedJson = embeddedJsonStart.test(json.slice(0, testedCharsMax)) && !isCut
-  const content = mayEmbedJson ? parseString(json) : undefined
-  return content !== undefined && isJson(content) ? content : json
+function createChildNode({ id, field }: NodeWithoutChildren, { nameOrIndex, json, isCut }: ScannedJsonChild): FieldTreeNode {
+  // The field of a key or value has a path (`steps`), which the child extends. The field of a header has only a name.
+  const childField = field !== null && 'steps' in field ? { ...field, steps: [...field.steps, nameOrIndex] } : null
+  return createNode({ id: `${id}/${JSON.stringify(nameOrIndex)}`, label: String(nameOrIndex), field: childField, json, isCut })
 }
 
-/** Finds where the value of each child of the object or array at `from` starts. `names` is empty for an array. */
-function scanChildren(text: string, from: number, isCut: boolean): { names: string[]; starts: number[] } {
-  const itemStarts: number[] = []
-  // As in JSON.parse and in queries, the last member with a name wins.
-  const memberStarts = new Map<string, number>()
-  forEachChild(text, from, (nameOrIndex, valueStart) => {
-    const end = valueEnd(text, valueStart)
-    // A number or literal at the cut is left out, because its first digits would look like another number.
-    const isCutLiteral = isCut && end >= text.length && !/["{[]/.test(text.charAt(valueStart))
-    if (isCutLiteral) return end
-    if (typeof nameOrIndex === 'string') memberStarts.set(nameOrIndex, valueStart)
-    else itemStarts[nameOrIndex] = valueStart
-    return end
-  })
-  const isObject = text[from] === '{'
-  return { names: [...memberStarts.keys()], starts: isObject ? [...memberStarts.values()] : itemStarts }
-}
-
-/** Returns the children from `from` up to `to`, or at most `childrenMax` ranges of them if they are too many. */
+/** Creates the children with indexes from `from` up to `to` (exclusive). If they are too many, it creates ranges of them instead. */
 function listRange(parentId: string, from: number, to: number, createChild: (index: number) => FieldTreeNode): FieldTreeNode[] {
   // Each listed node stands for 1, 100, 10,000 … children: the smallest of these numbers that keeps the list short enough.
   let childrenPerNode = 1
@@ -138,14 +101,13 @@ function listRange(parentId: string, from: number, to: number, createChild: (ind
     if (childrenPerNode === 1) return createChild(start)
     const end = Math.min(to, start + childrenPerNode)
     const list = once(() => listRange(parentId, start, end, createChild))
-    const children = { kind: 'range', count: end - start, list } as const
     return {
       id: `${parentId}/${start}+${childrenPerNode}`,
       label: `${start} … ${end - 1}`,
       field: null,
       json: '',
       isCut: false,
-      children,
+      children: { kind: 'range' as const, count: end - start, list },
     }
   })
 }
@@ -157,15 +119,19 @@ function once<T>(create: () => T): () => T {
 
 export interface TreeRow {
   readonly node: FieldTreeNode
-  /** From 1, as in ARIA. */
+  /** The depth in the tree. It starts at 1, as in ARIA. */
   readonly level: number
+  /** The position among the node's siblings. It starts at 1. */
   readonly position: number
   readonly siblingCount: number
   readonly isExpanded: boolean
 }
 
-/** Until the user chooses, small values are expanded, as long as the tree stays short. */
+/** Until the user chooses, small values are expanded automatically, as long as that adds few rows to the tree. */
 const autoExpandLimits = { charsMax: 20_000, levelMax: 8, rowsMax: 200 }
+
+const isSmallValue = ({ children, json }: FieldTreeNode, level: number): boolean =>
+  children?.kind !== 'range' && json.length <= autoExpandLimits.charsMax && level <= autoExpandLimits.levelMax
 
 /** Flattens the tree into its visible rows. `expanded` says, by node id, which nodes the user has expanded or collapsed. */
 export function listTreeRows(roots: readonly FieldTreeNode[], expanded: ReadonlyMap<string, boolean>): TreeRow[] {
@@ -173,10 +139,8 @@ export function listTreeRows(roots: readonly FieldTreeNode[], expanded: Readonly
   let autoExpandedRows = 0
   function visit(nodes: readonly FieldTreeNode[], level: number): void {
     for (const [index, node] of nodes.entries()) {
-      const { children, json, id } = node
-      const isRange = children?.kind === 'range'
-      const isSmall = !isRange && json.length <= autoExpandLimits.charsMax && level <= autoExpandLimits.levelMax
-      const isAutoExpanded = children !== null && isSmall && autoExpandedRows < autoExpandLimits.rowsMax
+      const { children, id } = node
+      const isAutoExpanded = children !== null && isSmallValue(node, level) && autoExpandedRows < autoExpandLimits.rowsMax
       if (isAutoExpanded) autoExpandedRows += Math.min(children.count, childrenMax)
       const isExpanded = children !== null && (expanded.get(id) ?? isAutoExpanded)
       rows.push({ node, level, position: index + 1, siblingCount: nodes.length, isExpanded })

@@ -1,27 +1,17 @@
-import { memo, useEffect, useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject, useCallback } from 'react'
+import { useEffect, useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject } from 'react'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { Span } from '../../../src-main/contract/views/records.ts'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { classes } from '../../widgets/classes.ts'
 import { FailureState } from '../../widgets/display/states.tsx'
 import type { RecordId } from '../../common/records/compare-pair.ts'
-import {
-  byteCharacter,
-  byteHex,
-  byteTarget,
-  bytesPerRowIn,
-  hexWindow,
-  hexPositionText,
-  rowPx,
-  scrollTopFor,
-} from './hex-layout.ts'
+import { byteHex, byteTarget, bytesPerRowIn, type HexWindow, hexWindow, rowPx, scrollTopFor } from './hex-layout.ts'
+import { HexRow } from './hex-row.tsx'
 import { type ByteSelection, HexSelection } from './hex-selection.tsx'
 import type { PartName } from '../../common/records/read-part.ts'
 import type { ChosenField, FieldLink } from './use-field-link.ts'
+import { usePartBytes } from './use-part-bytes.ts'
 import { texts } from './texts.ts'
 import styles from './hex-pane.module.css'
-import { bridge, failureOf } from '../../bridge/bridge.ts'
-import type { Failure } from '../../../src-main/contract/failure.ts'
 
 export interface HexPaneProps {
   /** For example `Bytes of the value`. */
@@ -33,6 +23,9 @@ export interface HexPaneProps {
   readonly link?: FieldLink | undefined
 }
 
+/** Moves the caret to the byte `to` and scrolls there. With `isExtending`, the selection is extended instead of replaced. */
+type MoveCaret = (to: number, options: { readonly isExtending: boolean }) => void
+
 /** The most bytes that can be copied at once. */
 const copyBytesMax = 65_536
 
@@ -41,40 +34,45 @@ export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps)
   const viewport = useRef<HTMLDivElement>(null)
   const [scrollTop, setScrollTop] = useState(0)
   const { heightPx, bytesPerRow } = useViewportSize(viewport)
+  // A selection includes both of its ends. It was started at `from`, and `to` is the caret, so `to` may be the lower offset.
   const [selection, setSelection] = useState<ByteSelection>({ from: 0, to: 0 })
+  // The rows on screen, and their position in the scrollable content.
   const shown = hexWindow(totalBytes, scrollTop, heightPx, bytesPerRow)
-  const firstByte = shown.firstRow * bytesPerRow
-  const lastByte = Math.min(totalBytes, firstByte + shown.rowCount * bytesPerRow) - 1
-  const bytes = useBytes(record, part, { first: firstByte, last: lastByte })
+  const bytes = usePartBytes(record, part, findShownBytes(shown, bytesPerRow, totalBytes))
 
-  const applySelection = (next: ByteSelection) => {
+  const scrollToByte = (offset: number) => {
+    const element = viewport.current
+    if (element === null) return
+    const target = scrollTopFor(offset, totalBytes, element.scrollTop, heightPx, bytesPerRow)
+    if (target !== undefined) element.scrollTop = target
+  }
+  useSelectChosenField(link?.chosen, fieldSelection => {
+    setSelection(fieldSelection)
+    scrollToByte(fieldSelection.from)
+  })
+  /** Selects bytes, and highlights their field in the decoded text. */
+  const select = (next: ByteSelection) => {
     setSelection(next)
     link?.chooseBytes(Math.min(next.from, next.to), Math.max(next.from, next.to))
   }
-  const moveCaret: MoveCaret = (element, to, isExtending) => {
-    applySelection({ from: isExtending ? selection.from : to, to })
-    const target = scrollTopFor(to, totalBytes, element.scrollTop, heightPx, bytesPerRow)
-    if (target !== undefined) element.scrollTop = target
+  const moveCaret: MoveCaret = (to, { isExtending }) => {
+    select({ from: isExtending ? selection.from : to, to })
+    scrollToByte(to)
   }
-  const fieldBytes = link?.chosen?.field.bytes
-  useSelectChosenField(link?.chosen, selected => {
-    setSelection(selected)
-    const target = scrollTopFor(selected.from, totalBytes, viewport.current?.scrollTop ?? 0, heightPx, bytesPerRow)
-    if (target !== undefined && viewport.current !== null) viewport.current.scrollTop = target
-  })
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
     const hasModifier = event.ctrlKey || event.metaKey
-    if (hasModifier && event.key === 'c') return void copyText(formatSelection(selection, bytes.at), texts.bytes.copied)
-    if (hasModifier && event.key === 'a') applySelection({ from: 0, to: totalBytes - 1 })
-    else {
-      const pageRows = Math.max(1, Math.floor(heightPx / rowPx) - 1)
-      const target = byteTarget(event.key, hasModifier, selection.to, pageRows, totalBytes, bytesPerRow)
-      if (target === undefined) return undefined
-      moveCaret(event.currentTarget, target, event.shiftKey)
+    if (hasModifier && event.key === 'c') return void copyText(formatSelection(selection, bytes.readByte), texts.bytes.copied)
+    if (hasModifier && event.key === 'a') {
+      select({ from: 0, to: totalBytes - 1 })
+      return event.preventDefault()
     }
+    const pageRows = Math.max(1, Math.floor(heightPx / rowPx) - 1)
+    const target = byteTarget(event.key, hasModifier, selection.to, pageRows, totalBytes, bytesPerRow)
+    if (target === undefined) return
+    moveCaret(target, { isExtending: event.shiftKey })
     event.preventDefault()
-    return undefined
   }
+  const highlights = { selected: toSpan(selection), caret: selection.to, field: link?.chosen?.field.bytes }
   if (bytes.failure !== undefined) return <FailureState failure={bytes.failure} onRetry={bytes.retry} />
   return (
     <div className={styles.pane}>
@@ -89,27 +87,51 @@ export function HexPane({ label, record, part, totalBytes, link }: HexPaneProps)
         data-bytes-per-row={bytesPerRow}
         onScroll={event => setScrollTop(event.currentTarget.scrollTop)}
         onKeyDown={onKeyDown}
-        {...createPointerHandlers(moveCaret)}
+        onPointerDown={event => startDrag(event, moveCaret)}
+        onPointerMove={event => continueDrag(event, moveCaret)}
       >
         <div role="presentation" className={styles.content} style={{ height: shown.contentPx }}>
           <div role="rowgroup" className={styles.rows} style={{ top: shown.topPx }}>
-            {Array.from({ length: shown.rowCount }, (_, row) => {
-              const start = firstByte + row * bytesPerRow
-              const span = { from: start, to: Math.min(totalBytes, start + bytesPerRow) }
-              const marks = { ...findSelectionInRow(selection, span), field: encodeFieldRange(fieldBytes, span) }
-              return <HexRow key={start} index={shown.firstRow + row} start={start} bytes={rowToHex(span, bytes.at)} {...marks} />
-            })}
+            {listRows(shown, bytesPerRow, totalBytes).map(row => (
+              <HexRow key={row.span.from} {...row} readByte={bytes.readByte} {...highlights} />
+            ))}
           </div>
         </div>
       </div>
-      <HexSelection selection={selection} totalBytes={totalBytes} at={bytes.at} link={link} />
+      <HexSelection selection={selection} totalBytes={totalBytes} at={bytes.readByte} link={link} />
     </div>
   )
 }
 
+/** Returns the offsets of the first and the last byte on screen. */
+function findShownBytes(
+  { firstRow, rowCount }: HexWindow,
+  bytesPerRow: number,
+  totalBytes: number,
+): { first: number; last: number } {
+  const first = firstRow * bytesPerRow
+  return { first, last: Math.min(totalBytes, first + rowCount * bytesPerRow) - 1 }
+}
+
+/** Lists the rows on screen, each with the span of its bytes. */
+function listRows(
+  { firstRow, rowCount }: HexWindow,
+  bytesPerRow: number,
+  totalBytes: number,
+): { rowIndex: number; span: Span }[] {
+  return Array.from({ length: rowCount }, (_, index) => {
+    const rowIndex = firstRow + index
+    const from = rowIndex * bytesPerRow
+    return { rowIndex, span: { from, to: Math.min(totalBytes, from + bytesPerRow) } }
+  })
+}
+
+/** Converts a selection to a span, whose ends are in ascending order and whose `to` is exclusive. */
+const toSpan = ({ from, to }: ByteSelection): Span => ({ from: Math.min(from, to), to: Math.max(from, to) + 1 })
+
 /** Selects the bytes of a field that was chosen in the text: its value, or the whole field if the value has no bytes. */
-function useSelectChosenField(chosen: ChosenField | undefined, show: (selection: ByteSelection) => void): void {
-  const latest = useLatestValue(show)
+function useSelectChosenField(chosen: ChosenField | undefined, onSelect: (selection: ByteSelection) => void): void {
+  const latest = useLatestValue(onSelect)
   useEffect(() => {
     if (chosen?.origin !== 'text') return
     const { bytes, valueBytes } = chosen.field
@@ -118,103 +140,32 @@ function useSelectChosenField(chosen: ChosenField | undefined, show: (selection:
   }, [chosen, latest])
 }
 
-/** Returns the indexes of the field's first and last byte in a row, such as `'2 5'`, or `''`. It is a string for the sake of `memo`. */
-function encodeFieldRange(field: Span | undefined, row: Span): string {
-  if (field === undefined || field.to <= row.from || field.from >= row.to) return ''
-  return `${Math.max(field.from, row.from) - row.from} ${Math.min(field.to, row.to) - row.from - 1}`
+/** A click moves the caret. The pointer is captured, so that dragging can then extend the selection. */
+function startDrag(event: PointerEvent<HTMLElement>, moveCaret: MoveCaret): void {
+  const offset = findByteAtPointer(event)
+  if (offset === undefined || event.button !== 0) return
+  event.currentTarget.setPointerCapture(event.pointerId)
+  moveCaret(offset, { isExtending: event.shiftKey })
 }
 
-/** Returns the bytes of a row as hex digits, so that `memo` can compare them. A byte that is still loading is `--`. */
-function rowToHex(row: Span, at: (offset: number) => number | undefined): string {
-  const bytes = Array.from({ length: row.to - row.from }, (_, index) => at(row.from + index))
-  return bytes.map(byte => (byte === undefined ? '--' : byteHex(byte))).join('')
+function continueDrag(event: PointerEvent<HTMLElement>, moveCaret: MoveCaret): void {
+  if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
+  const offset = findByteAtPointer(event)
+  if (offset !== undefined) moveCaret(offset, { isExtending: true })
 }
 
-/** Returns the indexes in a row of the first and last selected byte, and of the caret. Each is -1 if the row has none. */
-function findSelectionInRow({ from, to }: ByteSelection, row: Span) {
-  const [low, high] = from < to ? [from, to] : [to, from]
-  const first = Math.max(low, row.from) - row.from
-  const last = Math.min(high, row.to - 1) - row.from
-  const isCaretHere = to >= row.from && to < row.to
-  return first > last ? { first: -1, last: -1, caret: -1 } : { first, last, caret: isCaretHere ? to - row.from : -1 }
+/** The element of each byte has its offset in `data-at`. */
+function findByteAtPointer({ clientX, clientY }: PointerEvent): number | undefined {
+  const offset = document.elementFromPoint(clientX, clientY)?.closest('[data-at]')?.getAttribute('data-at')
+  return offset === null || offset === undefined ? undefined : Number(offset)
 }
 
-interface HexRowProps {
-  readonly index: number
-  /** The offset of the row's first byte. */
-  readonly start: number
-  /** From `rowToHex`. */
-  readonly bytes: string
-  /** `first`, `last` and `caret` are from `findSelectionInRow`. */
-  readonly first: number
-  readonly last: number
-  readonly caret: number
-  /** From `encodeFieldRange`. */
-  readonly field: string
-}
-
-const HexRow = memo(function HexRow({ index: rowIndex, start, bytes, first, last, caret, field }: HexRowProps) {
-  const pairs = bytes.match(/../g) ?? []
-  // Without a field, the defaults form an empty range.
-  const [fieldFirst = 1, fieldLast = 0] = field === '' ? [] : field.split(' ').map(Number)
-  const chooseClasses = (index: number) =>
-    classes(
-      index >= fieldFirst && index <= fieldLast && styles.field,
-      index >= first && index <= last && styles.selected,
-      index === caret && styles.caret,
-      index === 8 && styles.half,
-    )
-  return (
-    <div role="row" aria-rowindex={rowIndex + 1} className={styles.row}>
-      <span role="rowheader" className="faint">
-        {hexPositionText(start)}
-      </span>
-      <span role="gridcell" className={styles.bytes}>
-        {pairs.map((pair, index) => (
-          <span key={`${start + index}`} data-at={start + index} className={chooseClasses(index)}>
-            {pair}
-          </span>
-        ))}
-      </span>
-      <span role="gridcell" className={styles.characters}>
-        {pairs.map((pair, index) => (
-          <span key={`${start + index}`} data-at={start + index} className={chooseClasses(index)}>
-            {pair === '--' ? ' ' : byteCharacter(Number.parseInt(pair, 16))}
-          </span>
-        ))}
-      </span>
-    </div>
-  )
-})
-
-/** Moves the caret to the byte `to` and scrolls there. With `isExtending`, the selection is extended instead of replaced. */
-type MoveCaret = (element: HTMLElement, to: number, isExtending: boolean) => void
-
-function createPointerHandlers(moveCaret: MoveCaret) {
-  const findByte = ({ clientX, clientY }: PointerEvent) => {
-    const at = document.elementFromPoint(clientX, clientY)?.closest('[data-at]')?.getAttribute('data-at')
-    return at === null || at === undefined ? undefined : Number(at)
-  }
-  return {
-    onPointerDown(event: PointerEvent<HTMLDivElement>) {
-      const at = findByte(event)
-      if (at === undefined || event.button !== 0) return
-      event.currentTarget.setPointerCapture(event.pointerId)
-      moveCaret(event.currentTarget, at, event.shiftKey)
-    },
-    onPointerMove(event: PointerEvent<HTMLDivElement>) {
-      if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
-      const at = findByte(event)
-      if (at !== undefined) moveCaret(event.currentTarget, at, /* isExtending */ true)
-    },
-  }
-}
-
-function formatSelection({ from, to }: ByteSelection, at: (offset: number) => number | undefined): string {
-  const [low, high] = from < to ? [from, to] : [to, from]
+/** Formats the selected bytes as hex, such as `7b 22 69`. It stops at the first byte that is not loaded. */
+function formatSelection(selection: ByteSelection, readByte: (offset: number) => number | undefined): string {
+  const { from, to } = toSpan(selection)
   const digits: string[] = []
-  for (let offset = low; offset <= Math.min(high, low + copyBytesMax - 1); offset += 1) {
-    const byte = at(offset)
+  for (let offset = from; offset < Math.min(to, from + copyBytesMax); offset += 1) {
+    const byte = readByte(offset)
     if (byte === undefined) break
     digits.push(byteHex(byte))
   }
@@ -233,62 +184,4 @@ function useViewportSize(element: RefObject<HTMLElement | null>) {
     return () => observer.disconnect()
   }, [element])
   return size
-}
-
-const chunkBytes = 65_536
-/** At most this many chunks (4 MiB) are cached. Beyond that, the oldest is dropped. */
-const chunksMax = 64
-
-interface ByteSource {
-  /** Undefined while the byte is loading. */
-  readonly at: (offset: number) => number | undefined
-  readonly failure: Failure | undefined
-  readonly retry: () => void
-}
-
-/** The bytes of a key, value or header. Loads those from `first` to `last` if they are missing. */
-function useBytes(record: RecordId, part: PartName, range: { readonly first: number; readonly last: number }): ByteSource {
-  const key = JSON.stringify([record, part])
-  const [chunks, setChunks] = useState<{ readonly key: string; readonly loaded: ReadonlyMap<number, Uint8Array> }>(() =>
-    createEmptyCache(key),
-  )
-  const [failure, setFailure] = useState<Failure | undefined>(undefined)
-  const inFlight = useRef(new Set<string>())
-  const loaded = chunks.key === key ? chunks.loaded : noChunks
-  const firstChunk = Math.floor(range.first / chunkBytes)
-  const lastChunk = Math.floor(range.last / chunkBytes)
-
-  const loadChunk = useCallback(
-    async (index: number) => {
-      const name = `${key} ${index}`
-      if (inFlight.current.has(name)) return
-      inFlight.current.add(name)
-      try {
-        const response = await bridge.call('records.bytes', { ...record, part, from: index * chunkBytes, length: chunkBytes })
-        setChunks(before => ({ key, loaded: withChunk(before.key === key ? before.loaded : noChunks, index, response.bytes) }))
-        setFailure(undefined)
-      } catch (error) {
-        setFailure(failureOf(error))
-      } finally {
-        inFlight.current.delete(name)
-      }
-    },
-    // oxlint-disable-next-line react-hooks/exhaustive-deps -- `key` stands for record and part
-    [key],
-  )
-  useEffect(() => {
-    if (range.last < 0 || failure !== undefined) return
-    for (let index = firstChunk; index <= lastChunk; index += 1) if (!loaded.has(index)) void loadChunk(index)
-  }, [loadChunk, firstChunk, lastChunk, loaded, range.last, failure])
-
-  const at = useCallback((offset: number) => loaded.get(Math.floor(offset / chunkBytes))?.[offset % chunkBytes], [loaded])
-  return { at, failure, retry: useCallback(() => setFailure(undefined), []) }
-}
-
-const noChunks: ReadonlyMap<number, Uint8Array> = new Map()
-const createEmptyCache = (key: string) => ({ key, loaded: noChunks })
-
-function withChunk(loaded: ReadonlyMap<number, Uint8Array>, index: number, bytes: Uint8Array): ReadonlyMap<number, Uint8Array> {
-  const others = [...loaded].filter(([known]) => known !== index)
-  return new Map([...others.slice(-(chunksMax - 1)), [index, bytes] as const])
 }

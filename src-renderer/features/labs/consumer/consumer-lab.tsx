@@ -1,6 +1,5 @@
 import { useState } from 'react'
-import { labAssignors, labCommits } from '../../../../src-main/contract/limits.ts'
-import type { ConsumerLabItem } from '../../../../src-main/contract/views/lab-consumer.ts'
+import { labAssignors } from '../../../../src-main/contract/limits.ts'
 import { PageHead } from '../../../common/monitoring/headline.tsx'
 import { firstAndRest } from '../../../common/monitoring/sentence.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
@@ -12,6 +11,7 @@ import { LabBar, type InteractiveLab } from '../lab-bar.tsx'
 import { WithTerms } from '../with-terms.tsx'
 import styles from './consumer-lab.module.css'
 import { AssignmentStrips } from './assignment-strips.tsx'
+import { CommitStrategyTable, type CommitStrategyOutcomes } from './commit-strategy-table.tsx'
 import { GroupStage } from './stage.tsx'
 import { describeEvent, texts } from './texts.ts'
 import { useLabRun, type LabRun, type ConsumerLabInput } from './use-lab-run.ts'
@@ -28,15 +28,17 @@ const defaults: ConsumerLabInput = {
 /** An interactive consumer group: its members at the top, and the partitions that they consume below. */
 function ConsumerLab() {
   // A run is one live consumer group with fixed settings. Its `history` is undefined until the first members have started.
+  // `history.item` is the group's latest state, and `history.news` lists its events, newest first.
   const run = useLabRun(defaults)
-  // This state lives here because `CommitStrategyTable` unmounts while a run is starting.
-  const [commitOutcomes, setCommitOutcomes] = useState<CommitOutcomes>({})
+  // The results of earlier runs, which `CommitStrategyTable` compares. They live here because the table unmounts while a run is starting.
+  const [commitOutcomes, setCommitOutcomes] = useState<CommitStrategyOutcomes>({})
   const { history, settings, ended: endReason } = run
+  const hasEnded = endReason !== null
   const { main: firstSentence, rest: otherSentences } = firstAndRest(describeLatestEvent(run))
   return (
     <>
       <SettingsBar run={run} />
-      {endReason !== null && (
+      {hasEnded && (
         <Banner tone="info" actions={<Button onClick={() => run.start(settings)}>{texts.again}</Button>}>
           {endReason}
         </Banner>
@@ -51,16 +53,16 @@ function ConsumerLab() {
             note={<WithTerms>{otherSentences}</WithTerms>}
           />
         </div>
-        <div className={styles.lab} data-ended={endReason !== null}>
+        <div className={styles.lab} data-ended={hasEnded}>
           {history !== undefined && (
             <>
-              <div inert={endReason !== null}>
+              <div inert={hasEnded}>
                 <GroupStage item={history.item} protocol={settings.protocol} />
               </div>
               <div className={styles.below}>
-                <AssignmentStrips history={history} isRunning={endReason === null} />
+                <AssignmentStrips history={history} isRunning={!hasEnded} />
                 <aside className={styles.aside}>
-                  <CommitStrategyTable run={run} earlier={commitOutcomes} onLeave={setCommitOutcomes} />
+                  <CommitStrategyTable run={run} earlierOutcomes={commitOutcomes} saveOutcomes={setCommitOutcomes} />
                   <EarlierEvents history={history} />
                 </aside>
               </div>
@@ -89,7 +91,7 @@ export const consumerLab: InteractiveLab = {
   content: ConsumerLab,
 }
 
-/** `history.news` lists the group's events, newest first. */
+/** Returns the text of the headline. */
 function describeLatestEvent({ history }: LabRun): string {
   if (history === undefined) return texts.starting
   const [latest] = history.news
@@ -119,65 +121,6 @@ function EarlierEvents({ history }: { readonly history: NonNullable<LabRun['hist
 /** Formats the time since the start of the run, such as `1:05`. */
 const formatElapsed = (atMs: number): string =>
   `${Math.floor(atMs / 60_000)}:${String(Math.floor(atMs / 1_000) % 60).padStart(2, '0')}`
-
-/** The repeated and skipped record counts from the latest run of each commit strategy. */
-type CommitOutcomes = Partial<Record<ConsumerLabInput['commit'], Outcome>>
-
-interface Outcome {
-  readonly repeated: number
-  readonly missed: number
-}
-
-interface CommitStrategyTableProps {
-  readonly run: LabRun
-  readonly earlier: CommitOutcomes
-  /** Called with all outcomes when the user picks another commit strategy, which starts a new run. */
-  readonly onLeave: (outcomes: CommitOutcomes) => void
-}
-
-/** Lists the commit strategies, each with the repeated and skipped records from its latest run. */
-function CommitStrategyTable({ run, earlier: earlierOutcomes, onLeave: saveOutcomes }: CommitStrategyTableProps) {
-  const { settings, history } = run
-  const currentOutcome = history === undefined ? undefined : sumOutcome(history.item)
-  const choose = (commit: ConsumerLabInput['commit']) => {
-    if (currentOutcome !== undefined) saveOutcomes({ ...earlierOutcomes, [settings.commit]: currentOutcome })
-    run.start({ ...settings, commit })
-  }
-  return (
-    <table className={styles.commits}>
-      <thead>
-        <tr>
-          <th>{texts.commits}</th>
-          <th>{texts.repeated}</th>
-          <th>{texts.missed}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {labCommits.map(commit => {
-          const isCurrent = commit === settings.commit
-          const outcome = isCurrent ? currentOutcome : earlierOutcomes[commit]
-          return (
-            <tr key={commit} data-present={isCurrent}>
-              <td>
-                <label>
-                  <input type="radio" name="lab-commit" checked={isCurrent} onChange={() => choose(commit)} />
-                  {texts.commit[commit]}
-                </label>
-              </td>
-              <td data-some={(outcome?.repeated ?? 0) > 0}>{outcome?.repeated ?? '–'}</td>
-              <td data-some={(outcome?.missed ?? 0) > 0}>{outcome?.missed ?? '–'}</td>
-            </tr>
-          )
-        })}
-      </tbody>
-    </table>
-  )
-}
-
-const sumOutcome = ({ partitions }: ConsumerLabItem): Outcome => ({
-  repeated: partitions.reduce((sum, { repeated }) => sum + repeated, 0),
-  missed: partitions.reduce((sum, { missed }) => sum + missed, 0),
-})
 
 const partitionCounts = [1, 2, 3, 4, 6, 8, 12, 16, 24, 36, 48, 60]
 const memberCounts = [1, 2, 3, 4, 5, 6, 8, 10, 15, 20]

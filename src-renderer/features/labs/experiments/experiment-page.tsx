@@ -3,21 +3,20 @@
 import { Play } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import type { ExperimentOutcome, ExperimentView } from '../../../../src-main/contract/views/labs.ts'
-import { PageHead } from '../../../common/monitoring/headline.tsx'
-import { firstAndRest } from '../../../common/monitoring/sentence.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Section, Shelf, Stack } from '../../../widgets/layout/layout.tsx'
-import { prefersReducedMotion } from '../../../widgets/layout/reduced-motion.ts'
 import { FailureText } from '../../../widgets/display/states.tsx'
 import { LabBar } from '../lab-bar.tsx'
 import { texts as labTexts } from '../texts.ts'
 import { useAnswered } from '../use-answered.ts'
 import { WithTerms } from '../with-terms.tsx'
+import { ExperimentHead } from './experiment-head.tsx'
 import styles from './experiment-page.module.css'
 import { Outcomes } from './outcomes.tsx'
 import { Prediction } from './prediction.tsx'
 import { texts } from './texts.ts'
 import { StepTimeline } from './timeline.tsx'
+import { useRunPlayback, type RunPlayback } from './use-playback.ts'
 import { useRuns, type ExperimentRun } from './use-runs.ts'
 
 interface PageProps {
@@ -31,53 +30,46 @@ interface PageProps {
 
 /** Shows the question or its answer, a step-by-step timeline, and the result of each variant. */
 export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps) {
-  // `series` lists the variants that are being run one after another. It is empty while nothing is running.
-  const { runs, series, start, stop } = useRuns(experiment.name)
+  const runner = useRuns(experiment.name)
+  // `runs` has the latest run of each variant, newest last. `series` lists the variants that are being run one after another.
+  const { runs, series, start } = runner
   const latestRun = runs.at(-1)
-  const playback = usePlayback(latestRun)
-  const isBusy = latestRun !== undefined && !playback.isOver
-  const { predicted, predict, answer } = usePrediction(experiment.name, expected, {
-    start,
-    outcome: isBusy ? undefined : latestRun?.outcome,
-  })
-  const [clickedStep, setClickedStep] = useState<{ readonly run: number; readonly step: number } | undefined>(undefined)
-  // The newest visible step is selected, unless playback is over and the user has clicked a step of this run.
-  const usesClickedStep = clickedStep !== undefined && clickedStep.run === latestRun?.id && playback.isOver
-  const selectedStep = usesClickedStep ? clickedStep.step : playback.shown - 1
-  const next = all[all.indexOf(experiment) + 1]
-  const chapter = all.filter(({ area }) => area === experiment.area)
+  // The playback reveals the steps of a run one at a time, so it may go on after the run has ended.
+  const playback = useRunPlayback(latestRun)
+  const isPlaying = latestRun !== undefined && !playback.isOver
+  const shownOutcome = isPlaying ? undefined : latestRun?.outcome
+  const { predicted, predict, answer } = usePrediction({ name: experiment.name, expected, start, shownOutcome })
+  const isAnswered = answer !== undefined
+  const [selectedStep, selectStep] = useSelectedStep(latestRun, playback)
   return (
     <>
-      <LabBar breadcrumb={labTexts.breadcrumb(labTexts.areas[experiment.area], chapter.indexOf(experiment) + 1, chapter.length)}>
-        <span className="muted" role="status">
-          {series.length > 1 && texts.progress(series.indexOf(latestRun?.variant ?? 0) + 1, series.length)}
-        </span>
-        {series.length > 0 && <Button onClick={stop}>{texts.stop}</Button>}
-        {series.length === 0 && isBusy && <Button onClick={() => playback.skip()}>{texts.skip}</Button>}
-        {answer !== undefined && !isBusy && series.length === 0 && experiment.variants.length > 1 && (
-          <Button onClick={() => void start(...experiment.variants.keys())}>
-            <Play aria-hidden />
-            {texts.runAll}
-          </Button>
-        )}
-        {answer !== undefined && next !== undefined && (
-          <Button tone="primary" onClick={() => onOpen(next.name)}>
-            {texts.next(next.title)}
-          </Button>
-        )}
-      </LabBar>
+      <Toolbar
+        experiment={experiment}
+        all={all}
+        runner={runner}
+        isPlaying={isPlaying}
+        isAnswered={isAnswered}
+        onSkip={playback.skip}
+        onOpen={onOpen}
+      />
       <Stack>
-        <Head experiment={experiment} latest={latestRun} isBusy={isBusy} predicted={predicted} answer={answer} />
+        <ExperimentHead
+          experiment={experiment}
+          latestRun={latestRun}
+          isPlaying={isPlaying}
+          predicted={predicted}
+          answer={answer}
+        />
         <div className={styles.stage}>
           {latestRun?.failure !== undefined && <FailureText failure={latestRun.failure} />}
-          {answer === undefined && !isBusy && <Prediction choices={experiment.choices} onPredict={predict} />}
+          {!isAnswered && !isPlaying && <Prediction choices={experiment.choices} onPredict={predict} />}
           <StepTimeline
             label={texts.steps(experiment.variants[latestRun?.variant ?? 0]?.title ?? '')}
             actors={experiment.actors}
-            steps={latestRun?.steps.slice(0, playback.shown) ?? []}
-            waiting={isBusy ? texts.starting : texts.empty}
+            steps={latestRun?.steps.slice(0, playback.shownCount) ?? []}
+            waiting={isPlaying ? texts.starting : texts.empty}
             selected={selectedStep}
-            onSelect={index => setClickedStep({ run: latestRun?.id ?? 0, step: index })}
+            onSelect={selectStep}
           />
         </div>
         {latestRun !== undefined && (
@@ -88,10 +80,10 @@ export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps)
                 runs={runs}
                 series={series}
                 step={selectedStep}
-                isBusy={isBusy}
-                onRun={answer === undefined ? undefined : variant => void start(variant)}
+                isBusy={isPlaying}
+                onRun={isAnswered ? variant => void start(variant) : undefined}
               />
-              {answer !== undefined && !isBusy && <Explanation experiment={experiment} variant={latestRun.variant} />}
+              {isAnswered && !isPlaying && <Explanation experiment={experiment} variant={latestRun.variant} />}
             </div>
           </Shelf>
         )}
@@ -100,18 +92,25 @@ export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps)
   )
 }
 
-/** Tracks the user's prediction, and starts the first run. `answer` is the outcome of that run, once it has been played back. */
-function usePrediction(
-  name: string,
-  expected: string | undefined,
-  { start, outcome }: { readonly start: (variant: number) => Promise<void>; readonly outcome: ExperimentOutcome | undefined },
-) {
+interface PredictionOptions {
+  /** The name of the experiment. */
+  readonly name: string
+  /** The prediction that was already made in the lab list, if any. */
+  readonly expected: string | undefined
+  readonly start: (variant: number) => Promise<void>
+  /** The outcome of the latest run, once that run has been played back. */
+  readonly shownOutcome: ExperimentOutcome | undefined
+}
+
+/** Tracks the user's prediction, and runs variant 0 when it is made. The first outcome that is shown is the `answer` to the question. */
+function usePrediction({ name, expected, start, shownOutcome }: PredictionOptions) {
   const [predicted, setPredicted] = useState(expected)
   const [answer, setAnswer] = useState<ExperimentOutcome | undefined>(undefined)
-  if (answer === undefined && outcome !== undefined) setAnswer(outcome)
+  if (answer === undefined && shownOutcome !== undefined) setAnswer(shownOutcome)
   useEffect(() => {
     if (expected !== undefined) void start(0)
   }, [expected, start])
+  // The app remembers which experiments' questions the user has answered.
   const [, markAnswered] = useAnswered()
   const isAnswered = answer !== undefined
   useEffect(() => {
@@ -124,52 +123,52 @@ function usePrediction(
   return { predicted, predict, answer }
 }
 
-interface HeadProps {
-  readonly experiment: ExperimentView
-  readonly latest: ExperimentRun | undefined
-  readonly isBusy: boolean
-  readonly predicted: string | undefined
-  readonly answer: ExperimentOutcome | undefined
+/** The newest visible step is selected, unless the playback is over and the user has clicked a step of this run. */
+function useSelectedStep(run: ExperimentRun | undefined, playback: RunPlayback): [step: number, select: (step: number) => void] {
+  const [clicked, setClicked] = useState<{ readonly runId: number; readonly step: number } | undefined>(undefined)
+  const usesClickedStep = clicked !== undefined && clicked.runId === run?.id && playback.isOver
+  const selectedStep = usesClickedStep ? clicked.step : playback.shownCount - 1
+  return [selectedStep, step => setClicked({ runId: run?.id ?? 0, step })]
 }
 
-/** The headline is the question until a run has been played back, and then its outcome, with a verdict on the prediction. */
-function Head({ experiment, latest: latestRun, isBusy, predicted, answer }: HeadProps) {
-  const setting = experiment.variants[latestRun?.variant ?? 0]?.setting ?? ''
-  const question = <WithTerms>{experiment.question}</WithTerms>
-  // The prediction is about the first variant.
-  const isFirstVariant = latestRun?.variant === 0
-  const predictedText = experiment.choices.find(({ id }) => id === predicted)?.text ?? ''
-  if (isBusy || latestRun?.outcome === undefined)
-    return (
-      <PageHead
-        tone="muted"
-        isTitle
-        wraps
-        main={question}
-        rest=""
-        note={
-          <>
-            {setting} {isFirstVariant && isBusy && <b>{texts.expects(predictedText)}</b>}
-          </>
-        }
-      />
-    )
-  const verdict = answer?.choice === predicted ? texts.right : texts.wrong(predictedText)
+interface ToolbarProps extends Pick<PageProps, 'experiment' | 'all' | 'onOpen'> {
+  readonly runner: ReturnType<typeof useRuns>
+  readonly isPlaying: boolean
+  readonly isAnswered: boolean
+  /** Skips the rest of the playback. */
+  readonly onSkip: () => void
+}
+
+function Toolbar({ experiment, all, runner, isPlaying, isAnswered, onSkip, onOpen }: ToolbarProps) {
+  const { runs, series, start, stop } = runner
+  const isRunning = series.length > 0
+  const canRunAll = isAnswered && !isRunning && !isPlaying && experiment.variants.length > 1
+  const numberInSeries = series.indexOf(runs.at(-1)?.variant ?? 0) + 1
+  const chapter = all.filter(({ area }) => area === experiment.area)
+  const nextExperiment = all[all.indexOf(experiment) + 1]
   return (
-    <PageHead
-      tone="muted"
-      isTitle
-      wraps
-      {...firstAndRest(latestRun.outcome.text)}
-      note={
-        <>
-          {question} {setting} {isFirstVariant && <b>{verdict}</b>}
-        </>
-      }
-    />
+    <LabBar breadcrumb={labTexts.breadcrumb(labTexts.areas[experiment.area], chapter.indexOf(experiment) + 1, chapter.length)}>
+      <span className="muted" role="status">
+        {series.length > 1 && texts.progress(numberInSeries, series.length)}
+      </span>
+      {isRunning && <Button onClick={stop}>{texts.stop}</Button>}
+      {!isRunning && isPlaying && <Button onClick={onSkip}>{texts.skip}</Button>}
+      {canRunAll && (
+        <Button onClick={() => void start(...experiment.variants.keys())}>
+          <Play aria-hidden />
+          {texts.runAll}
+        </Button>
+      )}
+      {isAnswered && nextExperiment !== undefined && (
+        <Button tone="primary" onClick={() => onOpen(nextExperiment.name)}>
+          {texts.next(nextExperiment.title)}
+        </Button>
+      )}
+    </LabBar>
   )
 }
 
+/** Explains the outcome of one variant, and then the experiment as a whole. */
 const Explanation = ({ experiment, variant }: { readonly experiment: ExperimentView; readonly variant: number }) => (
   <Section title={texts.why}>
     {[experiment.variants[variant]?.why ?? '', experiment.why].map(text => (
@@ -179,32 +178,3 @@ const Explanation = ({ experiment, variant }: { readonly experiment: ExperimentV
     ))}
   </Section>
 )
-
-/** The delay between steps. Brokers are too fast to follow, so playback is slowed down. */
-const stepMs = 650
-
-interface Playback {
-  /** The number of visible steps. */
-  readonly shown: number
-  /** Whether the run has ended and all steps are visible. */
-  readonly isOver: boolean
-  /** Immediately shows all steps received so far. */
-  skip(): void
-}
-
-function usePlayback(run: ExperimentRun | undefined): Playback {
-  const [{ id, shown }, setShown] = useState({ id: 0, shown: 0 })
-  const stepCount = run?.steps.length ?? 0
-  const runId = run?.id ?? 0
-  // The stored count may be that of an earlier run. A new run starts with no steps shown.
-  const shownCount = id === runId ? shown : 0
-  useEffect(() => {
-    if (shownCount >= stepCount) return undefined
-    const isMotionReduced = prefersReducedMotion()
-    const next = { id: runId, shown: isMotionReduced ? stepCount : shownCount + 1 }
-    const timer = setTimeout(() => setShown(next), shownCount === 0 || isMotionReduced ? 0 : stepMs)
-    return () => clearTimeout(timer)
-  }, [shownCount, stepCount, runId])
-  const skip = () => setShown({ id: runId, shown: stepCount })
-  return { shown: shownCount, skip, isOver: run !== undefined && run.state !== 'running' && shownCount >= stepCount }
-}

@@ -1,7 +1,7 @@
 // The producer lab, an interactive lesson. An animated diagram (the `Scene`) shows records passing through a real producer, and the user
 // changes the producer's settings to see their effect. The user can also "follow" one record, step by step, from `send` to the broker.
 import { Footprints } from 'lucide-react'
-import { type CSSProperties, memo, type ReactNode, useId } from 'react'
+import { memo } from 'react'
 import { PageHead } from '../../../common/monitoring/headline.tsx'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Section, Shelf, Stack } from '../../../widgets/layout/layout.tsx'
@@ -12,15 +12,8 @@ import { FollowPanel } from './follow-panel.tsx'
 import { listFollowSteps, type RecordFollowing, followRecord, useRecordFollowing } from './use-following.ts'
 import { runAgain, useRunState } from './run-state.ts'
 import { Scene, type Spotlight } from './scene.tsx'
-import {
-  type Preset,
-  findPreset,
-  presets,
-  type ProducerLabInput,
-  type SliderName,
-  sliderSteps,
-  nearestStepIndex,
-} from './settings.ts'
+import { type Preset, findPreset, presets } from './settings.ts'
+import { ProducerSettingControls } from './setting-controls.tsx'
 import styles from './producer-lab.module.css'
 import { texts } from './texts.ts'
 import { changeSettings, useRun } from './use-run.ts'
@@ -67,7 +60,7 @@ export const producerLab: InteractiveLab = {
 const SettingsPanel = memo(() => (
   <div className={styles.below}>
     <Section title={texts.change}>
-      <Controls />
+      <ProducerSettingControls />
     </Section>
     <div className={styles.effects}>
       <LatencyChart />
@@ -83,20 +76,12 @@ function ThroughputHeadline() {
   const note = activePreset === undefined ? texts.ownSettings : describePreset(activePreset).description
   if (figures === undefined || figures.latencyMs === null)
     return <PageHead tone="muted" isTitle isOneLine main={texts.answers} rest="" note={note} />
-  const main = texts.carries(figures.requestsPerSecond, figures.recordsPerSecond)
-  return (
-    <PageHead
-      tone="muted"
-      isTitle
-      isOneLine
-      isLive={false}
-      main={main}
-      rest={texts.takes(figures.latencyMs.median)}
-      note={note}
-    />
-  )
+  const throughputText = texts.carries(figures.requestsPerSecond, figures.recordsPerSecond)
+  const latencyText = texts.takes(figures.latencyMs.median)
+  return <PageHead tone="muted" isTitle isOneLine isLive={false} main={throughputText} rest={latencyText} note={note} />
 }
 
+/** A preset is a ready-made combination of settings, which the user picks in the toolbar. */
 function describePreset(preset: Preset) {
   const [label, description] = texts.situations[preset]
   return { label, description }
@@ -104,8 +89,9 @@ function describePreset(preset: Preset) {
 
 /** Returns what the scene highlights: the stage that the followed record is in, and its partition once it has one. */
 function findSpotlight({ record, step }: RecordFollowing): Spotlight | undefined {
-  const stage = record === undefined ? undefined : listFollowSteps(record)[step]?.stage
-  return stage === undefined ? undefined : { stage, partition: record?.placed?.partition }
+  if (record === undefined) return undefined
+  const stage = listFollowSteps(record)[step]?.stage
+  return stage === undefined ? undefined : { stage, partition: record.placed?.partition }
 }
 
 function Toolbar() {
@@ -135,8 +121,8 @@ function Toolbar() {
 function Notice() {
   const phase = useRunState(state => state.phase)
   const reason = useRunState(state => state.reason)
-  const isHeldBack = useRunState(state => state.item?.figures.isHeldBack === true)
-  if (phase === 'running') return isHeldBack ? <p className={styles.heldBack}>{texts.heldBack}</p> : null
+  const isBufferFull = useRunState(state => state.item?.figures.isHeldBack === true)
+  if (phase === 'running') return isBufferFull ? <p className={styles.heldBack}>{texts.heldBack}</p> : null
   return (
     <div className={styles.notice} role="status">
       <b>{texts[phase]}</b>
@@ -149,107 +135,5 @@ function Notice() {
         </>
       )}
     </div>
-  )
-}
-
-/** The controls for the workload and the producer config. */
-const Controls = () => (
-  <div className={styles.controls}>
-    <fieldset className={styles.group} aria-label={texts.controls.program}>
-      <Slider name="recordsPerSecond" />
-      <Slider name="recordBytes" />
-      <Choice name="keys" />
-    </fieldset>
-    <fieldset className={styles.group} aria-label={texts.controls.producer}>
-      <Slider name="batchSize" />
-      <Slider name="lingerMs" />
-      <Choice name="compression" />
-      <Slider name="inFlightMax" />
-      <Choice name="acks" />
-      <Idempotence />
-      <Slider name="answerDelayMs" />
-      <Choice name="partitioner" />
-    </fieldset>
-  </div>
-)
-
-type ControlName = SliderName | ChoiceName | 'isIdempotent'
-
-/** Wraps an input with its title, its current value and an explanation. `id` is the id of the input, if it needs a `label` element. */
-function Control(props: {
-  readonly name: ControlName
-  readonly id?: string
-  readonly value?: string
-  readonly children: ReactNode
-}) {
-  const [title, note] = texts.controls[props.name]
-  return (
-    <div className={styles.control}>
-      <div className={styles.controlHead}>
-        {props.id === undefined ? <span>{title}</span> : <label htmlFor={props.id}>{title}</label>}
-        <span>{props.value}</span>
-      </div>
-      {props.children}
-      <div className={styles.controlNote}>{note}</div>
-    </div>
-  )
-}
-
-function Slider({ name }: { readonly name: SliderName }) {
-  const id = useId()
-  const value = useRunState(state => state.settings[name])
-  const steps: readonly number[] = sliderSteps[name]
-  const text = texts.values[name](value)
-  return (
-    <Control name={name} id={id} value={text}>
-      <input
-        id={id}
-        type="range"
-        min={0}
-        max={steps.length - 1}
-        value={nearestStepIndex(steps, value)}
-        style={{ '--share': `${(nearestStepIndex(steps, value) / (steps.length - 1)) * 100}%` } as CSSProperties}
-        aria-valuetext={text}
-        onChange={event => changeSettings({ [name]: steps[Number(event.target.value)] as number })}
-      />
-    </Control>
-  )
-}
-
-type ChoiceName = 'keys' | 'compression' | 'acks' | 'partitioner'
-
-function Choice<N extends ChoiceName>({ name }: { readonly name: N }) {
-  const value = useRunState(state => state.settings[name])
-  const [title] = texts.controls[name]
-  const options = Object.entries(texts.choices[name]).map(([option, label]) => ({
-    value: option as ProducerLabInput[N],
-    label,
-  }))
-  return (
-    <Control name={name}>
-      <Segmented label={title} value={value} options={options} onChange={next => changeSettings({ [name]: next })} />
-    </Control>
-  )
-}
-
-/** Idempotence requires `acks=all`. */
-function Idempotence() {
-  const isOn = useRunState(state => state.settings.isIdempotent)
-  const canBeOn = useRunState(state => state.settings.acks === 'all')
-  const [title] = texts.controls.isIdempotent
-  const { isIdempotent: words } = texts.choices
-  return (
-    <Control name="isIdempotent" value={canBeOn ? '' : texts.controls.needsAll}>
-      <Segmented
-        label={title}
-        value={String(isOn && canBeOn)}
-        options={[
-          { value: 'true', label: words.true },
-          { value: 'false', label: words.false },
-        ]}
-        disabled={!canBeOn}
-        onChange={next => changeSettings({ isIdempotent: next === 'true' })}
-      />
-    </Control>
   )
 }

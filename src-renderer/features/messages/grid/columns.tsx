@@ -1,5 +1,4 @@
 import type { RecordRow, StreamsKeyView } from '../../../../src-main/contract/views/records.ts'
-import { formatColumnTitle } from '../../../../src-main/shared/fields/column-path.ts'
 import { formatBytes, formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import { builtInColumns, formatHeaders } from '../../../../src-main/shared/fields/view-columns.ts'
 import { formatWindow } from '../../../common/records/key-text.ts'
@@ -7,22 +6,20 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { recordTime, type RecordTime } from '../../../widgets/display/time.ts'
-import { firstFieldText, type FirstField, maxWidthPx } from './first-fields.ts'
+import { buildMessageFieldColumns, type MessageFieldColumnOptions } from './field-columns.tsx'
 import type { DetectedFormat, RowFormats } from './row-formats.ts'
 import { texts } from '../texts.ts'
 import { Marked } from './highlight.tsx'
 import { PoisonMark, previewText, ValueCell } from './value-cell.tsx'
-import { toAutomaticColumnId, toStoredColumnId, toTemporaryColumnId } from './column-keys.ts'
 
 /**
- * Defines the columns of the message table. Besides the built-in columns, single fields of a record can have columns: because the
- * user has stored them for this topic, temporarily because the submitted query names them, or automatically because they are
- * among the first fields of the JSON value.
+ * Defines the columns of the message table. The built-in ones show a record's position (time, partition, offset), its payload (key, value,
+ * headers, size) and the metadata of its batch. Between the key and the value are the field columns, each of which shows a single field.
  */
 
 const words = texts.grid
 
-export interface MessageColumnOptions {
+export interface MessageColumnOptions extends MessageFieldColumnOptions {
   readonly timeZone: string
   /** Whether all rows are from today. The date is then left out. */
   readonly isShortTime: boolean
@@ -30,32 +27,21 @@ export interface MessageColumnOptions {
   readonly order: string
   /** The detected formats of the keys and the values, which the column headers show. */
   readonly formats: RowFormats
-  /** The paths of the stored columns, followed by those of the temporary columns. */
-  readonly fields: readonly string[]
-  /** How many of `fields` are stored as columns. The rest come from the query, and are temporary. */
-  readonly storedCount?: number
-  /** The fields that contain numbers. */
-  readonly numericFields: readonly string[]
-  /** The fields that get automatic columns until the user chooses some. */
-  readonly firstFields: readonly FirstField[]
-  /** Matches the search terms, which are highlighted in the cells. */
-  readonly highlight: RegExp | null
   /** The fields that have visible columns. The value column omits them. */
   readonly inColumns?: readonly string[]
   /** The fields that are empty or repeat a column. The value column omits them too. */
   readonly redundantFields?: readonly string[]
   readonly widths?: ColumnWidths
-  /** One for each of `fields`. */
-  readonly fieldWidths?: readonly number[]
 }
 
 export type ColumnWidths = Readonly<Record<'time' | 'partition' | 'offset' | 'key' | 'value' | 'headers', number>>
 
 /** The widths until rows are loaded. For the value column, which takes the remaining space, this is the minimum. */
 export const defaultWidths: ColumnWidths = { time: 190, partition: 70, offset: 92, key: 130, value: 180, headers: 150 }
+/** The width of the time column without the date. */
 export const shortTimePx = 124
 
-/** The columns that show batch metadata, which rows only have if it is requested. */
+/** The ids of the columns that show batch metadata, which rows only have if it is requested. */
 export const batchColumns = ['leaderEpoch', 'producer', 'sequence', 'compression']
 
 export function messageColumns(options: MessageColumnOptions): readonly Column<RecordRow>[] {
@@ -87,11 +73,7 @@ function positionColumns({ timeZone, isShortTime, order, widths = defaultWidths 
 }
 
 function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
-  const { formats, fields, firstFields, highlight, widths = defaultWidths } = options
-  const { storedCount = fields.length, inColumns: fieldsWithColumns = [], redundantFields = [] } = options
-  const fieldColumns = fields.map((path, index) => fieldColumn(path, index, options))
-  const storedColumns = fieldColumns.slice(0, storedCount)
-  const temporaryColumns = fieldColumns.slice(storedCount)
+  const { formats, highlight, widths = defaultWidths, inColumns: fieldsWithColumns = [], redundantFields = [] } = options
   return [
     {
       id: 'key',
@@ -102,9 +84,7 @@ function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
       value: row => row.key?.text ?? null,
       render: row => <KeyCell row={row} highlight={highlight} />,
     },
-    ...temporaryColumns,
-    ...firstFields.map(field => firstFieldColumn(field, highlight)),
-    ...storedColumns,
+    ...buildMessageFieldColumns(options),
     {
       id: 'value',
       title: words.value,
@@ -137,7 +117,7 @@ function payloadColumns(options: MessageColumnOptions): Column<RecordRow>[] {
   ]
 }
 
-/** Text is the usual format, so it is not mentioned. */
+/** Names a detected format, such as Avro, beside a column's title, with the reason as the tooltip. Text is too usual to mention. */
 const formatNote = (format: DetectedFormat | null): Pick<Column<RecordRow>, 'note' | 'hint'> =>
   format === null || format.title === 'Text' ? {} : { note: format.title, hint: format.reason }
 
@@ -179,33 +159,6 @@ const batchMetadataColumns: readonly Column<RecordRow>[] = [
   },
 ]
 
-/** A field whose texts are too long for its column shares the spare width with the value. */
-const toFieldSizing = (widthPx: number) => ({ widthPx, grows: widthPx >= maxWidthPx })
-
-/** A stored or temporary column. `index` is the field's position both in the options' `fields` and in each row's. */
-function fieldColumn(path: string, index: number, options: MessageColumnOptions): Column<RecordRow> {
-  const { fields, storedCount = fields.length, fieldWidths, numericFields, highlight } = options
-  return {
-    id: index < storedCount ? toStoredColumnId(path) : toTemporaryColumnId(path),
-    title: formatColumnTitle(path),
-    ...(fieldWidths === undefined ? { widthPx: 100 } : toFieldSizing(fieldWidths[index] ?? 0)),
-    mono: true,
-    ...(numericFields.includes(path) ? { align: 'end' as const } : {}),
-    value: row => row.fields[index] ?? null,
-    render: row => <Marked text={row.fields[index] ?? ''} highlight={highlight} />,
-  }
-}
-
-const firstFieldColumn = ({ name, widthPx, isNumeric }: FirstField, highlight: RegExp | null): Column<RecordRow> => ({
-  id: toAutomaticColumnId(name),
-  title: name,
-  ...toFieldSizing(widthPx),
-  mono: true,
-  ...(isNumeric ? { align: 'end' as const } : {}),
-  value: row => firstFieldText(row, name),
-  render: row => <Marked text={firstFieldText(row, name) ?? ''} highlight={highlight} />,
-})
-
 const partitionCell = (row: RecordRow) => <PartitionBadge partition={row.partition} />
 
 /** Warns about an implausible timestamp, which has a `hint`, and about one that is earlier than the previous record's. */
@@ -228,7 +181,9 @@ function TimeCell({ row, time }: { readonly row: RecordRow; readonly time: Recor
   )
 }
 
+/** Shows a record's key. `PoisonMark` adds a warning if the key does not have the topic's usual format. */
 function KeyCell({ row, highlight }: { readonly row: RecordRow; readonly highlight: RegExp | null }) {
+  // A row that stands for a damaged batch has no key.
   if (row.damage !== undefined) return null
   if (row.key === null)
     return (

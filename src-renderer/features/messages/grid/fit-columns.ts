@@ -4,19 +4,19 @@ import { formatField } from '../../../../src-main/shared/fields/record-field.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { ColumnLayout } from '../../../widgets/table/column.ts'
 import { texts } from '../texts.ts'
+import { toAutomaticColumnId, toStoredColumnId, toTemporaryColumnId } from './column-keys.ts'
 import type { ColumnProfile } from './column-profile.ts'
 import { type ColumnWidths, defaultWidths, shortTimePx } from './columns.tsx'
-import { type FirstField, takeFittingFields, type Redundancy, computeColumnWidth } from './first-fields.ts'
+import { type FirstField, type Redundancy, computeColumnWidth } from './first-fields.ts'
 import type { RowFormats } from './row-formats.ts'
 import { isNumericField } from './shown-rows.ts'
+import { spendTableWidth } from './width-budget.ts'
 
 /**
  * Decides which columns of the message table are shown, and how wide they are. The built-in columns are time, partition, offset, key,
- * value, headers and size. Single fields of a record can have columns too, of three kinds:
- * - stored columns (id `field PATH`), which the user has added;
- * - temporary columns (id `query PATH`), for the fields in the submitted query;
- * - first-field columns (id `first NAME`), which are added automatically for the first few fields of the JSON value, as long as the user
- *   has stored no columns.
+ * value, headers and size. Single fields of a record can have columns too:
+ * - *Added* columns are either stored, because the user has chosen them, or temporary, because the submitted query names their fields.
+ * - *First-field* columns show the first few fields of the JSON value. They appear automatically unless there are stored columns.
  * A column is redundant, and hidden by default, if it is empty or repeats another one. Example: for key `o-7` and value
  * `{"id":"o-7","total":12}`, `id` is redundant, and `total` gets a first-field column.
  * The value column takes whatever width the others leave. `widths.value` is only its minimum.
@@ -26,7 +26,7 @@ interface TableContent {
   /** A summary of the loaded rows: their first fields, the widths that they need, and whether any has a key or headers. */
   readonly profile: ColumnProfile
   readonly formats: RowFormats
-  /** The paths of the stored columns, followed by those of the temporary ones. */
+  /** The paths of the added columns: first the stored ones, then the temporary ones. */
   readonly fields: readonly string[]
   /** How many of `fields` are stored columns. */
   readonly storedCount: number
@@ -45,18 +45,13 @@ interface TableSpace {
 /** The size column is only shown if the value column has at least this much room. */
 const valuePxMinForSize = 560
 
-/** Marks a temporary column that is not needed, because its query term turned out to be plain text. See `measureField`. */
-const noColumnPx = 0
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0)
-
-const toColumnId = ({ name }: FirstField): string => `first ${name}`
+const toColumnId = ({ name }: FirstField): string => toAutomaticColumnId(name)
 
 interface FittedColumns {
   readonly showsSize: boolean
   /** The widths of the built-in columns. */
   readonly widths: ColumnWidths
-  /** The widths of the stored and temporary columns, in the order of `fields`. */
+  /** The widths of the added columns, in the order of `fields`. */
   readonly fieldWidths: number[]
   /** The redundant columns by id, each with the reason. */
   readonly redundant: Readonly<Record<string, Redundancy>>
@@ -70,76 +65,54 @@ interface FittedColumns {
   readonly redundantFields: string[]
   /** The fields that have a visible column. The value column leaves them out too. */
   readonly inColumns: string[]
-  /** The paths of the stored and temporary columns that contain numbers. */
+  /** The paths of the added columns that contain numbers. */
   readonly numericFields: string[]
 }
 
-/** Decides which columns are redundant, fits the widths to the rows, and adds as many first fields as still leave room for the value. */
-export function fitColumns(content: TableContent, space: TableSpace): FittedColumns {
-  const { profile, fields: fieldPaths, storedCount } = content
-  const { layout } = space
-  const titles = fieldPaths.map(formatColumnTitle)
-  // A first field needs no column if a stored or temporary column already shows it.
-  const isAlreadyShown = ({ name }: FirstField) => titles.includes(formatField({ root: 'value', steps: [name] }))
-  const firstFields = profile.fields.filter(field => !isAlreadyShown(field))
+export function fitColumns(content: TableContent, { layout, roomPx, isShortTime }: TableSpace): FittedColumns {
+  const { profile, fields: addedPaths, storedCount } = content
+  const widths = measureBuiltInColumns(content)
+  const addedColumns = addedPaths.map((path, index) => measureAddedColumn(content, path, index))
+  // A first field needs no column if an added column already shows it.
+  const firstFields = profile.fields.filter(field => !addedColumns.some(column => showsField(column, field)))
   const redundant = findRedundantColumns(content, firstFields, layout)
   const isRedundant = (field: FirstField) => redundant[toColumnId(field)] !== undefined
 
-  const widths = measureBuiltInColumns(content)
-  const fieldWidths = titles.map((title, index) =>
-    measureField(profile.rows, { title, index, isFromQuery: index >= storedCount }),
-  )
   // A saved view shows exactly the columns that it was saved with.
   const isSavedView = layout.isComplete === true
   const allowsFirstFields = storedCount === 0 && !isSavedView
-  const eligibleFields = allowsFirstFields ? firstFields.filter(field => !isRedundant(field)) : []
-  const { pickedFields, valuePx } = distributeWidth(content, space, { widths, fieldWidths, redundant }, eligibleFields)
+  const candidates = allowsFirstFields ? firstFields.filter(field => !isRedundant(field)) : []
+  // Picks the candidates that still leave room for the value.
+  const { pickedFields, valuePx } = spendTableWidth({
+    tablePx: roomPx,
+    layout,
+    redundantIds: Object.keys(redundant),
+    builtInWidths: { ...widths, time: isShortTime ? shortTimePx : widths.time },
+    addedColumns,
+    mustKeepHeaders: mustKeepColumn('headers', content, layout),
+    candidates,
+    mandatoryCandidates: candidates.filter(field => isMandatoryCandidate(field, layout)),
+  })
 
   const visibleFirstFields = pickedFields.filter(field => !layout.hidden.includes(toColumnId(field)))
-  const visibleFieldPaths = fieldPaths.filter(path => !layout.hidden.includes(`field ${path}`))
+  const visibleAddedPaths = addedPaths.filter(path => !layout.hidden.includes(toStoredColumnId(path)))
   return {
     showsSize: mustKeepColumn('size', content, layout) || valuePx >= valuePxMinForSize,
     widths,
-    fieldWidths,
+    fieldWidths: addedColumns.map(column => column.widthPx),
     redundant,
-    plainTextIds: fieldPaths.filter((_, index) => fieldWidths[index] === noColumnPx).map(path => `query ${path}`),
+    plainTextIds: addedColumns.filter(column => column.isPlainText).map(column => column.id),
     firstFields: firstFields.filter(field => pickedFields.includes(field) || isRedundant(field)),
     automaticFields: pickedFields.map(({ name }) => formatPath([name])),
     redundantFields: firstFields.filter(isRedundant).map(({ name }) => name),
-    inColumns: [...visibleFirstFields.map(({ name }) => name), ...visibleFieldPaths],
-    numericFields: fieldPaths.filter((_, index) => isNumericField(profile.rows, index)),
+    inColumns: [...visibleFirstFields.map(({ name }) => name), ...visibleAddedPaths],
+    numericFields: addedPaths.filter((_, index) => isNumericField(profile.rows, index)),
   }
 }
 
 /** A column is never left out for lack of room if the user has switched it on, if the query names it, or if it is sorted. */
 const mustKeepColumn = (id: string, { named }: TableContent, { chosen }: ColumnLayout): boolean =>
   chosen?.includes(id) === true || named.includes(id)
-
-/** Gives the built-in, stored and temporary columns their widths, and fills the rest with first fields. The value gets what is left. */
-function distributeWidth(
-  content: TableContent,
-  space: TableSpace,
-  { widths, fieldWidths, redundant }: Pick<FittedColumns, 'widths' | 'fieldWidths' | 'redundant'>,
-  eligibleFields: readonly FirstField[],
-): { readonly pickedFields: FirstField[]; readonly valuePx: number } {
-  const { hidden: hiddenIds, widths: resizedWidths } = space.layout
-  const isShown = (id: string) => !hiddenIds.includes(id) && !(id in redundant)
-  const getShownWidth = (id: string, defaultPx: number) => (isShown(id) ? (resizedWidths[id] ?? defaultPx) : 0)
-
-  const builtInWidths = { ...widths, time: space.isShortTime ? shortTimePx : widths.time }
-  const builtInPx = sum(Object.entries(builtInWidths).map(([id, px]) => getShownWidth(id, px)))
-  const fieldIds = content.fields.map((path, index) => (index < content.storedCount ? `field ${path}` : `query ${path}`))
-  const fieldsPx = sum(fieldIds.map((id, index) => (isShown(id) ? (fieldWidths[index] ?? 0) : 0)))
-  const remainingPx = space.roomPx - builtInPx - fieldsPx
-
-  const pickedFields = pickFirstFields(eligibleFields, space, {
-    remainingPx,
-    reclaimableHeadersPx: mustKeepColumn('headers', content, space.layout) ? 0 : getShownWidth('headers', widths.headers),
-    hasOtherFields: fieldsPx > 0,
-  })
-  const pickedPx = sum(pickedFields.map(field => getShownWidth(toColumnId(field), field.widthPx)))
-  return { pickedFields, valuePx: widths.value + remainingPx - pickedPx }
-}
 
 function measureBuiltInColumns({ profile, formats }: TableContent): ColumnWidths {
   // The key column must be wide enough for its title, which is followed by the name of the keys' format.
@@ -148,7 +121,39 @@ function measureBuiltInColumns({ profile, formats }: TableContent): ColumnWidths
   return { ...defaultWidths, offset: profile.offsetPx, key: keyPx }
 }
 
-/** Returns the columns that add nothing, except those that the user switched on or the query names. */
+interface AddedColumn {
+  readonly id: string
+  readonly title: string
+  /** True for a query term that is not a field after all. It gets no column, and its width is 0. */
+  readonly isPlainText: boolean
+  readonly widthPx: number
+}
+
+/** `index` is the position of the column's path in `fields`, and of its text in each row's `fields`. */
+function measureAddedColumn({ profile: { rows }, storedCount }: TableContent, path: string, index: number): AddedColumn {
+  const isFromQuery = index >= storedCount
+  const title = formatColumnTitle(path)
+  const longestTextLength = rows.reduce((max, row) => Math.max(max, row.fields[index]?.length ?? 0), 0)
+  // A query term such as `urn:order:7` looks like a condition on the field `urn`. If no row has that field but some row contains the
+  // text `urn:`, the term is plain text.
+  const isPlainText = isFromQuery && longestTextLength === 0 && hasRowWithText(rows, `${title.toLowerCase()}:`)
+  return {
+    id: isFromQuery ? toTemporaryColumnId(path) : toStoredColumnId(path),
+    title,
+    isPlainText,
+    widthPx: isPlainText ? 0 : computeColumnWidth(Math.max(title.length, longestTextLength)),
+  }
+}
+
+const hasRowWithText = (rows: readonly RecordRow[], lowercaseText: string): boolean =>
+  rows.some(({ key, value, headers }) =>
+    [key, value, ...headers.map(header => header.value)].some(part => part?.text.toLowerCase().includes(lowercaseText) === true),
+  )
+
+const showsField = ({ title }: AddedColumn, { name }: FirstField): boolean =>
+  title === formatField({ root: 'value', steps: [name] })
+
+/** Returns the columns that add nothing. Those that the user has switched on or that the query names are exempt. */
 function findRedundantColumns(
   { profile, storedCount, named: namedIds }: TableContent,
   firstFields: readonly FirstField[],
@@ -163,70 +168,15 @@ function findRedundantColumns(
     const id = toColumnId(field)
     // Stored columns replace the first-field columns, even those that the user had switched on.
     const isFieldExempt = storedCount === 0 ? isExempt(id) : namedIds.includes(id)
+    // A field's `redundancy` says why its column would add nothing. It is null for an informative field.
     if (field.redundancy !== null && !isFieldExempt) redundant[id] = field.redundancy
   }
   return redundant
 }
 
-interface FieldColumn {
-  readonly title: string
-  /** The position of the column's text in each row's `fields`. */
-  readonly index: number
-  readonly isFromQuery: boolean
-}
-
-/**
- * Returns the width of a field's column. A query term such as `urn:order:7` looks like a condition on the field `urn`. If no row
- * has that field but some row contains the text `urn:`, the term is plain text and gets no column.
- */
-function measureField(rows: readonly RecordRow[], { title, index, isFromQuery }: FieldColumn): number {
-  const longestTextLength = rows.reduce((max, row) => Math.max(max, row.fields[index]?.length ?? 0), 0)
-  const term = `${title.toLowerCase()}:`
-  const containsTerm = ({ key, value, headers }: RecordRow) =>
-    [key, value, ...headers.map(header => header.value)].some(part => part?.text.toLowerCase().includes(term) === true)
-  const isPlainText = isFromQuery && longestTextLength === 0 && rows.some(containsTerm)
-  return isPlainText ? noColumnPx : computeColumnWidth(Math.max(title.length, longestTextLength))
-}
-
-interface FieldSpace {
-  /** The width that the other columns leave, with the value column at its minimum. */
-  readonly remainingPx: number
-  /** The width that is gained if the headers column is dropped. */
-  readonly reclaimableHeadersPx: number
-  /** Whether any stored or temporary column is visible. */
-  readonly hasOtherFields: boolean
-}
-
-/** Returns the mandatory fields, which the user or the query has asked for, and as many optional ones as fit. */
-function pickFirstFields(fields: readonly FirstField[], { layout, roomPx }: TableSpace, fieldSpace: FieldSpace): FirstField[] {
-  // The caller has removed the fields with a `redundancy`, except those that were asked for. So any that remain are mandatory.
-  const mandatoryFields = fields.filter(field => field.redundancy !== null || layout.chosen?.includes(toColumnId(field)) === true)
-  const optionalFields = fields.filter(field => !mandatoryFields.includes(field))
-  const visibleMandatoryFields = mandatoryFields.filter(field => !layout.hidden.includes(toColumnId(field)))
-  const mandatoryPx = sum(visibleMandatoryFields.map(field => field.widthPx))
-  const fittingCount = countFittingFields(optionalFields, {
-    availablePx: fieldSpace.remainingPx - mandatoryPx,
-    reclaimableHeadersPx: fieldSpace.reclaimableHeadersPx,
-    tablePx: roomPx,
-  })
-  // Show at least one field. Otherwise, all that is visible of a value would be the first few characters of its JSON.
-  const showsAnyField = fieldSpace.hasOtherFields || mandatoryPx > 0
-  const pickedOptionalFields = optionalFields.slice(0, showsAnyField ? fittingCount : Math.max(1, fittingCount))
-  return fields.filter(field => mandatoryFields.includes(field) || pickedOptionalFields.includes(field))
-}
-
-/** Up to this many first fields may push out the headers column, and shrink the value column to its minimum. */
-const priorityFieldsMax = 3
-/** Further first fields must leave the headers column in place, and leave this share of the table's width to the value. */
-const valueShare = 0.3
-
-function countFittingFields(
-  fields: readonly FirstField[],
-  { availablePx, reclaimableHeadersPx, tablePx }: Readonly<Record<'availablePx' | 'reclaimableHeadersPx' | 'tablePx', number>>,
-): number {
-  const countWithPriority = Math.min(priorityFieldsMax, takeFittingFields(fields, availablePx + reclaimableHeadersPx).length)
-  // `availablePx` already allows for the value's minimum width, so only the rest of its share is subtracted.
-  const valueReservePx = Math.max(0, tablePx * valueShare - defaultWidths.value)
-  const countWithoutPriority = takeFittingFields(fields, availablePx - valueReservePx).length
-  return Math.max(countWithPriority, countWithoutPriority)
+/** A candidate gets a column regardless of its width if the user or the query has asked for it. */
+function isMandatoryCandidate(field: FirstField, { chosen: chosenIds = [] }: ColumnLayout): boolean {
+  // A field that adds nothing can only be a candidate because `findRedundantColumns` has exempted it.
+  const wasExempted = field.redundancy !== null
+  return wasExempted || chosenIds.includes(toColumnId(field))
 }

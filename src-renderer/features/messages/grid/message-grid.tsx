@@ -1,14 +1,4 @@
-import {
-  useCallback,
-  useContext,
-  useEffect,
-  useImperativeHandle,
-  useMemo,
-  useState,
-  type KeyboardEvent,
-  type MouseEvent,
-  type ReactNode,
-} from 'react'
+import { useCallback, useContext, useEffect, useMemo, useState, type MouseEvent, type ReactNode } from 'react'
 import { ArrowDown, ArrowUp } from 'lucide-react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
@@ -17,13 +7,13 @@ import { Button } from '../../../widgets/controls/button.tsx'
 import { ContextMenu, type MenuEntry } from '../../../widgets/controls/menu.tsx'
 import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import { TableHead } from '../../../widgets/table/table-head.tsx'
-import { keyTarget } from '../../../widgets/table/table-rows.tsx'
 import type { ColumnChoice } from '../../../widgets/table/use-column-layout.ts'
 import { useRowHeight } from '../../../widgets/table/use-row-height.ts'
-import { ReportTimesInView, RowStepper } from './list-frame.ts'
+import { ReportTimesInView } from './list-frame.ts'
 import { MessageRow, type MessageRowProps, type RowPart } from './message-row.tsx'
 import { rowKey } from '../reading/row-window.ts'
 import { useSameContent } from './use-message-columns.ts'
+import { useMessageRowNavigation } from './use-row-navigation.ts'
 import type { SelectHow } from './use-row-selection.ts'
 import { useScrollWindow, type ScrollView } from './use-scroll-window.ts'
 import { texts } from '../texts.ts'
@@ -67,7 +57,7 @@ export interface MessageGridProps {
   readonly onJump: (to: 'start' | 'end') => void
   /** Returns the context menu of a row. `part` is the cell under the pointer. */
   readonly rowMenu: (row: RecordRow, part: RowPart | null) => readonly MenuEntry[]
-  /** The user scrolled away from the end, or back to it. */
+  /** Called when the user scrolls away from the end, or back to it. */
   readonly onScrolledAway: () => void
   readonly onScrolledToEnd: () => void
   /** Called regularly while the end is not on screen. */
@@ -88,9 +78,10 @@ export function MessageGrid(props: MessageGridProps) {
   const { rows, columns, selectedKey, isNewestFirst } = props
   const rowHeightPx = useRowHeight()
   const selectedIndex = useMemo(() => findRowIndex(rows, selectedKey), [rows, selectedKey])
-  // `view` says which rows are scrolled into view.
+  // `view` says which rows are scrolled into view. Its "bottom" is the end of `rows`, even if that is drawn on top.
   const [scrollElement, view] = useScrollWindow({ ...props, rowHeightPx, selectedIndex, isReversed: isNewestFirst })
   const { isAtBottom: isAtEnd, toBottom: scrollToEnd } = view
+  // The row and the cell whose context menu was opened last.
   const [menuTarget, setMenuTarget] = useState<{ row: RecordRow; part: RowPart | null } | null>(null)
   // The callbacks are kept in a ref, and `sorting` keeps its identity, so that the header and the rows don't re-render needlessly.
   const actions = useLatestValue({
@@ -105,7 +96,7 @@ export function MessageGrid(props: MessageGridProps) {
   const sort = useCallback((column: string) => actions.current.sort(column), [actions])
   const headerMenu = useCallback((column: string) => actions.current.headerMenu(column), [actions])
   const sorting = useSameContent(props.sorting)
-  const onKeyDown = useRowNavigation(props, view, selectedIndex)
+  const onKeyDown = useMessageRowNavigation({ ...props, view, selectedIndex, hasMultiSelection: props.selectedKeys !== null })
   useReportVisibleTimes(props, view)
   return (
     <div className={styles.gridFrame} onPointerEnter={prepareInspector} onFocus={prepareInspector}>
@@ -155,43 +146,6 @@ function preventTextSelection(event: MouseEvent<HTMLElement>): void {
   if (!event.shiftKey) return
   event.preventDefault()
   event.currentTarget.focus({ preventScroll: true })
-}
-
-/** Moves the selection in response to the keyboard and to the inspector's buttons. */
-function useRowNavigation(props: MessageGridProps, view: ScrollView, selectedIndex: number | null) {
-  const { rows, isNewestFirst, onSelect, onJump } = props
-  const select = (index: number, how: SelectHow = 'only') => {
-    if (rows[index] === undefined) return
-    onSelect(rows[index], how)
-    view.reveal(index)
-  }
-  // The inspector's buttons call this to select the row above (-1) or below (1).
-  const selectNeighbour = (step: number) => {
-    const topIndex = isNewestFirst ? rows.length - 1 : 0
-    const indexStep = isNewestFirst ? -step : step
-    select(selectedIndex === null ? topIndex : selectedIndex + indexStep)
-  }
-  useImperativeHandle(useContext(RowStepper), () => selectNeighbour)
-  return (event: KeyboardEvent) => {
-    // The header and its menus handle their own keys.
-    if ((event.target as Element).closest('[aria-haspopup=menu], [role=menu]') !== null) return
-    if (event.key === 'Escape' && props.selectedKeys !== null) {
-      // The inspector stays open until the next Escape.
-      event.preventDefault()
-      return props.onClearSelection()
-    }
-    const target = findKeyTarget(event, { selectedIndex, rowsVisible: view.rowsVisible, rowCount: rows.length, isNewestFirst })
-    if (target === undefined) return
-    if (typeof target === 'number') select(target, chooseSelectHow(event))
-    else onJump(target)
-    event.preventDefault()
-  }
-}
-
-/** Enter opens the row, Shift selects a range of rows (`run`), and any other key selects only the row. */
-function chooseSelectHow({ key, shiftKey }: KeyboardEvent): SelectHow {
-  if (key === 'Enter') return 'open'
-  return shiftKey ? 'run' : 'only'
 }
 
 /** Tells the surrounding page the time range of the visible rows. It reports null if there are none or they are not sorted by time. */
@@ -258,31 +212,3 @@ const EndButton = ({ isAbove, newCount, onClick }: EndButtonProps) => (
 
 /** Preloads the editor, because a user who points at the list is likely to open a record soon. */
 const prepareInspector = (): void => void loadMonaco().catch(() => undefined)
-
-/** Page Up and Page Down keep this many rows of the previous page in view. */
-const pageOverlapRows = 2
-
-interface Selection {
-  readonly selectedIndex: number | null
-  readonly rowsVisible: number
-  readonly rowCount: number
-  readonly isNewestFirst: boolean
-}
-
-/** Returns the index of the row that a key selects, or `start` or `end` to jump within the topic. Undefined for other keys. */
-function findKeyTarget(event: KeyboardEvent, selection: Selection): number | 'start' | 'end' | undefined {
-  const { selectedIndex, rowsVisible, rowCount, isNewestFirst } = selection
-  if (event.ctrlKey || event.metaKey) {
-    if (event.key === 'Home') return isNewestFirst ? 'end' : 'start'
-    if (event.key === 'End') return isNewestFirst ? 'start' : 'end'
-    return undefined
-  }
-  if (event.key === 'Enter') return selectedIndex ?? undefined
-  // Keys move on screen, where the rows may be in the opposite order. This converts an index in either direction.
-  const mirrorIfReversed = (index: number) => (isNewestFirst ? rowCount - 1 - index : index)
-  // Without a selection, the keys move from just above the top row.
-  const screenIndex = selectedIndex === null ? -1 : mirrorIfReversed(selectedIndex)
-  const rowsPerPage = Math.max(1, rowsVisible - pageOverlapRows)
-  const target = keyTarget(event.key, screenIndex, rowsPerPage, rowCount)
-  return target === undefined ? undefined : mirrorIfReversed(Math.max(0, Math.min(rowCount - 1, target)))
-}

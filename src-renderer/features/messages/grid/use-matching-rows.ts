@@ -1,16 +1,15 @@
-import { useEffect, useMemo, useState } from 'react'
-import { type ExplainedPart, mergeExplanations, noExplanation } from '../../../../src-main/shared/query/explanation.ts'
+import { useMemo } from 'react'
+import { noExplanation } from '../../../../src-main/shared/query/explanation.ts'
 import { parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
 import { createRowTest } from '../../../../src-main/shared/text/text-search.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import type { OffsetRange, QueryExplanation } from '../../../../src-main/contract/views/search.ts'
-import { bridge } from '../../../bridge/bridge.ts'
-import { useLatestValue } from '../../../bridge/use-latest-value.ts'
+import type { QueryExplanation } from '../../../../src-main/contract/views/search.ts'
 import { useLast } from '../../../widgets/use-debounced.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import { rowKey } from '../reading/row-window.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
 import { isAfterStart } from './shown-rows.ts'
+import { useRowScan, type RowScanResult } from './use-row-scan.ts'
 
 /**
  * Filters the rows that are already loaded while the user types a query. A row only has a preview of its record: the beginning of
@@ -18,10 +17,6 @@ import { isAfterStart } from './shown-rows.ts'
  * offsets again. The scan also returns an explanation of how the query was understood.
  * Example: `timeout` at once matches the rows that show this word. Rows that have it further into a long value follow after the scan.
  */
-
-const debounceMs = 300
-/** Rows that span more offsets than this, such as the matches of a search, are not scanned, because it would take too long. */
-const offsetsMax = 50_000
 
 export const hasTruncatedPreview = ({ key, value, headers, headerCount }: RecordRow): boolean =>
   headerCount > headers.length || [key, value, ...headers.map(header => header.value)].some(part => part?.truncated === true)
@@ -43,7 +38,7 @@ interface MatchingRows {
   readonly isExplanationOutdated: boolean
 }
 
-/** Filters the loaded rows with the same filter that Enter would submit. */
+/** `filter` is the typed query, which Enter would submit. It is null if nothing is typed. `isLive` is true while new records stream in. */
 export function useMatchingRows(
   context: ReadContext,
   loadedRows: readonly RecordRow[],
@@ -56,6 +51,7 @@ export function useMatchingRows(
     () => planScan(loadedRows, filter, { usesPreviews, isLive }),
     [loadedRows, filter, usesPreviews, isLive],
   )
+  // `scanResult` is undefined until the first scan for this filter has ended.
   const { result: scanResult, isScanning } = useRowScan(context, filter, rowsToScan)
   const state = chooseState(usesPreviews, scanResult, isScanning)
   const isUnfiltered = state === 'unfiltered'
@@ -77,8 +73,9 @@ function planScan(
   filter: ScanFilter | null,
   { usesPreviews, isLive }: { readonly usesPreviews: boolean; readonly isLive: boolean },
 ): { readonly scope: 'none' | 'truncated' | 'all'; readonly rowsToScan: readonly RecordRow[] } {
+  if (filter === null) return { scope: 'none', rowsToScan: [] }
   // In the live view, words are only matched against the previews.
-  if (filter === null || (usesPreviews && isLive)) return { scope: 'none', rowsToScan: [] }
+  if (usesPreviews && isLive) return { scope: 'none', rowsToScan: [] }
   // For a single word, a complete preview decides, so only truncated rows need a scan.
   if (isOneWord(filter)) return { scope: 'truncated', rowsToScan: loadedRows.filter(hasTruncatedPreview) }
   // Only the worker can evaluate a condition such as `status:PAID`. Several plain words may be a mistyped condition, which the scan's
@@ -86,7 +83,8 @@ function planScan(
   return { scope: 'all', rowsToScan: loadedRows }
 }
 
-function chooseState(usesPreviews: boolean, scanResult: RowScan | undefined, isScanning: boolean): MatchingRows['state'] {
+function chooseState(usesPreviews: boolean, scanResult: RowScanResult | undefined, isScanning: boolean): MatchingRows['state'] {
+  // If the previews cannot decide, nothing is known about the rows without a scan.
   const dependsOnScan = !usesPreviews
   if (dependsOnScan && isScanning && scanResult === undefined) return 'outdated'
   if (dependsOnScan && scanResult?.hasFailed === true) return 'unfiltered'
@@ -104,8 +102,10 @@ function useRowsOnScreen(matchingRows: readonly RecordRow[], loadedRows: readonl
 }
 
 /** An explanation is only shown if it covers all loaded rows. Until the scan has a result, the previous query's explanation stays. */
-function useExplanation(scanResult: RowScan | undefined, scansAllRows: boolean) {
-  const hasExplanation = scansAllRows && scanResult?.hasFailed !== true
+function useExplanation(scanResult: RowScanResult | undefined, scansAllRows: boolean) {
+  const hasScanFailed = scanResult?.hasFailed === true
+  const hasExplanation = scansAllRows && !hasScanFailed
+  // Passing `noExplanation` makes `useLast` forget the previous explanation.
   const lastExplanation = useLast(hasExplanation ? scanResult?.explanation : noExplanation)
   if (!hasExplanation) return { explanation: undefined, isExplanationOutdated: false }
   return { explanation: lastExplanation, isExplanationOutdated: scanResult === undefined }
@@ -114,7 +114,7 @@ function useExplanation(scanResult: RowScan | undefined, scansAllRows: boolean) 
 /** Whether the query is a single word of letters, digits, `_` and `-`, which cannot be mistaken for a condition. */
 const isOneWord = (filter: ScanFilter): boolean => filter.kind === 'query' && /^[\p{L}\p{N}][\p{L}\p{N}_-]*$/u.test(filter.text)
 
-/** Returns undefined unless the query consists only of plain words. */
+/** Returns a test of a row's preview for the query's words, or undefined unless the query consists only of plain words. */
 function createPreviewTest(filter: ScanFilter | null): ((row: RecordRow) => boolean) | undefined {
   if (filter?.kind !== 'query') return undefined
   const { root: query } = parseQuery(filter.text)
@@ -125,82 +125,4 @@ function createPreviewTest(filter: ScanFilter | null): ((row: RecordRow) => bool
 function keepLoaded(rows: readonly RecordRow[], loaded: readonly RecordRow[]): RecordRow[] {
   const keys = new Set(rows.map(rowKey))
   return loaded.filter(row => keys.has(rowKey(row)))
-}
-
-/** The combined result of all scans for one filter so far, with its `explanation` and the number of `scanned` records. */
-interface RowScan extends ExplainedPart {
-  readonly context: ReadContext
-  readonly filter: ScanFilter
-  /** For each row that was scanned, whether it matches. */
-  readonly matches: ReadonlyMap<string, boolean>
-  readonly hasFailed: boolean
-}
-
-/** Scans each row once per filter. Rows that arrive during a scan don't restart it, but are covered by the next one. */
-function useRowScan(context: ReadContext, filter: ScanFilter | null, rows: readonly RecordRow[]) {
-  const [lastScan, setLastScan] = useState<RowScan>()
-  // A scan for another filter or context is ignored.
-  const result = lastScan?.filter === filter && lastScan.context === context ? lastScan : undefined
-  // Scanning goes on for as long as a row has no result, unless a scan has failed.
-  const isScanning = useMemo(
-    () => result?.hasFailed !== true && rows.some(row => result?.matches.has(rowKey(row)) !== true),
-    [rows, result],
-  )
-  const latestRows = useLatestValue(rows)
-  useEffect(() => {
-    if (filter === null || !isScanning) return undefined
-    const abort = new AbortController()
-    const previousScan = result ?? {
-      context,
-      filter,
-      matches: new Map(),
-      scanned: 0,
-      explanation: noExplanation,
-      hasFailed: false,
-    }
-    const timer = setTimeout(() => {
-      void scanNewRows(previousScan, latestRows.current, abort.signal)
-        .catch(() => ({ ...previousScan, hasFailed: true }))
-        .then(scan => (abort.signal.aborted ? undefined : setLastScan(scan)))
-    }, debounceMs)
-    return () => {
-      clearTimeout(timer)
-      abort.abort()
-    }
-  }, [context, filter, isScanning, result, latestRows])
-  return { result, isScanning }
-}
-
-async function scanNewRows(previousScan: RowScan, rows: readonly RecordRow[], signal: AbortSignal): Promise<RowScan> {
-  const { context, filter } = previousScan
-  const { connection, topic, isolation, keyDecoder, valueDecoder } = context
-  const ranges = findRanges(rows.filter(row => !previousScan.matches.has(rowKey(row))))
-  const failedScan = { ...previousScan, hasFailed: true }
-  const offsetCount = ranges.reduce((sum, range) => sum + range.toOffset - range.fromOffset, 0)
-  if (offsetCount > offsetsMax) return failedScan
-  // A scan stops when it has found `hitsMax` matches. This limit cannot be reached, so the scan reads its ranges to the end.
-  const hitsMax = offsetsMax + 1
-  const request = { connection, topic, isolation, keyDecoder, valueDecoder, filter, ranges, hitsMax }
-  const hits = new Set<string>()
-  for await (const item of bridge.stream('records.scan', request, signal)) {
-    if (item.kind === 'hits') for (const row of item.rows) hits.add(rowKey(row))
-    const isComplete = item.kind === 'done' && item.reason === 'range-done'
-    if (!isComplete) continue
-    // Rows keep their earlier result. The others match if this scan has found them.
-    const matches = new Map(rows.map(rowKey).map(key => [key, previousScan.matches.get(key) ?? hits.has(key)]))
-    return { ...previousScan, matches, scanned: previousScan.scanned + item.scanned, ...mergeExplanations(previousScan, item) }
-  }
-  return failedScan
-}
-
-/** Returns each partition's offset range from its first to its last row. */
-function findRanges(rows: readonly RecordRow[]): OffsetRange[] {
-  const ranges = new Map<number, OffsetRange>()
-  for (const { partition, offset } of rows) {
-    const range = ranges.get(partition) ?? { partition, fromOffset: offset, toOffset: offset + 1 }
-    const fromOffset = Math.min(range.fromOffset, offset)
-    const toOffset = Math.max(range.toOffset, offset + 1)
-    ranges.set(partition, { partition, fromOffset, toOffset })
-  }
-  return [...ranges.values()]
 }

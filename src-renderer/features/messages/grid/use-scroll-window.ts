@@ -1,8 +1,17 @@
-import { useCallback, useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react'
+import { useCallback, useLayoutEffect, useRef, useState, type RefObject } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
-import { expectedTop, isAtBottom, isNearEnd, isNearStart, openingTop, revealingTop, rowsInView } from './scroll-position.ts'
-import type { MeasuredFrame, ScrollMetrics } from './scroll-position.ts'
+import {
+  type FrameRowsLayout,
+  measureFrameTopPx,
+  scrollFrameAfterResize,
+  scrollFrameForNewRows,
+  scrollFrameToLastRow,
+  scrollFrameToRow,
+} from './frame-scrolling.ts'
+import { expectedTop, isAtBottom, rowsInView } from './scroll-position.ts'
+import type { MeasuredFrame } from './scroll-position.ts'
+import { loadRowsAtEdges, useEdgeLoading } from './use-edge-loading.ts'
 
 /**
  * Connects the virtualized message list to its scrolling element, the "frame". It works out which rows to draw, keeps them in
@@ -12,8 +21,6 @@ import type { MeasuredFrame, ScrollMetrics } from './scroll-position.ts'
  * The inspector is the panel that shows the selected record. Opening it makes the frame smaller.
  */
 
-/** How often new records are requested while the end of the list is on screen. */
-const newRecordsEveryMs = 2_000
 /** Assumed until the frame has been measured. */
 const initialHeightPx = 600
 /** Movements up to this size don't count as scrolling. */
@@ -31,9 +38,10 @@ export interface ScrollInput {
   readonly staysAtEnd: boolean
   /** The last row is drawn at the top. All positions here are still distances from the first row. */
   readonly isReversed: boolean
+  /** Called while an edge of the list is near, to load more rows there. */
   readonly onNearStart: () => void
   readonly onNearEnd: () => void
-  /** The user scrolled away from the end, or back to it. */
+  /** Called when the user scrolls away from the end, or back to it. */
   readonly onScrolledAway: () => void
   readonly onScrolledToEnd: () => void
   /** Called regularly while the list is scrolled far from its end. */
@@ -59,106 +67,90 @@ export interface ScrollView {
  * Determines the rows on screen. They keep their position when rows before them are added or removed, and when the list becomes smaller.
  */
 export function useScrollWindow(input: ScrollInput): readonly [RefObject<HTMLDivElement | null>, ScrollView] {
-  const { rows, rowHeightPx, staysAtEnd, isReversed } = input
+  const { rows, firstIndex, opensAt, rowHeightPx, staysAtEnd, isReversed } = input
+  const rowCount = rows.length
   const frame = useRef<HTMLDivElement>(null)
   const [measured, setMeasured] = useState<MeasuredFrame>({ topPx: 0, heightPx: initialHeightPx, firstIndex: null })
   // New rows change the scroll position, but only after they have been rendered. `expectedTop` predicts it, to save a second render.
-  const metrics = {
-    topPx: expectedTop(measured, { ...input, rowCount: rows.length }),
-    heightPx: measured.heightPx,
-    rowHeightPx,
-    rowCount: rows.length,
-  }
+  const metrics = { topPx: expectedTop(measured, { ...input, rowCount }), heightPx: measured.heightPx, rowHeightPx, rowCount }
   const latest = useLatestValue({ ...input, metrics })
-  const lastLayout = useRef<RowsLayout>({ firstIndex: input.firstIndex, isPositioned: false, scrollHeightPx: 0 })
-  /** The last scroll position. Unlike `measured`, it is updated by every scroll event at once. */
+  // What the list was like when its rows last changed, to tell how many rows the next change has prepended or appended.
+  const lastLayout = useRef<FrameRowsLayout>({ firstIndex, isPositioned: false, scrollHeightPx: 0 })
+  // The last measured scroll position. Unlike `measured`, it is updated at once, without waiting for a render.
   const lastTopPx = useRef(0)
 
-  const measure = useCallback(() => {
+  /** Adjusts the scroll position if the frame was resized, and then stores the frame's position and size. */
+  const syncWithFrame = useCallback(() => {
     const element = frame.current
     // A hidden tab has no height, so its last measured size is kept.
     if (element === null || element.clientHeight === 0) return
-    if (lastLayout.current.isPositioned) keepInViewAfterResize(element, latest.current)
+    if (lastLayout.current.isPositioned) scrollFrameAfterResize(element, latest.current)
     const next = measureFrame(element, lastLayout.current, latest.current.isReversed)
     lastTopPx.current = next.topPx
     reportTopRow(latest.current, next.topPx)
     setMeasured(previous => (isSameFrame(previous, next) ? previous : next))
   }, [frame, latest])
 
-  const { firstIndex, opensAt } = input
   useLayoutEffect(() => {
     const element = frame.current
     // An empty list has lost its scroll position, so it returns to its initial position when it gets rows again.
     if (rows.length === 0) lastLayout.current.isPositioned = false
     if (element === null || rows.length === 0) return
-    scrollForNewRows(element, lastLayout.current, { rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt })
+    const newRows = { rowCount: rows.length, firstIndex, rowHeightPx, staysAtEnd, opensAt }
+    scrollFrameForNewRows(element, lastLayout.current, newRows, isReversed)
     lastLayout.current = { firstIndex, isPositioned: true, scrollHeightPx: element.scrollHeight }
-    measure()
-  }, [frame, rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt, measure])
+    syncWithFrame()
+  }, [frame, rows, firstIndex, rowHeightPx, staysAtEnd, isReversed, opensAt, syncWithFrame])
 
-  useResize(frame, measure)
-  useLoadingAtEdges(frame, rows, latest)
+  useResize(frame, syncWithFrame)
+  useEdgeLoading(frame, rows, latest)
   const scrollView: ScrollView = {
     ...rowsInView(metrics),
     isAtBottom: isAtBottom(metrics),
     onScroll() {
       const element = frame.current
       if (element === null) return
-      const topPx = measureTopPx(element, isReversed)
-      // A taller window also moves the position towards the start. The list is then still at its end, so the user has not scrolled away.
-      const isAtEnd = isAtBottom({ ...metrics, topPx, heightPx: element.clientHeight })
-      // Opening the inspector also moves the list, so only movement since the last measurement counts as the user's scrolling.
-      const hasMovedTowardsStart = topPx < lastTopPx.current - scrollTolerancePx
-      const hasMovedTowardsEnd = topPx > lastTopPx.current + scrollTolerancePx
-      if (staysAtEnd && hasMovedTowardsStart && !isAtEnd) input.onScrolledAway()
-      if (!staysAtEnd && hasMovedTowardsEnd && isAtEnd) input.onScrolledToEnd()
-      measure()
-      loadAtEdges(element, latest.current)
+      reportUserScroll(element, input, lastTopPx.current)
+      syncWithFrame()
+      loadRowsAtEdges(element, latest.current)
     },
     reveal(index) {
-      if (frame.current !== null) revealRow(frame.current, isReversed, index, rowHeightPx)
+      if (frame.current !== null) scrollFrameToRow(frame.current, isReversed, index, rowHeightPx)
     },
     toBottom() {
-      if (frame.current !== null) scrollTo(frame.current, isReversed, frame.current.scrollHeight)
+      if (frame.current !== null) scrollFrameToLastRow(frame.current, isReversed)
     },
   }
   return [frame, scrollView]
 }
 
-/** The state of the list after its rows last changed. */
-interface RowsLayout {
-  readonly firstIndex: number
-  /** False until the list has been scrolled to its initial position. */
-  isPositioned: boolean
-  readonly scrollHeightPx: number
+/**
+ * Reports when the user scrolls away from the end, or back to it. Scroll events also follow the list's own adjustments, for example when
+ * the inspector opens. Those are measured as they are made, so only movement since `lastTopPx` counts as the user's.
+ */
+function reportUserScroll(element: HTMLElement, input: ScrollInput, lastTopPx: number): void {
+  const { rows, rowHeightPx, isReversed, staysAtEnd } = input
+  const topPx = measureFrameTopPx(element, isReversed)
+  const hasMovedTowardsStart = topPx < lastTopPx - scrollTolerancePx
+  const hasMovedTowardsEnd = topPx > lastTopPx + scrollTolerancePx
+  // Making the window taller also moves the position towards the start. The list is then still at its end, so nothing is reported.
+  const isAtEnd = isAtBottom({ topPx, heightPx: element.clientHeight, rowHeightPx, rowCount: rows.length })
+  if (staysAtEnd && hasMovedTowardsStart && !isAtEnd) input.onScrolledAway()
+  if (!staysAtEnd && hasMovedTowardsEnd && isAtEnd) input.onScrolledToEnd()
 }
 
-const measureFrame = (element: HTMLElement, layout: RowsLayout, isReversed: boolean): MeasuredFrame => ({
-  topPx: measureTopPx(element, isReversed),
+/** `firstIndex` says which rows the position refers to. It is null until the list has been scrolled to its initial position. */
+const measureFrame = (element: HTMLElement, layout: FrameRowsLayout, isReversed: boolean): MeasuredFrame => ({
+  topPx: measureFrameTopPx(element, isReversed),
   heightPx: element.clientHeight,
   firstIndex: layout.isPositioned ? layout.firstIndex : null,
 })
 
+const isSameFrame = (one: MeasuredFrame, other: MeasuredFrame): boolean =>
+  one.topPx === other.topPx && one.heightPx === other.heightPx && one.firstIndex === other.firstIndex
+
 const reportTopRow = ({ onTopRow, rows, rowHeightPx }: ScrollInput, topPx: number): void =>
   onTopRow(rows[Math.round(topPx / rowHeightPx)])
-
-type NewRows = Pick<ScrollInput, 'rows' | 'firstIndex' | 'rowHeightPx' | 'staysAtEnd' | 'isReversed' | 'opensAt'>
-
-/** Scrolls to the initial position or to the end, or else so that the visible rows stay in place. */
-function scrollForNewRows(element: HTMLElement, previous: RowsLayout, next: NewRows): void {
-  const { rows, rowHeightPx, isReversed } = next
-  if (!previous.isPositioned)
-    return scrollTo(element, isReversed, openingTop(next.opensAt, rows.length, rowHeightPx, element.clientHeight))
-  if (next.staysAtEnd) return scrollTo(element, isReversed, element.scrollHeight)
-  // Rows that are added at the top of the element push the visible ones down, so scroll by their height. Normally those are the
-  // prepended rows, and in a reversed list the appended ones.
-  const prependedPx = (previous.firstIndex - next.firstIndex) * rowHeightPx
-  if (isReversed) {
-    const growthPx = element.scrollHeight - previous.scrollHeightPx
-    const appendedPx = growthPx - prependedPx
-    element.scrollTop += appendedPx
-  } else if (prependedPx !== 0) element.scrollTop += prependedPx
-}
 
 function useResize(frame: RefObject<HTMLDivElement | null>, onResize: () => void): void {
   useLayoutEffect(() => {
@@ -168,67 +160,4 @@ function useResize(frame: RefObject<HTMLDivElement | null>, onResize: () => void
     observer.observe(element)
     return () => observer.disconnect()
   }, [frame, onResize])
-}
-
-/** How far the list is scrolled from its first row. */
-const measureTopPx = (element: HTMLElement, isReversed: boolean): number =>
-  isReversed ? Math.max(0, element.scrollHeight - element.clientHeight - element.scrollTop) : element.scrollTop
-
-const revealRow = (element: HTMLElement, isReversed: boolean, index: number, rowHeightPx: number): void =>
-  scrollTo(element, isReversed, revealingTop(index, rowHeightPx, measureTopPx(element, isReversed), element.clientHeight))
-
-function scrollTo(element: HTMLElement, isReversed: boolean, topPx: number): void {
-  element.scrollTop = isReversed ? element.scrollHeight - element.clientHeight - topPx : topPx
-}
-
-const isSameFrame = (one: MeasuredFrame, other: MeasuredFrame): boolean =>
-  one.topPx === other.topPx && one.heightPx === other.heightPx && one.firstIndex === other.firstIndex
-
-type LatestInput = ScrollInput & { readonly metrics: ScrollMetrics }
-
-/** Keeps loading rows while an edge is near, since one page may not be enough. At the end of the topic, polls for new records. */
-function useLoadingAtEdges(
-  frame: RefObject<HTMLDivElement | null>,
-  rows: readonly RecordRow[],
-  latest: RefObject<LatestInput>,
-): void {
-  useEffect(() => {
-    const load = () => {
-      if (frame.current === null || document.visibilityState !== 'visible') return 'hidden'
-      return loadAtEdges(frame.current, latest.current)
-    }
-    load()
-    const timer = setInterval(() => {
-      const distanceToEnd = load()
-      if (distanceToEnd === 'far') latest.current.onFarFromEnd()
-    }, newRecordsEveryMs)
-    return () => clearInterval(timer)
-  }, [frame, rows, latest])
-}
-
-/** Requests more rows at each edge that is near. Returns the distance to the end of the list, or `hidden` if the list is not shown. */
-function loadAtEdges(
-  element: HTMLElement,
-  { rows, rowHeightPx, isReversed, onNearStart, onNearEnd }: LatestInput,
-): 'near' | 'far' | 'hidden' {
-  if (element.clientHeight === 0) return 'hidden'
-  const metrics = { topPx: measureTopPx(element, isReversed), heightPx: element.clientHeight, rowHeightPx, rowCount: rows.length }
-  // An empty list counts as being near its end, so that the first record of an empty topic is requested.
-  if (rows.length > 0 && isNearStart(metrics)) onNearStart()
-  if (rows.length > 0 && !isNearEnd(metrics)) return 'far'
-  onNearEnd()
-  return 'near'
-}
-
-/** Keeps the end or the selected row visible when the frame's height changes. `metrics` must still be those from before the change. */
-function keepInViewAfterResize(
-  element: HTMLElement,
-  { metrics: beforeResize, rowHeightPx, selectedIndex, isReversed }: LatestInput,
-): void {
-  if (element.clientHeight === beforeResize.heightPx) return
-  if (isAtBottom(beforeResize)) scrollTo(element, isReversed, element.scrollHeight)
-  if (selectedIndex === null) return
-  const rowTopPx = selectedIndex * rowHeightPx
-  const wasRowVisible = rowTopPx >= beforeResize.topPx - rowHeightPx && rowTopPx <= beforeResize.topPx + beforeResize.heightPx
-  if (wasRowVisible) revealRow(element, isReversed, selectedIndex, rowHeightPx)
 }

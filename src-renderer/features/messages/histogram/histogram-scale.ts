@@ -1,9 +1,9 @@
 import { dayMs, hourMs, minuteMs, roundDurationsMs } from '../../../../src-main/shared/time/time-units.ts'
 import type { Histogram, OffsetRange } from '../../../../src-main/contract/views/search.ts'
 import { recordsText } from '../../../common/topics/topic-amounts.ts'
-import { formatTime } from '../../../widgets/display/time.ts'
 import type { ScanState } from '../scan/scan-state.ts'
 import { texts as words } from './texts.ts'
+import { formatHistogramAxisLabel, formatHistogramTimeRange } from './time-labels.ts'
 
 /**
  * The calculations behind the histogram beside the message list. It divides time into buckets of equal length, numbered from the
@@ -68,6 +68,7 @@ function countHits(data: Histogram, rows: Search['rows']): Map<number, number> {
 
 /** Returns how many offsets the search has covered in each bucket, or an empty list if that is unknown. */
 function countSearchedOffsets(data: Histogram, search: Search | undefined): number[] {
+  // An estimated histogram cannot map offsets to times.
   if (!search?.whole || data.isEstimate === true) return []
   const { whole: allRanges, remaining: remainingRanges } = search
   // `remainingRanges` is null until the search first reports its progress.
@@ -77,7 +78,7 @@ function countSearchedOffsets(data: Histogram, search: Search | undefined): numb
 
 /** How many offsets of the ranges lie in each bucket. */
 function countOffsets(data: Histogram, ranges: readonly OffsetRange[]): number[] {
-  // A partition's `edges` are its offsets at the bucket edges.
+  // A partition's `edges` are its offsets at the bucket edges. With `[100, 130, 170]`, bucket 0 has the offsets from 100 to 129.
   const edgesByPartition = new Map(data.offsets?.map(({ partition, edges }) => [partition, edges]))
   return data.counts.map((_, index) =>
     ranges.reduce((sum, { partition, fromOffset, toOffset }) => {
@@ -116,6 +117,7 @@ export function moveSelection(
   lastBucket: number,
   isNewestFirst: boolean,
 ): BucketRange | undefined {
+  // The buckets are stacked vertically, in the same order as the message list.
   const stepDown = isNewestFirst ? -1 : 1
   const stepsByKey: Readonly<Record<string, number>> = {
     ArrowDown: stepDown,
@@ -140,36 +142,36 @@ export function bucketsBetween(axis: BucketAxis, count: number, fromMs: number, 
   return first <= last ? [first, last] : null
 }
 
-/** Where the parts of a formatted time, such as `2026-11-20 14:03:00.000`, start and end. */
-const timeStart = { year: 0, month: 5, hour: 11, minute: 14 }
-const timeEnd = { day: 10, minute: 16, second: 19, millisecond: 23 }
-
-/** For example `1,204 records · 12 found · 2026-11-20 14:03:00.000 to 14:04:00.000`. */
+/** Describes the selected buckets, for example `1,204 records · 12 found · 2026-11-20 14:03:00.000 to 14:04:00.000`. */
 export function bucketText(axis: BucketAxis, buckets: readonly HistogramBucket[], range: BucketRange, zone: string): string {
   const selectedBuckets = buckets.slice(Math.min(...range), Math.max(...range) + 1)
-  const sum = (name: keyof HistogramBucket) => {
-    const isUnknown = selectedBuckets.some(bucket => bucket[name] === null)
-    return isUnknown ? null : selectedBuckets.reduce((subtotal, bucket) => subtotal + (bucket[name] ?? 0), 0)
+  const total: HistogramBucket = {
+    records: sumIfKnown(selectedBuckets.map(bucket => bucket.records)),
+    searched: sumIfKnown(selectedBuckets.map(bucket => bucket.searched)),
+    hits: sumIfKnown(selectedBuckets.map(bucket => bucket.hits)),
   }
-  const total: HistogramBucket = { records: sum('records'), searched: sum('searched'), hits: sum('hits') }
   const [fromMs, untilMs] = toTimeRange(axis, range)
-  const from = formatTime(fromMs, zone)
-  const until = formatTime(untilMs, zone)
-  const isSameDay = from.slice(0, timeEnd.day) === until.slice(0, timeEnd.day)
   return [
     total.records === null ? words.notCounted : recordsText({ ...axis, records: total.records }),
     ...describeSearchProgress(total),
-    `${from} to ${isSameDay ? until.slice(timeStart.hour) : until}`,
+    formatHistogramTimeRange(fromMs, untilMs, zone),
   ].join(' · ')
+}
+
+/** Returns null if any of the counts is unknown. */
+function sumIfKnown(counts: readonly (number | null)[]): number | null {
+  const knownCounts = counts.filter(count => count !== null)
+  return knownCounts.length < counts.length ? null : knownCounts.reduce((sum, count) => sum + count, 0)
 }
 
 /** Says whether the bucket was searched fully, partly or not at all. Returns one phrase, or none if there is nothing to say. */
 function describeSearchProgress({ records, searched, hits }: HistogramBucket): string[] {
+  // `hits` is null without a search.
   if (hits === null || records === 0) return []
-  if (searched !== null && searched === records) return [words.found(hits)]
-  const isPartlySearched = hits > 0 || (searched ?? 0) > 0
-  if (isPartlySearched) return [words.partlySearched(hits)]
-  return searched === null ? [] : [words.notSearched]
+  // If the progress is unknown, only a match proves that the search has reached the bucket.
+  if (searched === null) return hits > 0 ? [words.partlySearched(hits)] : []
+  if (searched === records) return [words.found(hits)]
+  return hits > 0 || searched > 0 ? [words.partlySearched(hits)] : [words.notSearched]
 }
 
 const units = [
@@ -179,7 +181,7 @@ const units = [
   { ms: 1_000, singular: 'second', plural: 's' },
 ]
 
-/** For example `per minute` or `per 5 s`. */
+/** Describes the length of a bucket, for example `per minute` or `per 5 s`. */
 export function stepText(bucketMs: number): string {
   const unit = units.find(({ ms }) => bucketMs % ms === 0)
   if (unit === undefined) return `per ${bucketMs} ms`
@@ -194,29 +196,8 @@ export function axisTimes(axis: BucketAxis, count: number, zone: string): { read
   const spanMs = count * bucketMs
   // The step between labels is the shortest round duration that is a whole number of buckets and gives few enough labels.
   const stepMs = roundDurationsMs.find(step => step % bucketMs === 0 && spanMs / step <= labelsMax) ?? spanMs
-  // A label is a slice of the full time, such as `11-20 14:03` of `2026-11-20 14:03:00.000`. A leading year or date gets its own line.
-  const startIndex = findLabelStart(spanMs, stepMs)
-  const endIndex = findLabelEnd(stepMs)
-  const formatLabel = (atMs: number) => formatTime(atMs, zone).slice(startIndex, endIndex).replace(afterYearOrDate, '\n')
   const innerEdges = Array.from({ length: count - 1 }, (_, index) => index + 1)
   return innerEdges
     .filter(edge => (fromMs + edge * bucketMs) % stepMs === 0)
-    .map(edge => ({ edge, text: formatLabel(fromMs + edge * bucketMs) }))
-}
-
-/** The hyphen after a year, or else the space after a date. */
-const afterYearOrDate = /(?<=^\d{4})-| /
-
-/** A label omits the units that are much larger than the whole range. */
-function findLabelStart(spanMs: number, stepMs: number): number {
-  if (spanMs > 365 * dayMs) return timeStart.year
-  if (spanMs > dayMs) return timeStart.month
-  return stepMs >= 1_000 ? timeStart.hour : timeStart.minute
-}
-
-/** A label omits the units that are smaller than the step between labels. */
-function findLabelEnd(stepMs: number): number {
-  if (stepMs >= dayMs) return timeEnd.day
-  if (stepMs >= minuteMs) return timeEnd.minute
-  return stepMs >= 1_000 ? timeEnd.second : timeEnd.millisecond
+    .map(edge => ({ edge, text: formatHistogramAxisLabel(fromMs + edge * bucketMs, zone, { spanMs, stepMs }) }))
 }

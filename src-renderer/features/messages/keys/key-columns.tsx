@@ -1,8 +1,8 @@
 // The columns of the Keys view, which has one row per key. A row's `record` is the key's latest record. If the user compares with an
-// earlier time (`isCompared`), the row also has the record from `before`, the `changes` of its fields, and a `state` such as `added`.
+// earlier time (`isCompared`), the row also has the key's record from that time (`before`), and a `state` such as `added`.
 // Most columns are adapted from the Messages view, including the field columns, each of which shows one field of the record.
 import type { StreamsLayout } from '../../../../src-main/contract/decoders.ts'
-import type { FieldChange, KeyRow } from '../../../../src-main/contract/views/keys.ts'
+import type { KeyRow } from '../../../../src-main/contract/views/keys.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { formatCount } from '../../../../src-main/shared/text/numbers.ts'
 import { formatWindow } from '../../../common/records/key-text.ts'
@@ -11,7 +11,8 @@ import type { Column } from '../../../widgets/table/column.ts'
 import { messageColumns, type MessageColumnOptions } from '../grid/columns.tsx'
 import { Marked } from '../grid/highlight.tsx'
 import { previewText, ValueCell } from '../grid/value-cell.tsx'
-import { comparedNames } from './keys-strip.tsx'
+import { ComparedFieldCell, createKeyChangeColumn, createKeyStateColumn } from './comparison-columns.tsx'
+import { toStoredColumnId } from '../grid/column-keys.ts'
 import { texts } from './texts.ts'
 import styles from './keys.module.css'
 
@@ -40,7 +41,7 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
   const messageColumnsById = new Map(
     messageColumns({ ...options, firstFields: [], order: words.timeHint }).map(column => [column.id, column]),
   )
-  /** Returns a list, which is empty if the Messages view has no such column. */
+  /** Returns a list with the adapted column. It is empty if the Messages view has no column with this id. */
   const adaptMessageColumn = (id: string, overrides: Partial<Column<KeyRow>>): Column<KeyRow>[] => {
     const column = messageColumnsById.get(id)
     return column === undefined ? [] : [{ ...toKeyColumn(column), ...overrides }]
@@ -49,7 +50,9 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
     ...adaptMessageColumn('key', { widthPx: 150, render: row => <KeyName row={row} highlight={options.keyHighlight} /> }),
     ...(layout === null ? [] : [windowColumn(layout, options.timeZone)]),
     ...(isCompared ? createComparisonColumns(options) : []),
-    ...options.fields.flatMap((path, index) => adaptMessageColumn(`field ${path}`, createFieldOverrides(options, path, index))),
+    ...options.fields.flatMap((path, index) =>
+      adaptMessageColumn(toStoredColumnId(path), createFieldOverrides(options, path, index)),
+    ),
     createValueColumn(options, 'value', isCompared ? words.now : words.value, row => row.record),
     versionsColumn(options.onHistory),
     ...adaptMessageColumn('time', { title: words.time, hint: words.timeHint }),
@@ -61,12 +64,13 @@ export function keyColumns(options: KeyColumnOptions): readonly Column<KeyRow>[]
 /** The columns that only a comparison has: the key's state, what has changed, and the earlier value. */
 function createComparisonColumns(options: KeyColumnOptions): Column<KeyRow>[] {
   return [
-    stateColumn(options.mayLackEarlierValues),
-    changeColumn(options),
+    createKeyStateColumn(options.mayLackEarlierValues),
+    createKeyChangeColumn({ hiddenAtFirst: options.fieldsReplaceValue, highlight: options.highlight }),
     createValueColumn(options, 'before', words.before, row => row.before),
   ]
 }
 
+/** Creates the column for a key's latest value or for its earlier one, depending on `selectRecord`. */
 function createValueColumn(
   { isCompared, fieldsReplaceValue, highlight }: KeyColumnOptions,
   id: string,
@@ -97,7 +101,9 @@ function createFieldOverrides(
   return {
     ...overrides,
     widthPx: 140,
-    render: row => <FieldCell row={row} path={path} index={index} marksAddedKeys={!mayLackEarlierValues} highlight={highlight} />,
+    render: row => (
+      <ComparedFieldCell row={row} path={path} index={index} marksAddedKeys={!mayLackEarlierValues} highlight={highlight} />
+    ),
   }
 }
 
@@ -142,66 +148,7 @@ function KeyValueCell({ row, record, highlight }: KeyValueCellProps) {
   return <ValueCell row={record} highlight={highlight} />
 }
 
-/** If earlier values may be missing, an `added` key is only known to have been written, so it gets a neutral style. */
-function stateColumn(mayLackEarlierValues: boolean): Column<KeyRow> {
-  const names = comparedNames(mayLackEarlierValues)
-  return {
-    id: 'state',
-    title: words.state,
-    widthPx: 104,
-    value: ({ state }) => names[state],
-    render: ({ state }) => (
-      <span className={styles.state} data-state={state === 'added' && mayLackEarlierValues ? 'written' : state}>
-        {names[state]}
-      </span>
-    ),
-  }
-}
-
-interface FieldCellProps {
-  readonly row: KeyRow
-  readonly path: string
-  /** The position of this field in a record's `fields`. */
-  readonly index: number
-  /** Whether the cell of an `added` key is marked as new. */
-  readonly marksAddedKeys: boolean
-  readonly highlight: RegExp | null
-}
-
-/** Shows one field, with its earlier and its latest value if they differ. */
-function FieldCell({ row: { state, record, before, changes }, path, index, marksAddedKeys, highlight }: FieldCellProps) {
-  const earlierText = before?.fields[index] ?? null
-  const latestText = record.fields[index] ?? null
-  if (state === 'removed') return <del className={styles.before}>{earlierText}</del>
-  const nestedChanges = changes?.filter(change => change.path.startsWith(`${path}.`) || change.path.startsWith(`${path}[`)) ?? []
-  // The texts are truncated, so a change in a long field may show up only in `changes`.
-  const isFieldDifferent = earlierText !== latestText || changes?.some(change => change.path === path) === true
-  const isChanged = state === 'changed' && before !== null && isFieldDifferent
-  if (nestedChanges.length > 0 || isChanged)
-    return (
-      <span data-cell="changed">
-        {nestedChanges.length > 0 ? <Changes changes={nestedChanges} /> : <Change before={earlierText} now={latestText} />}
-      </span>
-    )
-  return (
-    <span data-cell={state === 'added' && marksAddedKeys ? 'new' : undefined}>
-      <Marked text={latestText ?? ''} highlight={highlight} />
-    </span>
-  )
-}
-
-const changeColumn = ({ fieldsReplaceValue, highlight }: KeyColumnOptions): Column<KeyRow> => ({
-  id: 'change',
-  title: words.change,
-  hint: words.sortHint,
-  widthPx: 320,
-  grows: true,
-  mono: true,
-  value: changeText,
-  hiddenAtFirst: fieldsReplaceValue,
-  render: row => <ChangeCell row={row} highlight={highlight} />,
-})
-
+/** The time window that Kafka Streams has appended to the key. The keys of a join's store have a single time instead. */
 const windowColumn = (layout: StreamsLayout, timeZone: string): Column<KeyRow> => ({
   id: 'window',
   title: layout === 'join-store' || layout === 'outer-join' ? words.joinTime : words.window,
@@ -220,6 +167,7 @@ const versionsColumn = (onHistory: KeyColumnOptions['onHistory']): Column<KeyRow
   align: 'end',
   mono: true,
   value: ({ versions }) => versions,
+  // There is no history to open for a null key, or if the latest record has been deleted.
   render: ({ versions, record, isGone }) =>
     isGone || record.key === null ? (
       formatCount(versions)
@@ -230,6 +178,7 @@ const versionsColumn = (onHistory: KeyColumnOptions['onHistory']): Column<KeyRow
     ),
 })
 
+/** Warns if the same key also occurs in other partitions. */
 const partitionColumn: Column<KeyRow> = {
   id: 'partition',
   title: words.partition,
@@ -246,49 +195,4 @@ const partitionColumn: Column<KeyRow> = {
       )}
     </>
   ),
-}
-
-interface ChangeCellProps {
-  readonly row: KeyRow
-  readonly highlight: RegExp | null
-}
-
-/** Shows how a key changed: the fields that differ, or the value that was added or removed. */
-function ChangeCell({ row, highlight }: ChangeCellProps) {
-  const { state, record, before, changes } = row
-  if (state === 'removed' && before !== null)
-    return (
-      <del className={styles.before}>
-        <ValueCell row={before} highlight={highlight} />
-      </del>
-    )
-  if (state !== 'changed' || before === null) return <ValueCell row={record} highlight={highlight} />
-  // There are no `changes` unless both values are JSON objects.
-  if (changes === undefined) return <Change before={readValueText(before)} now={readValueText(record)} />
-  if (changes.length === 0) return <span className="faint">{words.sameFields}</span>
-  return <Changes changes={changes} />
-}
-
-const Changes = ({ changes }: { readonly changes: readonly FieldChange[] }) =>
-  changes.map(change => (
-    <span key={change.path} className={styles.field}>
-      <span className="muted">{change.path}</span> <Change {...change} />
-    </span>
-  ))
-
-const Change = ({ before, now }: Pick<FieldChange, 'before' | 'now'>) => (
-  <>
-    {before !== null && <del className={styles.before}>{before}</del>}
-    {before !== null && now !== null && <span className="faint"> → </span>}
-    {now !== null && <ins className={styles.now}>{now}</ins>}
-  </>
-)
-
-const readValueText = ({ value }: RecordRow): string => value?.text ?? ''
-
-/** Describes a key's change as plain text, for copying. */
-function changeText({ state, record, before, changes }: KeyRow): string | null {
-  if (state !== 'changed' || before === null) return (before ?? record).value?.text ?? null
-  if (changes === undefined) return `${readValueText(before)} → ${readValueText(record)}`
-  return changes.map(({ path, before: old, now }) => `${path}: ${old ?? '—'} → ${now ?? '—'}`).join(', ')
 }

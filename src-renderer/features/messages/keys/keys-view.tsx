@@ -3,23 +3,18 @@ import { RotateCw } from 'lucide-react'
 import { formatOperand } from '../../../../src-main/shared/query/query-text.ts'
 import type { KeyRow } from '../../../../src-main/contract/views/keys.ts'
 import { useTopicSummary } from '../../../bridge/use-topics.ts'
-import { useReadOnlyReason } from '../../../common/cluster/connections.ts'
 import type { KeyMoments } from '../../../navigation/topic-address.ts'
-import { openPage } from '../../../navigation/tabs.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Checkbox } from '../../../widgets/controls/fields.tsx'
-import { EmptyState, FailureState } from '../../../widgets/display/states.tsx'
 import { ColumnsMenu } from '../../../widgets/table/table-menus.tsx'
 import { useLast } from '../../../widgets/use-debounced.ts'
-import { rowMenu } from '../row-menu/row-menu.ts'
 import { type NarrowingQuery, NarrowingQueryBox, useNarrowingQuery } from '../../../common/query-box/narrowing-query.tsx'
 import { QueryHints } from '../../../common/query-box/query-hints.tsx'
-import { KeyGrid } from './key-grid.tsx'
-import { KeyNotes, hasNoKeys, NoKeys } from './key-notices.tsx'
+import { KeyNotes, hasNoKeys } from './key-notices.tsx'
 import styles from './keys.module.css'
+import { KeysBody } from './keys-body.tsx'
 import { KeysHead } from './keys-head.tsx'
 import {
-  toReadContext,
   toExportRequest,
   useKeysRequest,
   type Isolation,
@@ -69,14 +64,17 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   const removalCause = useRemovalCause(request, moments, progress)
   const mayLackEarlierValues = removalCause !== null
   const keys = useKeyList({ request, moments, progress, narrowing, mayLackEarlierValues })
+  // `keySearchText` is the typed text, which the listed keys must contain.
   const { list, find: keySearchText } = keys
   const records = useMemo(() => [...(list?.rows.values() ?? [])].map(({ record }) => record), [list])
   const isListUpToDate = list?.isStale === false
-  const areRecordsUnfiltered = isListUpToDate && keySearchText === ''
-  const suggestionRows = useSuggestionRows(records, areRecordsUnfiltered)
-  const hasNothingToSummarize = progress !== null && hasNoKeys(progress) && !isPast(moments)
+  const suggestionRows = useSuggestionRows(records, { areUnfiltered: isListUpToDate && keySearchText === '' })
+  const hasOnlyNullKeys = progress !== null && hasNoKeys(progress)
+  const hasNothingToSummarize = hasOnlyNullKeys && !isPast(moments)
   const showsSummary = !hasNothingToSummarize && !isInterrupted(reading)
+  // If the topic has too many keys to keep them all, the user can read it again for only the keys that contain the typed text.
   const submitTypedTextAsKeyQuery = () => query.submit({ ...narrowing, text: `key:*${formatOperand(keySearchText)}*` })
+  const inspect = (row: KeyRow) => onInspect(toInspectedKey(row))
   return (
     <div className={styles.view}>
       {showsSummary && (
@@ -94,13 +92,7 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
       <div className={styles.bar} role="group" aria-label={texts.toolbar.name}>
         <NarrowingQueryBox {...texts.query} query={query} rows={suggestionRows} source={request} />
         <div className={styles.tools}>
-          <KeyStates
-            list={list}
-            isCompared={keys.isCompared}
-            mayLackEarlierValues={mayLackEarlierValues}
-            states={keys.states}
-            onStates={keys.setStates}
-          />
+          <StateFilter keys={keys} mayLackEarlierValues={mayLackEarlierValues} />
           <ReadAgain reading={reading} />
           <KeysViewMenu moments={moments} onMoments={onMoments} isolation={isolation} onIsolation={setIsolation}>
             <ColumnChoices keys={keys} />
@@ -125,10 +117,17 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
         />
       )}
       <FormatHints connection={connection} topic={topic} rows={records} />
-      <Rows request={request} moments={moments} reading={reading} keys={keys} onInspect={onInspect} />
+      <KeysBody request={request} reading={reading} keys={keys} isPast={isPast(moments)} onSelect={inspect} />
     </div>
   )
 }
+
+/** Whether the view shows an earlier time, or compares with one. */
+const isPast = ({ at, since }: KeyMoments): boolean => at !== undefined || since !== undefined
+
+/** Returns null, which closes the inspector, if the record was deleted after the topic was read. */
+const toInspectedKey = ({ record, before, isGone }: KeyRow): InspectedKey | null =>
+  isGone ? null : { partition: record.partition, offset: record.offset, beforeOffset: before?.offset ?? null }
 
 /** Returns `compaction` or `retention` if that may have deleted values which keys had at the earlier time, and otherwise null. */
 function useRemovalCause({ connection, topic }: KeysRequest, moments: KeyMoments, progress: ReadingKeys['progress']) {
@@ -137,11 +136,14 @@ function useRemovalCause({ connection, topic }: KeysRequest, moments: KeyMoments
 }
 
 /** The query box suggests fields from these rows. A half-typed field name matches no key, so the last unfiltered rows are kept. */
-function useSuggestionRows(records: readonly RecordRow[], areUnfiltered: boolean): readonly RecordRow[] {
+function useSuggestionRows(
+  records: readonly RecordRow[],
+  { areUnfiltered }: { readonly areUnfiltered: boolean },
+): readonly RecordRow[] {
   return useLast(areUnfiltered && records.length > 0 ? records : undefined) ?? records
 }
 
-const isInterrupted = ({ isCancelled, failure }: ReadingKeys): boolean => isCancelled || (failure ?? null) !== null
+const isInterrupted = ({ isCancelled, failure }: ReadingKeys): boolean => isCancelled || failure !== undefined
 
 /** Returns why the summary does not count all keys of the topic. Undefined if it does. */
 function explainPartialCounts({ narrowing, filter }: NarrowingQuery, progress: ReadingKeys['progress']) {
@@ -151,6 +153,22 @@ function explainPartialCounts({ narrowing, filter }: NarrowingQuery, progress: R
   if (hasSubmittedQuery) return 'partial'
   const hasUnreadRecords = (progress?.coverage.gaps.length ?? 0) > 0
   return hasUnreadRecords ? 'incomplete' : undefined
+}
+
+type KeyListState = ReturnType<typeof useKeyList>
+
+/** The buttons that filter the list by the state of the keys, such as added or removed. */
+function StateFilter({ keys, mayLackEarlierValues }: { readonly keys: KeyListState; readonly mayLackEarlierValues: boolean }) {
+  const { list, isCompared, states, setStates } = keys
+  return (
+    <KeyStates
+      list={list}
+      isCompared={isCompared}
+      mayLackEarlierValues={mayLackEarlierValues}
+      states={states}
+      onStates={setStates}
+    />
+  )
 }
 
 /** A button that reads the topic again, or cancels the reading while it is running. */
@@ -168,68 +186,9 @@ function ReadAgain({ reading }: { readonly reading: ReadingKeys }) {
 }
 
 /** The column options of the View menu. Splitting the value gives each of its JSON fields a column. */
-const ColumnChoices = ({ keys: { canSplitValue, splitsValue, setSplitsValue, columns } }: Pick<RowsProps, 'keys'>) => (
+const ColumnChoices = ({ keys: { canSplitValue, splitsValue, setSplitsValue, columns } }: { readonly keys: KeyListState }) => (
   <>
     {canSplitValue ? <Checkbox label={texts.asFields} checked={splitsValue} onChange={setSplitsValue} /> : texts.toolbar.columns}
     <ColumnsMenu columns={columns.all} choice={columns.choice} />
   </>
 )
-
-/** Whether the view shows an earlier time, or compares with one. */
-const isPast = ({ at, since }: KeyMoments): boolean => at !== undefined || since !== undefined
-
-interface RowsProps extends Pick<KeysViewProps, 'moments' | 'onInspect'> {
-  readonly request: KeysRequest
-  readonly reading: ReadingKeys
-  readonly keys: ReturnType<typeof useKeyList>
-}
-
-function Rows({ request, moments, reading, keys, onInspect }: RowsProps) {
-  const { connection, topic, filter = null } = request
-  const { progress, readAgain } = reading
-  const { list, columns, find: keySearchText, fields, isCompared } = keys
-  const readOnlyReason = useReadOnlyReason(connection)
-  const failure = reading.failure ?? keys.failure
-  if (failure !== undefined && failure !== null) return <FailureState failure={failure} onRetry={readAgain} />
-  if (reading.isCancelled)
-    return <EmptyState title={texts.empty.cancelled} actions={<Button onClick={readAgain}>{texts.toolbar.readAgain}</Button>} />
-  const isWaitingForList = list?.isStale !== false
-  // `isGone` means that the record was deleted after the topic was read.
-  const inspect = ({ record, before, isGone }: KeyRow) =>
-    onInspect(isGone ? null : { partition: record.partition, offset: record.offset, beforeOffset: before?.offset ?? null })
-  const buildRowMenu = ({ record, isGone }: KeyRow) => {
-    const setFields = (next: readonly string[]) => keys.setFields([...next])
-    // Some menu entries start a search, whose results are shown in the Messages view.
-    const onScan = () => openPage({ kind: 'topic', connection, topic, view: 'messages' })
-    // The menu is for the whole row, not for a clicked field of its key or value.
-    const part = null
-    const options = { context: toReadContext(request), row: record, part, readOnlyReason, fields, setFields, onScan }
-    return isGone ? [] : rowMenu(options)
-  }
-  return (
-    <KeyGrid
-      // A new React key mounts the grid again, which resets its scroll position.
-      key={JSON.stringify([keySearchText, keys.caseSensitive, keys.states, keys.sorting, request])}
-      list={progress !== null && hasNoKeys(progress) ? null : list}
-      choice={columns.choice}
-      sorting={keys.sorting}
-      onSort={keys.sort}
-      isBusy={progress?.isDone !== true || isWaitingForList}
-      onSelect={inspect}
-      onScroll={keys.scrolledTo}
-      rowMenu={buildRowMenu}
-      empty={
-        <NoKeys
-          connection={connection}
-          topic={topic}
-          progress={progress}
-          isCompared={isCompared}
-          isPast={isPast(moments)}
-          isFiltered={filter !== null}
-          find={keySearchText}
-          isWaiting={isWaitingForList}
-        />
-      }
-    />
-  )
-}

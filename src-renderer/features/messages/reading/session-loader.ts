@@ -2,20 +2,17 @@
 // one offset per partition, such as `[120, 98, 143]`. Reading starts at the session's `anchor`, and goes in its `firstDirection`: backward
 // for the newest records, and otherwise forward. The loaded rows form the "window", which can then grow in both directions.
 // The coverage lists the "gaps": whatever could not be read, such as an unreachable partition.
-import type { Bridge } from '../../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { Cut, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { failureOf } from '../../../bridge/bridge.ts'
-import type { ReadContext } from './read-context.ts'
 import { resumedSession as moveAnchor, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
 import { type Coverage, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
+import { type SessionPageDirection as Direction, SessionPages, type SessionPagesOptions } from './session-pages.ts'
 
 /** If the first page has fewer rows than this, earlier ones are loaded too. */
 const shortPageRows = 200
 /** The shortest interval between requests for new records at the end of the topic. */
 const pollIntervalMs = 1_500
-
-type Direction = 'forward' | 'backward'
 
 export interface LoaderState {
   /** Null until the main process has opened the session. */
@@ -66,16 +63,7 @@ export interface SessionLoader {
   close(): void
 }
 
-export interface LoaderOptions {
-  readonly bridge: Bridge
-  /** What to read: the topic, its partitions, the time range and the decoders. */
-  readonly context: ReadContext
-  /** The fields of the record values that have their own columns. */
-  readonly fields: readonly string[]
-  /** Whether to include control records, such as transaction markers. */
-  readonly showControl: boolean
-  /** Whether rows include the metadata of their batch. */
-  readonly batchFacts: boolean
+export interface LoaderOptions extends SessionPagesOptions {
   /** Where the user was when they last viewed this range. It replaces the session's anchor. Null keeps the anchor. */
   readonly resumeAt?: ReadingPosition | null
   readonly onChange: (state: LoaderState) => void
@@ -84,111 +72,125 @@ export interface LoaderOptions {
 
 /** Reads a topic in pages, in both directions from where it started. */
 export function sessionLoader(options: LoaderOptions): SessionLoader {
-  const { context, resumeAt = null, monotonicMs = () => performance.now() } = options
-  const abort = new AbortController()
-  const pages = createSessionPages(options, abort.signal)
-  let state: LoaderState = initialLoaderState
-  let isReading = false
-  let lastPollAtMs = monotonicMs()
-  let lastDirection: Direction | null = null
-  const addCoverage = createSessionCoverage()
+  return new PagingLoader(options)
+}
 
-  function updateState(change: Partial<LoaderState>): void {
-    if (abort.signal.aborted) return
-    state = { ...state, ...change }
-    options.onChange(state)
+class PagingLoader implements SessionLoader {
+  readonly #options: LoaderOptions
+  readonly #monotonicMs: () => number
+  readonly #abort = new AbortController()
+  readonly #pages: SessionPages
+  readonly #coverage = new SessionCoverage()
+  #state: LoaderState = initialLoaderState
+  /** Whether a call is in progress. Unlike `isLoading` in the state, it is also true during a poll, which the view does not show. */
+  #isBusy = false
+  #lastPollAtMs: number
+  /** The direction of the last page that was requested, for `retry`. */
+  #lastDirection: Direction | null = null
+
+  constructor(options: LoaderOptions) {
+    this.#options = options
+    this.#monotonicMs = options.monotonicMs ?? (() => performance.now())
+    this.#pages = new SessionPages(options, this.#abort.signal)
+    this.#lastPollAtMs = this.#monotonicMs()
   }
 
-  async function read(direction: Direction, startedAt = monotonicMs()): Promise<void> {
-    lastDirection = direction
-    const page = await pages.page(direction === 'forward' ? state.window.end : state.window.start, direction)
-    const coverage = addCoverage(page.coverage, direction)
-    updateState({ ...applyPage(state, page, direction), coverage, tookMs: monotonicMs() - startedAt, asOfMs: Date.now() })
+  state(): LoaderState {
+    return this.#state
   }
 
-  async function openAndRead(): Promise<void> {
-    const startedAt = monotonicMs()
-    // The first page would begin at the original anchor, so it is of no use when resuming.
-    const session = moveAnchor(await pages.open({ withFirstPage: resumeAt === null }), resumeAt)
-    // Without rows, an open session changes nothing on screen, so this does not call `onChange`.
-    state = { ...state, session, window: emptyWindow(session.anchor), failure: null }
-    await read(session.firstDirection, startedAt)
-    // After a start in the middle, also loads some earlier records, so that users see that there are more.
-    const isShortPage = state.window.rows.length < shortPageRows
-    if (isShortPage && session.firstDirection === 'forward' && !state.window.atStart) await read('backward')
+  open(): Promise<void> {
+    return this.#runExclusively(() => this.#openAndRead())
   }
 
-  /** Runs one read at a time, and reports its failure. With `isQuiet`, the view does not show that it is loading. */
-  async function runExclusively(work: () => Promise<void>, { isQuiet = false } = {}): Promise<void> {
-    if (isReading) return
-    isReading = true
-    if (!isQuiet) updateState({ isLoading: true })
+  async more(direction: Direction): Promise<void> {
+    const { session, window } = this.#state
+    if (session === null || (direction === 'backward' && window.atStart)) return
+    const isPoll = direction === 'forward' && window.atEnd
+    if (isPoll) {
+      // Beyond the end there can only be new records, and a range with an end time gets none.
+      if (this.#options.context.untilMs !== null || this.#wasPolledRecently()) return
+      this.#lastPollAtMs = this.#monotonicMs()
+    }
+    await this.#runExclusively(() => this.#read(direction), { isQuiet: isPoll })
+  }
+
+  async countNew(): Promise<void> {
+    if (this.#state.session === null || this.#wasPolledRecently()) return
+    this.#lastPollAtMs = this.#monotonicMs()
+    await this.#runExclusively(() => this.#refreshEndOffsets(), { isQuiet: true })
+  }
+
+  retry(): Promise<void> {
+    return this.#runExclusively(() => {
+      const direction = this.#lastDirection
+      return this.#state.session === null || direction === null ? this.#openAndRead() : this.#read(direction)
+    })
+  }
+
+  close(): void {
+    this.#abort.abort()
+    this.#pages.close()
+  }
+
+  /** Runs `work` unless other work is in progress, and reports its failure. With `isQuiet`, the view does not show that it is loading. */
+  async #runExclusively(work: () => Promise<void>, { isQuiet = false } = {}): Promise<void> {
+    if (this.#isBusy) return
+    this.#isBusy = true
+    if (!isQuiet) this.#updateState({ isLoading: true })
     try {
       await work()
     } catch (error) {
       const failure = failureOf(error)
-      if (failure.code !== 'CANCELLED') updateState({ failure })
+      if (failure.code !== 'CANCELLED') this.#updateState({ failure })
     } finally {
-      isReading = false
-      if (state.isLoading) updateState({ isLoading: false })
+      this.#isBusy = false
+      if (this.#state.isLoading) this.#updateState({ isLoading: false })
     }
   }
 
-  const wasPolledRecently = () => monotonicMs() - lastPollAtMs < pollIntervalMs
-
-  async function more(direction: Direction): Promise<void> {
-    const { session, window } = state
-    if (session === null || (direction === 'backward' && window.atStart)) return
-    const isAtEnd = direction === 'forward' && window.atEnd
-    // Beyond the end there can only be new records, and a range with an end time gets none.
-    if (isAtEnd && (context.untilMs !== null || wasPolledRecently())) return
-    if (isAtEnd) lastPollAtMs = monotonicMs()
-    await runExclusively(() => read(direction), { isQuiet: isAtEnd })
+  async #openAndRead(): Promise<void> {
+    const { resumeAt = null } = this.#options
+    const startedAtMs = this.#monotonicMs()
+    // The first page would begin at the original anchor, so it is of no use when resuming.
+    const session = moveAnchor(await this.#pages.open({ withFirstPage: resumeAt === null }), resumeAt)
+    // Without rows, an open session changes nothing on screen, so this does not call `onChange`.
+    this.#state = { ...this.#state, session, window: emptyWindow(session.anchor), failure: null }
+    await this.#read(session.firstDirection, startedAtMs)
+    // After a start in the middle of the topic, a short page is filled up with earlier records, so that users see that there are more.
+    const { rows, atStart } = this.#state.window
+    if (rows.length < shortPageRows && session.firstDirection === 'forward' && !atStart) await this.#read('backward')
   }
 
-  async function countNew(): Promise<void> {
-    if (state.session === null || wasPolledRecently()) return
-    lastPollAtMs = monotonicMs()
-    // Every page reports the current end offsets, so this requests the page after the known end, and ignores its rows.
-    const loadEndOffsets = async () => updateState(readEndOffsets(state.session, await pages.page(state.endOffsets, 'forward')))
-    await runExclusively(loadEndOffsets, { isQuiet: true })
+  /** Adds one page to the window, at its end or at its start. */
+  async #read(direction: Direction, startedAtMs = this.#monotonicMs()): Promise<void> {
+    this.#lastDirection = direction
+    const { start, end } = this.#state.window
+    const page = await this.#pages.readPage(direction === 'forward' ? end : start, direction)
+    const coverage = this.#coverage.add(page.coverage, direction)
+    const change = applyPage(this.#state, page, direction)
+    this.#updateState({ ...change, coverage, tookMs: this.#monotonicMs() - startedAtMs, asOfMs: Date.now() })
   }
 
-  const repeatLastRead = () => (state.session === null || lastDirection === null ? openAndRead() : read(lastDirection))
-
-  return {
-    state: () => state,
-    open: () => runExclusively(openAndRead),
-    more,
-    countNew,
-    retry: () => runExclusively(repeatLastRead),
-    close() {
-      abort.abort()
-      pages.close()
-    },
+  /** Every page reports the current end offsets, so this requests the page after the known end, and ignores its rows. */
+  async #refreshEndOffsets(): Promise<void> {
+    const { session, endOffsets } = this.#state
+    const page = await this.#pages.readPage(endOffsets, 'forward')
+    this.#updateState(readEndOffsets(session, page))
   }
-}
 
-/** Whether the gap is a missing schema or a damaged record. */
-const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason === 'damaged'
+  #wasPolledRecently(): boolean {
+    return this.#monotonicMs() - this.#lastPollAtMs < pollIntervalMs
+  }
 
-/**
- * Returns a function that adds the coverage of a page to that of the earlier pages. There are three kinds of gaps:
- * - A failed read is shown until the next page in the same direction. A successful poll for new records says nothing about older ones.
- * - A gap about rows is reported only by the page that has those rows, so these gaps are accumulated.
- * - Any other gap concerns the whole session. Every page reports it, so the latest page is enough.
- */
-function createSessionCoverage(): (page: Coverage, direction: Direction) => Coverage {
-  const failedReads: Record<Direction, readonly Gap[]> = { forward: [], backward: [] }
-  let rowGaps: readonly Gap[] = []
-  return ({ gaps }, direction) => {
-    failedReads[direction] = gaps.filter(isFailedRead)
-    rowGaps = toCoverage(rowGaps, gaps.filter(isAboutRows)).gaps
-    const sessionGaps = gaps.filter(gap => !isFailedRead(gap) && !isAboutRows(gap))
-    return toCoverage(failedReads.backward, failedReads.forward, sessionGaps, rowGaps)
+  #updateState(change: Partial<LoaderState>): void {
+    if (this.#abort.signal.aborted) return
+    this.#state = { ...this.#state, ...change }
+    this.#options.onChange(this.#state)
   }
 }
 
+/** Returns the changes to the state that a new page causes. */
 function applyPage(state: LoaderState, page: RecordPage, direction: Direction): Partial<LoaderState> {
   const { session } = state
   const partitions = (session?.partitions ?? []).map(({ partition }) => partition)
@@ -210,62 +212,22 @@ function readEndOffsets(
   return { endOffsets, recordsAtMost: counts.reduce((sum, count) => sum + count, 0) }
 }
 
-const pageRows = 200
+/** Whether the gap is a missing schema or a damaged record. */
+const isAboutRows = ({ reason }: Gap): boolean => reason === 'schema' || reason === 'damaged'
 
-interface SessionPages {
-  /** With `withFirstPage`, the first page is loaded in the same call. */
-  open(options: { readonly withFirstPage: boolean }): Promise<RecordSession>
-  /** Reads a page from a position. The main process drops unused sessions, so this opens a new one if necessary. */
-  page(from: Cut, direction: Direction): Promise<RecordPage>
-  /** Releases the session in the main process. */
-  close(): void
-}
+/** Combines the gaps of all pages, and keeps each gap for as long as it still applies. */
+class SessionCoverage {
+  /** A failed read is shown until the next page in the same direction. A successful poll says nothing about older records. */
+  readonly #failedReads: Record<Direction, readonly Gap[]> = { forward: [], backward: [] }
+  /** A gap about rows is reported only by the page that has those rows, so these gaps are accumulated. */
+  #rowGaps: readonly Gap[] = []
 
-interface OpenRequest {
-  /** Null for all partitions. */
-  readonly partitions: readonly number[] | null
-  /** The size of the page that comes with the session. Null for no page. */
-  readonly firstRows: number | null
-}
-
-/** The calls to the main process for a session. */
-function createSessionPages({ bridge, context, ...options }: LoaderOptions, signal: AbortSignal): SessionPages {
-  let currentSession: RecordSession | undefined
-  /** The page that came with the session. It is returned once, for the next page request. */
-  let firstPage: RecordPage | undefined
-
-  async function openSession({ partitions, firstRows }: OpenRequest): Promise<RecordSession> {
-    const { fields, showControl, batchFacts } = options
-    const partitionList = partitions === null ? null : [...partitions]
-    const request = { ...context, partitions: partitionList, fields, showControl, batchFacts, firstRows }
-    const { firstPage: page, ...session } = await bridge.call('records.open', request, signal)
-    firstPage = page
-    currentSession = session
-    return session
-  }
-  const requestPage = ({ session: sessionId }: RecordSession, from: Cut, direction: Direction) =>
-    bridge.call('records.page', { session: sessionId, from, direction, count: pageRows }, signal)
-
-  return {
-    open: ({ withFirstPage }) => openSession({ partitions: context.partitions, firstRows: withFirstPage ? pageRows : null }),
-    async page(from, direction) {
-      if (currentSession === undefined) throw new Error('a page was asked for before the session was open')
-      const prefetchedPage = firstPage
-      firstPage = undefined
-      if (prefetchedPage !== undefined) return prefetchedPage
-      try {
-        return await requestPage(currentSession, from, direction)
-      } catch (error) {
-        if (failureOf(error).code !== 'NOT_FOUND') throw error
-        // The main process has dropped the session. `from` consists of offsets, so it is also valid in a new one with the same partitions.
-        const partitions = currentSession.partitions.map(({ partition }) => partition)
-        const newSession = await openSession({ partitions, firstRows: null })
-        return await requestPage(newSession, from, direction)
-      }
-    },
-    close() {
-      if (currentSession !== undefined)
-        void bridge.call('records.close', { session: currentSession.session }).catch(() => undefined)
-    },
+  /** Adds the coverage of a page, and returns that of all pages so far. `toCoverage` merges lists of gaps. */
+  add({ gaps }: Coverage, direction: Direction): Coverage {
+    this.#failedReads[direction] = gaps.filter(isFailedRead)
+    this.#rowGaps = toCoverage(this.#rowGaps, gaps.filter(isAboutRows)).gaps
+    // Any other gap concerns the whole session. Every page reports it, so the latest page is enough.
+    const sessionGaps = gaps.filter(gap => !isFailedRead(gap) && !isAboutRows(gap))
+    return toCoverage(this.#failedReads.backward, this.#failedReads.forward, sessionGaps, this.#rowGaps)
   }
 }

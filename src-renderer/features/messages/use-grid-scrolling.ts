@@ -1,0 +1,126 @@
+// Decides how the table of the Messages view scrolls: where it opens, whether it stays at its end, and what scrolling loads.
+// This depends on the source of the rows, which is one of three:
+// - `pager` reads the topic page by page, while `isPaging` is true. `pager.window` is the part of the topic that is loaded.
+// - `scan` is a submitted search, and `live` streams new records. Each is null while it is not in use.
+// A query that is typed but not yet submitted (`unsubmittedText`) only filters the loaded rows. `context.start` is where reading started.
+// A list that starts at the newest record is `following`: it stays at that end until the user scrolls away.
+import { useState } from 'react'
+import type { RecordRow } from '../../../src-main/contract/views/records.ts'
+import { useLast } from '../../widgets/use-debounced.ts'
+import type { MessageGridProps } from './grid/message-grid.tsx'
+import type { RowOrder } from './grid/use-row-order.ts'
+import { openingRow } from './grid/scroll-position.ts'
+import { rowKey } from './reading/row-window.ts'
+import type { Messages } from './use-messages.ts'
+
+type GridPosition = Pick<MessageGridProps, 'firstIndex' | 'opensAt' | 'staysAtEnd' | 'newCount'>
+type ScrollHandlers = Pick<
+  MessageGridProps,
+  'onNearStart' | 'onNearEnd' | 'onFarFromEnd' | 'onJump' | 'onJumpToNewest' | 'onScrolledAway' | 'onScrolledToEnd' | 'onTopRow'
+>
+
+interface GridScrolling {
+  /** The grid's React key. A new key mounts the grid again, which resets its scroll position. */
+  readonly gridKey: string
+  readonly scrollProps: GridPosition & ScrollHandlers
+  /** Notes the selected row, so that the grid can open there when it is mounted again. */
+  readonly rememberSelected: (row: RecordRow) => void
+}
+
+export function useGridScrolling(messages: Messages, order: RowOrder): GridScrolling {
+  const { pager, isPaging, scan } = messages
+  const { isByColumn: isSortedByColumn, isNewestFirst, sorting } = order
+  const appliedQuery = useAppliedQuery(messages)
+  const sourceId = isPaging ? pager.id : (scan?.id ?? 'live')
+  const { opensAt, rememberSelected } = useOpeningRow(messages, sourceId, appliedQuery, isNewestFirst)
+  const isFiltered = appliedQuery !== ''
+  const position = isSortedByColumn ? positionOfSortedRows : findPositionOfTimeOrderedRows(messages, opensAt, isFiltered)
+  return {
+    gridKey: `${sourceId} ${appliedQuery} ${isNewestFirst} ${isSortedByColumn && JSON.stringify(sorting)}`,
+    scrollProps: { ...position, ...createScrollHandlers(messages, isSortedByColumn) },
+    rememberSelected,
+  }
+}
+
+/** Returns the typed query whose rows are on screen. It stays the previous query until the new one has a result. */
+function useAppliedQuery({ matching, unsubmittedText }: Messages): string {
+  const areRowsOutdated = matching.state === 'outdated'
+  // While it gets undefined, `useLast` returns the last defined value.
+  return useLast(areRowsOutdated ? undefined : unsubmittedText) ?? ''
+}
+
+/**
+ * Decides where the list is scrolled to when it is mounted again, for example after sorting. It returns to the row that was
+ * selected last, unless it now shows another source or the matches of another query.
+ */
+function useOpeningRow(messages: Messages, sourceId: string, query: string, isNewestFirst: boolean) {
+  const { context, rows, pager, isPaging, live } = messages
+  const [lastSelection, setLastSelection] = useState({ source: sourceId, query, row: null as string | null })
+  const isFiltered = query !== ''
+  const isSameList = lastSelection.source === sourceId && (!isFiltered || lastSelection.query === query)
+  const opensAt = openingRow({
+    rows,
+    isPaging,
+    isLive: live !== null,
+    isFiltered,
+    session: pager.session,
+    lastSelectedKey: isSameList ? lastSelection.row : null,
+    opensAtNewestMatch: context.start.kind === 'newest' || (isFiltered && isNewestFirst),
+  })
+  return { opensAt, rememberSelected: (row: RecordRow) => setLastSelection({ source: sourceId, query, row: rowKey(row) }) }
+}
+
+/** Rows that are sorted by a column open at the top, and do not follow new records. */
+const positionOfSortedRows: GridPosition = { firstIndex: 0, opensAt: 'start', staysAtEnd: false, newCount: 0 }
+
+/** The scroll position of rows in time order. `newCount` counts the records that have arrived since the user scrolled away. */
+function findPositionOfTimeOrderedRows(messages: Messages, opensAt: GridPosition['opensAt'], isFiltered: boolean): GridPosition {
+  const { following, live } = messages
+  const isLiveRunning = live !== null && !live.isPaused
+  return {
+    firstIndex: findFirstIndex(messages, isFiltered),
+    opensAt,
+    staysAtEnd: following.isFollowing || isLiveRunning,
+    newCount: following.newCount,
+  }
+}
+
+/**
+ * Returns a running number for the first row. When this number decreases, the grid knows that rows were added in front, and keeps its
+ * scroll position.
+ */
+function findFirstIndex({ context, isPaging, pager, live, rows }: Messages, isFiltered: boolean): number {
+  if (isPaging && !isFiltered) return pager.window.firstIndex
+  if (live !== null) return isFiltered ? 0 : live.shown.firstIndex
+  // The rows are matches. Those of a search from the newest record are added in front, so they count backwards: 3 matches start at -3.
+  return context.start.kind === 'newest' ? -rows.length : 0
+}
+
+/** Scrolling loads more rows near the edges of the list, and decides whether the list follows new records. */
+function createScrollHandlers(messages: Messages, isSortedByColumn: boolean): ScrollHandlers {
+  const { context, pager, isPaging, live, unsubmittedText, following, startAt } = messages
+  // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
+  const loadsMore = isPaging && unsubmittedText === '' && !isSortedByColumn
+  const isReadingNewest = loadsMore && context.start.kind === 'newest'
+  const jumpToNewest = () => {
+    // If the newest record is not loaded, start there instead of reading everything in between.
+    if (!pager.window.atEnd) startAt('newest')
+    following.comeBack()
+  }
+  return {
+    onNearStart: () => {
+      if (loadsMore) void pager.more('backward')
+    },
+    onNearEnd: () => {
+      if (loadsMore) void pager.more('forward')
+    },
+    onFarFromEnd: () => {
+      if (isReadingNewest) void pager.countNew()
+    },
+    onJump: edge => startAt(edge === 'start' ? 'oldest' : 'newest'),
+    onJumpToNewest: isReadingNewest ? jumpToNewest : null,
+    onScrolledAway: () => (live === null ? following.leave() : live.setPaused(true)),
+    onScrolledToEnd: following.comeBack,
+    onTopRow: messages.onTopRow,
+  }
+}
