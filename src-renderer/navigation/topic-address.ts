@@ -1,13 +1,11 @@
+// Converts the state of a topic's page to and from the segments of its URL. The first two are the topic and the view, and the rest
+// depend on the view. For example, `orders/messages/record/3/1200/query/timeout` opens the Messages view at offset 1200 of
+// partition 3, with the query `timeout`.
 import type { Address } from './addresses.ts'
 import { storagePartFromPath, storagePartToPath, type StoragePart } from './storage-part.ts'
 import { omitUndefined } from './timeline-route.ts'
 import type { Moment } from '../../src-main/contract/views/keys.ts'
-
-/**
- * Converts the state of a topic's page to and from the segments of its URL. The first two are the topic and the view, and the rest
- * depend on the view. For example, `orders/messages/record/3/1200/query/timeout` opens the Messages view at offset 1200 of
- * partition 3, with the query `timeout`.
- */
+import { keyMomentsFromPath, keyMomentsToPath } from './key-moments-path.ts'
 
 export const topicViews = ['messages', 'dead-letters', 'keys', 'partitions', 'consumers', 'storage', 'config'] as const
 export type TopicView = (typeof topicViews)[number]
@@ -26,13 +24,13 @@ export interface MessagesShown {
   readonly untilMs?: number
   readonly partitions?: readonly number[]
   readonly isolation?: string
-  /** `shown` if transaction markers are listed. */
+  /** Has the value `'shown'` if transaction markers are listed. */
   readonly markers?: string
   /** The submitted query, which scans the topic from the start position. */
   readonly query?: string
   /** The content of the search field, if it has not been submitted. */
   readonly draft?: string
-  /** `match` if the query and the draft are case sensitive. */
+  /** Has the value `'match'` if the query and the draft are case sensitive. */
   readonly case?: string
   /** From earlier releases: plain text that narrows the loaded rows. */
   readonly filter?: string
@@ -50,11 +48,19 @@ export interface MessagesShown {
   readonly selected?: string
 }
 
+/** The Keys view shows the latest value of each key as of a `Moment`: now, a time, or offsets. */
+export interface KeyMoments {
+  /** The state to show. Defaults to the current one. */
+  readonly at?: Moment
+  /** An earlier state to compare with. */
+  readonly since?: Moment
+}
+
 /** What the page of a topic shows. */
 export interface TopicChoice {
   readonly topic: string
   readonly view: TopicView
-  /** The start position. */
+  /** The start position: the record or time that a link points to. */
   readonly at?: TopicStart
   /** Only for `storage`, which then shows step by step how a broker finds this record on disk. */
   readonly seek?: { readonly partition: number; readonly offset: number }
@@ -75,41 +81,47 @@ export const topicAddress: Address<TopicChoice> = {
   },
 }
 
-/**
- * Returns the segments after the topic and the view. The URL of the Storage view has no room for the start position (`at`),
- * which therefore lasts only while the tab is open.
- */
+/** Returns the segments after the topic and the view. */
 function writeViewState({ view, at, seek, part, moments, shown }: TopicChoice): string[] {
   switch (view) {
     case 'messages':
       return [...writeTopicStart(at), ...writeMessagesState(shown)]
     case 'keys':
-      return writeMoments(moments)
+      return keyMomentsToPath(moments)
     case 'partitions':
       return part === undefined ? writeTopicStart(at) : storagePartToPath({ partition: part.partition })
     case 'storage':
-      return part === undefined ? writeTopicStart(seek && { kind: 'record', ...seek }) : storagePartToPath(part)
+      if (part !== undefined) return storagePartToPath(part)
+      // `seek` uses the same segments as a start position. So this view's URL cannot store `at`, which lasts only while the tab is open.
+      return seek === undefined ? [] : writeTopicStart({ kind: 'record', ...seek })
     default:
       return writeTopicStart(at)
   }
 }
 
-const writeTopicStart = (at: TopicStart | undefined): string[] => {
-  if (at === undefined) return []
-  return at.kind === 'time' ? ['time', String(at.timestampMs)] : ['record', String(at.partition), String(at.offset)]
-}
-
 type ViewState = Omit<TopicChoice, 'topic' | 'view'>
 
+/** The inverse of `writeViewState`. */
 function parseViewState(view: TopicView, segments: readonly string[]): ViewState {
-  if (view === 'messages') return parseMessagesView(segments)
-  if (view === 'storage') return parseStorageView(segments)
-  if (view === 'keys') {
-    const moments = parseMoments(segments)
-    return moments === undefined ? {} : { moments }
+  switch (view) {
+    case 'messages':
+      return parseMessagesView(segments)
+    case 'keys': {
+      const moments = keyMomentsFromPath(segments)
+      return moments === undefined ? {} : { moments }
+    }
+    case 'partitions': {
+      const part = storagePartFromPath(segments)
+      return part === undefined ? parseStartOnly(segments) : { part: { partition: part.partition } }
+    }
+    case 'storage':
+      return parseStorageView(segments)
+    default:
+      return parseStartOnly(segments)
   }
-  const highlightedPart = view === 'partitions' ? storagePartFromPath(segments) : undefined
-  if (highlightedPart !== undefined) return { part: { partition: highlightedPart.partition } }
+}
+
+function parseStartOnly(segments: readonly string[]): ViewState {
   const at = parseTopicStart(segments)
   return at === undefined ? {} : { at }
 }
@@ -117,6 +129,7 @@ function parseViewState(view: TopicView, segments: readonly string[]): ViewState
 /** An optional start position comes first, and the list's state follows it. */
 function parseMessagesView(segments: readonly string[]): ViewState {
   const at = parseTopicStart(segments)
+  // Writing the start position back tells how many segments it took.
   const startSegmentCount = writeTopicStart(at).length
   const shown = parseMessagesState(segments.slice(startSegmentCount))
   return { ...(at === undefined ? {} : { at }), ...(shown === undefined ? {} : { shown }) }
@@ -129,6 +142,21 @@ function parseStorageView(segments: readonly string[]): ViewState {
   const start = parseTopicStart(segments)
   return start?.kind === 'record' ? { seek: { partition: start.partition, offset: start.offset } } : {}
 }
+
+/** For example `['record', '3', '1200']` or `['time', '1700000000000']`. */
+function writeTopicStart(at: TopicStart | undefined): string[] {
+  if (at === undefined) return []
+  return at.kind === 'time' ? ['time', String(at.timestampMs)] : ['record', String(at.partition), String(at.offset)]
+}
+
+function parseTopicStart([kind, ...numbers]: readonly string[]): TopicStart | undefined {
+  const [first, second] = numbers.map(text => parseNumber(text))
+  if (kind === 'time' && first !== undefined) return { kind, timestampMs: first }
+  if (kind === 'record' && first !== undefined && second !== undefined) return { kind, partition: first, offset: second }
+  return undefined
+}
+
+const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined)
 
 /** These fields of `MessagesShown` go into the URL unchanged, under their own names. */
 const messagesTextFields = [
@@ -159,8 +187,6 @@ function writeMessagesState(shown: MessagesShown = {}): string[] {
   return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [name, String(value)]))
 }
 
-const parseNumber = (text = ''): number | undefined => (/^\d{1,15}$/.test(text) ? Number(text) : undefined)
-
 /** Parses the state of the Messages view from URL segments, ignoring unknown ones. */
 function parseMessagesState(segments: readonly string[]): MessagesShown | undefined {
   const values = new Map<string, string>()
@@ -178,64 +204,4 @@ function parseMessagesState(segments: readonly string[]): MessagesShown | undefi
     ...Object.fromEntries(messagesTextFields.map(name => [name, values.get(name)])),
   })
   return Object.keys(shown).length === 0 ? undefined : shown
-}
-
-function parseTopicStart([kind, ...numbers]: readonly string[]): TopicStart | undefined {
-  const [first, second] = numbers.map(text => parseNumber(text))
-  if (kind === 'time' && first !== undefined) return { kind, timestampMs: first }
-  if (kind === 'record' && first !== undefined && second !== undefined) return { kind, partition: first, offset: second }
-  return undefined
-}
-
-/** The Keys view shows the latest value of each key as of a `Moment`: now, a time, or offsets. */
-export interface KeyMoments {
-  /** The state to show. Defaults to the current one. */
-  readonly at?: Moment
-  /** An earlier state to compare with. */
-  readonly since?: Moment
-}
-
-/** For example `['at', 'time', '1700000000000', 'since', 'offset', '0:12 3:40']`. */
-const writeMoments = ({ at, since }: KeyMoments = {}): string[] => [...writeMoment('at', at), ...writeMoment('since', since)]
-
-function writeMoment(name: string, moment: Moment | undefined): string[] {
-  switch (moment?.kind) {
-    case undefined:
-    case 'now':
-      return []
-    case 'time':
-      return [name, 'time', String(moment.timestampMs)]
-    case 'offset':
-      return [name, 'offset', String(moment.offset)]
-    case 'offsets':
-      return [name, 'offset', moment.offsets.map(({ partition, offset }) => `${partition}:${offset}`).join(' ')]
-  }
-}
-
-/** Returns undefined if the URL segments specify no point in time. */
-function parseMoments(segments: readonly string[]): KeyMoments | undefined {
-  const moments: { at?: Moment; since?: Moment } = {}
-  // Each point in time takes three segments: its name, its kind and its value.
-  for (let index = 0; index + 2 < segments.length; index += 3) {
-    const [name, kind, text] = segments.slice(index, index + 3)
-    const moment = parseMoment(kind, text ?? '')
-    if (moment !== undefined && (name === 'at' || name === 'since')) moments[name] = moment
-  }
-  return Object.keys(moments).length === 0 ? undefined : moments
-}
-
-/** For the kind `offset`, the text is either one offset for all partitions (`12`), or one for each partition (`0:12 3:40`). */
-function parseMoment(kind: string | undefined, text: string): Moment | undefined {
-  const number = parseNumber(text)
-  if (kind === 'time') return number === undefined ? undefined : { kind, timestampMs: number }
-  if (kind !== 'offset') return undefined
-  if (number !== undefined) return { kind, offset: number }
-  const pairs = text.split(' ')
-  const offsets = pairs.flatMap(pair => parsePartitionOffset(pair) ?? [])
-  return offsets.length === pairs.length ? { kind: 'offsets', offsets } : undefined
-}
-
-function parsePartitionOffset(text: string): { partition: number; offset: number } | undefined {
-  const match = /^(?<partition>\d{1,6}):(?<offset>\d{1,15})$/.exec(text)?.groups
-  return match && { partition: Number(match['partition']), offset: Number(match['offset']) }
 }

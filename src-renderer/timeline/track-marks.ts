@@ -2,8 +2,9 @@
 // and labels them, and `boxAt` finds the mark under the pointer. A mark is either a bar, for a long event, or a point.
 import type { TimelineEvent, ShownKind } from '../../src-main/contract/views/timeline.ts'
 import type { TimeRange } from '../charts/series.ts'
+import { placeMarkLabels, type MarkLabel } from './mark-labels.ts'
 
-/** An event on the axis, or a number of events that are not loaded. */
+/** An event on the axis, or a placeholder for `count` events that are not loaded. A placeholder has no `event`. */
 export interface AxisItem {
   readonly kind: ShownKind
   readonly atMs: number
@@ -28,12 +29,14 @@ export interface TrackMark {
   readonly count: number
 }
 
+/** The width of a point. */
 export const markPx = 7
 /** An event whose bar would be narrower than this is drawn as a point mark. */
 const barMinPx = 10
 
 export const severity = { info: 0, warning: 1, error: 2 } as const
 
+/** A mark to which more items can still be added. */
 type GrowingMark = { -readonly [Field in keyof TrackMark]: TrackMark[Field] } & { readonly items: AxisItem[] }
 
 /**
@@ -42,6 +45,7 @@ type GrowingMark = { -readonly [Field in keyof TrackMark]: TrackMark[Field] } & 
  */
 export function trackMarks(items: readonly AxisItem[], msPerPx: number): readonly TrackMark[] {
   const marks: GrowingMark[] = []
+  // A point only joins the last point, and a bar only joins the last bar.
   let lastPoint: GrowingMark | undefined
   let lastBar: GrowingMark | undefined
   for (const item of items) {
@@ -61,8 +65,13 @@ export function trackMarks(items: readonly AxisItem[], msPerPx: number): readonl
 }
 
 /** Points overlap if they start within `widthMs` of each other. Bars must also end that close, or else one would stick out. */
-const overlaps = (mark: TrackMark, { atMs, endMs }: AxisItem, widthMs: number): boolean =>
-  atMs - mark.atMs < widthMs && (!mark.isBar || endMs === mark.endMs || Math.abs(endMs - mark.endMs) < widthMs)
+function overlaps(mark: TrackMark, { atMs, endMs }: AxisItem, widthMs: number): boolean {
+  const startsClose = atMs - mark.atMs < widthMs
+  if (!mark.isBar) return startsClose
+  // The test for equality is for two ongoing events, whose infinite ends cannot be subtracted.
+  const endsClose = endMs === mark.endMs || Math.abs(endMs - mark.endMs) < widthMs
+  return startsClose && endsClose
+}
 
 function mergeInto(mark: GrowingMark, item: AxisItem): void {
   mark.items.push(item)
@@ -82,15 +91,6 @@ export interface MarkBox {
   readonly label: MarkLabel | null
 }
 
-interface MarkLabel {
-  readonly x: number
-  readonly text: string
-  /** The width of the whole text. */
-  readonly textPx: number
-  /** The width available for it. */
-  readonly widthPx: number
-}
-
 export interface TrackScale {
   readonly range: TimeRange
   readonly widthPx: number
@@ -99,98 +99,44 @@ export interface TrackScale {
 }
 
 export interface LabelTools {
+  /** Returns a mark's label. */
   readonly textOf: (mark: TrackMark) => string
+  /** Measures a text in pixels. */
   readonly widthOf: (text: string) => number
 }
-
-const gapPx = 5
-/** A label that is cut off is at least this wide. */
-const labelMinPx = 110
-/** With less room than this, a mark gets no label. */
-const roomMinPx = 24
 
 export const xOfTime = (atMs: number, { range, widthPx }: Pick<TrackScale, 'range' | 'widthPx'>): number =>
   ((atMs - range.fromMs) / (range.toMs - range.fromMs)) * widthPx
 
-/** The marks within the visible period. */
-export function markBoxes(marks: readonly TrackMark[], scale: TrackScale, labels: LabelTools): MarkBox[] {
-  const boxes: Omit<MarkBox, 'label'>[] = []
+/** Converts the marks in the visible period to pixels, and labels them. Expects them in order of time. */
+export function markBoxes(marks: readonly TrackMark[], scale: TrackScale, tools: LabelTools): MarkBox[] {
+  const boxes: UnlabelledBox[] = []
   for (const mark of marks) {
-    const start = xOfTime(mark.atMs, scale)
-    if (start > scale.widthPx + markPx) break
-    // A bar does not extend into the future.
-    const barEndMs = Math.min(mark.endMs, Math.max(scale.nowMs, mark.atMs))
-    const end = mark.isBar ? xOfTime(barEndMs, scale) : start + markPx / 2
-    if (end < -markPx) continue
-    const sinceMs = mark.items[0]?.event?.sinceMs ?? null
-    const sinceX = sinceMs === null || mark.isBar ? null : xOfTime(sinceMs, scale)
-    if (mark.isBar) boxes.push({ mark, sinceX, x: start, widthPx: Math.max(2, Math.min(end, scale.widthPx) - start) })
-    else boxes.push({ mark, sinceX, x: start - markPx / 2, widthPx: markPx })
+    const startX = xOfTime(mark.atMs, scale)
+    if (startX > scale.widthPx + markPx) break
+    const endX = mark.isBar ? xOfTime(findBarEndMs(mark, scale.nowMs), scale) : startX + markPx / 2
+    const isLeftOfView = endX < -markPx
+    if (isLeftOfView) continue
+    boxes.push(mark.isBar ? toBarBox(mark, startX, endX, scale) : toPointBox(mark, startX, scale))
   }
-  return addLabels(boxes, scale.widthPx, labels)
+  const labels = placeMarkLabels(boxes, scale.widthPx, tools)
+  return boxes.map((box, index) => ({ ...box, label: labels[index] ?? null }))
 }
 
 type UnlabelledBox = Omit<MarkBox, 'label'>
 
-/** A mark with the level warning or error is a problem. All others are routine. */
-const isProblem = ({ mark }: UnlabelledBox): boolean => mark.level !== 'info'
+/** A bar does not extend into the future. */
+const findBarEndMs = ({ atMs, endMs }: TrackMark, nowMs: number): number => Math.min(endMs, Math.max(nowMs, atMs))
 
-/** Labels the marks that have room, from left to right. The label of a problem may cover routine marks, and displaces their labels. */
-function addLabels(boxes: readonly UnlabelledBox[], widthPx: number, tools: LabelTools): MarkBox[] {
-  const problems = boxes.filter(isProblem)
-  let problemsSeen = 0
-  // The right edge of the marks and labels so far: of all of them, and of only the problems.
-  let occupiedUntilPx = 0
-  let problemsUntilPx = 0
-  const labelRoutine = (box: UnlabelledBox, nextBox: UnlabelledBox | undefined) => {
-    const isCoveredByProblem = !box.mark.isBar && box.x < problemsUntilPx
-    return isCoveredByProblem ? null : placeLabel(box, occupiedUntilPx, (nextBox?.x ?? widthPx) - gapPx, tools)
-  }
-  const labelProblem = (box: UnlabelledBox, nextProblem: UnlabelledBox | undefined) => {
-    const freeToPx = (nextProblem?.x ?? widthPx) - gapPx
-    // If a bar is too short for its label, the label goes beside it, as for a point.
-    return (
-      placeLabel(box, problemsUntilPx, freeToPx, tools) ??
-      placeLabel({ ...box, mark: { ...box.mark, isBar: false } }, problemsUntilPx, freeToPx, tools)
-    )
-  }
-  const labelledBoxes = boxes.map((box, index): MarkBox => {
-    if (isProblem(box)) problemsSeen += 1
-    const label = isProblem(box) ? labelProblem(box, problems[problemsSeen]) : labelRoutine(box, boxes[index + 1])
-    const endPx = Math.max(box.x + box.widthPx, label === null ? 0 : label.x + label.widthPx + gapPx)
-    occupiedUntilPx = Math.max(occupiedUntilPx, endPx)
-    if (isProblem(box)) problemsUntilPx = Math.max(problemsUntilPx, endPx)
-    return { ...box, label }
-  })
-  return removeDisplacedLabels(labelledBoxes)
+/** A bar is cut off at the right edge of the track, but is at least 2 pixels wide. */
+function toBarBox(mark: TrackMark, startX: number, endX: number, scale: TrackScale): UnlabelledBox {
+  return { mark, sinceX: null, x: startX, widthPx: Math.max(2, Math.min(endX, scale.widthPx) - startX) }
 }
 
-/** Removes the labels of routine marks that overlap the label of a problem. */
-function removeDisplacedLabels(boxes: readonly MarkBox[]): MarkBox[] {
-  const problemLabels = boxes.flatMap(box => (isProblem(box) ? (box.label ?? []) : []))
-  const isDisplaced = ({ x, widthPx }: MarkLabel) => problemLabels.some(it => it.x < x + widthPx && x < it.x + it.widthPx)
-  return boxes.map(box => (!isProblem(box) && box.label !== null && isDisplaced(box.label) ? { ...box, label: null } : box))
-}
-
-/**
- * Places a label in the free space between `freeFromPx` and `freeToPx`. A bar has its label inside. A point has it on the right, or on the
- * left if it fits only there. A label that fits nowhere is cut off, or left out if too little of it would remain.
- */
-function placeLabel(
-  { mark, x, widthPx }: UnlabelledBox,
-  freeFromPx: number,
-  freeToPx: number,
-  tools: LabelTools,
-): MarkLabel | null {
-  const rightLabelX = (mark.isBar ? Math.max(x, freeFromPx) : x + widthPx) + gapPx
-  const roomRight = (mark.isBar ? Math.min(freeToPx, x + widthPx - gapPx) : freeToPx) - rightLabelX
-  const roomLeft = mark.isBar ? 0 : x - gapPx - freeFromPx
-  if (Math.max(roomRight, roomLeft) < roomMinPx) return null
-  const text = tools.textOf(mark)
-  const textPx = tools.widthOf(text)
-  if (textPx <= roomRight) return { x: rightLabelX, widthPx: textPx, text, textPx }
-  if (textPx <= roomLeft) return { x: x - gapPx - textPx, widthPx: textPx, text, textPx }
-  return roomRight >= labelMinPx ? { x: rightLabelX, widthPx: roomRight, text, textPx } : null
+function toPointBox(mark: TrackMark, centerX: number, scale: TrackScale): UnlabelledBox {
+  // An event has `sinceMs` if it is only known to have occurred at some time between then and `atMs`.
+  const sinceMs = mark.items[0]?.event?.sinceMs ?? null
+  return { mark, sinceX: sinceMs === null ? null : xOfTime(sinceMs, scale), x: centerX - markPx / 2, widthPx: markPx }
 }
 
 /** How far the pointer may be from a mark. */

@@ -1,23 +1,13 @@
 // The body of a topic's Storage view, for one replica of a partition. `part` is the selection: a partition and, optionally, a segment
 // (by base offset), a batch (by its position in the segment) and a record (by its index in the batch). `onPart` changes the selection.
 // A *seek* shows how a broker uses its indexes to find an offset or a time.
-import { useEffect, useMemo, useState } from 'react'
-import type {
-  BatchWindow,
-  PartitionCheckpoints,
-  PartitionStorage,
-  SeekExplanation,
-  SeekTarget,
-  SegmentStorage,
-} from '../../../src-main/contract/views/storage.ts'
-import { useCall, type CallState } from '../../bridge/use-call.ts'
-import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import type { BatchWindow, PartitionCheckpoints, PartitionStorage, SeekTarget } from '../../../src-main/contract/views/storage.ts'
+import type { CallState } from '../../bridge/use-call.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { formatCount } from '../../../src-main/shared/text/numbers.ts'
 import { Shelf } from '../../widgets/layout/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/display/states.tsx'
-import { useLast } from '../../widgets/use-debounced.ts'
 import { batchTexts } from './batch/batch-texts.ts'
 import { BatchPanel } from './batch/batch-view.tsx'
 import { ForecastView } from './forecast/forecast-view.tsx'
@@ -28,6 +18,8 @@ import type { Replica } from './use-batches.ts'
 import { SeekLadder } from './seek/seek-ladder.tsx'
 import { StateLegend } from './state-legend.tsx'
 import type { StorageTab } from './storage-bar.tsx'
+import { useStorageSeek } from './seek/use-seek.ts'
+import { useSegmentWithBatches } from './use-segment.ts'
 import styles from './storage.module.css'
 import { texts } from './texts.ts'
 
@@ -36,6 +28,7 @@ const words = texts.view
 export interface PartitionFilesProps extends Pick<PartitionMapProps, 'part' | 'entry' | 'onPart' | 'onOut' | 'onView'> {
   readonly connection: string
   readonly topic: string
+  /** The call that loads the replica's segments. Its `brokerId` is null if no files can be shown, and `reason` then says why. */
   readonly state: CallState<PartitionStorage>
   readonly partitionCount: number
   readonly tab: StorageTab
@@ -70,15 +63,13 @@ type FilesProps = PartitionFilesProps & { readonly storage: PartitionStorage; re
 /** Shows the content of the selected tab: `retention`, `files`, `map` or `seek`. */
 function Files(props: FilesProps) {
   const { storage, replica, part, tab, to: seekTarget, partitionCount, onTab, onSeek, onPart } = props
-  const seek = useSeek(props)
-  const { segments } = storage
-  const selectedOrLastSegment = segments.find(({ baseOffset }) => baseOffset === part.segment) ?? segments.at(-1)
-  const segment = selectedOrLastSegment?.baseOffset ?? 0
-  const segmentState = useSegment(replica, segment, part.batch ?? 0)
-  const selectedBatch = segmentState.data?.window.batches.find(({ position }) => position === part.batch)
-  const isDamaged = selectedBatch?.header === null
+  const seek = useStorageSeek({ replica, target: seekTarget, isSeekTabOpen: tab === 'seek', part, onPart })
+  // The files tab shows this segment's indexes. The map and seek tabs only need to know whether the selected batch is damaged.
+  const baseOffset = chooseSegment(storage, part)
+  const segmentState = useSegmentWithBatches(replica, baseOffset, part.batch ?? 0)
+  const isDamaged = isBatchDamaged(segmentState.data?.window, part)
   const openBatch = (position: number) => {
-    onPart({ ...toPartitionPart(part), segment, batch: position })
+    onPart({ ...toPartitionPart(part), segment: baseOffset, batch: position })
     onTab('map')
   }
   if (tab === 'retention') return <ForecastView replica={replica} partitionCount={partitionCount} />
@@ -98,6 +89,7 @@ function Files(props: FilesProps) {
         <SelectedBatch {...props} isDamaged={isDamaged} />
       </>
     )
+  // Only the seek tab is left.
   if (seekTarget === null) return <SeekIntro {...props} />
   return (
     <Loaded state={seek}>
@@ -111,17 +103,16 @@ function Files(props: FilesProps) {
   )
 }
 
-/** Runs the lookup while its tab is open, and selects the record found. The last result stays on the map after leaving the tab. */
-function useSeek({ replica, part, tab, to, onPart }: FilesProps): CallState<SeekExplanation> {
-  const [activeTarget, setActiveTarget] = useState<SeekTarget | null>(null)
-  if (tab === 'seek' && to !== activeTarget) setActiveTarget(to)
-  const state = useCall('storage.seek', activeTarget === null ? null : { ...replica, to: activeTarget })
-  const latest = useLatestValue({ part, onPart })
-  const found = tab === 'seek' ? state.data : undefined
-  useEffect(() => {
-    if (found !== undefined && found.batch !== null) latest.current.onPart(toFoundPart(latest.current.part, found))
-  }, [found, latest])
-  return state
+/** Returns the base offset of the selected segment, or else of the last one. */
+function chooseSegment({ segments }: PartitionStorage, part: StoragePart): number {
+  const segment = segments.find(({ baseOffset }) => baseOffset === part.segment) ?? segments.at(-1)
+  return segment?.baseOffset ?? 0
+}
+
+/** Whether the selected batch is among the loaded ones, and has no readable header. */
+function isBatchDamaged(loaded: BatchWindow | undefined, part: StoragePart): boolean {
+  const selectedBatch = loaded?.batches.find(({ position }) => position === part.batch)
+  return selectedBatch !== undefined && selectedBatch.header === null
 }
 
 /** Shown before the first seek. It offers the offset in the middle of the log as an example. */
@@ -140,6 +131,7 @@ function SeekIntro({ storage: { segments, checkpoints }, onSeek }: FilesProps) {
   )
 }
 
+/** Shows the selected batch with its records, if a batch is selected. */
 function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { readonly isDamaged: boolean }) {
   const { segment, batch: position, record = null } = part
   if (segment === undefined || position === undefined) return null
@@ -160,16 +152,7 @@ function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { read
   )
 }
 
-/** Returns the selection for the result of a seek: the record that was found, or else its batch. */
-function toFoundPart(part: StoragePart, { segment, batch, record }: SeekExplanation): StoragePart {
-  return {
-    ...toPartitionPart(part),
-    ...(segment === null ? {} : { segment }),
-    ...(batch === null ? {} : { batch: batch.position }),
-    ...(batch === null || record === null ? {} : { record: record.index }),
-  }
-}
-
+/** The line below the map: the removed segments, the checkpoints and the directory. */
 const ReplicaDetails = ({ storage: { directory, removed, checkpoints } }: { readonly storage: PartitionStorage }) => (
   <p className={styles.facts}>
     {removed.count > 0 && <span>{words.removed(removed.count, removed.sizeBytes)}</span>}
@@ -195,33 +178,4 @@ function Legend({ storage: { segments } }: { readonly storage: PartitionStorage 
   const counts = new Map<string, number>()
   for (const { state } of segments) counts.set(state, (counts.get(state) ?? 0) + 1)
   return <StateLegend counts={counts} />
-}
-
-/** Even sealed segments are polled, because compaction replaces them. */
-const refreshMs = 5_000
-const batchesShown = 500
-
-interface ShownSegment {
-  readonly segment: SegmentStorage
-  readonly window: BatchWindow
-}
-
-/** Loads a segment and its batches from a position onward. The previous ones stay on screen until both have loaded. */
-function useSegment(replica: Replica, baseOffset: number, at: number) {
-  const input = { ...replica, segment: baseOffset }
-  const segment = useCall('storage.segment', input, { refreshMs })
-  const window = useCall('storage.batches', { ...input, at, count: batchesShown }, { refreshMs })
-  const ready = useMemo(
-    () => (segment.data === undefined || window.data === undefined ? undefined : { segment: segment.data, window: window.data }),
-    [segment.data, window.data],
-  )
-  return {
-    data: useLast<ShownSegment>(ready),
-    failure: segment.failure ?? window.failure,
-    asOfMs: Math.min(segment.asOfMs, window.asOfMs),
-    reload: () => {
-      void segment.reload()
-      void window.reload()
-    },
-  }
 }

@@ -3,22 +3,20 @@
 // coordinator knows, has no row in the table and is aborted in each partition.
 import { useMemo, useState } from 'react'
 import type { TransactionRow } from '../../../src-main/contract/views/transactions.ts'
-import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useMayBeLimited, useReadOnlyReason } from '../../common/cluster/connections.ts'
 import type { ChosenTransaction } from '../../navigation/addresses.ts'
 import { copyText } from '../../widgets/input/clipboard.ts'
-import { ConfirmDialog } from '../../widgets/dialogs/confirm.tsx'
 import { Page } from '../../widgets/layout/layout.tsx'
 import type { MenuEntry } from '../../widgets/controls/menu.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/display/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
-import { listOpenTransactions, offsetsTopic, type BlockingTransaction } from './blocking-transactions.ts'
+import { listOpenTransactions, type BlockingTransaction } from './blocking-transactions.ts'
 import { texts } from './texts.ts'
-import { partitionNames, transactionColumns } from './transaction-columns.tsx'
+import { transactionColumns } from './transaction-columns.tsx'
 import { TransactionsView, type TransactionSelection } from './transactions-view.tsx'
-import styles from './transactions.module.css'
+import { AbortHangingDialog, AbortTransactionDialog } from './abort-dialogs.tsx'
 import { usePageAction } from '../../navigation/page-actions.ts'
 
 const words = texts.table
@@ -37,14 +35,6 @@ interface TransactionsPageProps {
   readonly chosen?: ChosenTransaction
 }
 
-/** Polls the transactions, less often once the list has been long. */
-function useTransactionList(connection: string) {
-  const [isLongList, setIsLongList] = useState(false)
-  const state = useCall('transactions.list', { connection }, { refreshMs: isLongList ? longListRefreshMs : refreshMs })
-  if (!isLongList && (state.data?.transactions.length ?? 0) > longListRows) setIsLongList(true)
-  return state
-}
-
 /** Lists the transactional ids with their transactions, and shows what the open ones block. */
 export function TransactionsPage({ connection, chosen: linkedTransaction }: TransactionsPageProps) {
   // A remote cluster silently omits the transactions that the user is not authorized to describe.
@@ -58,19 +48,19 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
   const asOfMs = state.data?.asOfMs ?? 0
   const columns = useMemo(() => transactionColumns(asOfMs), [asOfMs])
   const openTransactions = useMemo(() => (state.data === undefined ? [] : listOpenTransactions(state.data)), [state.data])
+  // A *blocker* is an open transaction that holds up consumers, as opposed to one that is making normal progress.
   const blockers = openTransactions.filter(it => it.isBlocking)
   const confirmAbortOfRow = (row: TransactionRow) => {
     const waitingRecords = openTransactions.find(it => it.transactionalId === row.transactionalId)?.waitingRecords ?? 0
     setAbortRequest({ kind: 'known', row, waitingRecords })
   }
-  // A transactional id has many transactions over time. This selects the one that is the latest at the moment of the click.
-  const selectLatestTransaction = (transactionalId: string) => setSelection({ transactionalId, atMs: Date.now() })
   const confirmAbortOfBlocker = (blocker: BlockingTransaction) =>
     blocker.row === undefined ? setAbortRequest({ kind: 'hanging', blocker }) : confirmAbortOfRow(blocker.row)
-  // Other pages can open this one with the action `abort-transaction`. The action waits as long as its handler is undefined, which is
-  // until the list has loaded.
-  const onAbortAction = state.data && (() => confirmAbortOfFirst(blockers, confirmAbortOfBlocker))
+  // Other pages can open this one with the action `abort-transaction`. Without a handler, the action waits until the list has loaded.
+  const onAbortAction = state.data === undefined ? undefined : () => confirmAbortOfFirst(blockers, confirmAbortOfBlocker)
   usePageAction({ kind: 'transactions', connection }, 'abort-transaction', onAbortAction)
+  // A transactional id has many transactions over time. This selects the one that is the latest at the moment of the click.
+  const selectLatestTransaction = (transactionalId: string) => setSelection({ transactionalId, atMs: Date.now() })
   const table = (
     <DataTable
       name={texts.page}
@@ -92,7 +82,8 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
         {list => (
           <>
             <MissingBanner missing={list.missing} onRetry={() => void state.reload()} />
-            {list.transactions.length + blockers.length === 0 ? (
+            {/* With nothing to chart, only the table's empty state is shown. */}
+            {list.transactions.length === 0 && blockers.length === 0 ? (
               table
             ) : (
               <TransactionsView
@@ -110,11 +101,19 @@ export function TransactionsPage({ connection, chosen: linkedTransaction }: Tran
         )}
       </Loaded>
       {abortRequest?.kind === 'known' && (
-        <AbortDialog {...dialogProps} row={abortRequest.row} waitingRecords={abortRequest.waitingRecords} />
+        <AbortTransactionDialog {...dialogProps} row={abortRequest.row} waitingRecords={abortRequest.waitingRecords} />
       )}
       {abortRequest?.kind === 'hanging' && <AbortHangingDialog {...dialogProps} blocker={abortRequest.blocker} />}
     </Page>
   )
+}
+
+/** Polls the transactions. Once a response has had more than `longListRows` rows, it polls less often from then on. */
+function useTransactionList(connection: string) {
+  const [isLongList, setIsLongList] = useState(false)
+  const state = useCall('transactions.list', { connection }, { refreshMs: isLongList ? longListRefreshMs : refreshMs })
+  if (!isLongList && (state.data?.transactions.length ?? 0) > longListRows) setIsLongList(true)
+  return state
 }
 
 const buildRowMenu = (
@@ -129,7 +128,7 @@ const buildRowMenu = (
 
 /** Opens the abort dialog for the first blocking transaction that can be aborted. */
 function confirmAbortOfFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker: BlockingTransaction) => void): void {
-  // Only the kinds that cannot be aborted have a text that explains why.
+  // A transaction cannot be aborted if it is already ending, or if its producer may still be active. `notAbortable` lists these reasons.
   const isAbortable = ({ kind }: BlockingTransaction) => texts.blocking.notAbortable[kind] === undefined
   const firstAbortable = blockers.find(isAbortable)
   if (firstAbortable === undefined)
@@ -140,90 +139,4 @@ function confirmAbortOfFirst(blockers: readonly BlockingTransaction[], onAbort: 
 function explainNotAbortable({ state }: TransactionRow): string | undefined {
   if (state === 'Ongoing') return undefined
   return state.startsWith('Prepare') ? texts.blocking.notAbortable.ending : words.notOpen
-}
-
-interface DialogProps {
-  readonly connection: string
-  readonly onClose: () => void
-  readonly onDone: () => void
-}
-
-/** Explains what aborting means for the records, the committed offsets, the waiting consumers and the producer. */
-function AbortDialog({
-  connection,
-  row,
-  waitingRecords,
-  onClose,
-  onDone,
-}: DialogProps & { readonly row: TransactionRow; readonly waitingRecords: number }) {
-  const { transactionalId, partitions } = row
-  const dataPartitions = partitions.filter(it => it.topic !== offsetsTopic)
-  const hasOffsetCommits = dataPartitions.length < partitions.length
-  const lossTexts = [
-    ...(dataPartitions.length === 0 ? [] : [texts.abort.lostRecords(partitionNames(dataPartitions))]),
-    ...(hasOffsetCommits ? [texts.abort.lostOffsets] : []),
-  ]
-  return (
-    <ConfirmDialog
-      title={texts.abort.title(transactionalId)}
-      isOpen
-      onClose={onClose}
-      action={texts.abort.action}
-      run={async () => {
-        await bridge.call('transactions.abort', { connection, transactionalId })
-        toast({ level: 'info', title: texts.abort.done(transactionalId), detail: '' })
-        onDone()
-      }}
-    >
-      <Effects
-        lost={lossTexts.length === 0 ? texts.abort.lostNothing : lossTexts.join(' ')}
-        waitingRecords={waitingRecords}
-        producer={texts.abort.producerFenced}
-      />
-    </ConfirmDialog>
-  )
-}
-
-/** Aborts a transaction that no coordinator knows, in each partition that it blocks. */
-function AbortHangingDialog({ connection, blocker, onClose, onDone }: DialogProps & { readonly blocker: BlockingTransaction }) {
-  const { hanging: hangingPartitions } = blocker
-  const names = partitionNames(hangingPartitions)
-  return (
-    <ConfirmDialog
-      title={texts.abort.hangingTitle}
-      isOpen
-      onClose={onClose}
-      action={texts.abort.action}
-      run={async () => {
-        for (const { topic, partition, lastStableOffset: startOffset } of hangingPartitions)
-          await bridge.call('transactions.abortHanging', { connection, topic, partition, startOffset })
-        toast({ level: 'info', title: texts.abort.hangingDone(names), detail: '' })
-        onDone()
-      }}
-    >
-      <Effects
-        lost={texts.abort.lostRecords(names)}
-        waitingRecords={blocker.waitingRecords}
-        producer={texts.abort.producerUnaffected}
-      />
-    </ConfirmDialog>
-  )
-}
-
-/** `lost` and `producer` are the sentences about what the abort discards, and about what happens to the producer. */
-function Effects(props: { readonly lost: string; readonly waitingRecords: number; readonly producer: string }) {
-  const { waitingRecords } = props
-  return (
-    <>
-      <dl className={styles.effects}>
-        <dt>{texts.abort.consumers}</dt>
-        <dd>{waitingRecords === 0 ? texts.abort.noConsumersWaiting : texts.abort.consumersContinue(waitingRecords)}</dd>
-        <dt>{texts.abort.lost}</dt>
-        <dd>{props.lost}</dd>
-        <dt>{texts.abort.producer}</dt>
-        <dd>{props.producer}</dd>
-      </dl>
-      <p className="muted">{texts.abort.irreversible}</p>
-    </>
-  )
 }

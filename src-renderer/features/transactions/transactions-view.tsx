@@ -2,19 +2,14 @@
 // spans of one transactional id. A *blocker* is an open transaction that holds back the last stable offset of some partitions, and
 // thereby blocks read_committed consumers. One blocker at a time is featured at the top.
 import { useMemo, useState, type ReactNode } from 'react'
-import { Pause, Play } from 'lucide-react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
-import type { TransactionList, TransactionRow } from '../../../src-main/contract/views/transactions.ts'
+import type { TransactionList } from '../../../src-main/contract/views/transactions.ts'
 import { useStream } from '../../bridge/use-stream.ts'
 import { TimeAxis } from '../../charts/axes.tsx'
 import type { TimeRange } from '../../charts/series.ts'
-import { useConnection } from '../../common/cluster/connections.ts'
 import { PageHead } from '../../common/monitoring/headline.tsx'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { IconButton } from '../../widgets/controls/button.tsx'
-import { Grow } from '../../widgets/layout/layout.tsx'
-import { Segmented } from '../../widgets/controls/segmented.tsx'
-import { EmptyState, FailureText, Skeleton, useNow } from '../../widgets/display/states.tsx'
+import { EmptyState, FailureText, Skeleton } from '../../widgets/display/states.tsx'
 import { formatTime } from '../../widgets/display/time.ts'
 import { noSpans, appendSteps, type CachedSpans, addListedTransactions, type TransactionSpan } from './transaction-spans.ts'
 import { HeldLanes } from './held-lanes.tsx'
@@ -24,17 +19,10 @@ import { buildLanes, type Lane } from './lane-bars.ts'
 import { TransactionLane } from './lanes.tsx'
 import { SpanPanel } from './span-panel.tsx'
 import { texts } from './texts.ts'
+import { TransactionChartTools, useTransactionPeriod } from './chart-period.tsx'
 import styles from './transactions.module.css'
 
 const words = texts.timeline
-type Seconds = keyof typeof words.spans
-
-/** How often the timeline advances. */
-const tickMs = 500
-/** If the view opens on a transaction that is older than this, it is paused at that time instead of showing the present. */
-const pastAfterMs = 60_000
-/** A paused view ends this long after the transaction that it shows. */
-const marginMs = 30_000
 
 /** Selects a transaction by its key, or as a transactional id's latest one at some time. */
 export type TransactionSelection = { readonly key: string } | { readonly transactionalId: string; readonly atMs: number }
@@ -54,17 +42,19 @@ interface TransactionsViewProps {
 /** Shows which transactions block which consumers, each transactional id's timeline, and the selected transaction step by step. */
 export function TransactionsView({ connection, list, blockers, choice, onChoose, onAbort, children }: TransactionsViewProps) {
   const { asOfMs, transactions } = list
+  // The featured blocker is the first one, until the user picks another.
   const [blockerKey, setBlockerKey] = useState<string | null>(null)
   const blocker = blockers.find(it => it.key === blockerKey) ?? blockers[0]
-  const period = usePeriod(connection, transactions, choice ?? null, blocker?.row?.startedAtMs ?? null)
+  const blockerStartMs = blocker?.row?.startedAtMs ?? null
+  const period = useTransactionPeriod({ connection, transactions, selectedAtMs: findChosenTime(choice), blockerStartMs })
   const { range } = period
-  const streamed = useTransactionSpans(connection, period.readFromMs)
+  const streamed = useTransactionSpans(connection, period.loadFromMs)
   const spans = useMemo(() => addListedTransactions(streamed.spans, transactions), [streamed.spans, transactions])
-  const isBlocker = (span: TransactionSpan | undefined) =>
-    span?.endedAtMs === null && span.transactionalId === blocker?.transactionalId
-  // Look it up on every render, because an open transaction keeps changing.
-  const selected = choice === undefined ? spans.findLast(isBlocker) : findChosenSpan(spans, choice)
-  const { lanes, hidden } = buildLanes(spans, range, selected?.transactionalId ?? blocker?.transactionalId ?? null)
+  // The span is looked up on every render, because an open transaction keeps changing.
+  const selected = findSelectedSpan(spans, choice, blocker)
+  // If not all lanes fit, the lane of this transactional id is still shown.
+  const priorityId = selected?.transactionalId ?? blocker?.transactionalId ?? null
+  const { lanes, hidden } = buildLanes(spans, range, priorityId)
   const renderLane = (lane: Lane) => (
     <TransactionLane
       key={lane.id}
@@ -88,8 +78,9 @@ export function TransactionsView({ connection, list, blockers, choice, onChoose,
       <div className={styles.body}>
         <div className={styles.main}>
           <section className={styles.picture} aria-label={words.title}>
-            <PeriodTools {...period} />
+            <TransactionChartTools {...period} />
             <div>
+              {/* The featured blocker's lane comes first, followed by what it holds back, and then by all other lanes. */}
               {lanes.filter(lane => lane.id === blocker?.transactionalId).map(renderLane)}
               {blocker !== undefined && <HeldLanes connection={connection} blocker={blocker} range={range} asOfMs={asOfMs} />}
               {lanes.filter(lane => lane.id !== blocker?.transactionalId).map(renderLane)}
@@ -112,7 +103,7 @@ export function TransactionsView({ connection, list, blockers, choice, onChoose,
             key={`${selected.key} ${selected.endedAtMs}`}
             connection={connection}
             span={selected}
-            blocker={isBlocker(selected) ? blocker : undefined}
+            blocker={isSpanOfBlocker(selected, blocker) ? blocker : undefined}
             nowMs={range.toMs}
             onClose={() => onChoose(null)}
           />
@@ -120,6 +111,49 @@ export function TransactionsView({ connection, list, blockers, choice, onChoose,
       </div>
     </>
   )
+}
+
+function findSelectedSpan(
+  spans: readonly TransactionSpan[],
+  choice: TransactionsViewProps['choice'],
+  blocker: BlockingTransaction | undefined,
+): TransactionSpan | undefined {
+  if (choice === undefined) return spans.findLast(span => isSpanOfBlocker(span, blocker))
+  if (choice === null) return undefined
+  if ('key' in choice) return spans.find(span => span.key === choice.key)
+  return spans.findLast(span => span.transactionalId === choice.transactionalId && span.startedAtMs <= choice.atMs)
+}
+
+/** A blocker's span is the one of its transactional id that has not ended. */
+const isSpanOfBlocker = (span: TransactionSpan, blocker: BlockingTransaction | undefined): boolean =>
+  blocker !== undefined && span.transactionalId === blocker.transactionalId && span.endedAtMs === null
+
+/** Returns null unless the transaction is selected by time. */
+const findChosenTime = (choice: TransactionsViewProps['choice']): number | null =>
+  choice !== undefined && choice !== null && 'atMs' in choice ? choice.atMs : null
+
+interface SpansState {
+  /** Ordered by start time. */
+  readonly spans: readonly TransactionSpan[]
+  /** Transactions up to this time were dropped to save memory. Null if none was. */
+  readonly droppedUntilMs: number | null
+  readonly isLoaded: boolean
+  readonly failure: Failure | undefined
+}
+
+/** Streams the transactions that were open at `fromMs` or later. */
+function useTransactionSpans(connection: string, fromMs: number): SpansState {
+  const [cached, setCached] = useState<CachedSpans | undefined>(undefined)
+  const { failure } = useStream(
+    'transactions.steps',
+    { connection, fromMs },
+    // A step is one change to a transaction's state. When the stream is reopened, it sends all steps again, so the cache is cleared.
+    steps => setCached((before = noSpans) => (steps.length === 0 ? before : appendSteps(before, steps))),
+    () => setCached(undefined),
+  )
+  const { byKey, droppedUntilMs } = cached ?? noSpans
+  const spans = useMemo(() => [...byKey.values()].sort((a, b) => a.startedAtMs - b.startedAtMs), [byKey])
+  return { spans, droppedUntilMs, isLoaded: cached !== undefined, failure }
 }
 
 function LaneAxis({ range, isPaused }: { readonly range: TimeRange; readonly isPaused: boolean }) {
@@ -131,11 +165,15 @@ function LaneAxis({ range, isPaused }: { readonly range: TimeRange; readonly isP
   )
 }
 
-function NothingBlockedHead({
-  spans,
-  range,
-  isComplete,
-}: Pick<SpansState, 'spans'> & { readonly range: TimeRange; readonly isComplete: boolean }) {
+interface NothingBlockedProps {
+  readonly spans: readonly TransactionSpan[]
+  readonly range: TimeRange
+  /** False if parts of the list could not be loaded, so that a blocker may have been missed. */
+  readonly isComplete: boolean
+}
+
+/** The headline when there is no blocker. It counts the transactions that committed and aborted in the visible period. */
+function NothingBlockedHead({ spans, range, isComplete }: NothingBlockedProps) {
   const ended = spans.filter(({ endedAtMs }) => endedAtMs !== null && endedAtMs >= range.fromMs && endedAtMs <= range.toMs)
   const committed = ended.filter(({ outcome }) => outcome === 'committed').length
   const { noneBlocked, partlyKnown, endedCounts } = texts.blocking
@@ -148,46 +186,6 @@ function NothingBlockedHead({
     />
   )
 }
-
-/** Manages the visible period. Until the user picks a length, it is the shortest one that reaches back to `sinceMs`. */
-function usePeriod(
-  connection: string,
-  listed: readonly TransactionRow[],
-  choice: TransactionSelection | null,
-  sinceMs: number | null,
-) {
-  const isLogDirectory = useConnection(connection)?.kind === 'directory'
-  // Null if the view opens on the present.
-  const [initialEndMs] = useState(() => findEndForChoice(choice) ?? (isLogDirectory ? findEndAfterLatest(listed) : null))
-  const [openedAtMs] = useState(() => initialEndMs ?? Date.now())
-  const [pausedAtMs, setPausedAtMs] = useState<number | null>(initialEndMs)
-  const [chosenSeconds, setSeconds] = useState<Seconds | null>(null)
-  const nowMs = useNow(tickMs)
-  const toMs = pausedAtMs ?? nowMs
-  const neededMs = toMs - (sinceMs ?? toMs)
-  const fittingSeconds = (['120', '600'] as const).find(it => Number(it) * 1_000 > neededMs) ?? '3600'
-  const seconds = chosenSeconds ?? fittingSeconds
-  const lengthMs = Number(seconds) * 1_000
-  return {
-    seconds,
-    setSeconds,
-    range: { fromMs: toMs - lengthMs, toMs },
-    readFromMs: openedAtMs - lengthMs,
-    isPaused: pausedAtMs !== null,
-    togglePause: () => setPausedAtMs(pausedAtMs === null ? nowMs : null),
-  }
-}
-
-const PeriodTools = ({ seconds, setSeconds, isPaused, togglePause }: ReturnType<typeof usePeriod>) => (
-  <div className={styles.tools}>
-    <Legend />
-    <Grow />
-    <Segmented label={words.span} value={seconds} onChange={setSeconds} options={lengthOptions} />
-    <IconButton label={isPaused ? words.resume : words.pause} onClick={togglePause}>
-      {isPaused ? <Play aria-hidden /> : <Pause aria-hidden />}
-    </IconButton>
-  </div>
-)
 
 /** Explains what the lanes omit, and why. `hidden` is the number of lanes that don't fit. */
 function LaneNotes(props: SpansState & { readonly hidden: number; readonly range: TimeRange; readonly isEmpty: boolean }) {
@@ -208,58 +206,4 @@ function LaneNotes(props: SpansState & { readonly hidden: number; readonly range
       )}
     </>
   )
-}
-
-/** Returns the end of the period that shows a past transaction, such as a linked one, or null to show the present. */
-const findEndForChoice = (choice: TransactionSelection | null): number | null =>
-  choice !== null && 'atMs' in choice && Date.now() - choice.atMs > pastAfterMs ? choice.atMs + marginMs : null
-
-/** Returns a time shortly after the latest transaction began, because an opened log directory has no current activity. */
-function findEndAfterLatest(listed: readonly TransactionRow[]): number | null {
-  const latestMs = listed.reduce((latest, { startedAtMs }) => Math.max(latest, startedAtMs ?? 0), 0)
-  return latestMs === 0 ? null : latestMs + marginMs
-}
-
-const Legend = () => (
-  <ul className={styles.legend} aria-hidden>
-    {(['open', 'committed', 'aborted', 'ending'] as const).map(kind => (
-      <li key={kind}>
-        <span className={styles.sample} data-outcome={kind} />
-        {words.legend[kind]}
-      </li>
-    ))}
-  </ul>
-)
-
-function findChosenSpan(spans: readonly TransactionSpan[], choice: TransactionSelection | null): TransactionSpan | undefined {
-  if (choice === null) return undefined
-  if ('key' in choice) return spans.find(span => span.key === choice.key)
-  return spans.findLast(span => span.transactionalId === choice.transactionalId && span.startedAtMs <= choice.atMs)
-}
-
-const lengthOptions = (Object.keys(words.spans) as Seconds[])
-  .sort((a, b) => Number(a) - Number(b))
-  .map(value => ({ value, label: words.spans[value] }))
-
-interface SpansState {
-  /** Ordered by start time. */
-  readonly spans: readonly TransactionSpan[]
-  /** Transactions up to this time were dropped to save memory. Null if none was. */
-  readonly droppedUntilMs: number | null
-  readonly isLoaded: boolean
-  readonly failure: Failure | undefined
-}
-
-/** Streams the transactions that were open at `fromMs` or later. */
-function useTransactionSpans(connection: string, fromMs: number): SpansState {
-  const [cached, setCached] = useState<CachedSpans | undefined>(undefined)
-  const { failure } = useStream(
-    'transactions.steps',
-    { connection, fromMs },
-    steps => setCached((before = noSpans) => (steps.length === 0 ? before : appendSteps(before, steps))),
-    () => setCached(undefined),
-  )
-  const { byKey, droppedUntilMs } = cached ?? noSpans
-  const spans = useMemo(() => [...byKey.values()].sort((a, b) => a.startedAtMs - b.startedAtMs), [byKey])
-  return { spans, droppedUntilMs, isLoaded: cached !== undefined, failure }
 }

@@ -1,31 +1,19 @@
-import {
-  useEffect,
-  useMemo,
-  useRef,
-  useState,
-  type KeyboardEvent,
-  type MouseEvent as ReactMouseEvent,
-  type ReactNode,
-  type RefObject,
-} from 'react'
+// The header and the rows of a `DataTable`. One row is *active* (`selectedKey`): it has the keyboard cursor and the context menu.
+// Independently of that, any number of rows can be *marked* with their checkboxes, for an action on all of them.
+import { useEffect, useMemo, useRef, type RefObject } from 'react'
 import { useVirtualizer } from '@tanstack/react-virtual'
-import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { classes } from '../classes.ts'
-import { ContextMenu, type MenuEntry } from '../controls/menu.tsx'
-import { copyEntries } from './copy-rows.ts'
+import type { MenuEntry } from '../controls/menu.tsx'
 import type { Sorting } from './sort-and-filter.ts'
-import { marksAfterClick, marksOfAll, toggledMark, type RowMarks } from './row-marks.ts'
-import { RowLine, type LineActions } from './row-line.tsx'
+import { marksOfAll, type RowMarks } from './row-marks.ts'
+import { RowLine } from './row-line.tsx'
 import { TableHead } from './table-head.tsx'
 import type { ColumnChoice } from './use-column-layout.ts'
 import { useRowHeight } from './use-row-height.ts'
+import { RowContextMenu } from './row-context-menu.tsx'
+import { useActiveRow } from './use-active-row.ts'
 import styles from './table.module.css'
 import { texts } from '../texts.ts'
-
-/**
- * The rows of a `DataTable`. One row is active (`selectedKey`): it has the keyboard cursor and the context menu. Independently of
- * that, any number of rows can be marked with their checkboxes, for an action on all of them.
- */
 
 /** The props of a `DataTable` that concern its rows. */
 export interface RowOptions<Row> {
@@ -39,7 +27,9 @@ export interface RowOptions<Row> {
   readonly onVisibleRows?: (rows: readonly Row[]) => void
   /** Called for Enter and double click. */
   readonly onOpen?: (row: Row) => void
+  /** The active row, or null for none. If it is left out, the table tracks the active row itself. */
   readonly selectedKey?: string | null
+  /** Called when the user makes a row active. */
   readonly onSelect?: (row: Row) => void
   /** The row that a link refers to. It becomes the active row when this changes. */
   readonly highlightedKey?: string | undefined
@@ -69,9 +59,10 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
   const viewport = useRef<HTMLDivElement>(null)
   const rowHeightPx = useRowHeight()
   const virtualizer = useVirtualRows(props, viewport, rowHeightPx)
-  const { selectedKey, actions, onKeyDown } = useActiveRow(props, {
+  const countPageRows = () => Math.max(1, Math.floor((viewport.current?.clientHeight ?? 0) / rowHeightPx) - pageOverlapRows)
+  const { activeKey, actions, onKeyDown } = useActiveRow(props, {
     scrollTo: index => virtualizer.scrollToIndex(index),
-    pageRows: () => Math.max(1, Math.floor((viewport.current?.clientHeight ?? 0) / rowHeightPx) - pageOverlapRows),
+    findKeyTarget: (key, activeIndex) => keyTarget(key, activeIndex, countPageRows(), rows.length),
   })
   // ARIA calls an interactive table a grid.
   const isGrid = props.onOpen !== undefined || props.onSelect !== undefined
@@ -79,6 +70,7 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
     () => (props.marks === undefined ? undefined : <SelectAllCheckbox {...props} marks={props.marks} />),
     [props],
   )
+  const menuProps = { rows, rowKey, columns: choice.shown, rowMenu: props.rowMenu, isFitted: props.isFitted === true }
   const gridTemplate = marks === undefined ? choice.template : `${checkboxColumnPx}px ${choice.template}`
   return (
     <div
@@ -101,7 +93,7 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
         onResize={choice.resize}
         lead={selectAllCheckbox}
       />
-      <RowMenu {...props} selectedKey={selectedKey} heightPx={virtualizer.getTotalSize()}>
+      <RowContextMenu {...menuProps} activeKey={activeKey} heightPx={virtualizer.getTotalSize()}>
         {virtualizer.getVirtualItems().map(item => {
           const row = rows[item.index] as Row
           const key = rowKey(row)
@@ -114,14 +106,14 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
               top={item.start}
               template={gridTemplate}
               columns={choice.shown}
-              isSelected={key === selectedKey}
+              isSelected={key === activeKey}
               isMarked={marks?.keys.has(key)}
               isGrid={isGrid}
               actions={actions}
             />
           )
         })}
-      </RowMenu>
+      </RowContextMenu>
       {rows.length === 0 && (
         <p className="muted" style={{ padding: 16 }}>
           {props.nothing}
@@ -131,6 +123,7 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
   )
 }
 
+/** Works out which rows to render for the scroll position, and reports the visible ones to `onVisibleRows`. */
 function useVirtualRows<Row>(
   { rows, onVisibleRows }: TableRowsProps<Row>,
   viewport: RefObject<HTMLElement | null>,
@@ -142,129 +135,12 @@ function useVirtualRows<Row>(
     estimateSize: () => rowHeightPx,
     overscan: 12,
   })
+  // The virtualizer caches the rows' positions, so it must be told when their height changes.
   useEffect(() => virtualizer.measure(), [rowHeightPx, virtualizer])
   // `endIndex` is inclusive, so the defaults make an empty range.
   const { startIndex = 0, endIndex = -1 } = virtualizer.calculateRange() ?? {}
   useEffect(() => onVisibleRows?.(rows.slice(startIndex, endIndex + 1)), [rows, startIndex, endIndex, onVisibleRows])
   return virtualizer
-}
-
-interface Scroller {
-  readonly scrollTo: (index: number) => void
-  readonly pageRows: () => number
-}
-
-/** Keeps track of the active row, and handles keys and clicks. */
-function useActiveRow<Row>(props: TableRowsProps<Row>, scroller: Scroller) {
-  // The table keeps the active row itself, unless the parent controls it with `props.selectedKey`.
-  const [uncontrolledKey, setUncontrolledKey] = useState<string | null>(null)
-  const { highlightedKey } = props
-  const selectedKey = props.selectedKey === undefined ? uncontrolledKey : props.selectedKey
-  const latest = useLatestValue({ props, scroller, selectedKey })
-  useEffect(() => {
-    if (highlightedKey === undefined) return
-    setUncontrolledKey(highlightedKey)
-    const latestProps = latest.current.props
-    const index = latestProps.rows.findIndex(row => latestProps.rowKey(row) === highlightedKey)
-    if (index >= 0) latest.current.scroller.scrollTo(index)
-  }, [highlightedKey, latest])
-  const actions = useMemo(() => createRowActions(latest, setUncontrolledKey), [latest])
-  const onKeyDown = (event: KeyboardEvent) => handleKey(event, { props, scroller, selectedKey }, actions)
-  return { selectedKey, actions, onKeyDown }
-}
-
-interface TableState<Row> {
-  readonly props: TableRowsProps<Row>
-  readonly scroller: Scroller
-  readonly selectedKey: string | null
-}
-
-/** The actions read the latest state when they run, so that they can keep their identity and don't re-render the rows. */
-function createRowActions<Row>(
-  latest: { readonly current: TableState<Row> },
-  setActiveKey: (key: string) => void,
-): LineActions<Row> {
-  const activate = (requestedIndex: number) => {
-    const { rows, rowKey, onSelect } = latest.current.props
-    const index = Math.max(0, Math.min(rows.length - 1, requestedIndex))
-    const row = rows[index]
-    if (row === undefined) return
-    setActiveKey(rowKey(row))
-    onSelect?.(row)
-    latest.current.scroller.scrollTo(index)
-  }
-  return {
-    activate,
-    click(index, event: ReactMouseEvent) {
-      const { rows, rowKey, marks } = latest.current.props
-      if (marks !== undefined && (event.shiftKey || event.ctrlKey || event.metaKey)) {
-        const rowKeys = rows.map(rowKey)
-        const activeIndex = rowKeys.indexOf(latest.current.selectedKey ?? '')
-        marks.onChange(marksAfterClick(marks.keys, rowKeys, { from: activeIndex, to: index, isRange: event.shiftKey }))
-      }
-      activate(index)
-    },
-    open: row => latest.current.props.onOpen?.(row),
-    mark(row) {
-      const { rowKey, marks } = latest.current.props
-      marks?.onChange(toggledMark(marks.keys, rowKey(row)))
-    },
-  }
-}
-
-function handleKey<Row>(
-  event: KeyboardEvent,
-  { props, scroller, selectedKey }: TableState<Row>,
-  actions: LineActions<Row>,
-): void {
-  // React also bubbles key events from the row's menu, which is rendered in a portal.
-  if (!event.currentTarget.contains(event.target as Node)) return
-  // Leave Enter to a button or link in the row that has the focus.
-  if (event.key === 'Enter' && (event.target as Element).closest('button, a') !== null) return
-  const { rows, rowKey } = props
-  const activeRowIndex = rows.findIndex(row => rowKey(row) === selectedKey)
-  const row = rows[activeRowIndex]
-  const targetIndex = keyTarget(event.key, activeRowIndex, scroller.pageRows(), rows.length)
-  // Space and Ctrl+A mark rows only while the table itself has the focus, not a control in a row.
-  const marks = event.target === event.currentTarget ? props.marks : undefined
-  const isMenuKey = event.key === 'ContextMenu' || (event.key === 'F10' && event.shiftKey)
-  const isSelectAllKey = event.key === 'a' && (event.ctrlKey || event.metaKey)
-  if (targetIndex !== undefined) actions.activate(targetIndex)
-  else if (event.key === 'Enter' && row !== undefined) props.onOpen?.(row)
-  else if (isMenuKey && row !== undefined) openMenu(event.currentTarget)
-  else if (event.key === ' ' && row !== undefined && marks !== undefined) actions.mark(row)
-  else if (isSelectAllKey && marks !== undefined) marks.onChange(marksOfAll(marks.keys, rows.map(rowKey)))
-  else return
-  event.preventDefault()
-}
-
-interface RowMenuProps<Row> extends TableRowsProps<Row> {
-  readonly selectedKey: string | null
-  readonly heightPx: number
-  readonly children: ReactNode
-}
-
-/** The rows with one context menu for the active row. A right click makes its row active first. */
-function RowMenu<Row>({ rows, rowKey, rowMenu, selectedKey, heightPx, choice, isFitted, children }: RowMenuProps<Row>) {
-  const clickedColumnId = useRef<string | undefined>(undefined)
-  const rememberClickedColumn = ({ target }: ReactMouseEvent) => {
-    clickedColumnId.current = (target as Element).closest('[data-column]')?.getAttribute('data-column') ?? undefined
-  }
-  const entries = (): readonly MenuEntry[] => {
-    const row = rows.find(candidate => rowKey(candidate) === selectedKey)
-    if (row === undefined) return []
-    const rowEntries = rowMenu?.(row) ?? []
-    const column = choice.shown.find(({ id }) => id === clickedColumnId.current)
-    const copyCommands = copyEntries({ row, column, rows, columns: choice.shown, hasNoTools: isFitted === true })
-    return rowEntries.length === 0 ? copyCommands : [...rowEntries, { kind: 'separator' }, ...copyCommands]
-  }
-  return (
-    <ContextMenu entries={entries}>
-      <div className={styles.body} role="rowgroup" style={{ height: heightPx }} onContextMenuCapture={rememberClickedColumn}>
-        {children}
-      </div>
-    </ContextMenu>
-  )
 }
 
 /** Marks all rows that match the filter, or none. */
@@ -283,16 +159,6 @@ function SelectAllCheckbox<Row>({ rowNoun, rows, rowKey, marks }: TableRowsProps
     />
   )
 }
-
-/** Opens the menu as a right click on the active row would. */
-function openMenu(table: Element): void {
-  const activeRow = table.querySelector('[data-active="true"]')
-  const { left, bottom } = activeRow?.getBoundingClientRect() ?? { left: 0, bottom: 0 }
-  activeRow?.dispatchEvent(
-    new MouseEvent('contextmenu', { bubbles: true, cancelable: true, clientX: left + menuInsetPx, clientY: bottom }),
-  )
-}
-const menuInsetPx = 40
 
 /** The row that a key moves to, or undefined for other keys. */
 export function keyTarget(key: string, activeIndex: number, pageRows: number, rowCount: number): number | undefined {

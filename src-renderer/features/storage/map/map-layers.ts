@@ -7,6 +7,7 @@ import type {
   BytesField,
   PartitionStorage,
   RecordBytes,
+  StoredRecord,
 } from '../../../../src-main/contract/views/storage.ts'
 import type { StoragePart } from '../../../navigation/storage-part.ts'
 import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
@@ -16,7 +17,7 @@ import type { StripItem } from './strip-layout.ts'
 import { texts } from '../texts.ts'
 import type { LoadedBatches } from '../use-batches.ts'
 
-/** The rows of the partition map, from top to bottom. */
+/** The rows of the partition map in pixels, from top to bottom. Only the rows that `LayerName` lists are built in this file. */
 export const mapRows = {
   scale: { y: 0, height: 18 },
   segments: { y: 20, height: 46 },
@@ -34,7 +35,7 @@ export const isInRow = (row: MapRow, y: number): boolean => y >= mapRows[row].y 
 
 export type LayerName = 'segments' | 'batches' | 'records' | 'fields'
 
-/** One level of a partition's parts, from left to right. Positions are relative to the start of the partition. */
+/** One row's items, from left to right. Positions count bytes from the start of the partition, and `index` refers to `items`. */
 export interface Layer {
   readonly name: LayerName
   readonly items: readonly StripItem[]
@@ -44,7 +45,7 @@ export interface Layer {
 }
 
 interface LayerText {
-  /** Candidate labels. The first that fits is drawn inside the item. */
+  /** Candidate labels, longest first. The first that fits is drawn inside the item. */
   readonly labels: readonly string[]
   /** Candidates for the line below the label. */
   readonly notes?: readonly string[]
@@ -65,6 +66,7 @@ export function layoutItems(start: number, sizes: readonly { readonly size: numb
   })
 }
 
+/** `items` has one entry per segment. `partition` is the part that selects the whole partition, to which each layer adds its fields. */
 export function buildSegmentLayer({ segments }: PartitionStorage, items: readonly StripItem[], partition: StoragePart): Layer {
   return {
     name: 'segments',
@@ -83,6 +85,7 @@ export function buildSegmentLayer({ segments }: PartitionStorage, items: readonl
   }
 }
 
+/** Builds the layer for a run of consecutive batches (the `window`) in one segment. */
 export function buildBatchLayer({ segment, start: segmentStart, window }: LoadedBatches, partition: StoragePart): Layer {
   const { batches } = window
   return {
@@ -91,31 +94,37 @@ export function buildBatchLayer({ segment, start: segmentStart, window }: Loaded
     partOf: index => ({ ...partition, segment, batch: batches[index]?.position ?? 0 }),
     textOf: index => {
       const batch = batches[index]
-      if (batch === undefined) return { labels: [], title: '', lines: [] }
-      if (batch.header?.isControl === true && batch.outcome !== undefined)
-        return describeMarker(batch, batch.header.producerId, batch.outcome)
-      const { header, baseOffset, lastOffset, position, sizeBytes, problem } = batch
-      // `header` is null for a damaged batch.
-      const kind = texts.segment.kinds[batchKind(batch)]
-      const count = header === null ? kind : plural(header.recordCount, 'record')
-      const codec = header === null ? '' : formatCodec(header.codec)
-      const content = header === null ? kind : `${count} · ${kind} · ${codec}`
-      const hasOneOffset = baseOffset === lastOffset
-      const longRange = hasOneOffset ? words.offset(baseOffset) : words.offsets(baseOffset, lastOffset)
-      const shortRange = hasOneOffset ? longRange : words.range(baseOffset, lastOffset)
-      return {
-        labels: [
-          `${longRange} · ${content}`,
-          `${longRange} · ${count}`,
-          `${shortRange} · ${count}`,
-          shortRange,
-          formatCount(baseOffset),
-        ],
-        title: words.batch(baseOffset, lastOffset),
-        lines: [content, ...(problem === undefined ? [] : [problem]), words.bytesAt(sizeBytes, position)],
-      }
+      return batch === undefined ? { labels: [], title: '', lines: [] } : describeBatch(batch)
     },
   }
+}
+
+function describeBatch(batch: BatchView): LayerText {
+  const { header, outcome, baseOffset, lastOffset, position, sizeBytes, problem } = batch
+  if (header?.isControl === true && outcome !== undefined) return describeMarker(batch, header.producerId, outcome)
+  const { brief, detailed } = summarizeContent(batch)
+  const hasOneOffset = baseOffset === lastOffset
+  const longRange = hasOneOffset ? words.offset(baseOffset) : words.offsets(baseOffset, lastOffset)
+  const shortRange = hasOneOffset ? longRange : words.range(baseOffset, lastOffset)
+  return {
+    labels: [
+      `${longRange} · ${detailed}`,
+      `${longRange} · ${brief}`,
+      `${shortRange} · ${brief}`,
+      shortRange,
+      formatCount(baseOffset),
+    ],
+    title: words.batch(baseOffset, lastOffset),
+    lines: [detailed, ...(problem === undefined ? [] : [problem]), words.bytesAt(sizeBytes, position)],
+  }
+}
+
+/** Says what a batch contains. A damaged batch has no header, so its record count and codec are unknown. */
+function summarizeContent(batch: BatchView): { readonly brief: string; readonly detailed: string } {
+  const kind = texts.segment.kinds[batchKind(batch)]
+  if (batch.header === null) return { brief: kind, detailed: kind }
+  const count = plural(batch.header.recordCount, 'record')
+  return { brief: count, detailed: `${count} · ${kind} · ${formatCodec(batch.header.codec)}` }
 }
 
 /** Describes a control batch, which has the commit or abort marker of a transaction. */
@@ -144,56 +153,76 @@ export interface OpenBatch {
 /** Headers and records arrive as hex text, with two digits per byte. */
 const countBytes = (hex: string): number => hex.length / 2
 
-/** Compressed records are drawn to fit the space that they take in the file. Returns the file bytes per uncompressed byte. */
-const computeScale = ({ detail: { codec, sizeBytes, uncompressedBytes, header } }: OpenBatch): number =>
-  codec === 'none' || uncompressedBytes === null ? 1 : (sizeBytes - countBytes(header)) / Math.max(1, uncompressedBytes)
+/**
+ * Returns how many bytes of the strip one byte of a record takes. Records are drawn uncompressed, but must fit the space that they have in
+ * the file. For example, if 1,000 bytes of records were compressed to 250, the scale is 0.25.
+ */
+function computeScale({ detail: { codec, sizeBytes, uncompressedBytes, header } }: OpenBatch): number {
+  if (codec === 'none' || uncompressedBytes === null) return 1
+  const compressedBytes = sizeBytes - countBytes(header)
+  return compressedBytes / Math.max(1, uncompressedBytes)
+}
 
-/** Returns a record's position in the strip. `at` counts from the start of the batch or, if compressed, from the end of its header. */
-const locateRecord = (batch: OpenBatch, at: number): number =>
-  batch.start + (batch.detail.codec === 'none' ? at : countBytes(batch.detail.header) + at * computeScale(batch))
+/** Converts a record's position in its batch (`at`) to a position in the strip. */
+function locateRecord(batch: OpenBatch, at: number): number {
+  // Without compression, `at` counts from the start of the batch.
+  if (batch.detail.codec === 'none') return batch.start + at
+  // With compression, `at` counts uncompressed bytes from the end of the batch header.
+  return batch.start + (countBytes(batch.detail.header) + at * computeScale(batch))
+}
 
+/** Builds the layer for the loaded page of a batch's records. On the first page, the batch header precedes the records as item 0. */
 export function buildRecordLayer(batch: OpenBatch, partition: StoragePart): Layer {
   const { segment, detail, start } = batch
-  const part = { ...partition, segment, batch: detail.position }
+  const batchPart = { ...partition, segment, batch: detail.position }
   const headerSize = countBytes(detail.header)
   const scale = computeScale(batch)
-  const items = detail.records.map(({ at, sizeBytes }) => ({
+  const recordItems = detail.records.map(({ at, sizeBytes }) => ({
     start: locateRecord(batch, at),
     size: sizeBytes * scale,
     tone: 'record',
   }))
-  // Records are loaded in pages. The batch header is drawn only with the first page, as item 0.
-  const hasHeader = detail.records[0] === undefined || detail.records[0].index === 0
+  const firstRecordIndex = detail.records[0]?.index ?? 0
+  const isFirstPage = firstRecordIndex === 0
+  /** Returns undefined for the item of the batch header. */
+  const findRecord = (itemIndex: number): StoredRecord | undefined => detail.records[isFirstPage ? itemIndex - 1 : itemIndex]
   return {
     name: 'records',
-    items: hasHeader ? [{ start, size: headerSize, tone: 'header' }, ...items] : items,
+    items: isFirstPage ? [{ start, size: headerSize, tone: 'header' }, ...recordItems] : recordItems,
     partOf: index => {
-      const record = detail.records[hasHeader ? index - 1 : index]
-      return record === undefined ? part : { ...part, record: record.index }
+      const record = findRecord(index)
+      return record === undefined ? batchPart : { ...batchPart, record: record.index }
     },
     textOf: index => {
-      const record = detail.records[hasHeader ? index - 1 : index]
-      if (record === undefined) return { labels: [words.header], title: batchTexts.bytes.header, lines: [`${headerSize} bytes`] }
-      const { offset, keyBytes, valueBytes, sizeBytes } = record
-      return {
-        labels: [`${words.offset(offset)} · ${formatBytes(sizeBytes)}`, words.offset(offset), formatCount(offset)],
-        title: words.record(offset),
-        lines: [words.recordBytes(sizeBytes, keyBytes, valueBytes)],
-      }
+      const record = findRecord(index)
+      return record === undefined ? describeBatchHeader(headerSize) : describeRecord(record)
     },
   }
 }
 
-/** The bytes of a header or a record, and where they are drawn. */
+const describeBatchHeader = (sizeBytes: number): LayerText => ({
+  labels: [words.header],
+  title: batchTexts.bytes.header,
+  lines: [`${sizeBytes} bytes`],
+})
+
+const describeRecord = ({ offset, keyBytes, valueBytes, sizeBytes }: StoredRecord): LayerText => ({
+  labels: [`${words.offset(offset)} · ${formatBytes(sizeBytes)}`, words.offset(offset), formatCount(offset)],
+  title: words.record(offset),
+  lines: [words.recordBytes(sizeBytes, keyBytes, valueBytes)],
+})
+
+/** The input of the field layer: the loaded bytes of one batch header or one record, and where they are drawn. */
 export interface OpenBytes {
   readonly start: number
-  /** The width of one byte in file bytes. Less than 1 for compressed records. */
+  /** How many bytes of the strip one of these bytes takes. It is 1 except for compressed records. */
   readonly scale: number
   readonly hex: string
   readonly fields: readonly BytesField[]
   readonly part: StoragePart
 }
 
+/** Lays out the bytes of a batch header, which is never compressed. */
 export const headerBytes = ({ segment, start, detail }: OpenBatch, partition: StoragePart): OpenBytes => ({
   start,
   scale: 1,
@@ -202,6 +231,7 @@ export const headerBytes = ({ segment, start, detail }: OpenBatch, partition: St
   part: { ...partition, segment, batch: detail.position },
 })
 
+/** Lays out the bytes of the record with this index in its batch. Returns undefined if the record is not on the loaded page. */
 export function layOutRecordBytes(
   batch: OpenBatch,
   index: number,
@@ -222,6 +252,7 @@ export function layOutRecordBytes(
 /** The fields cycle through this many colours. */
 const fieldColourCount = 6
 
+/** Builds the layer for the fields whose bytes are all in `hex`. A click on any field selects the record or batch that contains it. */
 export function buildFieldLayer({ start, scale, hex, fields, part }: OpenBytes): Layer {
   const loadedFields = fields.filter(({ at, length }) => at + length <= countBytes(hex))
   return {

@@ -2,20 +2,22 @@
 // its size in bytes, and divided into its segments. When the user opens a partition, the full ("large") map shrinks to a ("small")
 // minimap, which shows only the leaders.
 import type { ReplicaStorage } from '../../../../src-main/contract/views/storage.ts'
-import { formatBytes, formatCount, plural } from '../../../../src-main/shared/text/numbers.ts'
+import { formatBytes, plural } from '../../../../src-main/shared/text/numbers.ts'
 import { computeByteTicks } from '../batch/byte-ticks.ts'
-import { drawBox, drawOutline, drawText, drawFirstThatFits, type Paint } from './paint.ts'
-import { layoutStripPieces, type StripItem, type StripView } from './strip-layout.ts'
+import { drawOutline, drawText, type Paint } from './paint.ts'
+import type { StripView } from './strip-layout.ts'
 import { texts } from '../texts.ts'
-import { runItems, type ReplicaRow } from './topic-rows.ts'
+import type { ReplicaRow } from './topic-rows.ts'
+import { drawReplicaStrip, type ReplicaStripArea } from './replica-strip.ts'
 
 /** Each row has the leader's strip, then a thin strip per follower. With few partitions, the leader's strip is taller. */
 const leaderStripPx = { min: 15, max: 46 }
 const followerPx = 3
 const gapPx = { betweenStrips: 1, betweenRows: 12, betweenSmallRows: 2 }
 const smallRowPx = 9
+/** A map with more content than this many pixels scrolls. */
 const heightMax = { large: 460, small: 90 }
-/** The height of the scale. The minimap has no scale, but needs room for the frame around its first row. */
+/** The height of the scale, which labels the byte positions above the rows. The minimap has only a margin in its place. */
 const scalePx = { large: 18, small: 3 }
 /** The margins for the partition's name on the left, and for its size on the right. */
 const leftPx = 96
@@ -56,7 +58,9 @@ export function computeTopicGeometry(input: {
   const rowPx = interpolate(largeLeaderPx + belowLeaderPx, smallRowPx)
   const leaderPx = interpolate(largeLeaderPx, smallRowPx - gapPx.betweenSmallRows)
   const topPx = interpolate(scalePx.large, scalePx.small)
-  const totalPx = topPx + rows.length * rowPx + interpolate(0, scalePx.small - gapPx.betweenSmallRows)
+  // The minimap gets the same margin below its last row as above its first.
+  const bottomPx = interpolate(0, scalePx.small - gapPx.betweenSmallRows)
+  const totalPx = topPx + rows.length * rowPx + bottomPx
   const heightPx = Math.min(totalPx, interpolate(heightMax.large, heightMax.small))
   return {
     rowPx,
@@ -71,11 +75,15 @@ export function computeTopicGeometry(input: {
   }
 }
 
+/** Returns the partition whose row is at `y`, or undefined if there is no row. `count` is the number of partitions. */
 export function partitionAt({ topPx, scrollPx, rowPx }: TopicGeometry, y: number, count: number): number | undefined {
   const partition = Math.floor((y - topPx + scrollPx) / rowPx)
   return partition >= 0 && partition < count ? partition : undefined
 }
 
+const byteToX = ({ stripPx, largest }: TopicGeometry, byte: number): number => leftPx + (byte / largest) * stripPx
+
+/** The inverse of `byteToX`, limited to the length of the longest strip. */
 export const byteAt = ({ stripPx, largest }: TopicGeometry, x: number): number =>
   Math.max(0, Math.min(largest, ((x - leftPx) / stripPx) * largest))
 
@@ -93,126 +101,99 @@ export function drawTopic(paint: Paint, rows: readonly ReplicaRow[], geometry: T
   const { rowPx, topPx, scrollPx, heightPx } = geometry
   const first = Math.max(0, Math.floor(scrollPx / rowPx))
   const last = Math.min(rows.length - 1, Math.floor((scrollPx + heightPx) / rowPx))
+  // The scale disappears once the animation has shrunk it to half its height.
   const hasScale = topPx > scalePx.large / 2
   if (hasScale) drawTickLines(paint, geometry, paint.heightPx)
-  for (let index = first; index <= last; index += 1)
-    drawRow(paint, rows[index] as ReplicaRow, {
-      geometry,
-      y: topPx + index * rowPx - scrollPx,
-      isCurrent: index === highlights.current,
-      highlights,
-    })
+  for (let index = first; index <= last; index += 1) {
+    const row = rows[index] as ReplicaRow
+    const context = { geometry, y: topPx + index * rowPx - scrollPx, isSelected: index === highlights.current }
+    // The rows change their style halfway through the animation.
+    if (geometry.smallness > 0.5) drawSmallRow(paint, row, context, highlights)
+    else drawLargeRow(paint, row, context)
+  }
   if (hasScale) drawScale(paint, geometry)
 }
 
-/** Drawn before the strips, so that the lines don't cross them. */
-function drawTickLines(paint: Paint, { largest, stripPx }: TopicGeometry, heightPx: number): void {
+/** Draws a vertical line at each tick of the scale. This happens before the strips are drawn, so that the lines don't cross them. */
+function drawTickLines(paint: Paint, geometry: TopicGeometry, heightPx: number): void {
+  const { largest, stripPx } = geometry
   paint.context.fillStyle = paint.colour('grid')
   for (const { at } of computeByteTicks({ from: 0, to: largest }, stripPx))
-    paint.context.fillRect(leftPx + (at / largest) * stripPx, 0, 1, heightPx)
+    paint.context.fillRect(byteToX(geometry, at), 0, 1, heightPx)
 }
 
-/** Drawn after the strips, which may scroll under it. */
+/** Draws the scale on an opaque background. This happens last, because the strips may scroll under it. */
 function drawScale(paint: Paint, geometry: TopicGeometry): void {
   const { largest, stripPx, topPx } = geometry
   paint.context.fillStyle = paint.colour('panel')
   paint.context.fillRect(0, 0, paint.widthPx, topPx)
   drawTickLines(paint, geometry, topPx)
   for (const { at, text } of computeByteTicks({ from: 0, to: largest }, stripPx)) {
-    const x = leftPx + (at / largest) * stripPx
+    const x = byteToX(geometry, at)
     drawText(paint, text, { x: x + 4, y: topPx / 2 - 1, width: 100 }, { colour: 'faint' })
   }
 }
 
-interface RowPosition {
+interface RowContext {
   readonly geometry: TopicGeometry
+  /** The top of the row. */
   readonly y: number
-  readonly isCurrent: boolean
-  readonly highlights: Highlights
+  readonly isSelected: boolean
 }
 
-function drawRow(paint: Paint, { partition, replicas }: ReplicaRow, { geometry, y, isCurrent, highlights }: RowPosition): void {
-  const { rowPx, smallness, stripPx, largest, leaderPx: height } = geometry
+/** Draws the partition's name, a strip for each replica, and the leader's size. */
+function drawLargeRow(paint: Paint, { partition, replicas }: ReplicaRow, { geometry, y, isSelected }: RowContext): void {
+  const { rowPx, leaderPx, smallness } = geometry
+  const middleY = y + leaderPx / 2
+  if (isSelected) highlightRow(paint, y - 4, rowPx)
+  drawText(paint, texts.topic.partition(partition), { x: 0, y: middleY, width: leftPx - 4 }, { colour: 'text', sizePx: 13 })
   const [leader, ...followers] = replicas
-  const isSmall = smallness > 0.5
-  const isHighlighted = isCurrent && (!isSmall || highlights.isOpened)
-  if (isHighlighted) {
-    paint.context.fillStyle = paint.colour('selected')
-    paint.context.fillRect(0, y - (isSmall ? 1 : 4), paint.widthPx, rowPx)
-  }
-  const middle = y + height / 2
-  if (!isSmall || isCurrent)
-    drawText(
-      paint,
-      texts.topic.partition(partition),
-      { x: 0, y: middle, width: leftPx - 4 },
-      { colour: isSmall ? 'muted' : 'text', sizePx: isSmall ? 10 : 13 },
-    )
   if (leader === undefined) return
-  drawReplica(paint, leader, { geometry, y, height })
-  if (isSmall) {
-    if (isCurrent && highlights.isOpened) frameVisibleRange(paint, highlights.view, { geometry, y, height })
-    return
-  }
+  drawReplicaStrip(paint, leader, toStripArea(geometry, y, leaderPx))
   // The followers fade out during the first half of the animation.
   paint.context.globalAlpha = 1 - smallness * 2
-  for (const [index, replica] of followers.entries())
-    drawReplica(paint, replica, {
-      geometry,
-      y: y + height + gapPx.betweenStrips + index * (followerPx + gapPx.betweenStrips),
-      height: followerPx,
-    })
-  paint.context.globalAlpha = 1
-  const size = leader.sizeBytes === 0 ? texts.topic.empty : formatBytes(leader.sizeBytes)
-  const summary = leader.hasFiles ? `${size} · ${plural(leader.segmentCount, 'segment')}` : texts.topic.noFiles
-  const x = leftPx + (leader.sizeBytes / largest) * stripPx + 8
-  const background = isCurrent ? 'selected' : 'panel'
-  drawText(paint, summary, { x, y: middle, width: rightPx - 8 }, { colour: 'muted', background })
-}
-
-interface StripPosition {
-  readonly geometry: TopicGeometry
-  readonly y: number
-  readonly height: number
-}
-
-/**
- * A replica's `runs` are its segments; if there are very many, a run joins `count` neighbours. Each piece of the layout is one box, and
- * `main` is the index of the run that fills it, if one does. Only a box with a single segment is labelled, with its base offset.
- */
-function drawReplica(paint: Paint, replica: ReplicaStorage, { geometry: { stripPx, largest }, y, height }: StripPosition): void {
-  const view = { from: 0, to: largest }
-  if (replica.runs.length === 0) return
-  for (const { x, width, tone, main } of layoutStripPieces(getCachedItems(replica), view, stripPx)) {
-    const box = { x: leftPx + x, y, width: Math.max(1.5, width - (width > 4 ? 1 : 0.5)), height }
-    drawBox(paint, box, tone)
-    const run = replica.runs[main ?? -1]
-    if (height < labelledPx || run?.count !== 1) continue
-    const labelArea = { x: box.x + 8, y: y + height / 2 + 0.5, width: width - 12 }
-    const labels = [texts.map.offset(run.baseOffset), formatCount(run.baseOffset)]
-    drawFirstThatFits(paint, labels, labelArea, { colour: 'text', mono: true, sizePx: 12 })
+  for (const [index, follower] of followers.entries()) {
+    const followerY = y + leaderPx + gapPx.betweenStrips + index * (followerPx + gapPx.betweenStrips)
+    drawReplicaStrip(paint, follower, toStripArea(geometry, followerY, followerPx))
   }
+  paint.context.globalAlpha = 1
+  const summaryArea = { x: byteToX(geometry, leader.sizeBytes) + 8, y: middleY, width: rightPx - 8 }
+  drawText(paint, summarizeReplica(leader), summaryArea, { colour: 'muted', background: isSelected ? 'selected' : 'panel' })
 }
 
-/** Strips shorter than this have no segment labels. */
-const labelledPx = 18
-
-/** Frames the range that is visible in the open partition. */
-function frameVisibleRange(
-  paint: Paint,
-  view: StripView | null,
-  { geometry: { stripPx, largest }, y, height }: StripPosition,
-): void {
-  if (view === null) return
-  const [from, to] = [view.from, view.to].map(byte => leftPx + (byte / largest) * stripPx) as [number, number]
-  drawOutline(paint, { x: from - 1, y: y - 1, width: Math.max(4, to - from + 2), height: height + 2 }, 'accent')
+function summarizeReplica({ hasFiles, sizeBytes, segmentCount }: ReplicaStorage): string {
+  if (!hasFiles) return texts.topic.noFiles
+  const size = sizeBytes === 0 ? texts.topic.empty : formatBytes(sizeBytes)
+  return `${size} · ${plural(segmentCount, 'segment')}`
 }
 
-const cache = new WeakMap<ReplicaStorage, readonly StripItem[]>()
+/** Draws only the leader's strip. The selected row also has its name and, while its partition is open, a frame around the visible bytes. */
+function drawSmallRow(paint: Paint, { partition, replicas }: ReplicaRow, context: RowContext, highlights: Highlights): void {
+  const { geometry, y, isSelected } = context
+  const { rowPx, leaderPx } = geometry
+  const isOpen = isSelected && highlights.isOpened
+  if (isOpen) highlightRow(paint, y - 1, rowPx)
+  if (isSelected) {
+    const nameArea = { x: 0, y: y + leaderPx / 2, width: leftPx - 4 }
+    drawText(paint, texts.topic.partition(partition), nameArea, { colour: 'muted', sizePx: 10 })
+  }
+  const [leader] = replicas
+  if (leader === undefined) return
+  drawReplicaStrip(paint, leader, toStripArea(geometry, y, leaderPx))
+  if (isOpen && highlights.view !== null) frameVisibleRange(paint, highlights.view, context)
+}
 
-/** Cached per replica, because every frame needs the items. */
-function getCachedItems(replica: ReplicaStorage): readonly StripItem[] {
-  const items = cache.get(replica) ?? runItems(replica)
-  cache.set(replica, items)
-  return items
+function frameVisibleRange(paint: Paint, view: StripView, { geometry, y }: RowContext): void {
+  const fromX = byteToX(geometry, view.from)
+  const toX = byteToX(geometry, view.to)
+  drawOutline(paint, { x: fromX - 1, y: y - 1, width: Math.max(4, toX - fromX + 2), height: geometry.leaderPx + 2 }, 'accent')
+}
+
+function highlightRow(paint: Paint, y: number, heightPx: number): void {
+  paint.context.fillStyle = paint.colour('selected')
+  paint.context.fillRect(0, y, paint.widthPx, heightPx)
+}
+
+function toStripArea({ stripPx, largest }: TopicGeometry, y: number, height: number): ReplicaStripArea {
+  return { x: leftPx, y, height, fullWidth: stripPx, fullWidthBytes: largest }
 }

@@ -1,3 +1,5 @@
+// A topic's Config view. Edits are not sent at once: they are collected as *pending changes*, which the user reviews and applies together.
+// A pending change is a property's new value, or null to reset the property to the value that the topic would inherit.
 import { useEffect, useMemo, useState } from 'react'
 import { useCall } from '../../../bridge/use-call.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
@@ -5,91 +7,30 @@ import { takeConfigDraft } from '../../../common/configs/config-draft.ts'
 import { useReadOnlyReason } from '../../../common/cluster/connections.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Checkbox } from '../../../widgets/controls/fields.tsx'
-import { Page, Facts } from '../../../widgets/layout/layout.tsx'
+import { Page } from '../../../widgets/layout/layout.tsx'
 import type { MenuEntry } from '../../../widgets/controls/menu.tsx'
 import { Banner, Loaded } from '../../../widgets/display/states.tsx'
 import { copyText } from '../../../widgets/input/clipboard.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { listChanges, type ConfigChanges } from './config-changes.ts'
-import { configColumns, type ConfigRow, formatConfigValue } from './config-columns.tsx'
-import { ruleOf, boundsText, configError, type ConfigRule } from '../../../common/configs/config-rules.ts'
+import { configColumns, type ConfigRow } from './config-columns.tsx'
+import { ruleOf } from '../../../common/configs/config-rules.ts'
 import { ReviewConfigDialog } from './review-config.tsx'
 import { texts } from '../texts.ts'
 import { texts as configTexts } from './config-texts.ts'
 import type { ConfigEntryView } from '../../../../src-main/contract/views/topics.ts'
-import { Dialog } from '../../../widgets/dialogs/dialog.tsx'
-import { ConfigField } from './config-field.tsx'
-import { plainSetting } from '../../../common/configs/typed-setting.ts'
-import styles from '../topics.module.css'
+import { EditConfigDialog } from './edit-config.tsx'
 
 const words = configTexts.config
 
 const refreshMs = 5_000
 
-interface EditConfigProps {
-  readonly entry: ConfigEntryView
-  readonly rule: ConfigRule
-  /** The pending change: a new value, null for a reset to the inherited value, or undefined if there is none. */
-  readonly change: string | null | undefined
-  readonly onClose: () => void
-  /** Adds a pending change. `thenReview` opens the review dialog afterward. */
-  readonly onChange: (change: string | null, thenReview: boolean) => void
-}
-
-/** Edits a property. This only adds a pending change, which is reviewed and applied later. */
-function EditConfigDialog({ entry, rule, change, onClose, onChange }: EditConfigProps) {
-  const [value, setValue] = useState(change ?? entry.value ?? '')
-  const error = configError(rule, value)
-  const submit = (thenReview: boolean) => error === undefined && onChange(plainSetting(rule.name, value), thenReview)
-  return (
-    <Dialog
-      title={words.editTitle(entry.name)}
-      isOpen
-      onClose={onClose}
-      onSubmit={() => submit(true)}
-      note={
-        entry.source === 'topic' && (
-          <Button onClick={() => onChange(null, true)}>{words.resetTo(formatConfigValue(entry, entry.inherited))}</Button>
-        )
-      }
-      actions={
-        <>
-          <Button disabled={error !== undefined} onClick={() => submit(false)}>
-            {words.changeMore}
-          </Button>
-          <Button tone="primary" submits disabled={error !== undefined}>
-            {words.reviewOne}
-          </Button>
-        </>
-      }
-    >
-      {entry.documentation !== null && <p className="muted">{entry.documentation}</p>}
-      <ConfigField
-        rule={rule}
-        value={value}
-        fallback={entry.inherited}
-        error={error}
-        autoFocus
-        onChange={next => setValue(next ?? '')}
-      />
-      <Facts
-        facts={[
-          [words.now, words.nowFrom(formatConfigValue(entry, entry.value), words.sources[entry.source])],
-          [words.columns.inherited, formatConfigValue(entry, entry.inherited)],
-          [words.allowed, rule.choices === null ? boundsText(rule) : rule.choices.join(', ')],
-        ]}
-      />
-      <span className={styles.configDoc}>{words.editNote}</span>
-    </Dialog>
-  )
-}
-
-/** Lists a topic's config, overrides first. Changes are collected and applied together. */
+/** Lists a topic's config, overrides first. */
 export function ConfigView({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const state = useCall('topics.config', { connection, topic }, { refreshMs })
   const definitions = useCall('topics.configDefinitions', { connection }).data
-  const readOnly = useReadOnlyReason(connection)
+  const readOnlyReason = useReadOnlyReason(connection)
   const [changes, setChanges] = useState<ConfigChanges>({})
   const [editedName, setEditedName] = useState<string | null>(null)
   const [isReviewing, setReviewing] = useState(false)
@@ -102,11 +43,12 @@ export function ConfigView({ connection, topic }: { readonly connection: string;
   }, [connection, topic])
   const entries = state.data
   const rows = useMemo(() => entries?.map(entry => ({ entry, change: changes[entry.name] })) ?? [], [entries, changes])
+  // Leaves out the pending changes that would change nothing.
   const effectiveChanges = useMemo(() => listChanges(entries ?? [], changes), [entries, changes])
   const editedEntry = entries?.find(entry => entry.name === editedName)
   const addPendingChange = (name: string, change: string | null) => setChanges(before => ({ ...before, [name]: change }))
   const edit = ({ entry }: ConfigRow) => {
-    const reason = readOnly ?? (entry.readOnly ? words.notEditable : undefined)
+    const reason = explainNotEditable(entry, readOnlyReason)
     if (reason === undefined) setEditedName(entry.name)
     else toast({ level: 'info', title: words.notNow, detail: reason })
   }
@@ -116,7 +58,9 @@ export function ConfigView({ connection, topic }: { readonly connection: string;
         <PendingBanner count={effectiveChanges.length} onReview={() => setReviewing(true)} onDiscard={() => setChanges({})} />
       )}
       <Loaded state={state} lines={14}>
-        {() => <ConfigTable rows={rows} readOnly={readOnly} onEdit={edit} onReset={name => addPendingChange(name, null)} />}
+        {() => (
+          <ConfigTable rows={rows} readOnlyReason={readOnlyReason} onEdit={edit} onReset={name => addPendingChange(name, null)} />
+        )}
       </Loaded>
       {editedEntry !== undefined && (
         <EditConfigDialog
@@ -124,10 +68,10 @@ export function ConfigView({ connection, topic }: { readonly connection: string;
           rule={ruleOf(editedEntry, definitions)}
           change={changes[editedEntry.name]}
           onClose={() => setEditedName(null)}
-          onChange={(change, thenReview) => {
+          onChange={(change, nextStep) => {
             addPendingChange(editedEntry.name, change)
             setEditedName(null)
-            setReviewing(thenReview)
+            setReviewing(nextStep === 'review')
           }}
         />
       )}
@@ -148,6 +92,11 @@ export function ConfigView({ connection, topic }: { readonly connection: string;
       )}
     </Page>
   )
+}
+
+/** Returns why a property cannot be changed, or undefined if it can. Either the connection or the property itself may be read-only. */
+function explainNotEditable(entry: ConfigEntryView, readOnlyReason: string | undefined): string | undefined {
+  return readOnlyReason ?? (entry.readOnly ? words.notEditable : undefined)
 }
 
 function PendingBanner(props: { readonly count: number; readonly onReview: () => void; readonly onDiscard: () => void }) {
@@ -171,34 +120,38 @@ function PendingBanner(props: { readonly count: number; readonly onReview: () =>
 interface ConfigTableProps {
   readonly rows: readonly ConfigRow[]
   /** Why the connection allows no changes, if it is read-only. */
-  readonly readOnly: string | undefined
+  readonly readOnlyReason: string | undefined
   readonly onEdit: (row: ConfigRow) => void
   readonly onReset: (name: string) => void
 }
 
-function ConfigTable({ rows, readOnly, onEdit, onReset }: ConfigTableProps) {
+/** Whether the topic sets this property itself, instead of inheriting it. */
+const isOverride = ({ entry }: ConfigRow): boolean => entry.source === 'topic'
+
+function ConfigTable({ rows, readOnlyReason, onEdit, onReset }: ConfigTableProps) {
   const [showsOnlyOverrides, setShowsOnlyOverrides] = useState(false)
-  const overrideCount = rows.filter(({ entry }) => entry.source === 'topic').length
+  const overrideCount = rows.filter(isOverride).length
   const shown = useMemo(
-    () => (showsOnlyOverrides ? rows.filter(row => row.entry.source === 'topic' || row.change !== undefined) : rows),
+    () => (showsOnlyOverrides ? rows.filter(row => isOverride(row) || row.change !== undefined) : rows),
     [rows, showsOnlyOverrides],
   )
+  // The columns call `onEdit` through a ref, so that they are not rebuilt on every render.
   const latestOnEdit = useLatestValue(onEdit)
   const columns = useMemo(
     () =>
       configColumns({
         edit: row => latestOnEdit.current(row),
-        fixed: row => readOnly ?? (row.entry.readOnly ? words.notEditable : undefined),
+        fixed: row => explainNotEditable(row.entry, readOnlyReason),
       }),
-    [latestOnEdit, readOnly],
+    [latestOnEdit, readOnlyReason],
   )
   const menu = (row: ConfigRow): MenuEntry[] => {
-    const { name, value, source } = row.entry
-    const notEditableReason = row.entry.readOnly ? words.notEditable : undefined
-    const nothingToResetReason = source === 'topic' ? undefined : words.alreadyInherited
+    const { name, value } = row.entry
+    const notEditableReason = explainNotEditable(row.entry, readOnlyReason)
+    const nothingToResetReason = isOverride(row) ? undefined : words.alreadyInherited
     return [
-      { label: texts.edit, hint: 'Enter', disabledReason: readOnly ?? notEditableReason, run: () => onEdit(row) },
-      { label: words.reset, disabledReason: readOnly ?? notEditableReason ?? nothingToResetReason, run: () => onReset(name) },
+      { label: texts.edit, hint: 'Enter', disabledReason: notEditableReason, run: () => onEdit(row) },
+      { label: words.reset, disabledReason: notEditableReason ?? nothingToResetReason, run: () => onReset(name) },
       { kind: 'separator' },
       { label: words.copy, run: () => void copyText(`${name}=${value ?? ''}`) },
     ]

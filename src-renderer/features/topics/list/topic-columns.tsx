@@ -2,7 +2,7 @@
 // A column's `value` is used for sorting, filtering and copying. Its `render`, if there is one, draws the cell.
 // A row has the `topic` and its `slowestGroups`: the groups with the highest lag on it, each with that lag in `total`.
 import type { CSSProperties } from 'react'
-import type { TopicRates, GroupLagOnTopic, TopicSummary } from '../../../../src-main/contract/views/topics.ts'
+import type { TopicRates, TopicSummary } from '../../../../src-main/contract/views/topics.ts'
 import { Sparkline } from '../../../charts/sparkline.tsx'
 import { PageLink } from '../../../navigation/page-link.tsx'
 import { classes } from '../../../widgets/classes.ts'
@@ -15,12 +15,13 @@ import { formatLag, knownRecords } from '../../../../src-main/contract/lag.ts'
 import { Status, type Tone } from '../../../widgets/display/marks.tsx'
 import { MiddleCut } from '../../../widgets/display/middle-cut.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
+import { topicConsumersColumn } from './consumers-column.tsx'
 import styles from './topic-list.module.css'
-import { texts, clientTexts } from '../texts.ts'
+import { texts } from '../texts.ts'
 import { FavouriteStar } from '../topic-note.tsx'
-import { findOldestMs, namedGroupsMax, type TopicRow } from './topic-rows.ts'
+import { findOldestMs, type TopicRow } from './topic-rows.ts'
 import { updatedColumn } from './updated-column.tsx'
-import { type ObservedClients, ClientLinks, producersColumn } from '../topic-clients.tsx'
+import { type ObservedClients, producersColumn } from '../topic-clients.tsx'
 
 const listTexts = texts.list
 const titles = listTexts.columns
@@ -42,7 +43,8 @@ export interface TopicColumnOptions {
 }
 
 export function topicColumns(options: TopicColumnOptions): readonly Column<TopicRow>[] {
-  const { connection, largestBytes, marks, rates, clients, sampledAtMs } = options
+  const { connection, largestBytes, marks, rates, mayBeRestricted, clients, sampledAtMs } = options
+  const isLargeCluster = sampledAtMs !== undefined
   return [
     nameColumn(connection, marks.favourites),
     ...(marks.notes.size === 0 ? [] : [noteColumn(marks.notes)]),
@@ -63,168 +65,22 @@ export function topicColumns(options: TopicColumnOptions): readonly Column<Topic
     },
     { ...numberColumn('partitions', titles.partitions, 84, row => row.topic.partitionCount, formatCount), spare: 6 },
     ...(clients === undefined ? [] : [producersColumn(connection, clients)]),
-    consumersColumn(options),
-    ...(sampledAtMs === undefined ? [] : [updatedColumn(sampledAtMs, findOldestMs)]),
+    topicConsumersColumn({ connection, mayBeRestricted, clients, isLargeCluster }),
+    ...(isLargeCluster ? [updatedColumn(sampledAtMs, findOldestMs)] : []),
     ...optionalColumns(connection).map(column => ({ ...column, hiddenAtFirst: true, spare: 1 })),
   ]
 }
 
-const healthDisplay: Readonly<Record<TopicSummary['health'], { readonly word: string; readonly tone: Tone }>> = {
-  ok: { word: listTexts.healths.ok, tone: 'good' },
-  'under-replicated': { word: listTexts.healths['under-replicated'], tone: 'warn' },
-  offline: { word: listTexts.healths.offline, tone: 'bad' },
+/** A right-aligned column that shows `value` as formatted by `format`. */
+function numberColumn(
+  id: string,
+  title: string,
+  widthPx: number,
+  value: (row: TopicRow) => number | null,
+  format: (value: number | null) => string,
+): Column<TopicRow> {
+  return { id, title, widthPx, align: 'end', mono: true, value, render: row => format(value(row)) }
 }
-
-function retentionText({ cleanupPolicy, retentionMs }: TopicSummary): string {
-  if (retentionMs === null) return unknownText
-  if (cleanupPolicy !== null && !cleanupPolicy.includes('delete')) return listTexts.byKey
-  return retentionMs < 0 ? listTexts.forever : readableDuration(retentionMs)
-}
-
-/** With more replicas than this, a number is easier to read than dots. */
-const dotsMax = 5
-
-/** Draws one dot per replica, styled to show whether replicas are missing. */
-function ReplicaDots({ topic }: { readonly topic: TopicSummary }) {
-  const { replicationFactor, health } = topic
-  if (replicationFactor > dotsMax) return formatCount(replicationFactor)
-  return (
-    <span title={listTexts.copies(replicationFactor)} className={styles.copies} data-health={health}>
-      <span className="visually-hidden">{formatCount(replicationFactor)}</span>
-      {Array.from({ length: replicationFactor }, (_, index) => (
-        <i key={`${index}`} aria-hidden />
-      ))}
-    </span>
-  )
-}
-
-const recentMs = 300_000
-
-/** A sparkline of each topic's recent produce rate. */
-function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
-  const ratesByTopic = new Map(rates?.topics.map(it => [it.topic, it.perSecond]))
-  const toMs = rates?.atMs.at(-1) ?? 0
-  return {
-    id: 'recent',
-    title: titles.recent,
-    hint: listTexts.rateHint,
-    widthPx: 120,
-    spare: 5,
-    value: () => null,
-    render({ topic }) {
-      const points = ratesByTopic.get(topic.name)?.map((value, index) => ({ atMs: rates?.atMs[index] ?? 0, value }))
-      return (
-        points && (
-          <Sparkline points={points} range={{ fromMs: toMs - recentMs, toMs }} colour="var(--written)" heightPx={18} isArea />
-        )
-      )
-    },
-  }
-}
-
-const findWorstLag = ({ slowestGroups: [slowestGroup] }: TopicRow): number | null =>
-  slowestGroup === undefined ? null : knownRecords(slowestGroup.total)
-
-const lagColumn = (connection: string): Column<TopicRow> => ({
-  ...numberColumn('lag', titles.lag, 78, findWorstLag, formatCount),
-  hint: listTexts.lagHint,
-  render: ({ slowestGroups: [slowestGroup] }) =>
-    slowestGroup === undefined ? (
-      unknownText
-    ) : (
-      <GroupTone connection={connection} group={slowestGroup.group}>
-        <PageLink route={{ kind: 'group', connection, group: slowestGroup.group }} title={slowestGroup.group}>
-          {formatLag(slowestGroup.total)}
-        </PageLink>
-      </GroupTone>
-    ),
-})
-
-const ConsumerLink = ({ connection, group, total }: GroupLagOnTopic & { readonly connection: string }) => (
-  <span className={styles.reader}>
-    <span className="cut">
-      <PageLink route={{ kind: 'group', connection, group }}>{group === '' ? texts.consumers.noId : group}</PageLink>
-    </span>
-    {(knownRecords(total) ?? 0) > 0 && (
-      <GroupTone connection={connection} group={group} className={classes('muted', styles.usualLag)}>
-        {listTexts.lag(total)}
-      </GroupTone>
-    )}
-  </span>
-)
-
-/** Returns the few groups that the cell has room to name. They are sorted by name, so that they don't swap places as their lags change. */
-const listNamedGroups = (slowestGroups: readonly GroupLagOnTopic[]) =>
-  slowestGroups.slice(0, namedGroupsMax).sort((a, b) => (a.group < b.group ? -1 : 1))
-
-function chooseConsumersHint(mayBeRestricted: boolean, clients: ObservedClients | undefined): string {
-  if (mayBeRestricted) return listTexts.visibleGroupsHint
-  return clients === undefined ? listTexts.groupsHint : clientTexts.consumersHint
-}
-
-const consumersColumn = ({ connection, mayBeRestricted, clients, sampledAtMs }: TopicColumnOptions): Column<TopicRow> => ({
-  id: 'readers',
-  title: titles.consumers,
-  hint: chooseConsumersHint(mayBeRestricted, clients),
-  widthPx: 170,
-  grows: true,
-  value({ topic, slowestGroups }) {
-    const consumersWithoutGroup = clients?.consumersWithoutGroup.get(topic.name) ?? []
-    const names = [
-      ...slowestGroups.map(({ group }) => group),
-      ...consumersWithoutGroup.map(({ by: application }) => application.name),
-    ]
-    return names.join(', ') || null
-  },
-  render({ topic, groupCount, slowestGroups }) {
-    // In a large cluster, an unknown count means that the polls have not reached the topic's groups yet.
-    const isLargeCluster = sampledAtMs !== undefined
-    if (groupCount === null) return isLargeCluster ? <span className="faint">{listTexts.notChecked}</span> : unknownText
-    const consumersWithoutGroup = clients?.consumersWithoutGroup.get(topic.name) ?? []
-    if (groupCount === 0 && consumersWithoutGroup.length === 0)
-      return <span className="muted">{mayBeRestricted ? listTexts.noVisibleGroup : listTexts.noGroup}</span>
-    const consumerCount = groupCount + consumersWithoutGroup.length
-    // The cell has room for `namedGroupsMax` links. Groups come first, and consumers without a group fill the slots that are left.
-    const freeSlots = Math.max(0, namedGroupsMax - groupCount)
-    return (
-      <span className={styles.readers}>
-        {listNamedGroups(slowestGroups).map(groupLag => (
-          <ConsumerLink key={groupLag.group} connection={connection} {...groupLag} />
-        ))}
-        {consumersWithoutGroup.slice(0, freeSlots).map(consumer => (
-          <span key={consumer.application} className={styles.reader} title={consumer.by.name}>
-            <span className="cut">
-              <ClientLinks connection={connection} uses={[consumer]} namedMax={1} />
-            </span>
-          </span>
-        ))}
-        {consumerCount > namedGroupsMax && (
-          <PageLink route={{ kind: 'topic', connection, topic: topic.name, view: 'consumers' }}>
-            {listTexts.moreClients(consumerCount - namedGroupsMax)}
-          </PageLink>
-        )}
-      </span>
-    )
-  },
-})
-
-/** Shows the size with a bar. The `<i>` is that bar, and `--share` is its length relative to the largest topic. */
-const sizeColumn = (largestBytes: number): Column<TopicRow> => ({
-  id: 'size',
-  title: titles.size,
-  hint: listTexts.sizeHint,
-  widthPx: 146,
-  mono: true,
-  value: row => row.topic.sizeBytes,
-  render: ({ topic: { sizeBytes, replicationFactor } }) => (
-    <span title={sizeText(sizeBytes, replicationFactor)} className={styles.size}>
-      {sizeBytes !== null && sizeBytes > 0 && (
-        <i style={{ '--share': Math.min(1, sizeBytes / largestBytes) } as CSSProperties} aria-hidden />
-      )}
-      {formatBytes(sizeBytes)}
-    </span>
-  ),
-})
 
 /** Shows the topic's health next to its name if there is a problem, and otherwise its record count. */
 const nameColumn = (connection: string, favourites: Marks['favourites']): Column<TopicRow> => ({
@@ -249,6 +105,12 @@ const nameColumn = (connection: string, favourites: Marks['favourites']): Column
   ),
 })
 
+const healthDisplay: Readonly<Record<TopicSummary['health'], { readonly word: string; readonly tone: Tone }>> = {
+  ok: { word: listTexts.healths.ok, tone: 'good' },
+  'under-replicated': { word: listTexts.healths['under-replicated'], tone: 'warn' },
+  offline: { word: listTexts.healths.offline, tone: 'bad' },
+}
+
 function Health({ health }: Pick<TopicSummary, 'health'>) {
   const { tone, word } = healthDisplay[health]
   return (
@@ -266,6 +128,53 @@ const noteColumn = (notes: Marks['notes']): Column<TopicRow> => ({
   value: row => notes.get(row.topic.name) ?? null,
   render: row => <span className="muted">{notes.get(row.topic.name)}</span>,
 })
+
+const recentMs = 300_000
+
+/** A sparkline of each topic's recent produce rate. */
+function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
+  const ratesByTopic = new Map(rates?.topics.map(it => [it.topic, it.perSecond]))
+  const toMs = rates?.atMs.at(-1) ?? 0
+  return {
+    id: 'recent',
+    title: titles.recent,
+    hint: listTexts.rateHint,
+    widthPx: 120,
+    spare: 5,
+    value: () => null,
+    render({ topic }) {
+      const points = ratesByTopic.get(topic.name)?.map((value, index) => ({ atMs: rates?.atMs[index] ?? 0, value }))
+      if (points === undefined) return undefined
+      return <Sparkline points={points} range={{ fromMs: toMs - recentMs, toMs }} colour="var(--written)" heightPx={18} isArea />
+    },
+  }
+}
+
+/** Shows the size with a bar. The `<i>` is that bar, and `--share` is its length relative to the largest topic. */
+const sizeColumn = (largestBytes: number): Column<TopicRow> => ({
+  id: 'size',
+  title: titles.size,
+  hint: listTexts.sizeHint,
+  widthPx: 146,
+  mono: true,
+  value: row => row.topic.sizeBytes,
+  render: ({ topic: { sizeBytes, replicationFactor } }) => (
+    <span title={sizeText(sizeBytes, replicationFactor)} className={styles.size}>
+      {sizeBytes !== null && sizeBytes > 0 && (
+        <i style={{ '--share': Math.min(1, sizeBytes / largestBytes) } as CSSProperties} aria-hidden />
+      )}
+      {formatBytes(sizeBytes)}
+    </span>
+  ),
+})
+
+function retentionText({ cleanupPolicy, retentionMs }: TopicSummary): string {
+  if (retentionMs === null) return unknownText
+  // A topic that is only compacted keeps the latest record of each key, however old it is.
+  const isOnlyCompacted = cleanupPolicy !== null && !cleanupPolicy.includes('delete')
+  if (isOnlyCompacted) return listTexts.byKey
+  return retentionMs < 0 ? listTexts.forever : readableDuration(retentionMs)
+}
 
 /** Columns that are hidden until the user enables them. */
 const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
@@ -290,12 +199,38 @@ const optionalColumns = (connection: string): readonly Column<TopicRow>[] => [
   lagColumn(connection),
 ]
 
-function numberColumn(
-  id: string,
-  title: string,
-  widthPx: number,
-  value: (row: TopicRow) => number | null,
-  format: (value: number | null) => string,
-): Column<TopicRow> {
-  return { id, title, widthPx, align: 'end', mono: true, value, render: row => format(value(row)) }
+/** With more replicas than this, a number is easier to read than dots. */
+const dotsMax = 5
+
+/** Draws one dot per replica, styled to show whether replicas are missing. */
+function ReplicaDots({ topic }: { readonly topic: TopicSummary }) {
+  const { replicationFactor, health } = topic
+  if (replicationFactor > dotsMax) return formatCount(replicationFactor)
+  return (
+    <span title={listTexts.copies(replicationFactor)} className={styles.copies} data-health={health}>
+      <span className="visually-hidden">{formatCount(replicationFactor)}</span>
+      {Array.from({ length: replicationFactor }, (_, index) => (
+        <i key={`${index}`} aria-hidden />
+      ))}
+    </span>
+  )
 }
+
+const findWorstLag = ({ slowestGroups: [slowestGroup] }: TopicRow): number | null =>
+  slowestGroup === undefined ? null : knownRecords(slowestGroup.total)
+
+/** Shows the lag of the slowest group, as a link to that group. `GroupTone` colours it if the group has a finding. */
+const lagColumn = (connection: string): Column<TopicRow> => ({
+  ...numberColumn('lag', titles.lag, 78, findWorstLag, formatCount),
+  hint: listTexts.lagHint,
+  render: ({ slowestGroups: [slowestGroup] }) =>
+    slowestGroup === undefined ? (
+      unknownText
+    ) : (
+      <GroupTone connection={connection} group={slowestGroup.group}>
+        <PageLink route={{ kind: 'group', connection, group: slowestGroup.group }} title={slowestGroup.group}>
+          {formatLag(slowestGroup.total)}
+        </PageLink>
+      </GroupTone>
+    ),
+})

@@ -1,3 +1,5 @@
+// The columns of a topic's partition table, and their widths. A column's `value` is used for sorting, filtering and copying, and its
+// `render` draws the cell. When the table is too narrow, it drops the columns that have a `spare` number, lowest first.
 import type { PartitionView } from '../../../../src-main/contract/views/topics.ts'
 import { BrokerLinks, PageLink } from '../../../navigation/page-link.tsx'
 import { classes } from '../../../widgets/classes.ts'
@@ -17,7 +19,16 @@ import {
 } from './partition-texts.ts'
 import { texts } from '../texts.ts'
 
-/** Column widths in pixels that fit the contents. */
+const words = texts.partitions
+const titles = words.columns
+
+/** Kafka reports -1 as the leader of an offline partition. */
+const hasLeader = (row: PartitionView): boolean => row.leader >= 0
+const formatReplicas = (row: PartitionView): string => row.replicas.join(', ')
+const getStartOffset = (row: PartitionView): number | null => row.startOffset
+const getEndOffset = (row: PartitionView): number | null => row.endOffset
+
+/** The widths in pixels of the columns that are fitted to their contents. `start`, `end` and `stable` are the offset columns. */
 interface PartitionWidths {
   readonly leader: number
   readonly replicas: number
@@ -29,64 +40,6 @@ interface PartitionWidths {
   readonly followers: number
 }
 
-/** The width of one character in the UI's monospace font. */
-const characterPx = 7.2
-const paddingPx = 20
-/** The width of the leader column while it shows a partition's error instead of a broker. */
-const leaderErrorPx = 118
-
-/** Returns a width that fits this many monospace characters, but at least `leastPx` for the column title. */
-const fittedPx = (characters: number, leastPx: number): number =>
-  Math.max(leastPx, Math.ceil(characters * characterPx) + paddingPx)
-
-/** Returns a width for text in the narrower proportional font. Longer text is truncated, and shown in full in its tooltip. */
-const proportionalPx = (characters: number, leastPx: number): number => Math.min(280, fittedPx(characters * 0.8, leastPx))
-
-export function computePartitionWidths(rows: readonly PartitionView[]): PartitionWidths {
-  const maxOverRows = (measure: (row: PartitionView) => number) => rows.reduce((max, row) => Math.max(max, measure(row)), 0)
-  // The largest offset has the longest text, so only that one is formatted.
-  const longestNumber = (measure: (row: PartitionView) => number | null) =>
-    formatCount(maxOverRows(row => measure(row) ?? 0)).length
-  return {
-    leader: rows.some(row => row.leader >= 0 && row.error !== null)
-      ? leaderErrorPx
-      : proportionalPx(
-          maxOverRows(row => formatLeader(row).length),
-          70,
-        ),
-    replicas: fittedPx(
-      maxOverRows(row => row.replicas.join(', ').length),
-      80,
-    ),
-    inSync: proportionalPx(
-      maxOverRows(row => summarizeIsr(row).length),
-      76,
-    ),
-    start: fittedPx(
-      longestNumber(row => row.startOffset),
-      76,
-    ),
-    end: fittedPx(
-      longestNumber(row => row.endOffset),
-      76,
-    ),
-    // The last stable offset is shown as a number only if it differs from the end offset.
-    stable: fittedPx(
-      longestNumber(row => (hasOpenTransaction(row) ? row.lastStableOffset : 0)),
-      94,
-    ),
-    records: fittedPx(longestNumber(offsetCountOf), 86),
-    followers: proportionalPx(
-      maxOverRows(row => summarizeFollowerLag(row).length),
-      104,
-    ),
-  }
-}
-
-const words = texts.partitions
-const titles = words.columns
-
-/** The columns of a topic's partition table. A narrow table drops the columns that have `spare`, lowest number first. */
 export const partitionColumns = (connection: string, widths: PartitionWidths): readonly Column<PartitionView>[] => [
   {
     id: 'partition',
@@ -101,7 +54,7 @@ export const partitionColumns = (connection: string, widths: PartitionWidths): r
     title: titles.replicas,
     widthPx: widths.replicas,
     mono: true,
-    value: row => row.replicas.join(', '),
+    value: formatReplicas,
     render: row => <BrokerLinks connection={connection} ids={row.replicas} />,
   },
   {
@@ -113,9 +66,9 @@ export const partitionColumns = (connection: string, widths: PartitionWidths): r
     hint: words.inSyncHint,
     render: inSyncCell,
   },
-  { ...numberColumn('start', titles.start, { widthPx: widths.start, value: row => row.startOffset }), spare: 4 },
+  { ...numberColumn('start', titles.start, { widthPx: widths.start, value: getStartOffset }), spare: 4 },
   {
-    ...numberColumn('end', titles.end, { widthPx: widths.end, value: row => row.endOffset }),
+    ...numberColumn('end', titles.end, { widthPx: widths.end, value: getEndOffset }),
     hint: words.endHint,
   },
   {
@@ -165,16 +118,16 @@ const leaderColumns = (connection: string, { leader }: PartitionWidths): readonl
     title: titles.preferred,
     widthPx: 110,
     hiddenAtFirst: true,
-    value: row => (row.leaderIsPreferred ? words.yes : words.no(row.replicas[0] ?? 'none')),
+    value: formatIsPreferred,
     hint: words.preferredHint,
-    render: row =>
-      row.leaderIsPreferred ? (
-        <span className="muted">{words.yes}</span>
-      ) : (
-        <span className="warn">{words.no(row.replicas[0] ?? 'none')}</span>
-      ),
+    render: row => <span className={row.leaderIsPreferred ? 'muted' : 'warn'}>{formatIsPreferred(row)}</span>,
   },
 ]
+
+/** Says whether the leader is the preferred one. If it is not, the text names the preferred leader, which is the first replica. */
+function formatIsPreferred({ leaderIsPreferred, replicas }: PartitionView): string {
+  return leaderIsPreferred ? words.yes : words.no(replicas[0] ?? 'none')
+}
 
 interface NumberColumnOptions {
   readonly widthPx: number
@@ -186,7 +139,7 @@ function numberColumn(id: string, title: string, { widthPx, value }: NumberColum
 }
 
 function leaderCell(row: PartitionView, connection: string) {
-  if (row.leader < 0) return <Status tone="bad">{words.none}</Status>
+  if (!hasLeader(row)) return <Status tone="bad">{words.none}</Status>
   if (row.error !== null)
     return (
       <span title={row.error}>
@@ -205,12 +158,17 @@ function leaderCell(row: PartitionView, connection: string) {
 
 function inSyncCell(row: PartitionView) {
   const text = summarizeIsr(row)
-  const tone = row.inSync.length === row.replicas.length ? 'muted' : hasReplicaProblem(row) ? 'bad' : 'warn'
   return (
-    <span className={tone} title={text}>
+    <span className={chooseIsrTone(row)} title={text}>
       {text}
     </span>
   )
+}
+
+/** An incomplete ISR is only a warning if the missing replicas are still being added by a reassignment. */
+function chooseIsrTone(row: PartitionView): 'muted' | 'warn' | 'bad' {
+  if (row.inSync.length === row.replicas.length) return 'muted'
+  return hasReplicaProblem(row) ? 'bad' : 'warn'
 }
 
 function stableCell(row: PartitionView) {
@@ -223,10 +181,48 @@ function stableCell(row: PartitionView) {
 }
 
 function followerLagCell(row: PartitionView) {
-  const isBehind = row.followers.some(it => (it.lagRecords ?? 0) > 0)
+  const hasLag = row.followers.some(it => (it.lagRecords ?? 0) > 0)
   return (
-    <span className={isBehind ? 'warn' : 'muted'} title={summarizeFollowerLag(row)}>
+    <span className={hasLag ? 'warn' : 'muted'} title={summarizeFollowerLag(row)}>
       {summarizeFollowerLag(row)}
     </span>
   )
 }
+
+/** The width of the leader column while it shows a partition's error instead of a broker. */
+const leaderErrorPx = 118
+
+/** Fits each column to its longest text. The number at the end of each line is the minimum width, which the column's title needs. */
+export function computePartitionWidths(rows: readonly PartitionView[]): PartitionWidths {
+  const showsLeaderError = rows.some(row => hasLeader(row) && row.error !== null)
+  // The last stable offset is shown as a number only if it differs from the end offset.
+  const getShownStableOffset = (row: PartitionView) => (hasOpenTransaction(row) ? row.lastStableOffset : null)
+  return {
+    leader: showsLeaderError ? leaderErrorPx : fitProportional(findLongestText(rows, formatLeader), 70),
+    replicas: fitMonospace(findLongestText(rows, formatReplicas), 80),
+    inSync: fitProportional(findLongestText(rows, summarizeIsr), 76),
+    start: fitMonospace(findLongestNumber(rows, getStartOffset), 76),
+    end: fitMonospace(findLongestNumber(rows, getEndOffset), 76),
+    stable: fitMonospace(findLongestNumber(rows, getShownStableOffset), 94),
+    records: fitMonospace(findLongestNumber(rows, offsetCountOf), 86),
+    followers: fitProportional(findLongestText(rows, summarizeFollowerLag), 104),
+  }
+}
+
+/** Returns the length of the longest text, in characters. */
+const findLongestText = (rows: readonly PartitionView[], format: (row: PartitionView) => string): number =>
+  rows.reduce((longest, row) => Math.max(longest, format(row).length), 0)
+
+/** Returns the length of the longest number, in characters. That is the largest number, so no other has to be formatted. */
+const findLongestNumber = (rows: readonly PartitionView[], getNumber: (row: PartitionView) => number | null): number =>
+  formatCount(rows.reduce((largest, row) => Math.max(largest, getNumber(row) ?? 0), 0)).length
+
+/** The width of one character in the UI's monospace font. */
+const characterPx = 7.2
+const paddingPx = 20
+
+const fitMonospace = (characters: number, minPx: number): number =>
+  Math.max(minPx, Math.ceil(characters * characterPx) + paddingPx)
+
+/** The proportional font is about a fifth narrower. Text beyond 280 pixels is truncated, and shown in full in its tooltip. */
+const fitProportional = (characters: number, minPx: number): number => Math.min(280, fitMonospace(characters * 0.8, minPx))

@@ -1,19 +1,16 @@
-import { useMemo, useState } from 'react'
 import type { BrokerView } from '../../../../src-main/contract/views/cluster.ts'
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { TopicDetail } from '../../../../src-main/contract/views/topics.ts'
 import { bridge } from '../../../bridge/bridge.ts'
-import { useCall } from '../../../bridge/use-call.ts'
 import { FormDialog } from '../../../widgets/dialogs/form-dialog.tsx'
 import { Checkbox, TextField } from '../../../widgets/controls/fields.tsx'
 import { formatBytes } from '../../../../src-main/shared/text/numbers.ts'
-import { parseWholeNumber } from '../../../../src-main/shared/text/typed-number.ts'
-import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import { Select } from '../../../widgets/controls/select.tsx'
 import { FailureText } from '../../../widgets/display/states.tsx'
 import { useAction } from '../../../widgets/use-action.ts'
-import { parseThrottle } from '../../../common/configs/typed-setting.ts'
-import { sumBytesToCopy, buildMoveLines, toReassignments, type Move, type MoveLine } from './reassignment-moves.ts'
+import { sumBytesToCopy, type Move } from './reassignment-moves.ts'
+import { MoveTable } from './move-table.tsx'
+import { useReassignForm, type ReassignmentStart } from './use-reassign-form.ts'
 import styles from '../topics.module.css'
 import { texts } from '../texts.ts'
 
@@ -22,14 +19,14 @@ const words = texts.reassign
 export interface ReassignDialogProps {
   readonly connection: string
   readonly detail: TopicDetail
-  readonly initialPlan: StartFrom
+  /** What the new replicas start from: an even spread that is generated for the chosen brokers, or the current replicas. */
+  readonly initialPlan: ReassignmentStart
   readonly onClose: () => void
+  /** Called once the cluster has accepted the moves. `throttle` is in bytes per second, or null for none. */
   readonly onStarted: (moves: readonly Move[], throttle: number | null) => void
 }
 
-/** What the plan starts from: an even spread that is generated for the chosen brokers, or the current replicas. */
-type StartFrom = 'even' | 'current'
-const startOptions: readonly { readonly value: StartFrom; readonly label: string }[] = [
+const startOptions: readonly { readonly value: ReassignmentStart; readonly label: string }[] = [
   { value: 'even', label: words.even },
   { value: 'current', label: words.current },
 ]
@@ -44,12 +41,11 @@ export function ReassignDialog({ connection, detail, initialPlan, onClose, onSta
     isRunning,
     failure,
   } = useAction(async () => {
+    // The throttle is undefined if its text is invalid.
     if (form.isInvalid || throttleBytesPerSecond === undefined || moves.length === 0) return
     await bridge.call('topics.reassign', { connection, moves, throttleBytesPerSecond })
-    onStarted(
-      lines.filter(line => line.isChanged),
-      throttleBytesPerSecond,
-    )
+    const changedLines = lines.filter(line => line.isChanged)
+    onStarted(changedLines, throttleBytesPerSecond)
   })
   const summary = form.isPlanning ? words.planning : summarizeMoves(moves.length, sumBytesToCopy(lines))
   return (
@@ -94,70 +90,6 @@ export function ReassignDialog({ connection, detail, initialPlan, onClose, onSta
   )
 }
 
-/** Manages the form state, and derives the moves from it. */
-function useReassignForm(connection: string, detail: TopicDetail, initialPlan: StartFrom) {
-  const brokers = useCall('cluster.overview', { connection }).data?.brokers ?? noBrokers
-  const runningBrokerIds = useMemo(() => brokers.filter(broker => broker.up).map(broker => broker.brokerId), [brokers])
-  const [startFrom, setStartFrom] = useState<StartFrom>(initialPlan)
-  const [excluded, setExcluded] = useState<ReadonlySet<number>>(new Set())
-  const [factorText, setFactorText] = useState('')
-  const [throttleText, setThrottleText] = useState('')
-  const [typedReplicas, setTypedReplicas] = useState<ReadonlyMap<number, string>>(new Map())
-  const chosenBrokerIds = runningBrokerIds.filter(id => !excluded.has(id))
-  const factorError = startFrom === 'even' ? validateReplicationFactor(factorText, chosenBrokerIds.length) : undefined
-  const canPlan = startFrom === 'even' && chosenBrokerIds.length > 0 && factorError === undefined
-  const planInput = {
-    connection,
-    topics: [detail.name],
-    brokers: chosenBrokerIds,
-    replicationFactor: parseWholeNumber(factorText).value ?? null,
-  }
-  const plan = useCall('topics.planReassignment', canPlan ? planInput : null)
-  // One line per partition, with its current and new replicas. Typed replicas take precedence over the plan.
-  const lines = useMemo(
-    () => buildMoveLines(detail.partitions, startFrom === 'even' ? plan.data : undefined, typedReplicas, runningBrokerIds),
-    [detail.partitions, startFrom, plan.data, typedReplicas, runningBrokerIds],
-  )
-  // The value is null for no throttle, and undefined if the text is invalid. `ambiguity` is an error for a number with two readings.
-  const { value: throttleBytesPerSecond, ambiguity } = parseThrottle(throttleText)
-  const throttleError = throttleBytesPerSecond === undefined ? (ambiguity ?? words.throttleError) : undefined
-  const changeStart = (next: StartFrom) => {
-    setStartFrom(next)
-    setTypedReplicas(new Map())
-  }
-  const setReplicas = (partition: number, text: string) => setTypedReplicas(previous => new Map(previous).set(partition, text))
-  return {
-    brokers,
-    startFrom,
-    changeStart,
-    excluded,
-    setExcluded,
-    factorText,
-    setFactorText,
-    factorError,
-    throttleText,
-    setThrottleText,
-    throttleError,
-    setReplicas,
-    lines,
-    throttleBytesPerSecond,
-    moves: toReassignments(detail.name, lines),
-    isPlanning: canPlan && plan.data === undefined && plan.failure === undefined,
-    planFailure: canPlan ? plan.failure : undefined,
-    isInvalid: lines.some(line => line.error !== undefined) || throttleError !== undefined || factorError !== undefined,
-  }
-}
-
-const noBrokers: readonly BrokerView[] = []
-
-/** Returns an error message, or undefined if the text is valid. An empty text keeps the topic's replication factor. */
-function validateReplicationFactor(text: string, brokerCount: number): string | undefined {
-  if (text.trim() === '') return brokerCount === 0 ? words.chooseBroker : undefined
-  const { value: factor, ambiguity } = parseWholeNumber(text)
-  if (factor === undefined || factor < 1) return ambiguity ?? words.wholeFromOne
-  return factor > brokerCount ? words.needsBrokers(factor, brokerCount) : undefined
-}
-
 function summarizeMoves(count: number, bytes: number | null): string {
   if (count === 0) return words.alreadyThere
   return bytes === null ? words.sizeUnknown : words.toCopy(formatBytes(bytes))
@@ -172,6 +104,7 @@ interface BrokerChoiceProps {
   readonly onChange: (excluded: ReadonlySet<number>) => void
 }
 
+/** A checkbox for each broker that the even spread may use. A broker that is down cannot be chosen. */
 function BrokerChoice({ brokers, excluded, onChange }: BrokerChoiceProps) {
   const toggle = (id: number, isIncluded: boolean) => {
     const next = new Set(excluded)
@@ -194,74 +127,5 @@ function BrokerChoice({ brokers, excluded, onChange }: BrokerChoiceProps) {
         ))}
       </div>
     </div>
-  )
-}
-
-/** The most rows to show. The plan still applies to all partitions. */
-const shownMax = 200
-
-interface MoveTableProps {
-  readonly lines: readonly MoveLine[]
-  readonly onType: (partition: number, text: string) => void
-}
-
-/** Lists each partition's current and new replicas. The new ones are editable. */
-function MoveTable({ lines, onType }: MoveTableProps) {
-  const [onlyChanged, setOnlyChanged] = useState(false)
-  const changedCount = lines.filter(line => line.isChanged).length
-  const listedLines = onlyChanged ? lines.filter(line => line.isChanged || line.error !== undefined) : lines
-  return (
-    <section aria-label={words.plan} className={styles.form}>
-      <div className={styles.sectionHead}>
-        <h3>{words.plan}</h3>
-        <span className="muted" role="status">
-          {words.moving(changedCount, lines.length)}
-        </span>
-        <span className="grow" />
-        <Checkbox label={words.onlyMoving} checked={onlyChanged} onChange={setOnlyChanged} />
-      </div>
-      <div className={styles.moves} tabIndex={-1}>
-        <table aria-label={words.plan}>
-          <thead>
-            <tr>
-              <th scope="col">{words.columns.partition}</th>
-              <th scope="col">{words.columns.current}</th>
-              <th scope="col">{words.columns.planned}</th>
-              <th scope="col" className={styles.right}>
-                {words.columns.copy}
-              </th>
-            </tr>
-          </thead>
-          <tbody>
-            {listedLines.slice(0, shownMax).map(line => (
-              <MoveRow key={line.partition} line={line} onType={onType} />
-            ))}
-          </tbody>
-        </table>
-        {listedLines.length > shownMax && <p className="muted">{words.more(listedLines.length - shownMax)}</p>}
-      </div>
-    </section>
-  )
-}
-
-function MoveRow({ line, onType }: { readonly line: MoveLine; readonly onType: MoveTableProps['onType'] }) {
-  return (
-    <tr className={line.isChanged ? styles.changedRow : undefined}>
-      <td className={styles.cell}>
-        <PartitionBadge partition={line.partition} />
-      </td>
-      <td className={`${styles.cell} ${styles.ids}`}>{line.from.join(', ')}</td>
-      <td>
-        <TextField
-          label={words.replicasOf(line.partition)}
-          hideLabel
-          mono
-          value={line.text}
-          error={line.error}
-          onChange={text => onType(line.partition, text)}
-        />
-      </td>
-      <td className={`${styles.cell} ${styles.right} ${styles.ids}`}>{line.isChanged ? formatBytes(line.bytes) : ''}</td>
-    </tr>
   )
 }

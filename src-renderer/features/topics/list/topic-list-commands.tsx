@@ -1,0 +1,83 @@
+// The commands of the topic list: the Create button, the context menu of a row, and the toolbar for the selected rows. A command that
+// needs a dialog only reports a `TopicAction`, and the page opens the dialog.
+import { Plus, X } from 'lucide-react'
+import { openPage } from '../../../navigation/tabs.ts'
+import { Button, IconButton } from '../../../widgets/controls/button.tsx'
+import { plural } from '../../../../src-main/shared/text/numbers.ts'
+import type { MenuEntry } from '../../../widgets/controls/menu.tsx'
+import { texts } from '../texts.ts'
+import { markActions, topicActions, deleteBlockedReason } from '../topic-actions.tsx'
+import type { TopicAction } from '../topic-actions.tsx'
+import type { TopicRow } from './topic-rows.ts'
+import styles from './topic-list.module.css'
+
+const words = texts.list
+
+interface CommandProps {
+  /** Why the connection allows no changes, if it is read-only. */
+  readonly readOnlyReason: string | undefined
+  readonly onAction: (action: TopicAction) => void
+}
+
+export const CreateTopicButton = ({ readOnlyReason, onAction }: CommandProps) => (
+  <Button tone="primary" disabledReason={readOnlyReason} onClick={() => onAction({ kind: 'create', like: null })}>
+    <Plus aria-hidden />
+    {words.create}
+  </Button>
+)
+
+interface RowMenuOptions extends CommandProps {
+  readonly connection: string
+  readonly isFavourite: boolean
+}
+
+/** Builds the context menu for a single topic: its views, then its favourite and note commands, then the commands that change it. */
+export function buildTopicRowMenu(
+  row: TopicRow,
+  { connection, isFavourite, readOnlyReason, onAction }: RowMenuOptions,
+): MenuEntry[] {
+  return [
+    ...buildNavigationEntries(connection, row.topic.name, readOnlyReason),
+    ...markActions(connection, row.topic.name, isFavourite, onAction),
+    ...topicActions(row, readOnlyReason, onAction),
+  ]
+}
+
+function buildNavigationEntries(connection: string, topic: string, readOnlyReason: string | undefined): MenuEntry[] {
+  const open = (view: 'messages' | 'partitions' | 'consumers' | 'config') => () =>
+    openPage({ kind: 'topic', connection, topic, view })
+  return [
+    { label: words.messages, hint: 'Enter', run: open('messages') },
+    { label: words.partitions, run: open('partitions') },
+    { label: words.consumers, run: open('consumers') },
+    { label: words.config, run: open('config') },
+    { label: words.produce, disabledReason: readOnlyReason, run: () => openPage({ kind: 'produce', connection, topic }) },
+    { kind: 'separator' },
+  ]
+}
+
+interface SelectionToolsProps extends CommandProps {
+  readonly selectedRows: readonly TopicRow[]
+  /** Clears the selection. */
+  readonly onClear: () => void
+}
+
+/** Offers to empty or delete the selected topics. */
+export function TopicSelectionTools({ selectedRows, readOnlyReason, onAction, onClear }: SelectionToolsProps) {
+  if (selectedRows.length === 0) return null
+  const disabledReason = deleteBlockedReason(selectedRows, readOnlyReason)
+  return (
+    <div className={styles.marked} role="group" aria-label={words.selected}>
+      <strong>{plural(selectedRows.length, 'topic')}</strong>
+      <Button tone="quiet" disabledReason={disabledReason} onClick={() => onAction({ kind: 'empty', rows: selectedRows })}>
+        {texts.empty}
+      </Button>
+      <Button tone="quiet" disabledReason={disabledReason} onClick={() => onAction({ kind: 'delete', rows: selectedRows })}>
+        <span className="bad">{texts.delete}</span>
+      </Button>
+      <IconButton label={words.clear} onClick={onClear}>
+        <X aria-hidden />
+      </IconButton>
+    </div>
+  )
+}
