@@ -6,14 +6,13 @@
 //   fields, and the others are masked. A name is *reviewed* if a rule mentions it or the user has confirmed it.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
-import { formatList } from '../../shared/text/lists.ts'
 import { Domains } from './domains.ts'
 import { createPartitionFilters } from './key-partitioning.ts'
 import { Pseudonyms } from './pseudonyms/pseudonyms.ts'
 import { withoutUnreviewedNames, type MaskSummary } from './shared-summary.ts'
 import { describeKeys } from './survey/describe-keys.ts'
-import type { FieldNode, FieldTree } from './survey/field-node.ts'
 import { appliesTo, type TopicSurvey } from './survey/survey.ts'
+import { listSurveyWarnings } from './survey-warnings.ts'
 import { TopicMasker } from './topic-masker.ts'
 import type { MaskingTreatment } from './topic-report.ts'
 
@@ -34,20 +33,12 @@ export interface MaskerOptions {
 export const formatRuleName = ({ topic, field }: Pick<MaskRule, 'topic' | 'field'>): string =>
   topic === null ? field : `${topic}:${field}`
 
-/** With fewer values, the statistics of a field are not worth a warning. */
-const warnedValuesMin = 20
-const listedPathsMax = 5
-const possibleJoinsMax = 3
-/** A field counts as a counter if more than this share of its values is slightly higher than the value before. */
-const counterShareMin = 0.8
-/** A field has few distinct values if there are at most this many, and each occurs at least this often on average. */
-const fewValues = { distinctMax: 100, repetitionsMin: 3 }
-
 /** Masks the topics of one export or copy, with the same pseudonyms in all of them. */
 export class Masker {
   readonly topics: ReadonlyMap<string, TopicMasker>
   readonly #masking: Masking
   readonly #domains: Domains
+  /** What happens to records that cannot be masked, and to times. */
   readonly #treatment: MaskingTreatment
 
   constructor({ masking, secret, surveys, otherTopicSurveys = [], earlier }: MaskerOptions) {
@@ -60,6 +51,7 @@ export class Masker {
     const domains = new Domains(allSurveys, { ...masking, times: treatment.times }, earlier)
 
     // Pseudonyms are chosen so that masked keys stay in their partitions, which requires knowing how each topic hashes its keys.
+    // `describeKeys` finds that out, and the partition filters then reject any pseudonym that hashes to another partition.
     const keysBySurvey = new Map(allSurveys.map(survey => [survey, describeKeys(survey, domains)]))
     const keysKeepingPartitions = [...keysBySurvey]
       .filter(([survey]) => mayKeepPartitions(masking, survey.name))
@@ -101,6 +93,7 @@ export class Masker {
       // Older releases stored the paths of maps instead of `fields`. The list remains part of the stored format.
       maps: [],
       fields: [...unreviewedPaths, ...keptMapKeyPaths],
+      // The domains whose values were found to be hexadecimal.
       hexDomains: [...hexDomains],
       ...this.#treatment,
     }
@@ -113,7 +106,8 @@ export class Masker {
       const names = new Set(masker.survey.tree.listNodes().map(node => node.name))
       // The report lists the names that contain dots, because a path alone doesn't show where such a name ends.
       const dottedNames = [...names].filter(name => name.includes('.'))
-      return { ...report, dottedNames, warnings: [...this.#listWarnings(masker.survey, report), ...report.warnings] }
+      const surveyWarnings = listSurveyWarnings(masker.survey, report, { domains: this.#domains, topicCount: this.topics.size })
+      return { ...report, dottedNames, warnings: [...surveyWarnings, ...report.warnings] }
     })
     return { masked: this.#listMasked(reports), reports }
   }
@@ -127,13 +121,13 @@ export class Masker {
   /** Lists the fully masked fields as `topic:field`. A field that one rule masked in every topic is listed once, without a topic. */
   #listMasked(reports: readonly MaskReport[]): string[] {
     const maskedFields = reports.flatMap(report => this.#findMaskedFields(report))
-    const maskedNames = new Set(maskedFields.map(formatRuleName))
     const nonEmptyTopics = reports.filter(report => report.records !== 0).map(report => report.topic)
-    const isMaskedSomewhere = (field: string) => maskedFields.some(other => other.field === field)
-    const isMaskedEverywhere = (field: string) =>
-      isMaskedSomewhere(field) && nonEmptyTopics.every(topic => maskedNames.has(formatRuleName({ topic, field })))
-    const globalRules = this.#masking.rules.filter(rule => rule.topic === null)
-    const fieldsMaskedEverywhere = globalRules.map(rule => rule.field).filter(isMaskedEverywhere)
+    const isMaskedEverywhere = (field: string): boolean => {
+      const maskedTopics = new Set(maskedFields.filter(masked => masked.field === field).map(masked => masked.topic))
+      return maskedTopics.size > 0 && nonEmptyTopics.every(topic => maskedTopics.has(topic))
+    }
+    const rulesForAllTopics = this.#masking.rules.filter(rule => rule.topic === null)
+    const fieldsMaskedEverywhere = rulesForAllTopics.map(rule => rule.field).filter(isMaskedEverywhere)
     const perTopicNames = maskedFields.filter(({ field }) => !fieldsMaskedEverywhere.includes(field)).map(formatRuleName)
     return [...new Set([...fieldsMaskedEverywhere, ...perTopicNames])]
   }
@@ -146,70 +140,12 @@ export class Masker {
       .filter(node => node.isMasked && paths.has(node.path))
       .map(node => ({ topic, field: node.rule?.field ?? node.path }))
   }
-
-  /** The warnings that follow from the survey. `TopicMasker` adds those about the records that it has masked. */
-  #listWarnings(survey: TopicSurvey, report: MaskReport): string[] {
-    const { name, tree, enumColumns } = survey
-    const fields = tree.listNodes().filter(node => hasMaskedValues(node) && node.stats.values >= warnedValuesMin)
-    const counterPaths = formatPaths(fields.filter(isCounter))
-    const guessablePaths = formatPaths(fields.filter(hasFewDistinctValues))
-    const keepOptions = fields.filter(node => enumColumns.looksLikeEnum(node)).map(node => this.#formatKeepOption(node))
-
-    const warnings: string[] = []
-    if (masksNothing(survey, report)) warnings.push(`Nothing in ${name} was masked.`)
-    if (counterPaths !== '')
-      warnings.push(`Counters in ${name} can be guessed from the offsets, also in fields joined with them: ${counterPaths}.`)
-    if (guessablePaths !== '')
-      warnings.push(`Fields in ${name} with few distinct values can be guessed from their frequency: ${guessablePaths}.`)
-    if (keepOptions.length > 0)
-      warnings.push(`Some columns of ${name} look like enums. Keep those that hold no personal names: ${keepOptions.join(' ')}`)
-    return [...warnings, ...this.#describePossibleJoins(tree)]
-  }
-
-  /** Formats the CLI option that keeps a field unmasked. With several topics, it names the topic, so that it does not affect the others. */
-  #formatKeepOption(node: FieldNode): string {
-    return `--keep ${this.topics.size > 1 ? formatWithTopic(node) : node.path}`
-  }
-
-  /** Warns of fields that have equal values, but were given different domains because that may be a coincidence. */
-  #describePossibleJoins(tree: FieldTree): string[] {
-    const domains = this.#domains
-    const unjoinedPairs = domains.possiblyJoined.filter(
-      ([left, right]) => left.tree === tree && domains.get(left) !== domains.get(right),
-    )
-    return unjoinedPairs.slice(0, possibleJoinsMax).map(pair => {
-      const fields = pair.map(formatWithTopic).join(' and ')
-      return `${fields} have equal values but different pseudonyms. If they are joined, give them the same domain in a rules file.`
-    })
-  }
 }
 
 /**
- * A field that is to be masked may turn out to have only values that are safe to keep. `tally` counts its masked and kept values in the
- * output. Without a tally, nothing has been written yet, so the field is assumed to have masked values.
- */
-const hasMaskedValues = ({ isMasked, tally }: FieldNode): boolean => isMasked && (tally === undefined || tally.masked > 0)
-
-const isCounter = ({ stats }: FieldNode): boolean => stats.smallIncrements > stats.values * counterShareMin
-const hasFewDistinctValues = ({ stats }: FieldNode): boolean =>
-  stats.distinct.count <= Math.min(fewValues.distinctMax, stats.values / fewValues.repetitionsMin)
-
-const formatPaths = (nodes: readonly FieldNode[]): string =>
-  formatList([...new Set(nodes.map(node => node.path))], listedPathsMax)
-const formatWithTopic = (node: FieldNode): string => `${node.tree.topic}:${node.path}`
-
-function masksNothing({ unread: decodingFailures }: TopicSurvey, { records, kept, masked, partlyMasked }: MaskReport): boolean {
-  const hasMaskedFields = masked.length + partlyMasked.length > 0
-  if (records === 0 || hasMaskedFields) return false
-  // Records that cannot be decoded are replaced or skipped. If no field was kept either, no unmasked data was written.
-  const hasOnlyUndecodableRecords = kept.length === 0 && decodingFailures.all().length > 0
-  return !hasOnlyUndecodableRecords
-}
-
-/**
- * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That also changes the pseudonyms of every field that
- * is joined with the key, so they then depend on which topics a run includes. A rules file of version 1 promises that they don't. With such
- * a file, only the topics that its rules cover may therefore influence the pseudonyms.
+ * Whether pseudonyms may be chosen so that a topic's keys stay in their partitions. That choice also affects every field that is joined
+ * with the key, so adding a topic to a run can change the pseudonyms in other topics. A rules file of version 1 promises that this does
+ * not happen. With that version, only the topics that the rules cover may therefore affect the choice.
  */
 function mayKeepPartitions({ version, anonymize, proposed, rules }: Masking, topic: string): boolean {
   const choosesFieldsAutomatically = anonymize === true || proposed === true

@@ -3,8 +3,7 @@
 // are `7` at `value.id` and `"a"` at `value.tags[]`.
 // A name in an object is either a member, which is a field of its own, or a map key, which is data. A map key is a leaf too,
 // and all values of a map share one node: in `{"visits":{"ada@example.com":3}}`, the `3` is at `value.visits.*`.
-// Scanning also updates the nodes. Across all records of the topic, they collect statistics from which masking later decides which
-// objects are maps. They also remember the order of their members, so that the scanner can predict the next name.
+// The scanner also counts each name in its node. From those counts, masking later decides which objects are maps.
 import { isUtf8 } from 'node:buffer'
 import {
   afterBlanks,
@@ -20,12 +19,11 @@ import {
 import { firstNonAscii, letterN, space } from '../ascii.ts'
 import type { FieldNode } from '../survey/field-node.ts'
 import type { JsonType } from '../survey/json-schemas.ts'
-import { checkDepth, Unmaskable } from '../unmaskable.ts'
+import { checkDepth } from '../unmaskable.ts'
 import { findEnvelope } from './connect-envelope.ts'
+import { countJsonName, findJsonMember, matchPredictedMember, rememberMemberOrder } from './json-members.ts'
 import { invalidJson, findValue, hasBytesAt } from './json-positions.ts'
 
-/** Limits the time for one record: masking a name takes 0.1 ms, and masking cannot be stopped within a record. */
-const maskedNamesMax = 100_000
 /** Precedes each document in a JSON text sequence (RFC 7464). */
 const recordSeparator = 0x1e
 const byteOrderMark = Uint8Array.of(0xef, 0xbb, 0xbf)
@@ -50,7 +48,10 @@ export function findJsonStart(bytes: Buffer, from: number): number {
 
 const opensContainer = (byte: number | undefined): boolean => byte === openBrace || byte === openBracket
 
-/** The leaves of one document, in parallel arrays with `count` entries. The arrays are reused for the next document. */
+/**
+ * The leaves of one document, in parallel arrays with `count` entries. The arrays are reused for the next document.
+ * Each private `#scan…` method returns the position after what it has read, or `invalidJson`.
+ */
 export class JsonLeaves {
   count = 0
   readonly nodes: FieldNode[] = []
@@ -66,25 +67,26 @@ export class JsonLeaves {
   #lastStringWasPlain = true
 
   /**
-   * Fills the arrays. `node` is the field of the whole document, and `type` its type in the schema, if any. Without a schema, several
-   * objects or arrays may follow each other, as in JSON Lines. Returns false if the JSON is invalid. Throws Unmaskable
-   * if it exceeds a limit, such as the nesting depth.
+   * Fills the arrays. `node` is the field of the whole document, and `type` is its type in the schema, if there is one. Returns false if
+   * the JSON is invalid. Throws Unmaskable if it exceeds a limit, such as the nesting depth.
    */
   scan(bytes: Buffer, start: number, node: FieldNode, depth: number, type: JsonType | undefined): boolean {
     this.count = 0
     this.#needsUtf8Check = false
     let at = findJsonStart(bytes, start)
+    // Without a schema, several objects or arrays may follow each other, as in JSON Lines.
     const allowsMoreDocuments = type === undefined && opensContainer(bytes[at])
     for (;;) {
       const end = this.#scanDocument(bytes, at, node, depth, type)
       if (end === invalidJson) return false
       at = allowsMoreDocuments ? findJsonStart(bytes, end) : afterBlanks(bytes, end)
-      if (at === bytes.length) return !this.#needsUtf8Check || isUtf8(bytes.subarray(start))
-      if (!allowsMoreDocuments || !opensContainer(bytes[at])) return false
+      const hasNextDocument = allowsMoreDocuments && opensContainer(bytes[at])
+      if (!hasNextDocument) break
     }
+    const hasTrailingBytes = at !== bytes.length
+    if (hasTrailingBytes) return false
+    return !this.#needsUtf8Check || isUtf8(bytes.subarray(start))
   }
-
-  // Each of the following scan methods returns the position after what it has read, or `invalidJson`.
 
   #scanDocument(bytes: Buffer, from: number, node: FieldNode, depth: number, type: JsonType | undefined): number {
     // Kafka Connect may wrap a value in `{"schema":…,"payload":…}`. Only the payload is data.
@@ -103,8 +105,9 @@ export class JsonLeaves {
     if (firstByte === openBrace) return this.#scanObject(bytes, from, node, depth, type)
     if (firstByte === openBracket) return this.#scanArray(bytes, from, node.element(), depth, type)
     const isString = firstByte === quote
+    // `afterScalar` validates and skips any string, number, boolean or null.
     const end = isString ? this.#scanString(bytes, from) : afterScalar(bytes, from)
-    const isPlain = isString ? this.#lastStringWasPlain : true
+    const isPlain = !isString || this.#lastStringWasPlain
     const isNull = firstByte === letterN
     if (!isNull) this.#addLeaf(node, type, from, end, isPlain)
     return end
@@ -137,27 +140,27 @@ export class JsonLeaves {
     node.stats.objects += 1
     let previousMember: FieldNode | undefined
     for (let nameCount = 1; ; nameCount += 1) {
-      // Read the name. If it is the one that came next in the previous object, it needs neither scanning nor decoding.
+      // Read the name. Objects usually repeat their order of members, and a name that was predicted from that order needs no decoding.
       const predicted = matchPredictedMember(bytes, at, node, previousMember)
       const nameEnd = predicted === undefined ? this.#scanName(bytes, at) : at + predicted.quotedName.length
       const valueAt = findValue(bytes, nameEnd)
       if (valueAt === invalidJson) return invalidJson
-      const isPlainName = predicted === undefined && this.#lastStringWasPlain
+      const wasNameScanned = predicted === undefined
+      const isPlainName = wasNameScanned && this.#lastStringWasPlain
       const name = predicted?.name ?? decodeString(bytes, at, nameEnd, isPlainName)
 
-      // Decide whether the name is a member or a map key. A predicted name is a member. With a schema, the prediction is not used.
+      // Decide whether the name is a member or a map key. A predicted name is a member, unless there is a schema to decide that.
       const declaredType = type?.field(name)
       const canUsePrediction = predicted !== undefined && type === undefined
-      const member = canUsePrediction ? predicted : findMember(node, name, declaredType, type)
+      const member = canUsePrediction ? predicted : findJsonMember(node, name, declaredType, type)
       if (member === undefined) {
         this.#addMapKey(node, name, at, nameEnd, isPlainName)
       } else {
-        rememberOrder(node, previousMember, member)
+        rememberMemberOrder(node, previousMember, member)
         previousMember = member
       }
       const field = member ?? node.mapValue(name)
-      noteUnreviewedName(node, field, name)
-      countName(node, field, nameCount, bytes[valueAt] as number)
+      countJsonName(node, field, name, nameCount, bytes[valueAt] as number)
 
       // Read the value, and the comma or brace after it.
       const end = this.#scanValue(bytes, valueAt, field, depth + 1, declaredType ?? type?.mapValue)
@@ -189,51 +192,6 @@ export class JsonLeaves {
   }
 }
 
-/**
- * Most objects have the same names in the same order as the previous one. Returns the member that came next last time, if its name
- * is at this position. Comparing its bytes is faster than decoding the name and looking it up.
- */
-function matchPredictedMember(
-  bytes: Buffer,
-  at: number,
-  object: FieldNode,
-  previousMember: FieldNode | undefined,
-): FieldNode | undefined {
-  const member = previousMember === undefined ? object.firstMember : previousMember.nextMember
-  return member !== undefined && hasBytesAt(bytes, at, member.quotedName) ? member : undefined
-}
-
-function rememberOrder(object: FieldNode, previousMember: FieldNode | undefined, member: FieldNode): void {
-  if (previousMember === undefined) object.firstMember = member
-  else previousMember.nextMember = member
-}
-
-/** Updates the statistics that later decide whether the object is a map. `nameCount` is the number of its names so far. */
-function countName(object: FieldNode, field: FieldNode, nameCount: number, firstByteOfValue: number): void {
-  if (nameCount > maskedNamesMax && object.isMasked) throw new Unmaskable('has more than 100,000 names in one object')
-  field.countOccurrence(firstByteOfValue)
-  if (nameCount > object.stats.membersMax) object.stats.membersMax = nameCount
-}
-
-/**
- * A name is reviewed if a schema, a masking rule or the user has confirmed it as a field name. Other names are collected, because they
- * may reveal a masked value of the same record, as the name `ada` does in `{"user":"ada","visits":{"ada":3}}`.
- */
-function noteUnreviewedName(object: FieldNode, field: FieldNode, name: string): void {
-  if (!field.isReviewed) object.tree.unreviewedNamesInRecord?.add(name)
-}
-
-/** Returns the node of a member, or undefined if the name is a map key. */
-function findMember(
-  node: FieldNode,
-  name: string,
-  declaredType: JsonType | undefined,
-  objectType: JsonType | undefined,
-): FieldNode | undefined {
-  if (declaredType !== undefined) return node.member(name)
-  const isMapInSchema = objectType?.mapValue !== undefined
-  return isMapInSchema ? undefined : node.memberUnlessMapKey(name)
-}
-
+/** Decodes the string whose bytes, including its quotes, are at `from` to `to`. */
 export const decodeString = (bytes: Buffer, from: number, to: number, isPlain: boolean): string =>
   isPlain ? bytes.toString('latin1', from + 1, to - 1) : (JSON.parse(bytes.toString('utf8', from, to)) as string)

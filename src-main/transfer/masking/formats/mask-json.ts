@@ -3,17 +3,18 @@
 // Example: `{"id": 7, "name": "Ada"}` may become `{"id": 7, "name": "Lena"}`. The steps are:
 // 1. The document is scanned for its leaves: strings, numbers and booleans. `JsonLeaves` has an array for each property of a leaf.
 // 2. Each leaf is passed to its `FieldNode`, which stands for one field of the topic, such as `value.name`. `node.visitValue` returns the
-//    pseudonym, or undefined to keep the value. A fast path does this without decoding an ASCII value, such as by a cached pseudonym.
+//    pseudonym, or undefined to keep the value.
 // 3. The replacements are collected in `Splices`, which applies them to the bytes and leaves all other bytes as they are.
 // In the parameters, `type` is the value's type in a schema, if there is one, and `depth` is the nesting level so far, which is limited.
+// Functions that return a buffer for a whole document return the original buffer if nothing in it was replaced.
 import { isUtf8 } from 'node:buffer'
-import { encodeDecimal, formatAvroDecimal } from '../../../formats/decoders/avro/avro-decimal.ts'
 import { openBrace, openBracket, quote } from '../../../formats/json/json-bytes.ts'
 import { capitalW, letterE, letterF, letterT, letterY, space } from '../ascii.ts'
 import type { AsciiType, Constraint, FieldNode } from '../survey/field-node.ts'
 import type { JsonType } from '../survey/json-schemas.ts'
 import { Unmaskable } from '../unmaskable.ts'
 import { decodeString, findJsonStart, JsonLeaves } from './json-leaves.ts'
+import { decodeJsonLiteral, maskConnectDecimal, maskJsonLiteral, maskJsonSymbol, readConnectDecimal } from './mask-json-scalar.ts'
 import { Splices } from './splices.ts'
 
 /** Replaces values in the JSON that begins at `start`. Everything else keeps its bytes. Throws Unmaskable. */
@@ -39,25 +40,11 @@ export function tryMaskJson(bytes: Buffer, start: number, node: FieldNode, depth
 function maskLeaves(bytes: Buffer, leaves: JsonLeaves, depth: number): Buffer {
   const splices = new Splices(bytes)
   for (let index = 0; index < leaves.count; index += 1) {
+    // The fast path, at the end of this file, handles most ASCII values without decoding them.
     const tookFastPath = maskLeafWithoutDecoding(bytes, leaves, index, splices)
     if (!tookFastPath) decodeAndMaskLeaf(bytes, leaves, index, splices, depth)
   }
   return splices.result() ?? bytes
-}
-
-/** Tries the fast path. Returns false if the leaf has to be decoded. */
-function maskLeafWithoutDecoding(bytes: Buffer, leaves: JsonLeaves, index: number, splices: Splices): boolean {
-  const node = leaves.nodes[index] as FieldNode
-  const type = leaves.types[index]
-  const from = leaves.starts[index] as number
-  const to = leaves.ends[index] as number
-  const firstByte = bytes[from]
-  const isBoolean = firstByte === letterT || firstByte === letterF
-  const isAsciiWithoutEscapes = leaves.isPlain[index] === true
-  if (isBoolean || !isAsciiWithoutEscapes) return false
-  if (type !== undefined && !canIgnoreSchema(type, node)) return false
-  if (firstByte === quote) return maskAscii(node, bytes, from + 1, to - 1, 'text', splices)
-  return maskAscii(node, bytes, from, to, 'number', splices)
 }
 
 function decodeAndMaskLeaf(bytes: Buffer, leaves: JsonLeaves, index: number, splices: Splices, depth: number): void {
@@ -66,45 +53,36 @@ function decodeAndMaskLeaf(bytes: Buffer, leaves: JsonLeaves, index: number, spl
   const from = leaves.starts[index] as number
   const to = leaves.ends[index] as number
   const isString = bytes[from] === quote
-  const text = isString ? decodeString(bytes, from, to, leaves.isPlain[index] === true) : decodeLiteral(bytes, from, to)
+  const text = isString ? decodeString(bytes, from, to, leaves.isPlain[index] === true) : decodeJsonLiteral(bytes, from, to)
   const enumSymbols = type?.symbols
   // The symbols are JSON texts, so a string has to be quoted for the comparison.
   const isEnumSymbol = enumSymbols !== undefined && enumSymbols.includes(isString ? JSON.stringify(text) : text)
-  if (isString && !isEnumSymbol) {
+  if (isEnumSymbol) {
+    const maskedSymbol = maskJsonSymbol(text, node, enumSymbols)
+    if (maskedSymbol !== undefined) splices.put(from, to, maskedSymbol)
+  } else if (isString) {
     const maskedText = maskString(text, node, depth, type)
     if (maskedText !== undefined) splices.putJsonString(from, to, maskedText)
   } else {
-    const maskedJson = isEnumSymbol ? maskSymbol(text, node, enumSymbols) : maskLiteral(text, node, type)
-    if (maskedJson !== undefined) splices.put(from, to, maskedJson)
+    const maskedLiteral = maskJsonLiteral(text, node, type)
+    if (maskedLiteral !== undefined) splices.put(from, to, maskedLiteral)
   }
 }
 
-function decodeLiteral(bytes: Buffer, from: number, to: number): string {
-  if (bytes[from] === letterT) return 'true'
-  if (bytes[from] === letterF) return 'false'
-  return bytes.toString('latin1', from, to)
+function maskString(text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined {
+  // The key of a map is not searched for nested JSON.
+  if (node.isMapKey) return node.visitValue(text, 'text')
+  const bytesType = type?.bytes
+  // A schema may constrain a string, as with a pattern. Its pseudonym has to meet that constraint too.
+  if (bytesType === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, 'string'))
+  // The schema says that this string holds bytes in Base64. If it also has a scale, the bytes are a decimal.
+  const bytes = Buffer.from(text, 'base64')
+  const decimal = readConnectDecimal(bytes, bytesType.scale)
+  const maskedBytes = decimal === undefined ? maskBytes(bytes, node, depth) : maskConnectDecimal(decimal, node)
+  return maskedBytes?.toString('base64')
 }
 
-/**
- * Whether a value can be treated as if it had no schema. That is never so for Base64 bytes or an enum. A time unit, or a constraint that
- * the pseudonym has to meet, matters only if the field is masked.
- */
-function canIgnoreSchema({ bytes, symbols, unit, findConstraint }: JsonType, node: FieldNode): boolean {
-  if (bytes !== undefined || symbols !== undefined) return false
-  return !node.isMasked || (unit === undefined && findConstraint === undefined)
-}
-
-/** Tries the fast path. Returns true if the value has been handled, and false if it has to be decoded. */
-export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
-  // An empty value is always kept.
-  if (from === to) return true
-  // If a rule masks a field nested inside this one, the value has to be decoded to look for that field.
-  if (node.hasMaskRuleInside) return false
-  const secondByte = to - from > 1 ? bytes[from + 1] : undefined
-  if (type === 'text' && mayHoldJson(bytes[from] as number, secondByte)) return false
-  // The tree's visitor supplies the pseudonyms. If it handles the value, it adds any replacement to `splices` itself.
-  return node.tree.visitor.visitAscii?.(node, bytes, from, to, type, splices) === true
-}
+// Text and bytes, from any format.
 
 /**
  * Whether a text with these first two characters may be JSON: it starts with a bracket or whitespace, or with the Base64 of `[`
@@ -115,29 +93,28 @@ function mayHoldJson(first: number, second: number | undefined): boolean {
   return first === capitalW || (first === letterE && second === letterY)
 }
 
-/** Whether the bytes begin like an object, a list or a string. */
-export function beginsLikeJson(bytes: Buffer): boolean {
-  const first = bytes[findJsonStart(bytes, 0)]
-  return first === openBrace || first === openBracket || first === quote
-}
-
 /** Base64 of `{"`, `[{` or `["`. */
 const base64JsonPattern = /^(?:ey[IJ]|W3[st]|Wy[IJ])[A-Za-z\d+/]+={0,2}$/
 const objectOrArrayStart = /^\s*[[{]/
+
+/** Returns the encoding of a text that starts like a JSON object or array, and undefined for any other text. */
+function findJsonEncoding(text: string): 'base64' | 'utf8' | undefined {
+  // This rules out most texts without a regular expression.
+  if (!mayHoldJson(text.charCodeAt(0), text.charCodeAt(1))) return undefined
+  if (base64JsonPattern.test(text)) return 'base64'
+  return objectOrArrayStart.test(text) ? 'utf8' : undefined
+}
 
 /**
  * Returns the pseudonym of a text, or undefined to keep it. JSON inside of it, also in Base64, is masked field by field. Throws Unmaskable.
  */
 export function maskText(text: string, node: FieldNode, depth: number, constraint?: Constraint): string | undefined {
-  if (!mayHoldJson(text.charCodeAt(0), text.charCodeAt(1))) return node.visitValue(text, 'text', constraint)
-  const isBase64 = base64JsonPattern.test(text)
-  const mayBeJson = isBase64 || objectOrArrayStart.test(text)
-  if (!mayBeJson) return node.visitValue(text, 'text', constraint)
-  const encoding = isBase64 ? 'base64' : 'utf8'
+  const encoding = findJsonEncoding(text)
+  if (encoding === undefined) return node.visitValue(text, 'text', constraint)
   const json = Buffer.from(text, encoding)
   const masked = tryMaskJson(json, 0, node, depth + 1)
-  if (masked === undefined) return node.visitValue(text, 'text', constraint)
-  // The same buffer comes back if nothing in it was replaced.
+  const isInvalidJson = masked === undefined
+  if (isInvalidJson) return node.visitValue(text, 'text', constraint)
   return masked === json ? undefined : masked.toString(encoding)
 }
 
@@ -162,43 +139,46 @@ export function maskBytes(bytes: Buffer, node: FieldNode, depth: number): Buffer
   return maskedText === undefined ? undefined : Buffer.from(maskedText)
 }
 
-function maskString(text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined {
-  // The key of a map is not searched for nested JSON.
-  if (node.isMapKey) return node.visitValue(text, 'text')
-  if (type?.bytes === undefined) return maskText(text, node, depth, type?.findConstraint?.(text, 'string'))
-  // The schema says that this string holds bytes in Base64.
-  const bytes = Buffer.from(text, 'base64')
-  return maskConnectBytes(bytes, node, depth, type.bytes.scale)?.toString('base64')
+/** Whether the bytes begin like an object, a list or a string. */
+export function beginsLikeJson(bytes: Buffer): boolean {
+  const first = bytes[findJsonStart(bytes, 0)]
+  return first === openBrace || first === openBracket || first === quote
 }
 
-const decimalScaleMax = 1_000
+// The fast path. It passes an ASCII value to the tree as bytes, which is enough to count the value or to copy its cached pseudonym.
 
-/** Kafka Connect writes a decimal as bytes, with a scale in its schema. */
-function maskConnectBytes(bytes: Buffer, node: FieldNode, depth: number, scale: number | undefined): Buffer | undefined {
-  const hasUsualScale = scale !== undefined && scale >= 0 && scale <= decimalScaleMax
-  const decimal = hasUsualScale ? formatAvroDecimal(bytes, scale, Infinity) : undefined
-  if (decimal === undefined) return maskBytes(bytes, node, depth)
-  const masked = node.visitValue(decimal, 'number')
-  // The bytes hold the unscaled value, which is the digits without the point.
-  return masked === undefined ? undefined : encodeDecimal(BigInt(masked.replace('.', '')))
+/** Returns true if the leaf has been handled, and false if it has to be decoded. */
+function maskLeafWithoutDecoding(bytes: Buffer, leaves: JsonLeaves, index: number, splices: Splices): boolean {
+  const node = leaves.nodes[index] as FieldNode
+  const type = leaves.types[index]
+  const from = leaves.starts[index] as number
+  const to = leaves.ends[index] as number
+  const firstByte = bytes[from]
+  const isBoolean = firstByte === letterT || firstByte === letterF
+  const isAsciiWithoutEscapes = leaves.isPlain[index] === true
+  if (isBoolean || !isAsciiWithoutEscapes) return false
+  if (type !== undefined && !canIgnoreSchema(type, node)) return false
+  if (firstByte === quote) return maskAscii(node, bytes, from + 1, to - 1, 'text', splices)
+  return maskAscii(node, bytes, from, to, 'number', splices)
 }
 
-/** Every masked boolean becomes this. */
-const maskedBoolean = 'false'
-
-/** Masks a number or a boolean. */
-function maskLiteral(literal: string, node: FieldNode, type: JsonType | undefined): string | undefined {
-  if (literal === 'true' || literal === 'false') {
-    const shouldReplace = node.visitEnumOrBoolean(literal, maskedBoolean)
-    return shouldReplace ? maskedBoolean : undefined
-  }
-  // A number with a time unit in its schema is masked as a time.
-  return node.visitValue(literal, type?.unit ?? 'number', type?.findConstraint?.(literal, 'number'))
+/**
+ * Whether a value can be treated as if it had no schema. The schema always matters for Base64 bytes and for an enum. A time unit or a
+ * constraint affects only the pseudonym, so it matters only if the field is masked.
+ */
+function canIgnoreSchema({ bytes, symbols, unit, findConstraint }: JsonType, node: FieldNode): boolean {
+  if (bytes !== undefined || symbols !== undefined) return false
+  return !node.isMasked || (unit === undefined && findConstraint === undefined)
 }
 
-/** A masked enum value is replaced with the enum's first symbol. The symbols and the result are JSON texts, such as `"RED"`. */
-function maskSymbol(text: string, node: FieldNode, symbols: readonly string[]): string | undefined {
-  const firstSymbol = symbols[0] as string
-  const shouldReplace = node.visitEnumOrBoolean(text, String(JSON.parse(firstSymbol)))
-  return shouldReplace ? firstSymbol : undefined
+/** Returns true if the value has been handled, and false if it has to be decoded. */
+export function maskAscii(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean {
+  // An empty value is always kept.
+  if (from === to) return true
+  // If a rule masks a field nested inside this one, the value has to be decoded to look for that field.
+  if (node.hasMaskRuleInside) return false
+  const secondByte = to - from > 1 ? bytes[from + 1] : undefined
+  if (type === 'text' && mayHoldJson(bytes[from] as number, secondByte)) return false
+  // The tree's visitor supplies the pseudonyms. If it handles the value, it adds any replacement to `splices` itself.
+  return node.tree.visitor.visitAscii?.(node, bytes, from, to, type, splices) === true
 }

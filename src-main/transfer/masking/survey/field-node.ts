@@ -1,19 +1,25 @@
 // The tree of a topic's fields. Masking walks the records twice: the survey builds the tree, and the second pass masks the values.
 // For `{"items": [7], "visits": {"ada": 3}}`, the node `value` has the members `value.items` and `value.visits`. One node stands for
 // all elements of the array (`value.items[]`), one for all values of the map (`value.visits.*`), and one for all its keys.
-// A field name (`visits`) is kept, but a map key (`ada`) is data, and is masked. Plain JSON, which has no schema, doesn't tell them apart.
-// A name is "reviewed" if a schema declares it, a masking rule mentions it or the user has confirmed it. For any other name,
-// `decideNames` guesses after the survey whether it is a field name or a map key.
-// A rule is the user's instruction to mask, or to keep, the field at a path such as `value.user.email`.
+//
+// Terms:
+// - A *rule* is the user's instruction to mask, or to keep, the field at a path such as `value.user.email`.
+// - A field name (`visits`) is kept, but a *map key* (`ada`) is data, and is masked. *Plain JSON* has no schema to tell them apart.
+// - A name is *reviewed* if a schema declares it, a rule mentions it or the user has confirmed it. For any other name, `decideNames`
+//   guesses after the survey whether it is a field name or a map key.
+// - The *sample* is extra records of the topic that the survey may read. They only help to classify names and values, and are not written.
+//
 // The classes mostly hold state: the two passes and `decideNames`, which are in other files, set their public fields.
 import { detachString } from '../detach-string.ts'
 import type { Splices } from '../formats/splices.ts'
 import type { Domain, LeafType } from '../pseudonyms/domain.ts'
 import type { DomainPseudonyms } from '../pseudonyms/pseudonyms.ts'
 import { Unmaskable } from '../unmaskable.ts'
-import { advanceRule, normalizeName, startMatching, type FieldRule, type PendingRule } from './field-rules.ts'
+import { startMatching, type FieldRule, type PendingRule } from './field-rules.ts'
 import { SurveyedFieldStats } from './field-stats.ts'
+import { MapKeyTracker } from './map-key-tracker.ts'
 import { isClearlyData } from './name-forms.ts'
+import { masksEveryMember, matchesPendingRule, spellsOutName, stepIntoMember } from './pending-rules.ts'
 import { findPrivacySignInName } from './private-fields.ts'
 
 /** What a JSON Schema demands of a value. */
@@ -35,8 +41,8 @@ export interface FieldVisitor {
    */
   visitEnumOrBoolean(node: FieldNode, text: string, first: string): boolean
   /**
-   * The fast path for a value in ASCII without quotes, backslashes and controls. Returns true if it has done all that `visitValue` would
-   * do, without decoding the value, and has added any replacement to `splices`, the list of edits to the record's bytes.
+   * The fast path for a value in ASCII without quotes, backslashes and control characters. It adds any replacement to `splices`, the list
+   * of edits to the record's bytes. Returns false if the value has to be decoded and passed to `visitValue` after all.
    */
   visitAscii?(node: FieldNode, bytes: Buffer, from: number, to: number, type: AsciiType, splices: Splices): boolean
   /** Called for bytes that stay unchanged because they cannot be decoded. */
@@ -49,7 +55,7 @@ export interface FieldVisitor {
   notePlainText?(): void
 }
 
-/** What is masked where no rule applies. */
+/** What is masked where no rule applies. `private fields` are those whose name or values look private. */
 type DefaultMasking = 'everything' | 'private fields' | 'nothing'
 
 /** Once a tree or an object reaches one of these limits, further names are treated as map keys. */
@@ -59,10 +65,6 @@ const unreviewedMembersMax = 2_000
 const nameCharsMax = 200
 /** The fields that schemas declare are added only up to this many nodes, because a type gets new nodes everywhere it is used. */
 export const declaredNodesMax = 10_000
-/** How many different map keys a node counts. */
-const countedMapKeysMax = 200
-/** How many examples of masked names a node keeps. */
-const replacedNamesMax = 100
 
 /** The number of records that have a name, at any position. */
 export class NameCount {
@@ -87,16 +89,17 @@ export class FieldTree {
   readonly confirmedNames: ReadonlySet<string> | undefined
   /** While true, names in JSON are only counted. `decideNames` then decides which of them are map keys. */
   isSurveying = true
-  /** True while the survey reads extra records of the topic, which only help to classify names and values, and are not written. */
+  /** True while the survey is reading the sample. */
   isSampling = false
   /** Collects the unreviewed names of the current record, to compare them with its masked values. Undefined if that is not needed. */
   unreviewedNamesInRecord: Set<string> | undefined
   /** Names that would reveal a masked value of their own record, such as `ada` in `{"user": "ada", "visits": {"ada": 3}}`. */
   readonly namesEqualToMaskedValues = new Set<string>()
-  /** The names that are replaced although many records have them. They may be real fields, which only one type of event has. */
+  /** Names that are masked as map keys although many records have them. They may be real fields that only one type of event has. */
   readonly recurringNames = new Set<string>()
   /** The number of records that were surveyed, including the current one. */
   surveyedRecords = 0
+  /** The counts of the unreviewed names. */
   readonly nameCounts = new Map<string, NameCount>()
   nodeCount = 0
 
@@ -114,7 +117,7 @@ export class FieldTree {
     return [...this.root.descendants()]
   }
 
-  /** Undefined if too many names are counted already. */
+  /** Returns the count of a name, and creates it if necessary. Returns undefined if too many names are counted already. */
   findNameCount(name: string): NameCount | undefined {
     if (!this.nameCounts.has(name) && this.nameCounts.size < nodesMax) this.nameCounts.set(detachString(name), new NameCount())
     return this.nameCounts.get(name)
@@ -132,7 +135,7 @@ export class FieldTree {
   }
 }
 
-/** The counts of one field in the records that were written. */
+/** How many of a field's values the second pass has masked, and how many it has kept. */
 export interface FieldTally {
   masked: number
   kept: number
@@ -144,8 +147,8 @@ export interface FieldTally {
 
 const noName = new Uint8Array()
 
-/** A position in the keys, values or headers of a topic. */
-export class FieldNode {
+/** A position in the keys, values or headers of a topic. For an object in plain JSON, the base class tracks which names are map keys. */
+export class FieldNode extends MapKeyTracker {
   readonly tree: FieldTree
   /** As a rule names it: `value.items[].note`, or `value.visits.*` for the values of a map. */
   readonly path: string
@@ -153,6 +156,7 @@ export class FieldNode {
   readonly rule: FieldRule | undefined
   /** Whether a rule masks a field inside of this one. */
   readonly hasMaskRuleInside: boolean
+  /** Whether the field's values are masked, either by its rule or by default. */
   isMasked: boolean
   /** True for the node of a map's keys, which has the same path as the map itself. */
   isMapKey = false
@@ -174,21 +178,11 @@ export class FieldNode {
   isReviewed = true
   /** Counts the records that have this name. It is set only for an unreviewed name. */
   nameCount: NameCount | undefined
+  // The next two flags let the masking report point out doubtful names to the user.
   /** True for an unreviewed name that is kept, although nothing shows that it is a field name. */
   needsReview = false
   /** True for an unreviewed name that looks like data, and is kept only because most records have it. */
   isKeptForFrequency = false
-
-  // The names inside of this node that are map keys, if it is an object in plain JSON.
-
-  /** True if the object had too many different names to give each one a member. */
-  hasUntrackedNames = false
-  /** Examples of the names that are masked, either because they look like data or because the user has not confirmed them. */
-  readonly replacedNames = new Map<string, 'data' | 'unconfirmed'>()
-  /** For the first map keys that were seen, the number of objects that had each. */
-  readonly mapKeyCounts = new Map<string, number>()
-  /** The map keys that stay because most objects have them, as with status codes. Their values still share one node. */
-  readonly keptMapKeys = new Set<string>()
 
   // These let the JSON walker predict the next name from the previous object, and compare its bytes instead of decoding it.
 
@@ -202,7 +196,7 @@ export class FieldNode {
   // What the two passes have learned about the values.
 
   readonly stats = new SurveyedFieldStats()
-  /** True if the field occurred only in the extra records that the survey reads, which are not written. */
+  /** True if the field occurred only in the sample. */
   isOnlyInSample: boolean
   /** What the second pass has written. */
   tally: FieldTally | undefined
@@ -210,6 +204,7 @@ export class FieldNode {
   domain: Domain | undefined
 
   constructor(tree: FieldTree, path: string, pendingRules: readonly PendingRule[], rule: FieldRule | undefined) {
+    super()
     this.tree = tree
     this.path = path
     this.rule = rule
@@ -220,9 +215,12 @@ export class FieldNode {
     tree.nodeCount += 1
   }
 
+  // What the rules say about this field.
+
   /** Whether bytes that cannot be decoded here may hold something that has to be masked. */
   get mayNeedMasking(): boolean {
-    return this.isMasked || this.hasMaskRuleInside || (this.tree.defaultMasking === 'private fields' && this.rule === undefined)
+    const mayTurnOutPrivate = this.tree.defaultMasking === 'private fields' && this.rule === undefined
+    return this.isMasked || this.hasMaskRuleInside || mayTurnOutPrivate
   }
 
   /** Whether a rule masks only fields inside of this one, so that a value without fields cannot be masked. */
@@ -230,41 +228,33 @@ export class FieldNode {
     return this.hasMaskRuleInside && !this.isMasked
   }
 
-  /** Returns the member for a name that a schema declares, or that is known not to be data. Creates it, and marks it as reviewed. */
-  member(name: string): FieldNode {
-    const existingMember = this.members.get(name)
-    if (existingMember !== undefined) {
-      existingMember.isReviewed = true
-      return existingMember
-    }
-    return this.#mayAddMember(name, membersMax) ? this.#addMember(name, { isReviewed: true }) : this.#getMapValueNode()
+  /** Whether a rule is about a member with this name, or about something inside of that member. The wildcard `*` does not count. */
+  isNamedByRule(name: string): boolean {
+    return this.#pendingRules.length > 0 && matchesPendingRule(this.#pendingRules, name)
   }
 
-  /**
-   * Returns the member for a name in plain JSON, or undefined if the name is a map key. An unreviewed name gets a new member only
-   * during the survey, or if a rule matches it.
-   */
-  memberUnlessMapKey(name: string): FieldNode | undefined {
-    const existingMember = this.members.get(name)
-    if (existingMember !== undefined) return existingMember
-    const isReviewed = this.#isNameReviewed(name)
-    const isKnownField = this.isNamedByRule(name) || (isReviewed && this.#mayAddMember(name, membersMax))
-    if (isKnownField) return this.#addMember(name, { isReviewed })
-    // After the survey, all field names are known, so any other name is a map key.
-    if (!this.tree.isSurveying) return undefined
-    const mayBeField = !isClearlyData(name) && this.#mayAddMember(name, unreviewedMembersMax)
-    if (mayBeField) return this.#addMember(name, { isReviewed: false })
-    this.#surveyMapKey(name)
-    return undefined
+  /** Whether a rule such as `value.visits.*` masks all members, which declares this to be a map. */
+  isDeclaredMap(): boolean {
+    return this.isMasked && masksEveryMember(this.#pendingRules)
   }
 
-  /** Adds a name that gets no member to the statistics of this node's map keys. */
-  #surveyMapKey(name: string): void {
-    this.hasUntrackedNames ||= this.members.size >= unreviewedMembersMax
-    if (name.length <= nameCharsMax) this.countMapKey(name, 1)
-    const isCounted = this.mapKeyCounts.has(name)
-    if (isCounted) this.tree.findNameCount(name)?.countRecord(this.tree.surveyedRecords)
-    this.noteReplaced(name, 'data')
+  // Reporting the field's values to the visitor of the current pass.
+
+  /** Returns the value's replacement, or undefined to keep it. */
+  visitValue(text: string, type: LeafType, constraint?: Constraint): string | undefined {
+    if (text === '') return undefined
+    this.#assertScalarAllowed()
+    return this.tree.visitor.visitValue(this, text, type, constraint)
+  }
+
+  /** Returns true to replace a boolean or an enum by `first`, the first of its possible values. */
+  visitEnumOrBoolean(text: string, first: string): boolean {
+    this.#assertScalarAllowed()
+    return this.tree.visitor.visitEnumOrBoolean(this, text, first)
+  }
+
+  #assertScalarAllowed(): void {
+    if (this.masksOnlyInnerFields) throw new Unmaskable('has a single value where a rule expects fields')
   }
 
   /** Counts an occurrence of this member. `firstByte` is the first byte of its JSON value, which shows the value's type. */
@@ -273,34 +263,12 @@ export class FieldNode {
     this.nameCount?.countRecord(this.tree.surveyedRecords)
   }
 
-  /**
-   * When an object such as `visits` turns out to be a map, the nodes of its entries are merged into `visits.*`. This returns the node
-   * to merge `source` into. Example: called on `visits.*` with the source `visits.ada.count`, it returns `visits.*.count`.
-   */
-  findMergeTarget(name: string, source: FieldNode): FieldNode {
-    const isNew = !this.members.has(name)
-    const exceedsMemberLimit = isNew && this.members.size >= membersMax && !this.isNamedByRule(name)
-    if (exceedsMemberLimit) return this.#getMapValueNode()
-    const member = this.members.get(name) ?? this.#addMember(name, { isReviewed: source.isReviewed })
-    member.isOnlyInSample = isNew ? source.isOnlyInSample : source.isOnlyInSample && member.isOnlyInSample
-    return member
-  }
+  // The children that have no name. Each is created when it is first needed.
 
-  /** Adds to the number of objects that had this map key. */
-  countMapKey(name: string, objects: number): void {
-    const count = this.mapKeyCounts.get(name)
-    if (count !== undefined) this.mapKeyCounts.set(name, count + objects)
-    else if (this.mapKeyCounts.size < countedMapKeysMax) this.mapKeyCounts.set(detachString(name), objects)
-  }
-
-  noteReplaced(name: string, reason: 'data' | 'unconfirmed'): void {
-    if (this.replacedNames.size < replacedNamesMax) this.replacedNames.set(detachString(name.slice(0, nameCharsMax)), reason)
-  }
-
-  /** Returns the node for the value of a map's entry. All entries share one node, unless a rule names their key. */
-  mapValue(key: string): FieldNode {
-    if (!this.isNamedByRule(key)) return this.#getMapValueNode()
-    return this.members.get(key) ?? this.#addMember(key, { isReviewed: this.#isNameReviewed(key) })
+  /** Returns the node for the elements of this array. A rule's path needs no step for them, so all pending rules continue there. */
+  element(): FieldNode {
+    this.unnamedChildren.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pendingRules, this.rule)
+    return this.unnamedChildren.element
   }
 
   /** Returns the node for the keys of this map. */
@@ -314,42 +282,113 @@ export class FieldNode {
     return this.unnamedChildren.mapKey
   }
 
-  element(): FieldNode {
-    this.unnamedChildren.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pendingRules, this.rule)
-    return this.unnamedChildren.element
+  /** Returns the node for the value of a map's entry. All entries share one node, unless a rule names their key. */
+  mapValue(key: string): FieldNode {
+    if (!this.isNamedByRule(key)) return this.#getMapValueNode()
+    return this.members.get(key) ?? this.#addMember(key, { isReviewed: this.#isNameReviewed(key) })
   }
 
-  /** Returns the node for the `payload` in Kafka Connect's JSON envelope. A rule may name its fields with or without `payload.`. */
+  #getMapValueNode(): FieldNode {
+    if (this.unnamedChildren.mapValue === undefined) {
+      const { ownRule, pendingRules } = stepIntoMember(this.#pendingRules, '*')
+      this.unnamedChildren.mapValue = new FieldNode(this.tree, `${this.path}.*`, pendingRules, ownRule ?? this.rule)
+    }
+    return this.unnamedChildren.mapValue
+  }
+
+  /** Returns the node for the `payload` in Kafka Connect's JSON envelope. It has the same path as the envelope. */
   payload(): FieldNode {
-    this.unnamedChildren.payload ??= this.#createChild('payload', this.path, this.#pendingRules)
+    if (this.unnamedChildren.payload === undefined) {
+      const { ownRule, pendingRules: rulesWithPayloadStep } = stepIntoMember(this.#pendingRules, 'payload')
+      // A rule may name the payload's fields with or without `payload.`.
+      const pendingRules = [...rulesWithPayloadStep, ...this.#pendingRules]
+      this.unnamedChildren.payload = new FieldNode(this.tree, this.path, pendingRules, ownRule ?? this.rule)
+    }
     return this.unnamedChildren.payload
   }
 
-  /** Reports a value to the current visitor. Returns its replacement, or undefined to keep it. */
-  visitValue(text: string, type: LeafType, constraint?: Constraint): string | undefined {
-    if (text === '') return undefined
-    this.#assertScalarAllowed()
-    return this.tree.visitor.visitValue(this, text, type, constraint)
+  // The members.
+
+  /**
+   * Returns the member for a name that a schema declares, or that is known not to be data. Creates the member if necessary, and marks it
+   * as reviewed. Beyond the limits, the name is treated as a map key.
+   */
+  member(name: string): FieldNode {
+    const existingMember = this.members.get(name)
+    if (existingMember !== undefined) {
+      existingMember.isReviewed = true
+      return existingMember
+    }
+    return this.#mayAddMember(name, membersMax) ? this.#addMember(name, { isReviewed: true }) : this.#getMapValueNode()
   }
 
-  /** Reports a boolean or an enum to the current visitor. Returns true to replace it by `first`. */
-  visitEnumOrBoolean(text: string, first: string): boolean {
-    this.#assertScalarAllowed()
-    return this.tree.visitor.visitEnumOrBoolean(this, text, first)
+  /** Returns the member for a name in plain JSON, or undefined if the name is a map key. Creates the member if necessary. */
+  memberUnlessMapKey(name: string): FieldNode | undefined {
+    const existingMember = this.members.get(name)
+    if (existingMember !== undefined) return existingMember
+    const isReviewed = this.#isNameReviewed(name)
+    if (this.isNamedByRule(name)) return this.#addMember(name, { isReviewed })
+    if (isReviewed && this.#mayAddMember(name, membersMax)) return this.#addMember(name, { isReviewed })
+    // After the survey, all field names are known, so any other name is a map key.
+    if (!this.tree.isSurveying) return undefined
+    // During the survey, a name that may be a field gets a member for now. `decideNames` can still turn it into a map key.
+    const mayBeField = !isClearlyData(name) && this.#mayAddMember(name, unreviewedMembersMax)
+    if (mayBeField) return this.#addMember(name, { isReviewed: false })
+    this.#surveyMapKey(name)
+    return undefined
   }
 
-  /** Whether the next step of a pending rule matches this name, other than by the wildcard `*`. */
-  isNamedByRule(name: string): boolean {
-    if (this.#pendingRules.length === 0) return false
-    const normalized = normalizeName(name)
-    return this.#pendingRules.some(
-      pending => !pending.remainingPath.startsWith('*') && advanceRule(pending, normalized) !== undefined,
-    )
+  /** Adds a name that gets no member to the statistics of this node's map keys. */
+  #surveyMapKey(name: string): void {
+    this.hasUntrackedNames ||= this.members.size >= unreviewedMembersMax
+    if (name.length <= nameCharsMax) this.countMapKey(name, 1)
+    // Only a limited number of different keys is counted. For those, the tree also counts the records that have them.
+    const isCounted = this.mapKeyCounts.has(name)
+    if (isCounted) this.tree.findNameCount(name)?.countRecord(this.tree.surveyedRecords)
+    this.noteReplaced(name, 'data')
   }
 
-  /** Whether a rule such as `value.visits.*` masks all members, which declares this to be a map. */
-  isDeclaredMap(): boolean {
-    return this.isMasked && this.#pendingRules.some(({ rule, remainingPath }) => remainingPath === '*' && !rule.isKept)
+  /**
+   * When an object such as `visits` turns out to be a map, the nodes of its entries are merged into `visits.*`. This returns the node
+   * to merge `source` into. Example: called on `visits.*` with the source `visits.ada.count`, it returns `visits.*.count`.
+   */
+  findMergeTarget(name: string, source: FieldNode): FieldNode {
+    const existingMember = this.members.get(name)
+    if (existingMember !== undefined) {
+      existingMember.isOnlyInSample &&= source.isOnlyInSample
+      return existingMember
+    }
+    if (this.members.size >= membersMax && !this.isNamedByRule(name)) return this.#getMapValueNode()
+    const member = this.#addMember(name, { isReviewed: source.isReviewed })
+    member.isOnlyInSample = source.isOnlyInSample
+    return member
+  }
+
+  /** Whether the user has confirmed the name, or has written the whole name in a rule. */
+  #isNameReviewed(name: string): boolean {
+    // In a declared map, every name is a key, even if the same name is a confirmed field elsewhere.
+    const isConfirmed = this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()
+    return isConfirmed || spellsOutName(this.#pendingRules, name)
+  }
+
+  /** A name that a rule mentions gets a member even beyond the limits. */
+  #mayAddMember(name: string, memberLimit: number): boolean {
+    const isWithinLimits = this.members.size < memberLimit && this.tree.nodeCount < nodesMax && name.length <= nameCharsMax
+    return isWithinLimits || this.isNamedByRule(name)
+  }
+
+  #addMember(nameInRecord: string, { isReviewed }: { isReviewed: boolean }): FieldNode {
+    // The name is copied, because a substring would keep the text of its whole record in memory.
+    const name = detachString(nameInRecord)
+    const { ownRule, pendingRules } = stepIntoMember(this.#pendingRules, name)
+    const path = this.path === '' ? name : `${this.path}.${name}`
+    const node = new FieldNode(this.tree, path, pendingRules, ownRule ?? this.rule)
+    node.name = name
+    node.quotedName = new TextEncoder().encode(JSON.stringify(name))
+    node.isReviewed = isReviewed
+    if (!isReviewed) node.nameCount = this.tree.findNameCount(name)
+    this.members.set(name, node)
+    return node
   }
 
   listUnreviewedMembers(): FieldNode[] {
@@ -365,55 +404,9 @@ export class FieldNode {
     yield this
     for (const child of this.listChildren()) yield* child.descendants()
   }
-
-  #assertScalarAllowed(): void {
-    if (this.masksOnlyInnerFields) throw new Unmaskable('has a single value where a rule expects fields')
-  }
-
-  /**
-   * Whether the user has confirmed the name, or has written the whole name in a rule. A name can contain dots: in `{"user.email": …}`,
-   * the rule `value.user` masks the field, but spells out only a part of its name, so the name is not reviewed.
-   */
-  #isNameReviewed(name: string): boolean {
-    // In a declared map, every name is a key, even if the same name is a confirmed field elsewhere.
-    const isConfirmed = this.tree.confirmedNames?.has(name) === true && !this.isDeclaredMap()
-    if (isConfirmed) return true
-    return this.#pendingRules.some(({ remainingPath }) => `${remainingPath}.`.startsWith(`${normalizeName(name)}.`))
-  }
-
-  /** A name that a rule mentions gets a member even beyond the limits. */
-  #mayAddMember(name: string, memberLimit: number): boolean {
-    const isWithinLimits = this.members.size < memberLimit && this.tree.nodeCount < nodesMax && name.length <= nameCharsMax
-    return isWithinLimits || this.isNamedByRule(name)
-  }
-
-  #addMember(nameInRecord: string, { isReviewed }: { isReviewed: boolean }): FieldNode {
-    const name = detachString(nameInRecord)
-    const node = this.#createChild(name, this.path === '' ? name : `${this.path}.${name}`)
-    node.name = name
-    node.quotedName = new TextEncoder().encode(JSON.stringify(name))
-    node.isReviewed = isReviewed
-    if (!isReviewed) node.nameCount = this.tree.findNameCount(name)
-    this.members.set(name, node)
-    return node
-  }
-
-  #getMapValueNode(): FieldNode {
-    this.unnamedChildren.mapValue ??= this.#createChild('*', `${this.path}.*`)
-    return this.unnamedChildren.mapValue
-  }
-
-  /** `inheritedRules` are passed on to the child without having to match its name. */
-  #createChild(name: string, path: string, inheritedRules: readonly PendingRule[] = []): FieldNode {
-    const advancedRules = this.#pendingRules.flatMap(pending => advanceRule(pending, normalizeName(name)) ?? [])
-    const matchedRules = advancedRules.filter(({ remainingPath }) => remainingPath === '').map(({ rule }) => rule)
-    const stillPending = advancedRules.filter(({ remainingPath }) => remainingPath !== '')
-    for (const rule of matchedRules) rule.onMatch()
-    // If one rule masks the field and another keeps it, masking wins.
-    const ownRule = matchedRules.findLast(rule => !rule.isKept) ?? matchedRules.at(-1)
-    return new FieldNode(this.tree, path, [...stillPending, ...inheritedRules], ownRule ?? this.rule)
-  }
 }
 
-const isMaskedByDefault = (masks: DefaultMasking, path: string): boolean =>
-  masks === 'everything' || (masks === 'private fields' && findPrivacySignInName(path) !== undefined)
+function isMaskedByDefault(masking: DefaultMasking, path: string): boolean {
+  if (masking === 'private fields') return findPrivacySignInName(path) !== undefined
+  return masking === 'everything'
+}

@@ -11,24 +11,21 @@
 // - Fields with equal values, such as a key and `value.customerId`, must get the same pseudonyms, so the survey looks for such pairs.
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../../contract/masking.ts'
 import type { SchemaSources } from '../../../formats/decoders/decoding.ts'
-import { isSearchable } from '../copies.ts'
-import { detachString } from '../detach-string.ts'
 import type { LeafType } from '../pseudonyms/domain.ts'
 import { TopicParts, type SurveyedRecord } from '../topic-parts.ts'
 import { orUnmaskable, ReasonCounts, Unmaskable } from '../unmaskable.ts'
+import { createFieldTree } from './create-field-tree.ts'
 import type { DistinctValueBudget } from './distinct-sample.ts'
 import { EnumColumns } from './enum-columns.ts'
-import { FieldTree, type AsciiType, type Constraint, type FieldNode, type FieldVisitor } from './field-node.ts'
-import type { FieldRule } from './field-rules.ts'
+import { EqualValueCounter } from './equal-value-counter.ts'
+import type { AsciiType, Constraint, FieldNode, FieldTree, FieldVisitor } from './field-node.ts'
 import { decideNames } from './json-names.ts'
-import { isHarmlessAsName } from './name-forms.ts'
 import { mayHoldPrivate } from './private-values.ts'
+import { RevealingNameFinder } from './revealing-names.ts'
 import { SafeFields } from './safe-fields.ts'
 
 /** The first records of a topic, up to this many, are "detailed": all their fields are examined and compared with each other. */
 const detailedRecordsMax = 1_000
-/** Within one record, about this many values are compared with each other. */
-const comparedValuesMax = 500
 /** This many keys are kept, to learn how keys are serialized and hashed. */
 const keysMax = 200
 /** A selection of this many records needs no sample, because a sample would hardly change its statistics. */
@@ -44,6 +41,12 @@ export interface SurveyOptions {
 
 export const appliesTo = (rule: Pick<MaskRule, 'topic'>, topic: string): boolean => rule.topic === null || rule.topic === topic
 
+/**
+ * Whether a field is masked, or may turn out to be because it has values that look private. Only such a field needs the
+ * statistics that decide which other fields must get the same pseudonyms.
+ */
+const mayBeMasked = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.privacySigns.size > 0
+
 /** The first pass over a topic. It learns which fields there are, which objects are maps, and which fields have equal values. */
 export class TopicSurvey implements FieldVisitor {
   readonly name: string
@@ -57,8 +60,9 @@ export class TopicSurvey implements FieldVisitor {
   readonly unread = new ReasonCounts()
   /** The first records that have a key, up to `keysMax`. Their values are left out. */
   readonly keys: SurveyedRecord[] = []
-  /** For pairs of fields, the number of records in which they had the same value. */
-  readonly equalCounts = new Map<FieldNode, Map<FieldNode, number>>()
+  readonly #equalValues = new EqualValueCounter()
+  /** For pairs of fields, the number of detailed records in which they had the same value. */
+  readonly equalCounts = this.#equalValues.counts
   /** Finds the safe values. Set if the user has chosen to keep them, or if the survey decides which fields to mask. */
   readonly safeFields: SafeFields | undefined
   /** Finds the columns of CSV-like text that look like enums. */
@@ -67,10 +71,8 @@ export class TopicSurvey implements FieldVisitor {
   records = 0
   /** Limits the memory that the distinct values of all fields take. */
   readonly #budget: DistinctValueBudget
-  /** For each value in the current record, the first field that had it. Only filled in detailed records. */
-  readonly #fieldByValue = new Map<string, FieldNode>()
-  /** The masked texts of the current record in lower case, with their fields. */
-  #maskedTexts: { readonly text: string; readonly node: FieldNode }[] = []
+  /** Finds the unreviewed names that would give away a masked value of the same record. */
+  readonly #revealingNames: RevealingNameFinder
   /** Whether the survey itself decides which fields to mask. It then checks the values of all records, not only of the detailed ones. */
   readonly #masksPrivateFields: boolean
   /** The partitions and offsets of the selected records, up to `smallSelectionMax`, so that `addSample` does not count them again. */
@@ -81,39 +83,15 @@ export class TopicSurvey implements FieldVisitor {
     this.partitionCount = partitionCount
     this.parts = new TopicParts(name, schemas)
     this.#budget = budget
-    this.tree = new FieldTree(
-      name,
-      this.#listFieldRules(masking),
-      chooseDefaultMasking(masking),
-      findConfirmedNames(masking, name),
-    )
+    this.tree = createFieldTree(name, masking, { isForTopic: rule => appliesTo(rule, name), matchedRules: this.matchedRules })
+    this.#revealingNames = new RevealingNameFinder(this.tree)
     this.#masksPrivateFields = this.tree.defaultMasking === 'private fields'
     this.safeFields = masking.keepSafe === true || this.#masksPrivateFields ? new SafeFields() : undefined
   }
 
-  /** Converts the user's rules for this topic. When the tree creates a field that a rule matches, it adds the rule to `matchedRules`. */
-  #listFieldRules({ rules, keep = [] }: Masking): FieldRule[] {
-    const applies = (rule: MaskRule | KeepRule) => appliesTo(rule, this.name)
-    const toTrackedRule = (rule: MaskRule | KeepRule) => ({
-      field: rule.field,
-      onMatch: () => {
-        this.matchedRules.add(rule)
-      },
-    })
-    const maskRules = rules.filter(applies).map(rule => ({
-      ...toTrackedRule(rule),
-      isKept: false,
-      kind: rule.as,
-      domain: rule.domain,
-      appliesToAllTopics: rule.topic === null,
-    }))
-    const keepRules = keep.filter(applies).map(rule => ({ ...toTrackedRule(rule), isKept: true }))
-    return [...maskRules, ...keepRules]
-  }
-
-  /** The schemas of the records must have been loaded with `parts.decoding.prepare`. */
+  /** Surveys selected records. Their schemas must have been loaded with `parts.decoding.prepare`. */
   add(records: readonly SurveyedRecord[]): void {
-    // These two detect whether the keys and values are binary numbers.
+    // `learnKeys` and `learnValues` detect whether the keys and values are binary numbers.
     if (this.keys.length < keysMax) this.parts.learnKeys(records)
     this.parts.learnValues(records)
     // During the callback, the tree reports each value to this survey's `visit…` methods.
@@ -122,30 +100,33 @@ export class TopicSurvey implements FieldVisitor {
     })
   }
 
+  /** Whether the current record is one of those in which names are compared with masked values. */
+  #isNameCheckedRecord(): boolean {
+    return this.records < nameCheckedRecordsMax
+  }
+
+  #isDetailedRecord(): boolean {
+    return this.records < detailedRecordsMax
+  }
+
   #addRecord(record: SurveyedRecord, root: FieldNode): void {
     if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
     if (this.records < smallSelectionMax) this.#selectedPositions.add(formatPosition(record))
-    // While this set exists, the walk adds the record's unreviewed names to it, and `visitValue` fills `#maskedTexts`.
-    if (this.records < nameCheckedRecordsMax) this.tree.unreviewedNamesInRecord = new Set()
+    if (this.#isNameCheckedRecord()) this.#revealingNames.startRecord()
     const failure = this.#walk(record, root)
     if (failure !== undefined) this.unread.add(failure)
-    if (this.tree.unreviewedNamesInRecord) this.#noteNamesEqualToMaskedValues(this.tree.unreviewedNamesInRecord)
-    if (this.#isDetailedRecord()) this.#fieldByValue.clear()
+    if (this.#isNameCheckedRecord()) this.#revealingNames.endRecord()
+    if (this.#isDetailedRecord()) this.#equalValues.endRecord()
     this.records += 1
   }
 
-  /**
-   * Notes the names that would reveal a masked value of the current record, such as `ada` in `{"user": "ada", "visits": {"ada": 3}}`.
-   * Then clears the names and values for the next record.
-   */
-  #noteNamesEqualToMaskedValues(unreviewedNamesInRecord: ReadonlySet<string>): void {
-    const byLowerCase = new Map(Array.from(unreviewedNamesInRecord, name => [name.toLowerCase(), name]))
-    for (const { text, node } of this.#maskedTexts) {
-      const name = byLowerCase.get(text)
-      if (name !== undefined && revealsValue(name, node)) this.tree.namesEqualToMaskedValues.add(detachString(name))
-    }
-    this.#maskedTexts = []
-    this.tree.unreviewedNamesInRecord = undefined
+  /** Walks the key, the value and the headers, even if one of them cannot be decoded. Returns the first failure. */
+  #walk(record: SurveyedRecord, root: FieldNode): Unmaskable | undefined {
+    this.tree.surveyedRecords += 1
+    const key = orUnmaskable(() => this.parts.walkKey(record, root))
+    const value = orUnmaskable(() => this.parts.walkValue(record, root))
+    const headers = orUnmaskable(() => this.parts.walkHeaders(record, root))
+    return [key, value, headers].find(result => result instanceof Unmaskable)
   }
 
   /**
@@ -186,15 +167,6 @@ export class TopicSurvey implements FieldVisitor {
     tree.isSampling = false
   }
 
-  /** Walks the key, the value and the headers, even if one of them cannot be decoded. Returns the first failure. */
-  #walk(record: SurveyedRecord, root: FieldNode): Unmaskable | undefined {
-    this.tree.surveyedRecords += 1
-    const key = orUnmaskable(() => this.parts.walkKey(record, root))
-    const value = orUnmaskable(() => this.parts.walkValue(record, root))
-    const headers = orUnmaskable(() => this.parts.walkHeaders(record, root))
-    return [key, value, headers].find(result => result instanceof Unmaskable)
-  }
-
   /** Ends the survey. When an interrupted run is resumed, `earlier` says which objects it treated as maps, and which names as fields. */
   finish(earlier?: MaskingState): void {
     const earlierNames = earlier && { maps: new Set(earlier.maps), fields: earlier.fields && new Set(earlier.fields) }
@@ -205,12 +177,13 @@ export class TopicSurvey implements FieldVisitor {
       if (node.rule === undefined && node.stats.findPrivacySign() !== undefined) node.isMasked = true
   }
 
+  // The decoders call the following `visit…` methods during `add`.
+
   /** Only collects statistics. Returning undefined leaves the value unchanged. */
   visitValue(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): undefined {
     this.safeFields?.count(node, text, this.tree.surveyedRecords)
     this.enumColumns.count(node, text)
-    if (this.#comparesNamesWithValues() && node.mayNeedMasking && !node.isMapKey)
-      this.#maskedTexts.push({ text: text.toLowerCase(), node })
+    if (this.#isNameCheckedRecord()) this.#revealingNames.addValue(node, text)
     if (this.#isDetailedRecord()) {
       this.#examineInDetail(node, text, type, constraint)
       return
@@ -219,22 +192,15 @@ export class TopicSurvey implements FieldVisitor {
     if (mayBeMasked(node)) this.#addToStats(node, text, type, constraint)
   }
 
-  /** True during the first `nameCheckedRecordsMax` records. */
-  #comparesNamesWithValues(): boolean {
-    return this.tree.unreviewedNamesInRecord !== undefined
-  }
-
-  #isDetailedRecord(): boolean {
-    return this.records < detailedRecordsMax
-  }
-
   #examineInDetail(node: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): void {
     node.stats.checkPrivacy(text)
-    // Counts whether the text looks hexadecimal.
     if (type === 'text') node.stats.countHex(text)
     this.#addToStats(node, text, type, constraint)
-    const isFirstInRecord = this.#countRecord(node, text)
-    if (isFirstInRecord) this.#compareWithinRecord(node, text)
+    node.stats.addExample(text)
+    // A field may have many values in one record, as in an array. Only the first is compared with the other fields.
+    if (!this.#isFirstValueInRecord(node)) return
+    this.#countRecord(node)
+    this.#equalValues.add(node, text)
   }
 
   #addToStats({ stats }: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): void {
@@ -253,7 +219,7 @@ export class TopicSurvey implements FieldVisitor {
     if (this.#masksPrivateFields && mayHoldPrivate(bytes, from, to)) return false
     const { stats } = node
     if (mayBeMasked(node)) {
-      const needsText = this.#comparesNamesWithValues() || this.safeFields?.mayHaveSafeValues(node) === true
+      const needsText = this.#isNameCheckedRecord() || this.safeFields?.mayHaveSafeValues(node) === true
       if (needsText) return false
       const hasMoreDistinctValues = stats.addBytes(bytes, from, to, type)
       if (hasMoreDistinctValues) this.#budget.noteGrowth(stats.distinct)
@@ -267,58 +233,25 @@ export class TopicSurvey implements FieldVisitor {
   visitEnumOrBoolean(node: FieldNode, text: string): boolean {
     node.stats.enumsAndBooleans += 1
     this.safeFields?.countEnumOrBoolean(node, text)
-    if (this.#isDetailedRecord()) this.#countRecord(node, text)
+    if (this.#isDetailedRecord()) {
+      node.stats.addExample(text)
+      if (this.#isFirstValueInRecord(node)) this.#countRecord(node)
+    }
     return false
   }
 
   /** Bytes that cannot be decoded have no statistics. */
   visitOpaque(): void {}
 
-  /** Adds an example, and counts the current record once for the field. Returns true for the field's first value in this record. */
-  #countRecord({ stats }: FieldNode, text: string): boolean {
-    stats.addExample(text)
-    if (stats.lastRecord === this.records) return false
+  #isFirstValueInRecord({ stats }: FieldNode): boolean {
+    return stats.lastRecord !== this.records
+  }
+
+  /** Counts the current record as one that has a value in this field. */
+  #countRecord({ stats }: FieldNode): void {
     stats.lastRecord = this.records
     stats.records += 1
-    return true
   }
-
-  /** Counts the value in `equalCounts` if an earlier field of the current record has it too. */
-  #compareWithinRecord(node: FieldNode, text: string): void {
-    if (this.#fieldByValue.size > comparedValuesMax) return
-    const earlierNode = this.#fieldByValue.get(text)
-    if (earlierNode === undefined) {
-      this.#fieldByValue.set(text, node)
-      return
-    }
-    const counts = this.equalCounts.get(node) ?? new Map<FieldNode, number>()
-    counts.set(earlierNode, (counts.get(earlierNode) ?? 0) + 1)
-    this.equalCounts.set(node, counts)
-  }
-}
-
-/**
- * Whether a name that equals a masked value of this field gives the value away. It does not if it is so short that it may be equal by
- * chance, or if the repetition is harmless, as with a common word or the field's own name.
- */
-const revealsValue = (name: string, field: FieldNode): boolean => isSearchable(name) && !isHarmlessAsName(name, field.path)
-
-/**
- * Whether a field is masked, or may turn out to be because it has values that look private. Only such a field needs the
- * statistics that decide which other fields must get the same pseudonyms.
- */
-const mayBeMasked = ({ isMasked, stats }: FieldNode): boolean => isMasked || stats.privacySigns.size > 0
-
-/** Returns what is masked where no rule applies. */
-function chooseDefaultMasking({ anonymize, proposed: masksPrivateFields }: Masking): FieldTree['defaultMasking'] {
-  if (anonymize) return 'everything'
-  return masksPrivateFields ? 'private fields' : 'nothing'
-}
-
-/** Returns the property names that the user has confirmed as field names, or undefined if nobody has reviewed those of this topic. */
-function findConfirmedNames({ names = [] }: Masking, topic: string): Set<string> | undefined {
-  const reviews = names.filter(review => appliesTo(review, topic))
-  return reviews.length === 0 ? undefined : new Set(reviews.flatMap(review => review.keep))
 }
 
 const formatPosition = ({ partition, offset }: SurveyedRecord): string => `${partition} ${offset}`

@@ -1,0 +1,99 @@
+// Reports the progress of an export, and finally its result. Every report has the counts so far, and a `coverage`, which says which of the
+// selected records could not be read. The final report adds notes for the user, and an `explanation` of how the query was understood.
+import type { ParsedOf } from '../../contract/contract.ts'
+import { listGaps } from '../../contract/coverage.ts'
+import type { ExportProgress } from '../../contract/views/transfer.ts'
+import type { Decoding } from '../../formats/decoders/decoding.ts'
+import { UncommittedRecords } from '../../records/reading/uncommitted-records.ts'
+import type { RecordSearch } from '../../records/search/record-search.ts'
+import type { ResolvedSelection } from '../../records/search/record-selection.ts'
+import { listHintMessages, noExplanation } from '../../shared/query/explanation.ts'
+import { listFormatGuesses } from './format-guesses.ts'
+
+const progressIntervalMs = 250
+
+interface ReporterOptions {
+  readonly path: string
+  readonly emit: (progress: ExportProgress) => void
+  readonly format: ParsedOf<'transfer.export'>['format']
+  readonly decoding: Decoding
+  /** Filters the fetched records, and counts those that it has scanned or found damaged. */
+  readonly search: RecordSearch
+  /** The offset ranges that are being fetched. */
+  readonly selection: ResolvedSelection
+  /** When the export started, according to `performance.now()`. */
+  readonly startMs: number
+}
+
+/** The code that writes the file updates the public fields. */
+export class ExportReporter {
+  records = 0
+  bytes = 0
+  /** The number of lines that a sorted export has written. Undefined until it has read all records. */
+  sortedLines: number | undefined
+  /** Counts the exported records whose transaction is not committed, for a warning. */
+  readonly uncommitted = new UncommittedRecords()
+  readonly #options: ReporterOptions
+  #reportedAtMs: number
+
+  constructor(options: ReporterOptions) {
+    this.#options = options
+    this.#reportedAtMs = options.startMs
+  }
+
+  reportProgressIfDue(): void {
+    const nowMs = performance.now()
+    if (nowMs - this.#reportedAtMs < progressIntervalMs) return
+    this.#reportedAtMs = nowMs
+    this.reportProgress()
+  }
+
+  reportProgress(): void {
+    const { emit, search, selection } = this.#options
+    const sorted = this.sortedLines
+    const damaged = search.damaged.summary()
+    emit({
+      ...this.#measure(),
+      ...(sorted !== undefined && { sorted }),
+      ...(damaged !== undefined && { damaged }),
+      coverage: selection.coverage(search.gaps()),
+      explanation: noExplanation,
+      done: false,
+    })
+  }
+
+  reportCompletion(): void {
+    const { emit, format, decoding, search, selection } = this.#options
+    const damaged = search.damaged.summary()
+    const coverage = selection.coverage(search.gaps())
+    const { explanation } = search.explain()
+    const notes = [
+      ...listGaps(coverage),
+      ...listHintMessages(explanation),
+      ...this.uncommitted.notes(),
+      // A raw export has the bytes of keys and values, so it does not depend on a guess about their format.
+      ...(format === 'raw' ? [] : listFormatGuesses(decoding)),
+    ]
+    emit({
+      ...this.#measure(),
+      ...(damaged !== undefined && { damaged }),
+      ...(notes.length > 0 && { notes }),
+      coverage,
+      explanation,
+      done: true,
+    })
+  }
+
+  #measure(): Pick<ExportProgress, 'path' | 'records' | 'scanned' | 'bytes' | 'recordsTotal' | 'tookMs'> {
+    const { path, search, selection, startMs } = this.#options
+    const { recordsAbout: estimatedRecords } = selection
+    return {
+      path,
+      records: this.records,
+      scanned: search.scanned,
+      bytes: this.bytes,
+      recordsTotal: Math.max(estimatedRecords, search.scanned),
+      tookMs: performance.now() - startMs,
+    }
+  }
+}
