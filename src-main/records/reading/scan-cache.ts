@@ -29,7 +29,7 @@ export interface OpenedLog {
   readonly newest: { readonly header: Uint8Array; readonly sizeBytes: number } | undefined
 }
 
-export interface CacheRead {
+interface CacheRead {
   /** The id of an `OpenedLog`. */
   readonly id: number
   readonly from: number
