@@ -11,8 +11,8 @@ import { type JsonSchema, readJsonSchema } from '../formats/compatibility/json-s
 import { formatAsDecimal, parseJson, formatStoredJson, stripComments, writeJson } from '../formats/compatibility/json-text.ts'
 import type { Problem } from '../formats/compatibility/problem.ts'
 import { foldAllMapEntries } from '../formats/decoders/protobuf/map-entries.ts'
-import { parseDocument } from '../formats/decoders/protobuf/parse-document.ts'
-import type { ProtoDocument } from '../formats/decoders/protobuf/proto-document.ts'
+import { parseDocument } from '../formats/decoders/protobuf/parsing/parse-document.ts'
+import type { ProtoDocument } from '../formats/decoders/protobuf/parsing/proto-document.ts'
 import { decompileProto, isCompiledProto } from '../formats/decoders/protobuf/proto-descriptor.ts'
 import {
   checkDocument,

@@ -1,5 +1,5 @@
 import { type ConnectToPeer, peerConnector } from '../../broker-core/broker/peers/peer-connector.ts'
-import { openListener, type OpenListener } from '../../broker-core/broker/cluster/listeners.ts'
+import { openListener, type OpenListener } from '../../broker-core/broker/cluster/listeners/listeners.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import { createDispatch, type Dispatch } from '../../broker-core/broker/server/dispatch.ts'
 import type { Handler } from '../../broker-core/broker/server/handler.ts'

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { controllerChannel } from '../../broker-core/broker/peers/controller-channel.ts'
-import type { OpenListener } from '../../broker-core/broker/cluster/listeners.ts'
+import type { OpenListener } from '../../broker-core/broker/cluster/listeners/listeners.ts'
 import { errorCode } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { allocateProducerIds } from '../../broker-core/kafka/protocol/messages/67-allocate-producer-ids.ts'
 import { handler } from '../../broker-core/broker/server/handler.ts'

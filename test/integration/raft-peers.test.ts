@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import type { OpenListener } from '../../broker-core/broker/cluster/listeners.ts'
+import type { OpenListener } from '../../broker-core/broker/cluster/listeners/listeners.ts'
 import { zeroUuid } from '../../broker-core/kafka/base/bytes/uuid.ts'
 import { metadataTopic } from '../../broker-core/broker/consensus/ports.ts'
 import { raftPeers } from '../../broker-core/broker/peers/raft-peers.ts'

@@ -17,7 +17,7 @@ import { allocateProducerIds } from '../../kafka/protocol/messages/67-allocate-p
 import { brokerValue, effectiveTopicConfig, type BrokerLayers } from '../server/config-layers.ts'
 import { coordinatorOfTransactions } from '../server/transaction-claims.ts'
 import { type TransactionGate, transactionGate } from '../server/transaction-gate.ts'
-import type { LostMember } from '../../traffic/members.ts'
+import type { LostMember } from '../../traffic/groups/members.ts'
 import type { Traffic } from '../../traffic/traffic.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { brokerPeers } from '../peers/broker-peers.ts'

@@ -8,7 +8,7 @@ import { registerBroker, type RunningRegistration } from '../registration/broker
 import { registerController } from '../registration/controller-registration.ts'
 import type { ListenerConfig } from '../config/listener-config.ts'
 import { protocolOf, securityProtocols } from '../config/security-protocol.ts'
-import type { ListenerPair } from './listener-pair.ts'
+import type { ListenerPair } from './listeners/listener-pair.ts'
 import type { OpenStorage } from './open-storage.ts'
 
 interface RegisteringBroker {

@@ -13,7 +13,7 @@ import { configBoolean, configNumber, type BrokerConfig } from '../config/broker
 import { readHostedNodes } from '../peers/hosted-nodes.ts'
 import { guardedDisk } from './guarded-disk.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
-import type { ListenerPair } from './listener-pair.ts'
+import type { ListenerPair } from './listeners/listener-pair.ts'
 import type { OpenStorage } from './open-storage.ts'
 import { controllerConnector } from './peer-wiring.ts'
 import { quorumStateFile } from '../metadata-log/quorum-state-file.ts'

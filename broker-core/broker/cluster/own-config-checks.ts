@@ -9,7 +9,7 @@ import type { BrokerSecurity } from '../security/broker-security.ts'
 import { isStoreProperty, ownDynamicConfigs } from '../security/settings.ts'
 import type { BrokerLayers } from '../server/config-layers.ts'
 import type { NodeConfigChange, OwnConfigsDeps } from '../server/handlers/own-configs.ts'
-import { onOwnConfigChange } from './follow-stores.ts'
+import { onOwnConfigChange } from './listeners/follow-stores.ts'
 import type { MetadataNode } from './metadata-node.ts'
 
 interface CheckParts {

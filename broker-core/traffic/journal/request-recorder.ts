@@ -4,7 +4,7 @@
 import type { Env } from '../../kafka/env/env.ts'
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { resolveTopicName, type TopicNames } from '../exchange.ts'
-import type { StreamsTopologies } from '../heartbeats.ts'
+import type { StreamsTopologies } from '../groups/heartbeats.ts'
 import { emptyEntry, type Journal, type JournalEntry } from './journal.ts'
 
 /** The first step: adds the entries for a request of one API. The result has the second step. */

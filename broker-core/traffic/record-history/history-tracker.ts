@@ -4,9 +4,9 @@
 // Example: one run says that a producer appended offsets 0 to 999, and `selectHistory` for offset 500 keeps that run.
 
 import type { Compression } from '../../kafka/env/codec.ts'
-import type { CommitTracker, LastCommit } from '../commits.ts'
+import type { CommitTracker, LastCommit } from '../groups/commits.ts'
 import type { ApiObserver } from '../exchange.ts'
-import type { ObservedMembership, MemberTracker } from '../members.ts'
+import type { ObservedMembership, MemberTracker } from '../groups/members.ts'
 import { type Append, type Author, AuthorTracker } from './authors.ts'
 import { DeletionTracker } from './deletions.ts'
 import { type Delivery, DeliveryTracker } from './deliveries.ts'

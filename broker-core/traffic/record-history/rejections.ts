@@ -6,7 +6,7 @@ import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { batchBaseTimestamp } from '../../kafka/records/batch-header.ts'
 import { CorruptRecords, openRecords } from '../../kafka/records/record-reader.ts'
 import { type ApiObserver, type Exchange, observe, resolveTopicName } from '../exchange.ts'
-import { isCompleteBatch } from '../delivered-batches.ts'
+import { isCompleteBatch } from '../consuming/delivered-batches.ts'
 import type { Author } from './authors.ts'
 import { findTopicKey, type PartitionKey, type TopicLookup } from './offset-runs.ts'
 

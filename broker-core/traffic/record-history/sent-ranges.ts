@@ -10,7 +10,7 @@ import {
   batchSizeBytes,
   currentMagic,
 } from '../../kafka/records/batch-header.ts'
-import { isCompleteBatch } from '../delivered-batches.ts'
+import { isCompleteBatch } from '../consuming/delivered-batches.ts'
 
 /** The offsets of consecutive batches in one Fetch response that have the same leader epoch. */
 export interface SentRange {

@@ -6,7 +6,7 @@ import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import { heartbeat } from '../../kafka/protocol/messages/12-heartbeat.ts'
 import { apiVersions } from '../../kafka/protocol/messages/18-api-versions.ts'
 import type { TopicNames } from '../exchange.ts'
-import { readHeartbeat } from '../heartbeats.ts'
+import { readHeartbeat } from '../groups/heartbeats.ts'
 import { truncateText } from '../activity-table.ts'
 import { describeRequestContent, hasFetchedRecords } from './request-descriptions.ts'
 

@@ -20,7 +20,7 @@ import {
 import { WorkerLost } from '../workers/worker-watch.ts'
 import { createResumableScan, createResumableTail, endScan } from '../../records/search/resumable-streams.ts'
 import { computeHistogram, createHistogramCache } from '../../records/search/histogram.ts'
-import { checkExpression } from '../../records/search/javascript-filter.ts'
+import { checkExpression } from '../../records/search/filters/javascript-filter.ts'
 import type { Workbench } from '../workbench.ts'
 import { getWorkerPool, streamWithinLimit } from '../worker-pool.ts'
 import { RunningCopies } from './running-copies.ts'

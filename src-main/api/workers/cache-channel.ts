@@ -1,8 +1,8 @@
 // Gives a worker process access to the scan cache, which keeps fetched records in the main process for the next scan of the same topic.
 // The worker calls it by RPC. The RPC messages are wrapped as `{ kind: 'cache' }`, because they share the channel with all others.
 import { rpcClient, serveRpc } from '../../base/process/thread-rpc.ts'
-import type { CacheAccess } from '../../records/reading/scan-cache.ts'
-import type { RemoteCache } from '../../records/reading/verified-logs.ts'
+import type { CacheAccess } from '../../records/reading/cache/scan-cache.ts'
+import type { RemoteCache } from '../../records/reading/cache/verified-logs.ts'
 import type { FromWorker, ToWorker } from './messages.ts'
 import type { ParentPort } from './parent-port.ts'
 import type { WorkerProcess } from './worker-process.ts'

@@ -4,7 +4,7 @@
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
-import type { CacheLease } from '../../records/reading/scan-cache.ts'
+import type { CacheLease } from '../../records/reading/cache/scan-cache.ts'
 import { noGuard, type CrashingValues, type DecodeGuard } from './decode-guard.ts'
 import type { RecordSource } from './messages.ts'
 import { listCallConnections, workerLink, type LinkOptions, type WorkerPort } from './worker-link.ts'

@@ -6,8 +6,8 @@ import type { OpenSource, Sources } from './sources.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { oncePer } from '../../base/once.ts'
 import { createBackgroundClients } from '../../records/reading/background-reads.ts'
-import { attachScanCache } from '../../records/reading/cached-ranges.ts'
-import type { RemoteCache } from '../../records/reading/verified-logs.ts'
+import { attachScanCache } from '../../records/reading/cache/cached-ranges.ts'
+import type { RemoteCache } from '../../records/reading/cache/verified-logs.ts'
 
 /** The state that the handlers of a worker process share. */
 export interface WorkerContext {

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
 import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
-import { type ApplicationWaiter, workTimeoutMinMs } from './application-waiter.ts'
+import { type ApplicationWaiter, workTimeoutMinMs } from './application/application-waiter.ts'
 
 interface RepeatingFaultParts {
   readonly fault: Fault

@@ -16,7 +16,7 @@ import type { ExpectationView, ScenarioRunView } from '../../contract/views/scen
 import { type RunTools, type OpenTools, openRunTools } from '../../local-cluster/run-tools.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
-import { type ApplicationControl, expireSessions } from './application-faults.ts'
+import { type ApplicationControl, expireSessions } from './application/application-faults.ts'
 import type { ObservedResult } from './baseline/run-result.ts'
 import { EvidenceCollector } from './evidence-collector.ts'
 import type { InputSource } from './feed.ts'

@@ -13,8 +13,13 @@ import { type Journal, nameHash } from '../../../broker-core/traffic/journal/jou
 import type { RequestHold } from '../../../broker-core/traffic/journal/request-hold.ts'
 import type { ScenarioFaultView } from '../../contract/views/scenarios.ts'
 import type { RunTools } from '../../local-cluster/run-tools.ts'
-import { type ApplicationControl, describeApplicationFault, playApplicationFault, withMoment } from './application-faults.ts'
-import { ApplicationWaiter } from './application-waiter.ts'
+import {
+  type ApplicationControl,
+  describeApplicationFault,
+  playApplicationFault,
+  withMoment,
+} from './application/application-faults.ts'
+import { ApplicationWaiter } from './application/application-waiter.ts'
 import { Feeder, type InputSource } from './feed.ts'
 import { RepeatingFault } from './repeating-fault.ts'
 import type { ApplicationFault, PlannedFault, PoisonFeed, Scenario, Trigger } from './scenario.ts'

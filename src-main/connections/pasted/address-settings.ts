@@ -2,7 +2,7 @@
 // the connection, and returns an error message if the value cannot be used. Example: `bootstrap.servers=SSL://a,b:9093` sets the
 // addresses `a:9092` and `b:9093`, and the protocol `tls`.
 import type { ConnectionDraft, SettingHandler } from './connection-draft.ts'
-import { readConstantName } from './sasl-settings.ts'
+import { readConstantName } from './security/sasl-settings.ts'
 
 type Protocol = NonNullable<ConnectionDraft['security']['protocol']>
 

@@ -13,7 +13,7 @@ import {
   type SettingHandler,
   createSetter,
 } from './connection-draft.ts'
-import { applyJaas } from './sasl-settings.ts'
+import { applyJaas } from './security/sasl-settings.ts'
 
 // The syntax of a JAAS file.
 const endOfText = String.raw`(?![\s\S])`

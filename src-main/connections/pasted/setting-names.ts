@@ -6,12 +6,12 @@ import { addressSettings } from './address-settings.ts'
 import { type Setting, type SettingHandler, createSetter } from './connection-draft.ts'
 import { isWithoutEffect } from './ignored-settings.ts'
 import { javaOptionSettings } from './java-options.ts'
-import { kerberosSettings } from './kerberos-settings.ts'
-import { separateCamelCase } from './login-names.ts'
-import { oauthSettings } from './oauth-settings.ts'
+import { kerberosSettings } from './security/kerberos-settings.ts'
+import { separateCamelCase } from './security/login-names.ts'
+import { oauthSettings } from './security/oauth-settings.ts'
 import { registrySettings } from './registry-settings.ts'
-import { saslSettings } from './sasl-settings.ts'
-import { tlsSettings } from './tls-settings.ts'
+import { saslSettings } from './security/sasl-settings.ts'
+import { tlsSettings } from './security/tls-settings.ts'
 
 /** Longer texts are not setting names. */
 const nameCharactersMax = 200

@@ -1,6 +1,6 @@
 // Checks on a pasted setting whose name was recognized. Its `knownName` is the name without any prefix, and `apply` is its handler.
 import type { KnownSetting } from './setting-names.ts'
-import { applyTlsSwitch } from './tls-settings.ts'
+import { applyTlsSwitch } from './security/tls-settings.ts'
 
 export const isHostOrPort = ({ knownName }: KnownSetting): boolean => knownName === 'host' || knownName === 'port'
 

@@ -10,7 +10,7 @@ import { findKafkaLocations, findRegistryLocations, mentionsKafka } from './serv
 import { asKafkaSpecific, belongsTo, locate, type SettingLocation } from './setting-location.ts'
 import { type KnownSetting, lookUpSetting } from './setting-names.ts'
 import { isBlank, isHostOrPort, isTlsSwitch } from './setting-predicates.ts'
-import { isTlsHint } from './tls-hints.ts'
+import { isTlsHint } from './security/tls-hints.ts'
 import { findUnusedSettings, type UnusedSetting } from './unused-settings.ts'
 
 export interface ScopedSettings {

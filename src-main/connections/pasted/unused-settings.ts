@@ -5,7 +5,7 @@
 // `mail.password` is "out of scope". `events.pwd` is neither, because its name is unknown.
 // A name is "Kafka-specific" if no other service would use it, such as `sasl.password`. A name such as `password` is "generic".
 import type { Setting } from './connection-draft.ts'
-import { findLoginPart } from './login-names.ts'
+import { findLoginPart } from './security/login-names.ts'
 import {
   asKafkaSpecific,
   belongsTo,

@@ -4,7 +4,7 @@
 // does not define PORT. `${vault:kafka/password}` stays as it is, and is reported.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { isInProfile, type Setting } from './connection-draft.ts'
-import { isPlaceholder } from './sasl-settings.ts'
+import { isPlaceholder } from './security/sasl-settings.ts'
 import { lookUpSetting, splitName } from './setting-names.ts'
 
 /** Any text that may contain pairs of braces, but no nested ones, such as `localhost:${PORT}`. */

@@ -6,7 +6,7 @@ import type { DecoderName } from '../../contract/decoders.ts'
 import type { Envelope, ProtobufMessage } from '../../contract/envelope.ts'
 import type { SubjectVersion } from '../../contract/views/registry.ts'
 import type { AvroType } from './avro/avro-type.ts'
-import type { MessageType } from './protobuf/proto-types.ts'
+import type { MessageType } from './protobuf/parsing/proto-types.ts'
 import type { SpanTree } from './spans/span-tree.ts'
 
 /** Turns the bytes of a key, value or header into text. Has no side effects. On malformed bytes, it throws nothing but DecodeError. */

@@ -1,7 +1,7 @@
 // Fetches the schemas that a batch of records refers to, from the schema registry or AWS Glue, before the batch is decoded.
 // It also caches a decoder for each envelope, which is the prefix or header that names a schema. For example, after one value that starts
 // with 00 00 00 00 07 (schema id 7), later values with that prefix are decoded without detecting their format.
-import { readGlueVersion } from './aws-glue.ts'
+import { readGlueVersion } from './glue/aws-glue.ts'
 import { DecodeError, type Decoder, type SharedDecoding } from './decoder.ts'
 import type { DecodingChoice, PartState } from './decoding.ts'
 import { hasInternalDecoder } from './internal-topics.ts'

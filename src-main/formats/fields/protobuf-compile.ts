@@ -6,8 +6,8 @@
 //   one of that field's `needlesAlwaysShown`. The needle "42" depends on the varint in field 1, so it is one of its `needlesToCheck`.
 // - How long the field's JSON can be (`textCharsMax`), because the walk must give up on a message that is too long for the full decoder.
 import { everyElement } from '../../shared/fields/field-path.ts'
-import { scalarWireType } from '../decoders/protobuf/proto-source.ts'
-import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
+import { scalarWireType } from '../decoders/protobuf/parsing/proto-source.ts'
+import type { FieldType, MessageType } from '../decoders/protobuf/parsing/proto-types.ts'
 import { defaultText } from '../decoders/protobuf/protobuf-scalars.ts'
 import { isWellKnown } from '../decoders/protobuf/well-known-types.ts'
 import { namesOnlyMembers, type PathTree, selectsEveryElement } from '../json/json-path.ts'

@@ -5,7 +5,7 @@
 // - *Needles* are words that it looks for in the JSON. A `NeedleMask` is a set of them, with one bit for each.
 // The JSON can *show* a needle that is not in the bytes. For example, "total" may be a field's name, and "42" may be stored as a varint.
 // The walk gives up if the JSON might be too long for the full decoder. To know that, it adds up the `textCharsMax` of the plans.
-import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
+import type { FieldType, MessageType } from '../decoders/protobuf/parsing/proto-types.ts'
 import type { PathTree } from '../json/json-path.ts'
 import type { NeedleMask } from './needles.ts'
 

@@ -2,7 +2,7 @@
 // in ascending order of their numbers, which is how serializers write them. A message in another order, or with unusual fields, goes to the
 // full decoder (`ProtobufReader.message`), which gives the same text more slowly.
 // Example: for `message Order { int32 id = 1; string note = 2; }`, the bytes 08 2a are printed as {"id":42,"note":""}.
-import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
+import type { FieldType, MessageType } from '../decoders/protobuf/parsing/proto-types.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
 import { enumText, readScalarJson } from '../decoders/protobuf/protobuf-scalars.ts'
 import { isWellKnown } from '../decoders/protobuf/well-known-types.ts'

@@ -3,7 +3,7 @@
 // - A field path of the query selects it.
 // - Its JSON may contain a search word (*needle*) that its bytes don't. For example, the digits of "42" are not in the varint of an int32.
 // A `NeedleMask` is a set of needles with one bit for each, so `|` is the union of two sets.
-import type { FieldType } from '../decoders/protobuf/proto-types.ts'
+import type { FieldType } from '../decoders/protobuf/parsing/proto-types.ts'
 import { enumText } from '../decoders/protobuf/protobuf-scalars.ts'
 import type { PathTree } from '../json/json-path.ts'
 import type { NeedleMask, Needles } from './needles.ts'

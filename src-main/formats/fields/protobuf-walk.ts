@@ -11,7 +11,7 @@
 //
 // The walk gives up, by returning false, on a damaged or unusual message. The caller then uses the full decoder. The walk also gives up if
 // the JSON might be too long for that decoder. So it subtracts each field's longest possible JSON from the budget `scan.textCharsLeft`.
-import type { MessageType } from '../decoders/protobuf/proto-types.ts'
+import type { MessageType } from '../decoders/protobuf/parsing/proto-types.ts'
 import { ProtobufReader } from '../decoders/protobuf/protobuf-reader.ts'
 import { TextBudget } from '../decoders/avro/avro-cursor.ts'
 import type { PathTree } from '../json/json-path.ts'

@@ -3,7 +3,7 @@
 // Google's well-known types have JSON forms of their own, so this file adjusts their plans. For example, a Timestamp is stored as seconds
 // and nanoseconds, but is shown as "2026-01-31T12:00:00Z". If a needle such as "01-31" is in the plan's `needlesToCheck`, the walk decodes
 // each Timestamp to look for it. A set of needles is a bit mask, so `|` is the union of two sets.
-import type { FieldType, MessageType } from '../decoders/protobuf/proto-types.ts'
+import type { FieldType, MessageType } from '../decoders/protobuf/parsing/proto-types.ts'
 import { defaultText } from '../decoders/protobuf/protobuf-scalars.ts'
 import type { Needles } from './needles.ts'
 import type { MessagePlan } from './protobuf-plan.ts'

@@ -1,8 +1,8 @@
 // Edits the source text of an Avro, JSON or Protobuf schema. Each function returns the new text. A range is a pair of positions in
 // the text, and `to` is exclusive.
 import type { NewField, SchemaField, SchemaType } from '../../contract/views/registry.ts'
-import { parseDocument } from '../decoders/protobuf/parse-document.ts'
-import type { DocumentMessage, Reserved } from '../decoders/protobuf/proto-document.ts'
+import { parseDocument } from '../decoders/protobuf/parsing/parse-document.ts'
+import type { DocumentMessage, Reserved } from '../decoders/protobuf/parsing/proto-document.ts'
 import { itemsOf, type JsonTreeNode, parseJsonTree, memberOf, textOf } from '../json/json-tree.ts'
 import { formatSchemaJson } from './schema-fields.ts'
 

@@ -1,7 +1,7 @@
 // Builds the outline of a .proto file for the UI: a tree of its messages, enums, oneofs and fields, each with its position in the text.
 // Example: inside `message Order`, the line `int64 id = 1; // Unique` gives an entry with the path `Order.id` and the `doc` "Unique".
 import type { SchemaField } from '../../contract/views/registry.ts'
-import { parseDocument } from '../decoders/protobuf/parse-document.ts'
+import { parseDocument } from '../decoders/protobuf/parsing/parse-document.ts'
 import {
   declaredType,
   inFileOrder,
@@ -9,8 +9,8 @@ import {
   type DocumentField,
   type DocumentMessage,
   type ProtoDocument,
-} from '../decoders/protobuf/proto-document.ts'
-import type { ProtoRange } from '../decoders/protobuf/proto-tokens.ts'
+} from '../decoders/protobuf/parsing/proto-document.ts'
+import type { ProtoRange } from '../decoders/protobuf/parsing/proto-tokens.ts'
 
 /** Returns the top-level messages and enums. Empty if the text cannot be parsed. */
 export function outlineProtoFile(text: string): readonly SchemaField[] {

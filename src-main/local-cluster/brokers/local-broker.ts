@@ -1,6 +1,6 @@
 // One broker of the local cluster, across all its starts and stops. Each start runs the broker in a new thread, which is controlled through
 // a *handle*. This file starts and stops the broker, restarts it after transient failures, and forwards calls while there is a handle.
-import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
+import type { SecurityChange } from '../../../broker-core/broker/cluster/listeners/security-change.ts'
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../../broker-core/broker/security/usage.ts'
 import type { ContinuedOffset, PlacedBatches, StopFiles } from '../../../broker-core/broker/cluster/broker.ts'

@@ -2,7 +2,7 @@
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { setupClientId } from '../../../broker-core/broker/cluster/client-hold.ts'
+import { setupClientId } from '../../../broker-core/broker/cluster/listeners/client-hold.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { aclOperation, aclPattern, aclPermission, aclResource } from '../../../broker-core/kafka/model/acls.ts'

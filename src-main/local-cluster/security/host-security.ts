@@ -1,7 +1,7 @@
 // Changes the security of the local cluster while it is running. Each change first updates the cluster's configuration
 // (`members().reshape`), and is then applied to all brokers. Besides settings, this covers the faults that a user injects to test an
 // application: a bad certificate, a changed password or a denied permission.
-import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
+import type { SecurityChange } from '../../../broker-core/broker/cluster/listeners/security-change.ts'
 import type { PermissionReport } from '../../../broker-core/broker/security/usage.ts'
 import { operationNames, resourceNames } from '../../../broker-core/kafka/model/acls.ts'
 import { deniedPermission, type Fault } from '../../../broker-core/traffic/faults/fault.ts'

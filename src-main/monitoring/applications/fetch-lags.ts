@@ -2,7 +2,7 @@
 // Example: a consumer without a group has fetched up to offset 90 of a partition that ends at 100, so its fetch lag is 10.
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
-import type { Position } from '../../../broker-core/traffic/positions.ts'
+import type { Position } from '../../../broker-core/traffic/consuming/positions.ts'
 import { sumLags, toLag } from '../../contract/lag.ts'
 import type { FetchLag } from '../../contract/views/groups.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'

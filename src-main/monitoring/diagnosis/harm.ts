@@ -1,7 +1,7 @@
 // The diagnosis reports findings at three levels: hint, risk and problem. To avoid false alarms, a check may report a problem only if it
 // has a `Harm` to show for it. This file defines what counts as harm.
 import type { ClientError } from '../../../broker-core/traffic/client-errors.ts'
-import type { Repeat } from '../../../broker-core/traffic/positions.ts'
+import type { Repeat } from '../../../broker-core/traffic/consuming/positions.ts'
 import type { Counts } from '../../../broker-core/traffic/tally.ts'
 import { adviceFor } from './error-table.ts'
 

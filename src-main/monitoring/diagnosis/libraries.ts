@@ -1,5 +1,5 @@
 // Tells which client library an application uses, from what the brokers have observed of its requests.
-import type { ObservedMember } from '../../../broker-core/traffic/members.ts'
+import type { ObservedMember } from '../../../broker-core/traffic/groups/members.ts'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 
 /** Families of clients that share their setting names. */

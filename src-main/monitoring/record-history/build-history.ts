@@ -6,10 +6,10 @@
 import { listGaps, toSentence } from '../../contract/coverage.ts'
 import type { HistoryBasis, HistoryHeadline, RecordHistory } from '../../contract/views/record-history.ts'
 import { chooseHeadline } from './choose-headline.ts'
-import { observeRecord } from './observed-record.ts'
+import { observeRecord } from './deliveries/observed-record.ts'
 import { isConsumerOf, type JudgedGroup, judgeGroup } from './group-outcome.ts'
 import { groupWordings } from './headline-wordings.ts'
-import { listOtherConsumers } from './other-consumers.ts'
+import { listOtherConsumers } from './deliveries/other-consumers.ts'
 import { createDeadLetterEvent, type RecordEvidence } from './record-evidence.ts'
 import { isInLog, judgeRecord, type RecordLogStatus } from './record-outcome.ts'
 

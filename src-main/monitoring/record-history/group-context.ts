@@ -1,6 +1,6 @@
 // A record's history says what each consumer group did with that record. This file collects the input for one group's part of it.
 import { isPast } from './commit-series.ts'
-import type { ObservedRecord } from './observed-record.ts'
+import type { ObservedRecord } from './deliveries/observed-record.ts'
 import { type GroupObservation, observeGroup } from './observe-group.ts'
 import type { GroupState } from './record-evidence.ts'
 

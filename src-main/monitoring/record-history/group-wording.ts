@@ -12,7 +12,7 @@ import { identifyLibrary } from '../diagnosis/libraries.ts'
 import { resetToEarliest } from '../diagnosis/library-settings.ts'
 import { joinSentences } from '../diagnosis/wording.ts'
 import { canJudgeByCommit, type GroupHistoryContext } from './group-context.ts'
-import { listConsumers } from './observed-record.ts'
+import { listConsumers } from './deliveries/observed-record.ts'
 import type { GroupObservation } from './observe-group.ts'
 import {
   earliestResetSetting,
@@ -21,8 +21,8 @@ import {
   interruptionWordings,
   type Wording,
 } from './headline-wordings.ts'
-import { type InterruptionCause, interruptionCauses } from './interruption-causes.ts'
-import type { Interruption } from './interruptions.ts'
+import { type InterruptionCause, interruptionCauses } from './interruptions/interruption-causes.ts'
+import type { Interruption } from './interruptions/interruptions.ts'
 import { namesRecord } from './related-findings.ts'
 
 export function chooseGroupWording(outcome: GroupOutcome, context: GroupHistoryContext): Wording {

@@ -3,7 +3,7 @@
 // The tone is `warn` or `bad` only if the brokers have seen harm. If the same could happen to a correct application, the tone is `info`,
 // and the fix begins with a condition, such as "If that is not intended".
 import type { GroupOutcome, HistoryHeadline, RecordOutcome } from '../../contract/views/record-history.ts'
-import type { InterruptionCause } from './interruption-causes.ts'
+import type { InterruptionCause } from './interruptions/interruption-causes.ts'
 
 export interface Wording {
   readonly tone: HistoryHeadline['tone']

@@ -6,16 +6,21 @@
 import type { DeliveryCount, HistoryEvent } from '../../contract/views/record-history.ts'
 import { clientName } from '../diagnosis/libraries.ts'
 import { isPast } from './commit-series.ts'
-import { attributeDeliveries, type GroupDelivery } from './attribute-deliveries.ts'
-import type { ObservedRecord } from './observed-record.ts'
-import { describeStart, limitEvents } from './delivery-events.ts'
-import { type GroupFetchPosition, findFetchPosition } from './fetch-position.ts'
-import { type Interruption, listInterruptions } from './interruptions.ts'
-import { findStopAfterCommit } from './stop-after-commit.ts'
-import type { ObservedGroupMember, RecordResponse } from './partition-traffic.ts'
+import { attributeDeliveries, type GroupDelivery } from './deliveries/attribute-deliveries.ts'
+import type { ObservedRecord } from './deliveries/observed-record.ts'
+import { describeStart, limitEvents } from './deliveries/delivery-events.ts'
+import { type GroupFetchPosition, findFetchPosition } from './deliveries/fetch-position.ts'
+import { type Interruption, listInterruptions } from './interruptions/interruptions.ts'
+import { findStopAfterCommit } from './interruptions/stop-after-commit.ts'
+import type { ObservedGroupMember, RecordResponse } from './deliveries/partition-traffic.ts'
 import { attributeToClient, createEvent, type GroupState } from './record-evidence.ts'
 import { listPassingCommits, describeOffsetChanges } from './offset-changes.ts'
-import { countPossibleDeliveries, describeGradedResponses, gradeResponses, wasAlwaysDropped } from './graded-responses.ts'
+import {
+  countPossibleDeliveries,
+  describeGradedResponses,
+  gradeResponses,
+  wasAlwaysDropped,
+} from './deliveries/graded-responses.ts'
 
 /** What the observed requests, and the app's polls of committed offsets, show of one group and the record. */
 export interface GroupObservation extends GroupFetchPosition {

@@ -7,9 +7,9 @@ import type { OffsetJump } from '../../sampling/groups/offset-resets.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
 import { type CommitSeries, findCommitPast, isPast, noCommittedOffset, nonMemberId, type PassingCommit } from './commit-series.ts'
-import type { ObservedRecord } from './observed-record.ts'
-import { limitEvents } from './delivery-events.ts'
-import type { RecordResponse } from './partition-traffic.ts'
+import type { ObservedRecord } from './deliveries/observed-record.ts'
+import { limitEvents } from './deliveries/delivery-events.ts'
+import type { RecordResponse } from './deliveries/partition-traffic.ts'
 import { createEvent, type GroupState } from './record-evidence.ts'
 
 interface GroupTraffic {

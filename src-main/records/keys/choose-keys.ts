@@ -5,7 +5,7 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { recordFilter } from '../search/record-filter.ts'
+import { recordFilter } from '../search/filters/record-filter.ts'
 import { getKeyState } from './key-changes.ts'
 import { toKeyRecord } from './key-filter.ts'
 import type { TopicKeys } from './read-keys.ts'

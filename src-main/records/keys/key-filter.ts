@@ -8,8 +8,8 @@ import { listTerms } from '../../shared/query/query-node.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { Isolation } from '../reading/partition-source.ts'
-import { CountingFilter } from '../search/counting-filter.ts'
-import type { Filter } from '../search/record-filter.ts'
+import { CountingFilter } from '../search/filters/counting-filter.ts'
+import type { Filter } from '../search/filters/record-filter.ts'
 import { RecordSearch } from '../search/record-search.ts'
 
 /** Applies the user's search filter to the records of that scan. */

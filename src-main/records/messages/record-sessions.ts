@@ -15,7 +15,7 @@ import type { StartOffsets } from '../reading/start-offsets.ts'
 import { TopicReader } from '../reading/topic-reader.ts'
 import { inTimeRange } from '../reading/time-range.ts'
 import { withConnection } from '../../base/with-send.ts'
-import { BatchCache } from '../reading/batch-cache.ts'
+import { BatchCache } from '../reading/cache/batch-cache.ts'
 import { type PagedView, SessionPager } from './session-pager.ts'
 
 const sessionsMax = 256

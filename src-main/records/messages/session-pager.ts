@@ -20,7 +20,7 @@ import type { PartitionSource } from '../reading/partition-source.ts'
 import type { RowColumns } from './row-columns.ts'
 import { lookAhead } from '../reading/row-order.ts'
 import type { TopicReader } from '../reading/topic-reader.ts'
-import type { BatchCache } from '../reading/batch-cache.ts'
+import type { BatchCache } from '../reading/cache/batch-cache.ts'
 
 /** The fetch budget that all cursors of a page share. Each gets between `cursorBytesMin` and `cursorBytesMax`. */
 const readBytesMax = 8_388_608

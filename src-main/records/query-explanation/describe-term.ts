@@ -4,8 +4,8 @@ import type { ValueTest } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
 import { formatField } from '../../shared/fields/record-field.ts'
 import { zoneOffsetMs } from '../../shared/time/time-zone.ts'
-import { decimalOf } from '../search/exact-compare.ts'
-import { isDate, parseBound, type QuerySettings } from '../search/value-test.ts'
+import { decimalOf } from '../search/filters/exact-compare.ts'
+import { isDate, parseBound, type QuerySettings } from '../search/filters/value-test.ts'
 import type { Term } from './query-terms.ts'
 
 /** Says in plain words how a term was understood, such as `status is PAID`. */

@@ -3,8 +3,8 @@
 // a sample of the records, and `watched.hasMatched` says whether the condition has matched any record during the search.
 import { type Condition, listBasicTests, type ValueTest } from '../../shared/query/query-node.ts'
 import { normalizeField } from '../../shared/query/query-text.ts'
-import { decimalOf } from '../search/exact-compare.ts'
-import { parseBound } from '../search/value-test.ts'
+import { decimalOf } from '../search/filters/exact-compare.ts'
+import { parseBound } from '../search/filters/value-test.ts'
 import { type ConditionContext, type ConditionRule, excludesValues, replaceValue, rewriteCondition } from './condition-context.ts'
 import type { SampledValues } from './sampled-values.ts'
 import type { TermDiagnosis } from './term-diagnosis.ts'

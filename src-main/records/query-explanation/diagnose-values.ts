@@ -7,7 +7,7 @@
 // A diagnosis that `isSuspicious` is a probable mistake. Any other is only shown to explain an empty result.
 import { type BasicTest, type Condition, listBasicTests } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
-import { parseBound } from '../search/value-test.ts'
+import { parseBound } from '../search/filters/value-test.ts'
 import {
   type ConditionContext,
   type ConditionRule,

@@ -4,9 +4,9 @@
 // Each sampled record has a *weight*: the number of scanned records that it stands for. If one record in 100 is sampled, that is 100.
 import type { QueryNode } from '../../shared/query/query-node.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
-import type { RecordFilter } from '../search/combine-filters.ts'
+import type { RecordFilter } from '../search/filters/combine-filters.ts'
 import type { JsonReader } from '../search/record-field.ts'
-import type { QuerySettings } from '../search/value-test.ts'
+import type { QuerySettings } from '../search/filters/value-test.ts'
 import { findForeignSyntax, type ForeignSyntax } from './foreign-syntax.ts'
 import { ThinningSampler } from './thinning-sampler.ts'
 import { WatchedTerm } from './watched-term.ts'

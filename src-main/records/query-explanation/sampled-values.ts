@@ -6,8 +6,8 @@ import { formatOperand } from '../../shared/query/query-text.ts'
 import { formatList } from '../../shared/text/lists.ts'
 import type { RecordField } from '../../shared/fields/record-field.ts'
 import type { JsonToken } from '../../formats/json/json-path.ts'
-import { decimalOf } from '../search/exact-compare.ts'
-import { compileValueTest, createTimeReader, looksLikeDate, type QuerySettings, toText } from '../search/value-test.ts'
+import { decimalOf } from '../search/filters/exact-compare.ts'
+import { compileValueTest, createTimeReader, looksLikeDate, type QuerySettings, toText } from '../search/filters/value-test.ts'
 import { formatLocalTime } from './describe-term.ts'
 
 /** A field with at most this many values, most of them repeated, is like an enum. */

@@ -4,9 +4,9 @@
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { JsonToken } from '../../formats/json/json-path.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import type { RecordFilter } from '../search/combine-filters.ts'
+import type { RecordFilter } from '../search/filters/combine-filters.ts'
 import type { JsonReader } from '../search/record-field.ts'
-import { listElements, toText } from '../search/value-test.ts'
+import { listElements, toText } from '../search/filters/value-test.ts'
 
 /** The number of distinct values that are kept. */
 const valuesMax = 300

@@ -4,7 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { fetch } from '../../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { batchEnd } from '../../../broker-core/kafka/records/batch-iterator.ts'
 import { FailureError } from '../../contract/failure.ts'
-import { BatchCache, type SendFetch, withFetch } from './batch-cache.ts'
+import { BatchCache, type SendFetch, withFetch } from './cache/batch-cache.ts'
 
 /**
  * The budget is 5 MB per topic and period: 3.5 MB for the main process, and 1.5 MB for the worker thread, which counts separately.

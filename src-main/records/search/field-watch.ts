@@ -7,9 +7,9 @@ import { formatField, type RecordField } from '../../shared/fields/record-field.
 import type { FieldHint } from '../../contract/views/search.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import type { RecordFilter } from './combine-filters.ts'
+import type { RecordFilter } from './filters/combine-filters.ts'
 import { findNearestField } from './nearest-field.ts'
-import { anyScreen, everyScreen, fieldScreen, type Screen } from './raw-screen.ts'
+import { anyScreen, everyScreen, fieldScreen, type Screen } from './screens/raw-screen.ts'
 import type { RecordFields } from './record-fields.ts'
 import { createConditionReader, createJsonReader, decodeJson } from './record-field.ts'
 

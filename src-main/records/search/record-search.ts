@@ -11,13 +11,13 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { recordsOfBatch, createDamageCount } from '../reading/batch-records.ts'
 import type { Isolation } from '../reading/partition-source.ts'
 import type { TimeRange } from '../reading/time-range.ts'
-import type { CountingFilter } from './counting-filter.ts'
+import type { CountingFilter } from './filters/counting-filter.ts'
 import { DecompressAhead } from './decompress-ahead.ts'
 import { createEventLoopPause, type EventLoopPause } from './event-loop-pause.ts'
-import { RecordPrefilter } from './record-prefilter.ts'
+import { RecordPrefilter } from './screens/record-prefilter.ts'
 import type { Gap } from '../../contract/coverage.ts'
 import type { Explained } from '../../contract/views/search.ts'
-import { createRegexTimeout, type RunWithTimeout } from './regex-timeout.ts'
+import { createRegexTimeout, type RunWithTimeout } from './filters/regex-timeout.ts'
 
 export interface SearchOptions {
   readonly clock: Clock

@@ -1,7 +1,7 @@
 // Sums numbers exactly. A `Decimal` is an integer with a "scale", its number of decimals: 12.99 is { digits: 1299n, scale: 2 }.
 // BigInts are slow, so most numbers are first added to a "partial" sum for their scale, as a whole number in a double: 12.99 adds the
 // "term" 1299 to the partial sum for scale 2. A partial sum is flushed into the exact total before it could lose a digit.
-import { type Decimal, decimalOf, formatExactDecimal } from '../search/exact-compare.ts'
+import { type Decimal, decimalOf, formatExactDecimal } from '../search/filters/exact-compare.ts'
 import type { CanonicalValue } from '../search/record-field.ts'
 
 const powersOfTen = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000]

@@ -2,7 +2,7 @@
 // A field's value arrives as a `CanonicalValue`, in one of two forms. A number that a double holds exactly is a JavaScript number.
 // Anything else is JSON text: a number with too many digits, such as `9007199254740993`, or a string with its quotes, such as `"12.5"`.
 import type { NumberStats } from '../../contract/views/stats.ts'
-import { type Decimal, decimalOf, decimalOrder, formatExactDecimal } from '../search/exact-compare.ts'
+import { type Decimal, decimalOf, decimalOrder, formatExactDecimal } from '../search/filters/exact-compare.ts'
 import { type CanonicalValue, parseNumber, getValueType } from '../search/record-field.ts'
 import { DecimalSum } from './decimal-sum.ts'
 import { createRankSelection } from './rank-selection.ts'

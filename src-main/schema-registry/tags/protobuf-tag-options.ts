@@ -3,7 +3,7 @@
 //
 //   string email = 1 [(confluent.field_meta) = {tags: "PII", doc: "…"}];                          as one literal
 //   string email = 1 [(confluent.field_meta).tags = "PII", (confluent.field_meta).doc = "…"];     member by member
-import type { OptionValue, ProtoOption } from '../../formats/decoders/protobuf/proto-document.ts'
+import type { OptionValue, ProtoOption } from '../../formats/decoders/protobuf/parsing/proto-document.ts'
 
 /**
  * Passes the current tags to `retag`, and returns the options with the tags that it returns. If `retag` returns the same array, the options

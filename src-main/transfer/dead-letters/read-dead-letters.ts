@@ -27,7 +27,7 @@ import { findRootFailure } from './describe-cause.ts'
 import { findOriginal, hasOwnContent, hasSameKeyAndValue, isFromShareGroup } from './originals.ts'
 import type { PayloadPart } from '../../records/reading/missing-schemas.ts'
 import { BudgetExhausted } from '../../records/reading/background-reads.ts'
-import { CountingFilter } from '../../records/search/counting-filter.ts'
+import { CountingFilter } from '../../records/search/filters/counting-filter.ts'
 
 const probeLimits = { partitions: 3, offsets: 10, bytesMax: 16_384 }
 

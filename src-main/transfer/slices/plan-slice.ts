@@ -7,7 +7,7 @@ import { type SliceContext, createNotes, type SliceSource } from './slice-source
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { findOpenTransactions, lookUpTopicOffsets } from '../../records/reading/offset-lookups.ts'
-import { type Filter, parseHexKey, type SingleFilter } from '../../records/search/record-filter.ts'
+import { type Filter, parseHexKey, type SingleFilter } from '../../records/search/filters/record-filter.ts'
 import { type RecordSelection, resolveSelection } from '../../records/search/record-selection.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { TopicReader } from '../../records/reading/topic-reader.ts'

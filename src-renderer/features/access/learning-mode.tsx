@@ -12,10 +12,10 @@ import { Select } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './access.module.css'
-import { createAllowAcl } from './acl-format.ts'
+import { createAllowAcl } from './acls/acl-format.ts'
 import { localTexts } from './local-texts.ts'
 import type { AccessCluster } from './use-access.ts'
-import { type LearnedAcls, LearnedAclsDialog } from './learned-acls-dialog.tsx'
+import { type LearnedAcls, LearnedAclsDialog } from './acls/learned-acls-dialog.tsx'
 import { PermissionTable } from './permission-table.tsx'
 
 const learnTexts = localTexts.learn

@@ -2,7 +2,7 @@
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import { classes } from '../../widgets/classes.ts'
 import styles from './access.module.css'
-import { aclKey, formatResourceName, groupAcls } from './acl-format.ts'
+import { aclKey, formatResourceName, groupAcls } from './acls/acl-format.ts'
 import { localTexts } from './local-texts.ts'
 import { texts } from './texts.ts'
 

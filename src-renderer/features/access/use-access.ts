@@ -7,7 +7,7 @@ import { bridge } from '../../bridge/bridge.ts'
 import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { filterAclsByPrincipal, type MatrixResource, type Verdicts, indexVerdictsByUser } from './access-matrix.ts'
+import { filterAclsByPrincipal, type MatrixResource, type Verdicts, indexVerdictsByUser } from './acls/access-matrix.ts'
 
 /** Evaluates these principals' permissions in the main process. Returns the previous result while loading, so tables don't flicker. */
 export function useVerdicts(

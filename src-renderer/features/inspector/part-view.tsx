@@ -4,7 +4,7 @@ import { type DecoderChoice, decoderTitle } from '../../common/decoders/decoder-
 import { Banner, EmptyState } from '../../widgets/display/states.tsx'
 import type { RecordId } from '../../common/records/compare-pair.ts'
 import type { TreeOptions } from './field-tree.tsx'
-import { HexPane } from './hex-pane.tsx'
+import { HexPane } from './hex/hex-pane.tsx'
 import type { PartName } from '../../common/records/read-part.ts'
 import { useFieldLink } from './use-field-link.ts'
 import { TextPane } from './text-pane.tsx'

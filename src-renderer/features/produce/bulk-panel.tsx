@@ -4,7 +4,7 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { Checkbox, TextField } from '../../widgets/controls/fields.tsx'
 import { Section } from '../../widgets/layout/layout.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
-import { Labelled } from './delivery-fields.tsx'
+import { Labelled } from './fields/delivery-fields.tsx'
 import {
   defaultBulkOptions,
   generatedInput,

@@ -4,7 +4,7 @@
 // A warning may come with a fix. For plain text in an Avro topic, the write check offers an encoding, shown as an "Encode as …" button.
 import type { UsualTypes, WriteWarning } from '../../../src-main/contract/views/records.ts'
 import { isTemplate, type ProduceForm } from './produce-form.ts'
-import { withEncoding, withText } from './part-field.ts'
+import { withEncoding, withText } from './fields/part-field.ts'
 import { texts } from './texts.ts'
 import { type TypeMismatch, valueWarning } from './value-warning.ts'
 

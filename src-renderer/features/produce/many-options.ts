@@ -1,6 +1,6 @@
 // The options of the Produce form for sending many records at once: their defaults, their validation, and the request built from them.
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import { partInput, type PartField } from './part-field.ts'
+import { partInput, type PartField } from './fields/part-field.ts'
 import type { ProduceForm } from './produce-form.ts'
 import { parseCount, type ParsedNumber, parseRecordRate, parseWholeNumber } from '../../../src-main/shared/text/typed-number.ts'
 import { texts } from './texts.ts'

@@ -8,7 +8,7 @@ import type { TopicSchemas } from '../../../src-main/contract/views/registry.ts'
 import type { ProduceDraft } from '../../common/records/produce-draft.ts'
 import { parseTime, type ParsedTime } from '../../../src-main/shared/time/parse-time.ts'
 import { findEnvelopePart } from '../../../src-main/contract/envelope.ts'
-import { draftToPart, emptyPart, type PartData, type PartField, partInput, withText } from './part-field.ts'
+import { draftToPart, emptyPart, type PartData, type PartField, partInput, withText } from './fields/part-field.ts'
 
 type ProduceInput = InputOf<'records.produce'>
 export type Acks = NonNullable<ProduceInput['acks']>

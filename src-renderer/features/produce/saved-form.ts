@@ -1,7 +1,7 @@
 // Converts between the Produce form and a saved record, which the user can load again by its name. A "part" is a record's key, its value,
 // or the value of a header.
 import type { SavedRecord } from '../../../src-main/contract/calls/saved.ts'
-import { emptyPart, type PartField, schemaPrefix } from './part-field.ts'
+import { emptyPart, type PartField, schemaPrefix } from './fields/part-field.ts'
 import { hasPlaceholders, type ProduceForm, recordInput } from './produce-form.ts'
 
 export const formToSaved = (form: ProduceForm, name: string, topic: string): SavedRecord => ({

@@ -1,6 +1,6 @@
 import { useReadOnlyReason } from '../../common/cluster/connections.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { useKeyPartition } from './partition-choice.tsx'
+import { useKeyPartition } from './fields/partition-choice.tsx'
 import { isTemplate, produceInput, type ProduceForm } from './produce-form.ts'
 import { validateForm } from './validate-form.ts'
 import { useProduceRun } from './run-progress.tsx'

@@ -1,5 +1,5 @@
 // Validates the Produce form. A "part" is a record's key, its value or a header's value, together with the encoding chosen for it.
-import { isUnchanged, type PartField, takesJson } from './part-field.ts'
+import { isUnchanged, type PartField, takesJson } from './fields/part-field.ts'
 import { isTemplate, parseTimestamp, type ProduceForm } from './produce-form.ts'
 import { texts } from './texts.ts'
 

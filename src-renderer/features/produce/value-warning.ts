@@ -4,7 +4,7 @@ import type { TypedField } from '../../../src-main/shared/fields/value-types.ts'
 import type { UsualTypes } from '../../../src-main/contract/views/records.ts'
 import { type FieldSpan, fieldSpans } from './json-spans.ts'
 import { jsonProblem } from './validate-form.ts'
-import type { PartField } from './part-field.ts'
+import type { PartField } from './fields/part-field.ts'
 import { texts } from './texts.ts'
 
 /** Matches the start of JSON, but not that of a log line such as `[INFO] …`. */

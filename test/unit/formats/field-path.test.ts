@@ -6,7 +6,7 @@ import { everyElement, everyMember, formatPath, parsePath, type PathStep } from 
 import { newDecoding } from '../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../src-main/formats/log-record.ts'
 import { rowColumns } from '../../../src-main/records/messages/row-columns.ts'
-import { recordFilter } from '../../../src-main/records/search/record-filter.ts'
+import { recordFilter } from '../../../src-main/records/search/filters/record-filter.ts'
 import { maskedValue } from '../transfer/masking/masked.ts'
 
 const json = JSON.stringify({

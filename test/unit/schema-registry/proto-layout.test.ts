@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { formatDocument } from '../../../src-main/formats/compatibility/protobuf/document-text.ts'
-import { parseDocument } from '../../../src-main/formats/decoders/protobuf/parse-document.ts'
-import { ProtoTokens } from '../../../src-main/formats/decoders/protobuf/proto-tokens.ts'
+import { parseDocument } from '../../../src-main/formats/decoders/protobuf/parsing/parse-document.ts'
+import { ProtoTokens } from '../../../src-main/formats/decoders/protobuf/parsing/proto-tokens.ts'
 import { pickOne, seededRandom, randomWholeNumber } from '../../../src-main/base/random.ts'
 
 const file = join(import.meta.dirname, '..', '..', 'fixtures', 'schema-registry', 'order.proto')

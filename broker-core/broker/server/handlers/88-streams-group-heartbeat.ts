@@ -1,7 +1,7 @@
 import { aclOperation, aclResource, clusterName } from '../../../kafka/model/acls.ts'
 import { streamsGroupHeartbeat } from '../../../kafka/protocol/messages/88-streams-group-heartbeat.ts'
 import { streamsStatus } from '../../../kafka/protocol/streams-group-parts.ts'
-import type { StreamsTopologies } from '../../../traffic/heartbeats.ts'
+import type { StreamsTopologies } from '../../../traffic/groups/heartbeats.ts'
 import type { GroupCoordinator } from '../../coordinator/groups/group-coordinator.ts'
 import { type InternalTopic, summarize } from '../../coordinator/groups/streams/topology.ts'
 import type { Access } from '../access.ts'

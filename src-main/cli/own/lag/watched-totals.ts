@@ -1,6 +1,6 @@
 import { liveHistoryMs } from '../../../contract/limits.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
-import type { LagTotal } from '../../../monitoring/diagnosis/groups/lag-points.ts'
+import type { LagTotal } from '../../../monitoring/diagnosis/groups/trend/lag-points.ts'
 
 /** The newest samples are kept however old they are, so that a long refresh interval still shows a trend. */
 const keptSamplesMin = 8

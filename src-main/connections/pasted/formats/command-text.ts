@@ -1,7 +1,7 @@
 // Reads the settings in command lines: options of kcat, rpk and Kafka's tools, and variables for the shell or a container.
 // Example: `kcat -b a:9092 -X sasl.username=alice` results in `bootstrap.servers=a:9092` and `sasl.username=alice`.
 import type { Setting, SettingsText } from '../connection-draft.ts'
-import { findLoginPart } from '../login-names.ts'
+import { findLoginPart } from '../security/login-names.ts'
 import { splitScript, type Word } from './shell-words.ts'
 
 /** The options that pass a setting to kcat, Kafka's tools, Spring Boot or Docker. */

@@ -6,9 +6,9 @@
 // which has the fields `key` and `value`.
 //
 // A `ProtoSchema` is the parsed input. `own` has the declarations of the file itself, and `types` resolves type names, also in its imports.
-import { ProtoTypes, type FieldType, type MessageType } from '../../decoders/protobuf/proto-types.ts'
-import type { Visibility } from '../../decoders/protobuf/proto-document.ts'
-import type { ProtoField, ProtoFile, ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
+import { ProtoTypes, type FieldType, type MessageType } from '../../decoders/protobuf/parsing/proto-types.ts'
+import type { Visibility } from '../../decoders/protobuf/parsing/proto-document.ts'
+import type { ProtoField, ProtoFile, ProtoMessage } from '../../decoders/protobuf/parsing/proto-source.ts'
 import { writeProtobuf } from '../../decoders/protobuf/protobuf-write.ts'
 import { type ProtoSchema, readProtoSchema } from './proto-schema.ts'
 

@@ -1,7 +1,7 @@
 // Formats a parsed .proto file exactly as Confluent's Schema Registry does. The registry calculates a schema's GUID from that text, so the
 // order of the declarations and all whitespace must match. Declarations of one kind form a *section*, and blank lines separate sections.
 // For example, `message A { int32 id=1; reserved 2; }` gets the line `reserved 2;`, a blank line, and then the line `int32 id = 1;`.
-import { declaredType, importKinds, numberMax } from '../../decoders/protobuf/proto-document.ts'
+import { declaredType, importKinds, numberMax } from '../../decoders/protobuf/parsing/proto-document.ts'
 import type {
   DocumentEnum,
   DocumentExtend,
@@ -13,7 +13,7 @@ import type {
   ProtoDocument,
   ProtoOption,
   Reserved,
-} from '../../decoders/protobuf/proto-document.ts'
+} from '../../decoders/protobuf/parsing/proto-document.ts'
 
 export function formatDocument(document: ProtoDocument): string {
   const { syntax, imports } = document

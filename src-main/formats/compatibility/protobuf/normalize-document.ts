@@ -1,6 +1,6 @@
 // Normalizes a parsed .proto file, as a schema registry does before it compares schemas. Imports, fields, enum values and options are
 // sorted, type names are fully qualified, and numbers get one spelling. Files that differ only in these respects become equal.
-import { importKinds } from '../../decoders/protobuf/proto-document.ts'
+import { importKinds } from '../../decoders/protobuf/parsing/proto-document.ts'
 import type {
   DocumentEnum,
   DocumentExtend,
@@ -11,7 +11,7 @@ import type {
   ProtoDocument,
   ProtoOption,
   Reserved,
-} from '../../decoders/protobuf/proto-document.ts'
+} from '../../decoders/protobuf/parsing/proto-document.ts'
 
 /** Returns the full name of a type, as seen from a scope. */
 export type ResolveType = (name: string, scope: string) => string

@@ -1,5 +1,5 @@
-import type { ProtoMessage, ScalarType } from '../../decoders/protobuf/proto-source.ts'
-import { fieldTypeName, type FieldType, type MessageType } from '../../decoders/protobuf/proto-types.ts'
+import type { ProtoMessage, ScalarType } from '../../decoders/protobuf/parsing/proto-source.ts'
+import { fieldTypeName, type FieldType, type MessageType } from '../../decoders/protobuf/parsing/proto-types.ts'
 import type { Problem } from '../problem.ts'
 import { nameInFile, type ProtoSchema } from './proto-schema.ts'
 

@@ -1,8 +1,8 @@
 // Reads and validates a Protobuf schema for the schema registry, and resolves its type names for the compatibility check.
-import { type KnownProto, ProtoTypes } from '../../decoders/protobuf/proto-types.ts'
-import { parseDocument } from '../../decoders/protobuf/parse-document.ts'
-import type { ProtoDocument, DocumentField, DocumentMessage } from '../../decoders/protobuf/proto-document.ts'
-import { parseProto, toProtoFile, type ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
+import { type KnownProto, ProtoTypes } from '../../decoders/protobuf/parsing/proto-types.ts'
+import { parseDocument } from '../../decoders/protobuf/parsing/parse-document.ts'
+import type { ProtoDocument, DocumentField, DocumentMessage } from '../../decoders/protobuf/parsing/proto-document.ts'
+import { parseProto, toProtoFile, type ProtoMessage } from '../../decoders/protobuf/parsing/proto-source.ts'
 
 /** Rejects what the parser of Confluent's registry rejects, even though the wire format would allow it. */
 export function checkDocument(document: ProtoDocument): void {

@@ -1,7 +1,7 @@
 // Collects the fields of one Protobuf message while it is being decoded. In the bytes, fields may come in any order, and a field may occur
 // several times with other fields in between. So the JSON of a field is complete only when the whole message has been read.
 import type { TextBudget } from '../avro/avro-cursor.ts'
-import type { FieldType } from './proto-types.ts'
+import type { FieldType } from './parsing/proto-types.ts'
 
 /** What has been read so far for a field of the schema. */
 export interface CollectedField {

@@ -1,6 +1,6 @@
 // Checks whether a Protobuf message can be decoded in a single pass, which needs its fields in the order of their numbers. The check runs
 // for every message, so it only skims the bytes, and says no to anything unusual. The general reader then handles that message.
-import type { FieldType, MessageType } from './proto-types.ts'
+import type { FieldType, MessageType } from './parsing/proto-types.ts'
 
 const varintWire = 0
 const fixed64Wire = 1

@@ -1,6 +1,6 @@
 // Reads a compiled .proto file. Google's compiler describes a file with the Protobuf message `FileDescriptorProto`, which is defined in
 // `google/protobuf/descriptor.proto`. The types below are that message as JSON, with its own field names. Unset fields are absent.
-import { type MessageType, ProtoTypes } from './proto-types.ts'
+import { type MessageType, ProtoTypes } from './parsing/proto-types.ts'
 import { readProtobuf } from './protobuf-typed.ts'
 
 /** Even without any files, `ProtoTypes` knows Google's standard imports. */

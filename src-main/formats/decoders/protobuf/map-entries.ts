@@ -2,7 +2,7 @@
 //   repeated StockEntry stock = 1;
 //   message StockEntry { option map_entry = true; string key = 1; int32 value = 2; }
 // Registries and Java serializers keep that form when they convert a descriptor to text. "Folding" turns it back into the map field.
-import type { DocumentField, DocumentMessage, ProtoDocument } from './proto-document.ts'
+import type { DocumentField, DocumentMessage, ProtoDocument } from './parsing/proto-document.ts'
 
 const keyFieldNumber = 1
 const valueFieldNumber = 2

@@ -4,7 +4,7 @@
 //   message A { map<string, int32> m = 1; message B {} }
 //
 // B has index 0 for Java clients. It has index 1 for clients that use Google's compiler, which generates an entry message for the map.
-import { inFileOrder, type Definitions, type DocumentField, type DocumentMessage } from './proto-document.ts'
+import { inFileOrder, type Definitions, type DocumentField, type DocumentMessage } from './parsing/proto-document.ts'
 
 /**
  * The position of a message among its siblings. All four numbers are equal, unless the parent has `map<…>` fields or groups.

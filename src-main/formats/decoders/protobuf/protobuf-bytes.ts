@@ -1,4 +1,4 @@
-import { type FieldType } from './proto-types.ts'
+import { type FieldType } from './parsing/proto-types.ts'
 import { DecodeError } from '../decoder.ts'
 import { ByteReader } from '../byte-reader.ts'
 

@@ -1,4 +1,4 @@
-import type { WireType } from './proto-source.ts'
+import type { WireType } from './parsing/proto-source.ts'
 
 const varintBytesMax = 10
 

@@ -8,8 +8,8 @@ import { hasFieldsInOrder, readShortTagNumber } from './field-order.ts'
 import { ProtobufBytes, classifyEncoding, type ProtobufTag } from './protobuf-bytes.ts'
 import { formatWellKnown, isWellKnown } from './well-known-types.ts'
 import { defaultText, enumText, readScalarJson } from './protobuf-scalars.ts'
-import type { ScalarType } from './proto-source.ts'
-import { type EnumType, fieldTypeName, type FieldType, type MessageType } from './proto-types.ts'
+import type { ScalarType } from './parsing/proto-source.ts'
+import { type EnumType, fieldTypeName, type FieldType, type MessageType } from './parsing/proto-types.ts'
 import { bytesJson, memberNameJson } from '../value-text.ts'
 
 /** The same limit as in Google's readers. */

@@ -1,8 +1,8 @@
 // Formats Protobuf's scalar values as JSON text, and parses the text of a `bytes` value.
 import { shortestFloat32, numberText } from '../value-text.ts'
 import type { ProtobufBytes } from './protobuf-bytes.ts'
-import type { ScalarType } from './proto-source.ts'
-import type { EnumType, FieldType } from './proto-types.ts'
+import type { ScalarType } from './parsing/proto-source.ts'
+import type { EnumType, FieldType } from './parsing/proto-types.ts'
 
 /** Returns the JSON of a type's default value, which a field has if it is absent from the message. */
 export function defaultText(type: FieldType['type']): string {

@@ -5,9 +5,9 @@
 // Google's compiler generates for each `map<…>` field, and Java's serializer does not. So each parsed message has its `index` as
 // Java counts it, and the range from `indexMin` to `indexMax` that other serializers may write for it.
 import { DecodeError, describeDecodeError, SchemaMismatch } from '../decoder.ts'
-import { parseProto, type ProtoFile, type ProtoMessage } from './proto-source.ts'
-import { ProtoTypes, type KnownProto, type MessageType } from './proto-types.ts'
-import { hasOnlyKnownFields } from './field-checks.ts'
+import { parseProto, type ProtoFile, type ProtoMessage } from './parsing/proto-source.ts'
+import { ProtoTypes, type KnownProto, type MessageType } from './parsing/proto-types.ts'
+import { hasOnlyKnownFields } from './parsing/field-checks.ts'
 import { ProtobufReader } from './protobuf-reader.ts'
 import type { ReferencedSchema } from '../schemas/schema-references.ts'
 import type { ProtobufMessage } from '../../../contract/envelope.ts'

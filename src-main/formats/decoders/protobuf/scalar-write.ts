@@ -2,8 +2,8 @@
 // An unsuitable value throws an Error such as `"abc" is not a number`, to which the caller adds the name of the field.
 // In the parsed input (`ExactJson`), a number that JavaScript would round is a `LongNumber`, which keeps the number's text.
 import { abbreviateJson, type ExactJson, LongNumber } from '../../json/exact-json.ts'
-import type { ScalarType } from './proto-source.ts'
-import type { EnumType } from './proto-types.ts'
+import type { ScalarType } from './parsing/proto-source.ts'
+import type { EnumType } from './parsing/proto-types.ts'
 import type { ProtobufOutput } from './protobuf-output.ts'
 import { nullValueName, parseProtobufBytes } from './protobuf-scalars.ts'
 

@@ -9,7 +9,7 @@
 //
 // In the parsed input (`ExactJson`), an object is a Map.
 import type { ExactJson } from '../../json/exact-json.ts'
-import { scalarWireType, type ScalarType } from './proto-source.ts'
+import { scalarWireType, type ScalarType } from './parsing/proto-source.ts'
 import type { ProtobufOutput } from './protobuf-output.ts'
 import { parseBytesField, writeProtobufScalar } from './scalar-write.ts'
 

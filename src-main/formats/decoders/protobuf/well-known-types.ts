@@ -4,7 +4,7 @@ import { formatAvroDecimal } from '../avro/avro-decimal.ts'
 import { DecodeError } from '../decoder.ts'
 import { formatFraction, formatInstant } from '../value-text.ts'
 import { parseProtobufBytes, defaultText } from './protobuf-scalars.ts'
-import type { MessageType } from './proto-types.ts'
+import type { MessageType } from './parsing/proto-types.ts'
 
 /** The JSON of the field with this number; undefined if it is missing. */
 type FieldJson = (number: number) => string | undefined

@@ -5,7 +5,7 @@ import { rescale, encodeDecimal, parseDecimalDigits } from '../avro/avro-decimal
 import { LongNumber, abbreviateJson, type ExactJson } from '../../json/exact-json.ts'
 import { parseAvroTimestamp } from '../avro/avro-times.ts'
 import { durationSecondsMax, hasSpecialJsonForm } from './well-known-types.ts'
-import type { MessageType } from './proto-types.ts'
+import type { MessageType } from './parsing/proto-types.ts'
 
 type Fields = ReadonlyMap<string, ExactJson>
 /** Encodes the message that an `Any` contains. */

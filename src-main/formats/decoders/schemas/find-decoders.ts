@@ -1,7 +1,7 @@
 // Finds the schemas of a key or value. Showing, loading and checking a record share these rules, so they all use the same schema.
 // A "framing" is how a key or value refers to a schema in a registry, such as Confluent's prefix of a zero byte and a 4-byte id.
 import type { RecordContext } from '../../log-record.ts'
-import { glueDecoder } from '../aws-glue.ts'
+import { glueDecoder } from '../glue/aws-glue.ts'
 import type { Decoder } from '../decoder.ts'
 import { hasInternalDecoder, internalDecoder } from '../internal-topics.ts'
 import type { FindMessage } from '../protobuf/protobuf-typed.ts'

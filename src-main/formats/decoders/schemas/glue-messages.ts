@@ -1,4 +1,4 @@
-import { parseProto, type ProtoMessage } from '../protobuf/proto-source.ts'
+import { parseProto, type ProtoMessage } from '../protobuf/parsing/proto-source.ts'
 
 /** Returns the sorted names of a schema's messages. In AWS Glue, a Protobuf value starts with the index of its message in this list. */
 export const listGlueMessages = (schema: string): string[] => parseProto(schema).messages.flatMap(listMessageNames).sort()

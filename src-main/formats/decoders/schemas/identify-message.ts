@@ -5,7 +5,7 @@
 // - Not at all, which means the first message of the file.
 import type { Envelope } from '../../../contract/envelope.ts'
 import { DecodeError } from '../decoder.ts'
-import type { MessageType } from '../protobuf/proto-types.ts'
+import type { MessageType } from '../protobuf/parsing/proto-types.ts'
 import { readMessageIndexes } from '../protobuf/message-indexes.ts'
 import type { RegisteredMessages } from '../protobuf/protobuf-typed.ts'
 import { type Framing, protobufTagMin, readMessageName } from './framings.ts'

@@ -1,7 +1,7 @@
 // Explains why a key or value cannot be decoded with its schema, for example because the registry is down or lacks the id.
 // Numbers and other binary data may start like a schema id, above all in keys. So an id that the registry doesn't have is reported only if
 // the id is likely to be real, and no other format can read the bytes.
-import { readGlueVersion } from '../aws-glue.ts'
+import { readGlueVersion } from '../glue/aws-glue.ts'
 import type { ChosenDecoder, DecodingChoice, PartReader } from '../decoding.ts'
 import type { RecordToDecode } from '../topic-format/guess.ts'
 import { detectFraming, hasPlausibleId } from './find-decoders.ts'

@@ -1,7 +1,7 @@
 // Matches the files of the schema folder to topics by their names. For example, `orders-value.avsc` is for the values of `orders`.
 import type { LocalSchema } from '../../../contract/views/app.ts'
 import type { Decoder } from '../decoder.ts'
-import type { ProtoMessage } from '../protobuf/proto-source.ts'
+import type { ProtoMessage } from '../protobuf/parsing/proto-source.ts'
 
 type Part = 'key' | 'value'
 

@@ -6,8 +6,8 @@ import { ProtobufBytes, classifyEncoding, type ProtobufTag } from '../protobuf/p
 import { guessDepthMax, readableText } from '../protobuf/protobuf-guess.ts'
 import { hasSpecialJsonForm } from '../protobuf/well-known-types.ts'
 import { defaultText, readScalarJson } from '../protobuf/protobuf-scalars.ts'
-import type { ScalarType } from '../protobuf/proto-source.ts'
-import type { FieldType, MessageType } from '../protobuf/proto-types.ts'
+import type { ScalarType } from '../protobuf/parsing/proto-source.ts'
+import type { FieldType, MessageType } from '../protobuf/parsing/proto-types.ts'
 import { memberNameJson } from '../value-text.ts'
 import { leaf, withNameAt, type SpanTree } from './span-tree.ts'
 

@@ -4,7 +4,7 @@
 // `mismatch` if they don't, and `missing` if the registry has no schema 7.
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { RecordContext } from '../../log-record.ts'
-import { readGlueVersion } from '../aws-glue.ts'
+import { readGlueVersion } from '../glue/aws-glue.ts'
 import { DecodeError, type Decoder, type SchemaCheck, SchemaMismatch } from '../decoder.ts'
 import { findSchemaDecoders, detectFraming, hasPlausibleId, type TopicSchemas } from '../schemas/find-decoders.ts'
 import { glueKey } from '../schemas/schema-keys.ts'

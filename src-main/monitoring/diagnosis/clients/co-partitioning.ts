@@ -2,7 +2,7 @@
 // brokers have sampled: `activity.produced` has a row for each producer and topic, with some of its keys and their partitions.
 // Example: the key "42" is in partition 1 of orders (Java, murmur2) and in partition 4 of customers (librdkafka, CRC32).
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
+import type { SampledKey } from '../../../../broker-core/traffic/producing/record-sampler.ts'
 import { modelApplications } from '../../applications/application-model.ts'
 import { type ClientContext, rowsOfTopic } from './client-context.ts'
 import { findDisagreements, identifyPartitioner, type KeyedProducer } from './partitioners.ts'

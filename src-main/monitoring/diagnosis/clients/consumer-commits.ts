@@ -1,9 +1,9 @@
 // Checks how consumers commit: one offset too low, backwards, or never. Each check returns drafts of findings from what the brokers have
 // observed. An `OffsetActivity` has one client's commits for one group and topic, and a `ConsumedTopic` has its fetches from that topic.
 // Each of their `counts` has a `total`, and the times of its first and last occurrence, which are 0 if there was none.
-import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
+import type { OffsetActivity } from '../../../../broker-core/traffic/groups/offsets.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import { clientName, isStreamsMember, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'

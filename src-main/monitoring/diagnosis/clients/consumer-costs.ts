@@ -7,10 +7,10 @@
 // rate `now` with the rate after the fix (`cured`). Drafts with the same `sharedCause` are merged into one finding, and `of` keeps apart
 // several findings about one client.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
-import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
+import type { GroupIncidents } from '../../../../broker-core/traffic/groups/group-incidents.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
+import type { OffsetActivity } from '../../../../broker-core/traffic/groups/offsets.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
 import { formatCount, formatDuration, formatRate, plural } from '../../../shared/text/numbers.ts'
 import { clientName, isTool, identifyLibrary } from '../libraries.ts'

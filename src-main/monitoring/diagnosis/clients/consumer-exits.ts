@@ -3,8 +3,8 @@
 // Example: billing committed offset 40, received offsets 40 to 44 and disconnected. Offset 42 is malformed JSON, so it is reported.
 // A `Position` is what the brokers have observed of a consumer's fetches in one partition. A `Draft` is a finding before it is merged
 // with others that have the same cause.
-import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
-import type { Position } from '../../../../broker-core/traffic/positions.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
+import type { Position } from '../../../../broker-core/traffic/consuming/positions.ts'
 import type { Draft } from '../finding.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
 import type { OddRecord, Stop } from '../records/odd-records.ts'

@@ -6,8 +6,8 @@
 // - `sentence`, `evidence` and `cure` are its headline, its explanation and its fix. `settings` has that fix for each client library.
 // - `of` tells it apart from other drafts with the same `id` and client. Drafts with the same `id` and `sharedCause` are merged.
 // - `harm` is proof of actual damage. With it, the finding is a problem. Without it, it is a risk, and `harmless` says when to ignore it.
-import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
-import type { Position } from '../../../../broker-core/traffic/positions.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
+import type { Position } from '../../../../broker-core/traffic/consuming/positions.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'

@@ -4,7 +4,7 @@
 // - `of` tells findings of one kind apart, and `cure` is the suggested fix.
 // - `harm` is the damage that was observed, and `harmless` tells the user when the finding can be ignored.
 // - `role: 'cause'` hides the findings that are only its effects, such as a growing lag.
-import type { GroupIncidents } from '../../../../broker-core/traffic/group-incidents.ts'
+import type { GroupIncidents } from '../../../../broker-core/traffic/groups/group-incidents.ts'
 import type { Count } from '../../../../broker-core/traffic/tally.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'

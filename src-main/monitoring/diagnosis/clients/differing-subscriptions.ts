@@ -3,7 +3,7 @@
 // Example: two members start together, one subscribed to orders and one to payments. They are found after 3 s. If the second starts
 // later and subscribes to both topics, it may be a new version, and they are found only after 2 minutes.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
 
 /**
  * A group member, which was seen from `firstMs` to `lastMs`, and has had its current subscription since `topicsSinceMs`.

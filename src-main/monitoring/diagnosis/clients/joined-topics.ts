@@ -5,7 +5,7 @@
 // The input is `context.activity`, the client requests that the brokers have observed. The output is a `Draft` of a finding for each
 // affected join. Its `sentence`, `evidence` and `cure` are the headline, the explanation and the fix.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
 import type { Draft } from '../finding.ts'
 import { clientName, isStreamsMember } from '../libraries.ts'
 import * as settings from '../library-settings.ts'

@@ -4,8 +4,12 @@
 // times. That is enough to accept the library's default partitioner, whereas any other one needs four keys.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
-import { type PartitionerName, partitionerNames, type SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
+import type { ProducedTopic } from '../../../../broker-core/traffic/producing/produced-topics.ts'
+import {
+  type PartitionerName,
+  partitionerNames,
+  type SampledKey,
+} from '../../../../broker-core/traffic/producing/record-sampler.ts'
 import { identifyLibrary, type Library } from '../libraries.ts'
 import type { ClientContext } from './client-context.ts'
 

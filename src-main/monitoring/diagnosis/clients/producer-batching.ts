@@ -4,9 +4,9 @@
 // Each `Check` looks at what the brokers have observed of all clients (`activity`), and returns a `Draft` for each hint to show.
 // A draft's `cure` is the fix, and its `cost` compares the request rate `now` with the rate that is expected after the fix (`cured`).
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
+import type { ProducerActivity } from '../../../../broker-core/traffic/producing/producers.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
-import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
+import type { ProducedTopic } from '../../../../broker-core/traffic/producing/produced-topics.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { Draft } from '../finding.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'

@@ -4,8 +4,8 @@
 // A check returns drafts of findings. A draft has a headline (`sentence`), evidence and a fix (`cure`). It is reported as a problem
 // only if it has `harm`, which proves that damage was done. Otherwise it is a risk, and `harmless` says when the user can ignore it.
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
-import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
+import type { ProducerActivity } from '../../../../broker-core/traffic/producing/producers.ts'
+import type { ProducedTopic } from '../../../../broker-core/traffic/producing/produced-topics.ts'
 import { formatDuration, plural } from '../../../shared/text/numbers.ts'
 import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'

@@ -3,7 +3,7 @@
 // for each producer and topic. A row's counters are `Count`s: the `total` of some event, and the number of `seconds` in which it occurred.
 // A check returns *drafts* of findings. A draft has the suggested fix (`cure`), and the `cost` now and after the fix (`cured`).
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { ProducerActivity } from '../../../../broker-core/traffic/producers.ts'
+import type { ProducerActivity } from '../../../../broker-core/traffic/producing/producers.ts'
 import { type Count, perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
 import { formatBytes, plural } from '../../../shared/text/numbers.ts'
 import { clientName } from '../libraries.ts'

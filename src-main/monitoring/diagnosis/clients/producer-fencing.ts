@@ -1,5 +1,5 @@
 // Tells why a transactional producer was fenced: another producer took over its transactional id, or its transaction timed out.
-import type { TransactionalIdActivity } from '../../../../broker-core/traffic/transactional-ids.ts'
+import type { TransactionalIdActivity } from '../../../../broker-core/traffic/producing/transactional-ids.ts'
 
 /**
  * One row for each client that has used the transactional id. A row has the epochs that the client was granted (`claims`), those that were

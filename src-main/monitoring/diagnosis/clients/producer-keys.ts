@@ -5,9 +5,9 @@
 // they are about the same client and have the same qualifier `of`. A finding only counts as a problem if it has proof of `harm`.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import { isSameKey, type SampledKey } from '../../../../broker-core/traffic/record-sampler.ts'
+import { isSameKey, type SampledKey } from '../../../../broker-core/traffic/producing/record-sampler.ts'
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
-import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
+import type { ProducedTopic } from '../../../../broker-core/traffic/producing/produced-topics.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { isStreamsThreadClient } from '../../applications/client-ids.ts'
 import type { Draft } from '../finding.ts'

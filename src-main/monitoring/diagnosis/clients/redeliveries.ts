@@ -5,8 +5,8 @@
 // A check returns *drafts*, which are later turned into findings. A draft with `harm` becomes a problem. One without becomes a risk, and
 // its `harmless` text says when to ignore it. Drafts with the same `id` and `sharedCause` are merged, and `role` helps to rank them.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount, plural } from '../../../shared/text/numbers.ts'
 import { type Draft, determineLevel } from '../finding.ts'

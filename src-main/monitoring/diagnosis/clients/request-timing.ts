@@ -1,7 +1,7 @@
 // Measures whether a producer waits for each response, by comparing each of its Produce requests with the previous response.
 // Example: a producer calls send().get() in a loop. It creates every record just after the previous response, so none of its requests
 // overlaps with that response, and all are back to back.
-import type { RequestTimes } from '../../../../broker-core/traffic/producers.ts'
+import type { RequestTimes } from '../../../../broker-core/traffic/producing/producers.ts'
 
 /** A request follows right after the previous response if no more than this time lies between them. */
 const backToBackMs = 2

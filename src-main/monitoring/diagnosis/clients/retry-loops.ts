@@ -5,11 +5,11 @@
 // The brokers count requests in two ways: `total` is their number, and `seconds` is the number of distinct seconds in which they arrived.
 // This file uses `seconds` to count restarts, because one start of a consumer may send several requests at once.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
-import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { OffsetActivity } from '../../../../broker-core/traffic/offsets.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
+import type { OffsetActivity } from '../../../../broker-core/traffic/groups/offsets.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { Repeat } from '../../../../broker-core/traffic/positions.ts'
+import type { Repeat } from '../../../../broker-core/traffic/consuming/positions.ts'
 import { type ClientContext, type CommittedPartition, listCommitted, rowsOfGroup } from './client-context.ts'
 
 /** Fewer redeliveries are ordinary retries or restarts. */

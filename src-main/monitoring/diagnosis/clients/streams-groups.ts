@@ -2,7 +2,7 @@
 // The check returns *drafts* of findings for the user. Drafts with the same `id` and `sharedCause` are later merged into one finding.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { streamsStatus } from '../../../../broker-core/kafka/protocol/streams-group-parts.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
 import type { FindingId } from '../../../contract/finding-ids.ts'
 import type { Draft } from '../finding.ts'
 import { asSentence, formatSeconds, joinSentences } from '../wording.ts'

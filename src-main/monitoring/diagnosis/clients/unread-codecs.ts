@@ -2,8 +2,8 @@
 // which packages are installed, so this is inferred from the consumer's fetches. Each library fails in a way of its own.
 // Example: a kafkajs consumer receives its first snappy batch, disconnects, and never gets past that offset.
 // A `ConsumedTopic` is what the brokers have observed of one client in one topic, with its fetch `Position` in each partition.
-import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
-import type { Position } from '../../../../broker-core/traffic/positions.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consuming/consumed-topics.ts'
+import type { Position } from '../../../../broker-core/traffic/consuming/positions.ts'
 import { identifyLibrary, type Library } from '../libraries.ts'
 import { codecPackage } from '../library-settings.ts'
 import { type ClientContext, listCommitted } from './client-context.ts'

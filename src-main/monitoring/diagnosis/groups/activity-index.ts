@@ -3,7 +3,7 @@
 // An entry's `client` is the client's key, which stands for its address, client id, user and library together.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
+import type { CommitActivity } from '../../../../broker-core/traffic/groups/commits.ts'
 import type { GroupSummary } from '../../../contract/views/groups.ts'
 import { oncePer } from '../../../base/once.ts'
 import { type GroupEvidence, modelApplications } from '../../applications/application-model.ts'
@@ -11,8 +11,8 @@ import { parseStreamsClientId } from '../../applications/client-ids.ts'
 import { isOurOwn } from '../libraries.ts'
 import { indexByPartition } from './partition-index.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
-import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
-import type { Position } from '../../../../broker-core/traffic/positions.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
+import type { Position } from '../../../../broker-core/traffic/consuming/positions.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 
 /** The activity of one member, as observed by the brokers. */

@@ -2,7 +2,7 @@
 // Example: its records waited 4 s, 5 s and 3 s for the last three commits. Its commit interval is then known to be 5 s.
 // The app polls the group's offsets, and each poll is a sample. A `Wait` lasts from the first sample that shows lag at an offset until
 // the commit that moves this offset.
-import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
+import type { CommitActivity } from '../../../../broker-core/traffic/groups/commits.ts'
 import type { GroupInput, Rebalance } from './group-input.ts'
 import type { Wait } from './progress.ts'
 import type { MemberActivity } from './activity-index.ts'

@@ -3,7 +3,7 @@
 // That sentence is a *verdict*: the headline of the group's page, with a tone and an explanation.
 import { isShareGroup } from '../../../shared/wording/member-name.ts'
 import type { Verdict } from '../../../contract/views/findings.ts'
-import { commitJitterFactor, rareCommitIntervalMs } from './keeping-up.ts'
+import { commitJitterFactor, rareCommitIntervalMs } from './trend/keeping-up.ts'
 import { findLastCommitMs, findLongestStallMs } from './partition-state.ts'
 import type { GroupContext } from './group-context.ts'
 import { fetchStatus } from './stalled-partitions.ts'

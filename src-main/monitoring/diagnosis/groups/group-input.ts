@@ -3,7 +3,7 @@ import type { PartitionInFlight } from '../../../../broker-core/kafka/model/reco
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { GroupDetail, RebalanceEvent } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
-import type { LagTotal } from './lag-points.ts'
+import type { LagTotal } from './trend/lag-points.ts'
 import type { GroupProgress } from './progress.ts'
 import { type Draft } from '../finding.ts'
 

@@ -5,7 +5,7 @@
 // reset or a change of the group's state, and during a rebalance. `partition-waits.ts` measures the waits of each partition.
 import { comparePartitions, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { type PartitionProgress, ProgressRows, type Wait } from './progress-rows.ts'
-import { OffsetRates, type SummedSample } from './offset-rates.ts'
+import { OffsetRates, type SummedSample } from './trend/offset-rates.ts'
 import { applySampleInPlace, restartProgress, type SampledPartition, type SampleInterval } from './partition-waits.ts'
 
 export type { PartitionProgress, Wait }

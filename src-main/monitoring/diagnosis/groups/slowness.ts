@@ -2,7 +2,7 @@
 // Example: with 800 of 1,000 waiting records in orders-3, one of six partitions, it says "orders-3 has most of the lag of billing."
 import { isShareGroup, consumerNames } from '../../../shared/wording/member-name.ts'
 import { formatRate, formatSlowRate, plural } from '../../../shared/text/numbers.ts'
-import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './lag-trend.ts'
+import { isClearlyFaster, isWorkingOffBurst, mayBeCatchingUp } from './trend/lag-trend.ts'
 import { findHighestLag, type PartitionState, sumWaitingRecords } from './partition-state.ts'
 import type { ContextWithTrend, GroupContext } from './group-context.ts'
 import { describeLag, type GroupDraft, formatRecordRate } from './group-draft.ts'

@@ -1,8 +1,8 @@
 // Creates a sample message for a Protobuf schema, as JSON. A sample is either one fixed example (`isExample`), or a random record.
 // `SampleValues` makes all choices. For instance, `exampleOrRandom(50, 0, 100)` returns 50 for the example, and otherwise a random number
 // from 0 to 100. It also looks at a field's name, so that `email` gets an address. `Nesting` stops recursive types and limits the size.
-import type { ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
-import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
+import type { ScalarType } from '../../../formats/decoders/protobuf/parsing/proto-source.ts'
+import type { EnumType, FieldType, MessageType } from '../../../formats/decoders/protobuf/parsing/proto-types.ts'
 import { infiniteRecursionReason, Nesting } from './nesting.ts'
 import { isUnsetSymbol, type SampleValues } from './sample-values.ts'
 

@@ -1,8 +1,8 @@
 // Masks one Protobuf value that is not a message. The value is read from `reader` and passed to the `node` of its field. `node.visitValue`
 // returns a pseudonym, or undefined to keep the value. A boolean or an enum gets no pseudonym: it is masked by resetting it to its default.
 // Each function returns the new value, without a tag or a length prefix, or undefined if the value stays.
-import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
-import type { EnumType } from '../../../formats/decoders/protobuf/proto-types.ts'
+import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/parsing/proto-source.ts'
+import type { EnumType } from '../../../formats/decoders/protobuf/parsing/proto-types.ts'
 import type { ProtobufBytes, ProtobufTag } from '../../../formats/decoders/protobuf/protobuf-bytes.ts'
 import type { LeafType } from '../pseudonyms/domain.ts'
 import type { FieldNode } from '../survey/field-node.ts'

@@ -4,8 +4,8 @@
 // For example, "Ada" in field 1 (0a 03 41 64 61) may become "Lena" (0a 04 4c 65 6e 61).
 // Except for `maskProtobuf`, all `mask…` functions return the new bytes or text, or undefined if nothing has changed. Those that return a
 // `FieldReplacement` may also return `removedField`. Their `reader` is positioned at the field's value, right after its `tag`.
-import type { ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
-import type { FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
+import type { ScalarType } from '../../../formats/decoders/protobuf/parsing/proto-source.ts'
+import type { FieldType, MessageType } from '../../../formats/decoders/protobuf/parsing/proto-types.ts'
 import { classifyEncoding, ProtobufBytes, type ProtobufTag } from '../../../formats/decoders/protobuf/protobuf-bytes.ts'
 import { declaredNodesMax, type FieldNode } from '../survey/field-node.ts'
 import { checkDepth } from '../unmaskable.ts'

@@ -2,7 +2,7 @@
 // Each field is a *tag*, which has the field's number and its *wire type*, followed by the value. The wire type says where the value ends.
 // For example, `0a 03 41 64 61` is field 1, length-delimited, with the three bytes of "Ada".
 import { DecodeError } from '../../../formats/decoders/decoder.ts'
-import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/proto-source.ts'
+import { scalarWireType, type ScalarType } from '../../../formats/decoders/protobuf/parsing/proto-source.ts'
 import { ProtobufBytes, type ProtobufTag } from '../../../formats/decoders/protobuf/protobuf-bytes.ts'
 import { readScalarJson } from '../../../formats/decoders/protobuf/protobuf-scalars.ts'
 import { encodeVarint } from './binary-numbers.ts'

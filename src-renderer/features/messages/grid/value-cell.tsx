@@ -4,7 +4,7 @@ import { damagedOffsets, damagedPosition } from '../../../common/records/damage-
 import { Chip } from '../../../widgets/display/marks.tsx'
 import { texts } from '../texts.ts'
 import { firstVisibleIndex, Marked } from './highlight.tsx'
-import { remainingFields } from './remaining-fields.ts'
+import { remainingFields } from './columns/remaining-fields.ts'
 
 const words = texts.grid
 

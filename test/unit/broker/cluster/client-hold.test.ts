@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest'
-import { ClientHold, clusterWaitMs, setupClientId, waitForCluster } from '../../../../broker-core/broker/cluster/client-hold.ts'
+import {
+  ClientHold,
+  clusterWaitMs,
+  setupClientId,
+  waitForCluster,
+} from '../../../../broker-core/broker/cluster/listeners/client-hold.ts'
 import type { RequestOrigin } from '../../../../broker-core/broker/server/dispatch.ts'
 import type { Timers } from '../../../../broker-core/kafka/env/clock.ts'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { hostAliasOf } from '../../../../broker-core/broker/cluster/listener-pair.ts'
+import { hostAliasOf } from '../../../../broker-core/broker/cluster/listeners/listener-pair.ts'
 
 it.each([
   ['host.docker.internal', 'host.docker.internal', '127.0.0.1', 'host.docker.internal'],

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest'
-import { playApplicationFault, secondInstanceFailure } from '../../../../src-main/chaos/scenarios/application-faults.ts'
+import {
+  playApplicationFault,
+  secondInstanceFailure,
+} from '../../../../src-main/chaos/scenarios/application/application-faults.ts'
 import { readRequestHistory } from '../../../../src-main/chaos/scenarios/verdicts/run-evidence.ts'
 
 type Stage = Parameters<typeof playApplicationFault>[1]

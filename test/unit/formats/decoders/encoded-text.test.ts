@@ -3,7 +3,7 @@ import type { DecodingChoice } from '../../../../src-main/formats/decoders/decod
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { otherEncodings, ChunkDecoder } from '../../../../src-main/shared/text/decode-text.ts'
 import { writeEncodedText } from '../../../../src-main/formats/decoders/encoded-text.ts'
-import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
+import { recordFilter } from '../../../../src-main/records/search/filters/record-filter.ts'
 
 const ofHex = (hex: string) => Uint8Array.from(Buffer.from(hex.replaceAll(' ', ''), 'hex'))
 const reading = (value: DecodingChoice['value']) => newDecoding({ topic: 't', key: 'auto', value })

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
 import { messagesAt } from '../../../../src-main/formats/decoders/protobuf/protobuf-typed.ts'
-import { parseProto } from '../../../../src-main/formats/decoders/protobuf/proto-source.ts'
+import { parseProto } from '../../../../src-main/formats/decoders/protobuf/parsing/proto-source.ts'
 
 const fieldsOf = (text: string) =>
   parseProto(text).messages[0]?.fields.map(({ name, number, type }) => `${type} ${name} ${number}`)

@@ -12,7 +12,7 @@ import { withoutWindow } from '../../../../src-main/formats/decoders/streams/str
 import { createTopicFormat } from '../../../../src-main/formats/decoders/topic-format/topic-format.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
-import { type Filter, recordFilter } from '../../../../src-main/records/search/record-filter.ts'
+import { type Filter, recordFilter } from '../../../../src-main/records/search/filters/record-filter.ts'
 import { formatWindow } from '../../../../src-renderer/common/records/key-text.ts'
 
 /** A line that `RecordStores.java` printed. `streams` is what Kafka Streams itself read from the record. */

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { analyzeExpression } from '../../../../src-main/records/search/javascript-filter.ts'
+import { analyzeExpression } from '../../../../src-main/records/search/filters/javascript-filter.ts'
 import { FieldScan } from '../../../../src-main/formats/fields/field-scan.ts'
 import { compileJsonWalk } from '../../../../src-main/formats/fields/json-walk.ts'
 import { isCompactJson, isJsonText } from '../../../../src-main/formats/json/json-bytes.ts'

@@ -1,5 +1,5 @@
 import { toLag } from '../../../../src-main/contract/lag.ts'
-import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/lag-points.ts'
+import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-points.ts'
 import type { SeededRandom } from '../../../simulation/sim-random.ts'
 
 /** A producer and a consumer whose true trend is known. Times are in seconds. */

@@ -6,13 +6,13 @@ import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/
 import { WatchedTotals } from '../../../../src-main/cli/own/lag/watched-totals.ts'
 import { createGroupLagTracker } from '../../../../src-main/sampling/groups/group-lag.ts'
 import { reading } from './group-samples.ts'
-import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/lag-points.ts'
+import type { LagTotal } from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-points.ts'
 import {
   isWorkingOffBurst,
   judgeTrend,
   listTrendTotals,
   toListedTrend,
-} from '../../../../src-main/monitoring/diagnosis/groups/lag-trend.ts'
+} from '../../../../src-main/monitoring/diagnosis/groups/trend/lag-trend.ts'
 import { type SeededRandom, seededRandom } from '../../../simulation/sim-random.ts'
 import {
   bent,

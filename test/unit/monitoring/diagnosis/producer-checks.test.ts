@@ -8,7 +8,7 @@ import { initProducerId } from '../../../../broker-core/kafka/protocol/messages/
 import { endTxn } from '../../../../broker-core/kafka/protocol/messages/26-end-txn.ts'
 import { createPartitions } from '../../../../broker-core/kafka/protocol/messages/37-create-partitions.ts'
 import { type BatchToWrite, encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
-import { hashKey, type PartitionerName } from '../../../../broker-core/traffic/record-sampler.ts'
+import { hashKey, type PartitionerName } from '../../../../broker-core/traffic/producing/record-sampler.ts'
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import { mergeActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'

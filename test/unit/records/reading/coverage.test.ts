@@ -8,8 +8,8 @@ import type { SchemaLookup } from '../../../../src-main/formats/decoders/schemas
 import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
 import { findEndOffsets } from '../../../../src-main/records/reading/end-offsets.ts'
 import { PartitionGaps } from '../../../../src-main/records/reading/partition-gaps.ts'
-import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
-import type { Filter } from '../../../../src-main/records/search/record-filter.ts'
+import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
+import type { Filter } from '../../../../src-main/records/search/filters/record-filter.ts'
 import { endScan } from '../../../../src-main/records/search/resumable-streams.ts'
 
 it('combines gaps with the same cause, and keeps different causes apart', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { batchBaseOffset } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.ts'
-import { type CachedBatchSpan, type CacheLease, ScanCache } from '../../../../src-main/records/reading/scan-cache.ts'
+import { type CachedBatchSpan, type CacheLease, ScanCache } from '../../../../src-main/records/reading/cache/scan-cache.ts'
 
 const owner = { callerId: 'window', connection: 'prod', topic: 'orders' }
 const version = { partition: 0, topicId: 'id', leaderEpoch: 1 }

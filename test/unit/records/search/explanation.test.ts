@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { formatTermShare, mergeExplanations, withoutValues } from '../../../../src-main/shared/query/explanation.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
-import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
+import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { searchBatch } from './search-batch.ts'
 
 const nowMs = Date.parse('2026-02-01T10:00Z')

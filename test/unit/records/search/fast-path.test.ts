@@ -9,7 +9,7 @@ import type { RegisteredSchema } from '../../../../src-main/formats/decoders/sch
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { SampleValues } from '../../../../src-main/records/produce/samples/sample-values.ts'
 import { createSampleGenerator } from '../../../../src-main/records/produce/samples/schema-sample.ts'
-import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
+import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { createFieldReader } from '../../../../src-main/records/search/record-field.ts'
 import { searchBatch } from './search-batch.ts'
 

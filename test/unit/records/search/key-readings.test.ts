@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { type ChosenDecoder, newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { toKeyRecord } from '../../../../src-main/records/keys/key-filter.ts'
-import { type Filter, recordFilter } from '../../../../src-main/records/search/record-filter.ts'
+import { type Filter, recordFilter } from '../../../../src-main/records/search/filters/record-filter.ts'
 
 const query = (text: string): Filter => ({ kind: 'query', text })
 const compile = (filter: Filter, key: ChosenDecoder = 'auto') =>

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
-import { needleSearch } from '../../../../src-main/records/search/needle-search.ts'
-import { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
-import { requiredText } from '../../../../src-main/records/search/required-text.ts'
+import { needleSearch } from '../../../../src-main/records/search/screens/needle-search.ts'
+import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
+import { requiredText } from '../../../../src-main/records/search/screens/required-text.ts'
 import { searchBatch } from './search-batch.ts'
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -1,7 +1,7 @@
 import { batchLastOffset, readBatchHeader } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { encodeBatch, type RecordToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
-import type { CountingFilter } from '../../../../src-main/records/search/counting-filter.ts'
+import type { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import { RecordSearch } from '../../../../src-main/records/search/record-search.ts'
 import { env } from '../../kafka/wire/loopback.ts'
 

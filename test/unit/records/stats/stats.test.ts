@@ -15,7 +15,7 @@ import {
   toCanonicalValue,
   notJson,
 } from '../../../../src-main/records/search/record-field.ts'
-import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
+import { recordFilter } from '../../../../src-main/records/search/filters/record-filter.ts'
 import { computeStats } from '../../../../src-main/records/stats/compute-stats.ts'
 import { FieldSummary } from '../../../../src-main/records/stats/field-summary.ts'
 import { RecordFields } from '../../../../src-main/records/search/record-fields.ts'

@@ -6,9 +6,9 @@ import {
   listPrincipals,
   buildTopicColumns,
   indexVerdictsByUser,
-} from '../../../../src-renderer/features/access/access-matrix.ts'
+} from '../../../../src-renderer/features/access/acls/access-matrix.ts'
 import { evaluateAcls } from '../../../../src-main/admin/access/acl-verdicts.ts'
-import { createAllowAcl } from '../../../../src-renderer/features/access/acl-format.ts'
+import { createAllowAcl } from '../../../../src-renderer/features/access/acls/acl-format.ts'
 
 const acl = (principal: string, operation: string, resource: string, resourceType = 'TOPIC') =>
   createAllowAcl({ principal: `User:${principal}`, operation, resourceType, resource })

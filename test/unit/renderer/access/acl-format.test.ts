@@ -8,7 +8,7 @@ import {
   formatKafkaUser,
   createAllowAcl,
   formatAclsAsYaml,
-} from '../../../../src-renderer/features/access/acl-format.ts'
+} from '../../../../src-renderer/features/access/acls/acl-format.ts'
 
 const read = createAllowAcl({ principal: 'User:billing', operation: 'READ', resourceType: 'TOPIC', resource: 'orders' })
 const acls: readonly AccessRuleView[] = [

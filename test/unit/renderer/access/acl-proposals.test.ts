@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import type { AccessRuleView } from '../../../../src-main/contract/views/access.ts'
 import type { RefusalView } from '../../../../src-main/contract/views/local-cluster.ts'
-import { createAllowAcl } from '../../../../src-renderer/features/access/acl-format.ts'
-import { findCompanion, proposeAcls, listOpenDenials } from '../../../../src-renderer/features/access/acl-proposals.ts'
+import { createAllowAcl } from '../../../../src-renderer/features/access/acls/acl-format.ts'
+import { findCompanion, proposeAcls, listOpenDenials } from '../../../../src-renderer/features/access/acls/acl-proposals.ts'
 
 function refusal(written: string, firstMs = 0): RefusalView {
   const [operation = '', resourceType = '', resource = '', clientId = 'shop'] = written.split(' ')

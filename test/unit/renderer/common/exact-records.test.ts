@@ -15,11 +15,11 @@ import { LineBuffer } from '../../../../src-main/transfer/export/line-buffer.ts'
 import { writeRecordLine } from '../../../../src-main/transfer/export/record-line.ts'
 import type { DecoderChoice } from '../../../../src-renderer/common/decoders/decoder-choice.ts'
 import { recordDraft } from '../../../../src-renderer/common/records/resend-draft.ts'
-import { firstFieldText } from '../../../../src-renderer/features/messages/grid/first-fields.ts'
+import { firstFieldText } from '../../../../src-renderer/features/messages/grid/columns/first-fields.ts'
 import { sameKeyQuery, loadFullRows } from '../../../../src-renderer/features/messages/grid/full-rows.ts'
 import { draftToFilter } from '../../../../src-renderer/common/query-box/query-draft.ts'
 import { filter } from '../../../../src-main/contract/calls/search.ts'
-import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
+import { recordFilter } from '../../../../src-main/records/search/filters/record-filter.ts'
 import {
   emptyProduceForm,
   formFromRecord,

@@ -6,7 +6,7 @@ import { formatField, parseField } from '../../../../src-main/shared/fields/reco
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { wholeFields } from '../../../../src-main/records/messages/row-columns.ts'
-import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
+import { recordFilter } from '../../../../src-main/records/search/filters/record-filter.ts'
 import {
   type FieldTreeNode,
   hasTree,

@@ -6,8 +6,8 @@ import {
   hexWindow,
   rowPx,
   scrollTopFor,
-} from '../../../../src-renderer/features/inspector/hex-layout.ts'
-import { interpretBytes, decodeZigzag } from '../../../../src-renderer/features/inspector/hex-selection.tsx'
+} from '../../../../src-renderer/features/inspector/hex/hex-layout.ts'
+import { interpretBytes, decodeZigzag } from '../../../../src-renderer/features/inspector/hex/hex-selection.tsx'
 
 const viewport = 200
 const rowLength = fc.constantFrom(384, 800).map(bytesPerRowIn)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { versionStates } from '../../../../src-renderer/features/inspector/key-versions.ts'
+import { versionStates } from '../../../../src-renderer/features/inspector/key-history/key-versions.ts'
 
 const versions = [90, 60, 30].map(offset => ({ offset, timestampMs: 0, isDeletion: false }))
 

@@ -4,9 +4,9 @@ import {
   chooseFirstFields,
   firstFieldText,
   takeFittingFields,
-} from '../../../../src-renderer/features/messages/grid/first-fields.ts'
+} from '../../../../src-renderer/features/messages/grid/columns/first-fields.ts'
 import { firstVisibleIndex } from '../../../../src-renderer/features/messages/grid/highlight.tsx'
-import { remainingFields } from '../../../../src-renderer/features/messages/grid/remaining-fields.ts'
+import { remainingFields } from '../../../../src-renderer/features/messages/grid/columns/remaining-fields.ts'
 
 const row = (key: string, text: string, truncated = false) => ({ key: { text: key }, value: { text, truncated } }) as RecordRow
 

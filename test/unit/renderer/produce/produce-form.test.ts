@@ -15,7 +15,7 @@ import {
   parseTimestampMs,
 } from '../../../../src-renderer/features/produce/produce-form.ts'
 import { partProblem, validateForm } from '../../../../src-renderer/features/produce/validate-form.ts'
-import { withText } from '../../../../src-renderer/features/produce/part-field.ts'
+import { withText } from '../../../../src-renderer/features/produce/fields/part-field.ts'
 import { findRecordStatus } from '../../../../src-renderer/features/produce/form-status.ts'
 import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'
 import { usualTypes } from '../../../../src-main/connections/registry/inferred/usual-types.ts'

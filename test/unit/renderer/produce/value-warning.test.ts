@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { type TypedField, typedFields } from '../../../../src-main/shared/fields/value-types.ts'
 import { fieldSpans } from '../../../../src-renderer/features/produce/json-spans.ts'
 import { emptyProduceForm } from '../../../../src-renderer/features/produce/produce-form.ts'
-import { withText } from '../../../../src-renderer/features/produce/part-field.ts'
+import { withText } from '../../../../src-renderer/features/produce/fields/part-field.ts'
 import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'
 
 const mismatchOf = (text: string, path: string, type: TypedField['type']) =>

@@ -9,7 +9,7 @@ import type { Handler, RequestContext } from '../../../../../broker-core/broker/
 import { streamsGroupHeartbeatHandler } from '../../../../../broker-core/broker/server/handlers/88-streams-group-heartbeat.ts'
 import { streamsGroupDescribeHandler } from '../../../../../broker-core/broker/server/handlers/89-streams-group-describe.ts'
 import { aclOperation } from '../../../../../broker-core/kafka/model/acls.ts'
-import { StreamsTopologies } from '../../../../../broker-core/traffic/heartbeats.ts'
+import { StreamsTopologies } from '../../../../../broker-core/traffic/groups/heartbeats.ts'
 import { errorCode } from '../../../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../../../broker-core/kafka/protocol/api.ts'
 import { decodeGroupRecord } from '../../../../../broker-core/kafka/protocol/persisted/group/group-record.ts'

@@ -1,0 +1,141 @@
+// One of the rules that explain why a group received a record twice, or never committed it. This one checks whether the consumer exited,
+// whether it crashed or closed in an orderly way, and whether it made a final commit.
+// A delivery is a Fetch response that contained the record. Its `fetcher` is the client and connection that received it, and its `member`
+// is that client's group membership, if any.
+// A `DeliveryPeriod` lasts from one delivery until the next, or until now. Its `resumeOffset` is the offset at which the group continued
+// after it, or will continue. Its `name` is what the explanation calls the consumer.
+import { formatCount } from '../../../shared/text/numbers.ts'
+import { isStreamsThreadClient } from '../../applications/client-ids.ts'
+import { type CommitSeries, findCommitPast, nonMemberId } from '../commit-series.ts'
+import type { ObservedGroupMember } from '../deliveries/partition-traffic.ts'
+import {
+  type DeliveryPeriod,
+  exitWithinMs,
+  type InterruptionExplanation,
+  findDeparture,
+  isDuring,
+  listGroupCommits,
+  type Rule,
+} from '../deliveries/delivery-period.ts'
+
+/** A commit counts as the final one if it comes at most this long before the consumer closes or rebalances. */
+const finalCommitWithinMs = 2_000
+
+interface Exit {
+  readonly atMs: number
+  /** True if the member disconnected without leaving its group, although it would have left in an orderly close. */
+  readonly isCrash: boolean
+}
+
+export const explainExit: Rule = period => {
+  const exit = findExit(period)
+  if (exit === undefined) return undefined
+  const { name, resumeOffset, record, findings } = period
+  const { atMs } = exit
+  const resumesAtRecord = resumeOffset === record.offset
+  const commitsOneTooLow = findings.some(it => it.id === 'commit-off-by-one')
+  if (resumesAtRecord && commitsOneTooLow)
+    return {
+      cause: 'off-by-one',
+      atMs,
+      text: `${name} ${describeCommit(period)}, the record’s own offset instead of offset + 1, and stopped.`,
+    }
+  if (exit.isCrash) return { cause: 'crash', atMs, text: `${name} crashed or was killed before it committed.` }
+  return explainOrderlyExit(period, atMs)
+}
+
+/** Whether the member leaves its group when it closes in an orderly way. Static members and Kafka Streams do not. */
+export const leavesOnClose = ({ instanceId, client }: ObservedGroupMember): boolean =>
+  instanceId === null && !isStreamsThreadClient(client.clientId)
+
+/** A consumer has exited if it left its group during the period, or if it never left but closed its connections. */
+function findExit(period: DeliveryPeriod): Exit | undefined {
+  // A departure is the moment when the member left its group or was removed from it.
+  const departure = findDeparture(period)
+  if (departure === undefined) return findExitByDisconnect(period)
+  return isDuring(period, departure.atMs) ? { atMs: departure.atMs, isCrash: false } : undefined
+}
+
+function findExitByDisconnect(period: DeliveryPeriod): Exit | undefined {
+  const { member, fetcher } = period.delivery
+  const { closedMs } = fetcher.connection
+  const isShareConsumer = fetcher.share !== null
+  if (isShareConsumer || !isDuring(period, closedMs)) return undefined
+  // A consumer that calls `assign()` has no group to leave, so nothing shows whether it crashed.
+  if (member === null) return { atMs: closedMs, isCrash: false }
+  // Closing only the connection to the leader is no exit. The one to the coordinator must have closed at about the same time.
+  const hasClosedBoth = member.disconnectedMs !== null && Math.abs(member.disconnectedMs - closedMs) < exitWithinMs
+  return hasClosedBoth ? { atMs: closedMs, isCrash: leavesOnClose(member) } : undefined
+}
+
+const describeCommit = ({ resumeOffset }: DeliveryPeriod): string =>
+  resumeOffset === null ? 'committed' : `committed offset ${formatCount(resumeOffset)}`
+
+/** A consumer that commits as it closes has probably only prefetched the record. One that does not may have processed it. */
+function explainOrderlyExit(period: DeliveryPeriod, atMs: number): InterruptionExplanation {
+  const { name, resumeOffset, record } = period
+  const resumesAtRecord = resumeOffset === record.offset
+  const committedText = describeCommit(period)
+  const hasFinalCommit = hasCommittedJustBefore(period, atMs)
+  if (resumesAtRecord && hasCommittedAllButLastRecord(period)) {
+    const text = `${name} received no later record, ${committedText}, which is the record’s own, and stopped.`
+    return { cause: hasFinalCommit ? 'last-record-at-clean-exit' : 'last-record-uncommitted', atMs, text }
+  }
+  if (hasFinalCommit)
+    return {
+      cause: resumesAtRecord ? 'first-prefetched' : 'prefetch',
+      atMs,
+      text: `${name} ${committedText} and stopped cleanly.`,
+    }
+  // Kafka Streams always commits unless it fails, so it is never described as a consumer that does not commit.
+  const isKafkaStreams = isStreamsThreadClient(period.delivery.fetcher.client.clientId)
+  if (!isKafkaStreams && !hasEverCommitted(period))
+    return { cause: 'never-committed', atMs, text: `${name} stopped, and has never committed an offset.` }
+  return { cause: 'exit-without-commit', atMs, text: `${name} stopped without committing it.` }
+}
+
+const hasEverCommitted = ({ record, group, committedOffset }: DeliveryPeriod): boolean =>
+  committedOffset !== null || record.traffic.lastCommits.some(it => it.groupId === group)
+
+/** Whether the record was the last that the consumer received, and it then committed everything before the record. */
+function hasCommittedAllButLastRecord(period: DeliveryPeriod): boolean {
+  const { record, delivery } = period
+  const hasCommittedEarlierRecords = listCommitTimesPast(listGroupCommits(period), record.offset - 1).some(atMs =>
+    isDuring(period, atMs),
+  )
+  return delivery.endOffset === record.offset + 1 && hasCommittedEarlierRecords
+}
+
+/** For each series (a run of commits by one client), returns when it first committed beyond the offset, if it did. */
+const listCommitTimesPast = (commitSeries: readonly CommitSeries[], offset: number): number[] =>
+  commitSeries.flatMap(series => findCommitPast(series, offset)?.time.toMs ?? [])
+
+/** Whether the consumer committed just before this time. A transactional consumer always counts, because it needs no final commit. */
+export function hasCommittedJustBefore(period: DeliveryPeriod, atMs: number): boolean {
+  const { record, group, delivery } = period
+  const { firstMs: firstFetchMs } = delivery.fetcher
+  // Whatever a transactional consumer has not committed has had no effect.
+  const isTransactional = record.traffic.lastCommits.some(
+    it => it.groupId === group && it.isTransactional && it.atMs >= firstFetchMs,
+  )
+  if (isTransactional) return true
+  const notBeforeMs = Math.max(atMs - finalCommitWithinMs, firstFetchMs)
+  const commitTimesMs = [...listLastCommitTimes(period), ...listPartitionCommitTimes(period)]
+  return commitTimesMs.some(commitMs => commitMs >= notBeforeMs && commitMs <= atMs)
+}
+
+/** When this consumer last committed, in any partition. Its final commit may leave out the record's partition, if that has not advanced. */
+function listLastCommitTimes({ record, group, delivery }: DeliveryPeriod): number[] {
+  const memberId = delivery.member?.memberId ?? nonMemberId
+  return record.traffic.lastCommits
+    .filter(it => it.groupId === group && it.client.key === delivery.fetcher.client.key && it.memberId === memberId)
+    .map(it => it.atMs)
+}
+
+/** When the group committed in the record's partition: at the end of each series, and when a series reached the resume offset. */
+function listPartitionCommitTimes(period: DeliveryPeriod): number[] {
+  // A series without a member id only records an offset seen in an OffsetFetch response, so it is not a commit.
+  const commitSeries = listGroupCommits(period).filter(it => it.memberId !== null)
+  const lastOffsetBeforeResume = (period.resumeOffset ?? 0) - 1
+  return [...commitSeries.map(it => it.lastMs), ...listCommitTimesPast(commitSeries, lastOffsetBeforeResume)]
+}

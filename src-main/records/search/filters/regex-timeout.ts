@@ -1,0 +1,24 @@
+import { createContext, Script } from 'node:vm'
+import { badInput } from '../../../base/failures.ts'
+
+/** Runs synchronous work, and throws BAD_INPUT if it does not return in time. */
+export type RunWithTimeout = (work: () => void) => void
+
+/**
+ * Limits the time of a search with a user's regular expression. Only the timeout of a `node:vm` script can interrupt one that backtracks.
+ * The CLI and the MCP server depend on this, because unlike the app they don't search in a worker process that could be killed.
+ * Node starts a watchdog thread for each run, so `work` should process many records at once.
+ */
+export function createRegexTimeout(timeoutMs = 5_000): RunWithTimeout {
+  const context = createContext({})
+  const script = new Script('work()')
+  return work => {
+    context['work'] = work
+    try {
+      script.runInContext(context, { timeout: timeoutMs, displayErrors: false })
+    } catch (error) {
+      if ((error as { code?: unknown }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+      throw badInput(`the regular expression took more than ${timeoutMs / 1_000} s; avoid nested repetition such as (a+)+`)
+    }
+  }
+}

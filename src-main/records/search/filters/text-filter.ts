@@ -1,0 +1,189 @@
+// Compiles the terms of a query that treat a record as text: words and regular expressions.
+// A term matches if it occurs in any form in which the app shows the record: its raw text, its one-line row, or its decoded and
+// pretty-printed text. Example: `PAID` finds an Avro record with that enum value, although its bytes hold only an index.
+// Each filter also has a "screen": a quick check of the raw bytes that rules out records before they are decoded. Usually it looks for a
+// "needle", a piece of the term that does not depend on JSON formatting: for `"status": "SHIPPED"`, that is `SHIPPED`.
+import { badInput } from '../../../base/failures.ts'
+import {
+  formatHeader,
+  hasTwoForms,
+  parseSearchTerms,
+  type SearchScope,
+  type SearchTerm,
+  type TextSearch,
+} from '../../../shared/text/text-search.ts'
+import type { Decoding, Part } from '../../../formats/decoders/decoding.ts'
+import { type LogRecord, sizeOf } from '../../../formats/log-record.ts'
+import type { RecordFilter } from './combine-filters.ts'
+import { compileKeyMatcher } from './key-matcher.ts'
+import type { RecordFields } from '../record-fields.ts'
+import { anyScreen, everyScreen, type Screen } from '../screens/raw-screen.ts'
+import { requiredText } from '../screens/required-text.ts'
+import { createAbsenceTest, createShownTextMatcher, matchesAnyShownForm, type TextTest } from './shown-text.ts'
+
+interface Scope {
+  readonly in: SearchScope
+  readonly caseSensitive: boolean
+}
+
+const partsByScope: Readonly<Record<SearchScope, readonly Part[]>> = {
+  key: ['key'],
+  value: ['value'],
+  headers: ['header'],
+  any: ['key', 'value', 'header'],
+}
+
+/** A filter's `parts` say whether it may have to decode the key, the value or both. Headers are not listed there. */
+const listKeyAndValueParts = (scope: SearchScope) => partsByScope[scope].filter(part => part !== 'header')
+
+const spaceOrJsonPunctuation = /[\s{}[\],"]/
+/**
+ * A colon that may separate a JSON name from its value: one at the start of the text, or after white space, JSON's punctuation or a
+ * backslash. Any other colon, as in `12:30`, can only be inside a string.
+ */
+const structuralColon = /(?<![^\s{}[\],:"\\]):/
+/** Matches the characters at which compact and pretty-printed JSON, its two layouts, may differ. */
+const jsonLayout = new RegExp(`${spaceOrJsonPunctuation.source}|${structuralColon.source}`)
+/** The characters that end a needle: those of `jsonLayout`, and the backslash, because JSON may escape it. */
+const needleEnd = new RegExp(`${jsonLayout.source}|\\\\`)
+const needleEndOrNonAscii = new RegExp(`${needleEnd.source}|[\\u0080-\\uffff]`)
+
+/** Returns one filter for each word. */
+export const listWordFilters = (search: TextSearch & Scope, fields: RecordFields): RecordFilter[] =>
+  parseSearchTerms(search).map(term => compileTermFilter(term, search, fields))
+
+/** A word can match a record in four ways. The filter accepts any of them, so its screen must pass all of them. */
+function compileTermFilter(term: SearchTerm, search: TextSearch & Scope, fields: RecordFields): RecordFilter {
+  const { decoding } = fields
+  const needleScreen = textScreen(term.text, search)
+
+  // 1. In the text of the key, the value or a header.
+  const matchesPayload = createShownTextMatcher(search.in, decoding, {
+    test: term.matchesText,
+    // `isWhole` means that the term must equal the whole text, including any white space.
+    dependsOnLayout: search.isWhole === true || jsonLayout.test(term.text),
+    // A shortcut: a key or value need not be decoded if neither its bytes nor any of its fields contain the needle.
+    provesAbsence: createAbsenceTest(needleScreen, fields),
+  })
+
+  // 2. As another encoding of the key, such as the integer 42 for the word `42`.
+  const encodedKey = compileEncodedKeyTest(term.text, search, decoding)
+  const screens = [encodedKey.widenScreen(needleScreen)]
+
+  // 3. Across a header's name and value. A row shows them as `name=value`, with ∅ for null, but the bytes have neither character.
+  const spansHeader = search.byWords === true && partsByScope[search.in].includes('header') && /[=∅]/.test(term.text)
+  if (spansHeader) screens.push(createHeaderScreen(term.text, search.caseSensitive))
+
+  // 4. In the other columns of a row: the offset or time, or the size or a label such as `tombstone`.
+  const { matchesPosition: matchesOffsetOrTime, matchesTraits: matchesSizeOrLabel } = term
+  // Each of these two tests is undefined if the term does not look like the content of those columns.
+  if (matchesOffsetOrTime !== undefined)
+    screens.push({ kind: 'position', test: (_partition, offset, timeMs) => matchesOffsetOrTime(offset, timeMs) })
+
+  return {
+    // A term that may match a size or a label has no screen, because it can match without occurring in the bytes.
+    screen: matchesSizeOrLabel === undefined ? anyScreen(screens) : undefined,
+    parts: listKeyAndValueParts(search.in),
+    matches: (partition, record) =>
+      matchesOffsetOrTime?.(record.offset, record.timestampMs) === true ||
+      matchesSizeOrLabel?.({ ...record, sizeBytes: sizeOf(record) }) === true ||
+      (spansHeader && matchesWholeHeader(term, record, decoding)) ||
+      encodedKey.matches(record) ||
+      matchesPayload(partition, record),
+  }
+}
+
+/**
+ * Matches the keys that are another encoding of the text, such as the four bytes of the integer 42 for `42`. A search that is limited to
+ * keys tries this on every key. A search of the whole record tries it only on binary keys, and not on those that are shown as text.
+ */
+function compileEncodedKeyTest(text: string, { in: scope, caseSensitive }: Scope, decoding: Decoding) {
+  const searchesKeys = partsByScope[scope].includes('key')
+  const searchesOnlyKeys = scope === 'key'
+  // Without any texts, the matcher matches no key.
+  const wantedTexts = searchesKeys ? [text] : []
+  const keyMatcher = compileKeyMatcher(wantedTexts, decoding, caseSensitive)
+  return {
+    /**
+     * Extends a screen so that it also passes the keys that `matches` accepts. Binary keys without a schema pass every screen for text
+     * anyway. So if only binary keys are tried, it is enough to add those with a schema.
+     */
+    widenScreen: searchesOnlyKeys ? keyMatcher.widen : keyMatcher.widenForSchemaKeys,
+    matches: (record: LogRecord): boolean =>
+      record.key !== null && keyMatcher.matches(record.key) && (searchesOnlyKeys || decoding.isBinary('key', record.key, record)),
+  }
+}
+
+const matchesWholeHeader = ({ matchesText }: SearchTerm, record: LogRecord, decoding: Decoding): boolean =>
+  record.headers.some(({ name, value }) => {
+    const valueText = value === null ? undefined : decoding.preview('header', value, record).text
+    return matchesText(formatHeader(name, valueText))
+  })
+
+/**
+ * Creates a screen from the longest piece of the text whose bytes don't depend on JSON formatting. Non-ASCII characters end a piece too,
+ * if their bytes may vary with letter case or Unicode normalization. Returns undefined if the text has no such piece.
+ * `decodedParts` names the parts in which decoding may reveal the needle although their bytes lack it, as with an Avro enum.
+ */
+export function textScreen(text: string, { caseSensitive, in: scope }: Scope): Extract<Screen, { kind: 'needle' }> | undefined {
+  // A text has two forms if Unicode can write it composed or decomposed, as it can `é`.
+  const hasFixedBytes = caseSensitive && !hasTwoForms(text)
+  const pieces = hasFixedBytes ? text.split(needleEnd) : text.normalize('NFC').split(needleEndOrNonAscii)
+  const longest = pieces.reduce((a, b) => (b.length > a.length ? b : a), '')
+  return longest === ''
+    ? undefined
+    : { kind: 'needle', bytes: Buffer.from(longest), caseSensitive, decodedParts: partsByScope[scope] }
+}
+
+/** For a text such as `source=web`, requires both `source` and `web` in the headers. */
+function createHeaderScreen(text: string, caseSensitive: boolean): Screen | undefined {
+  const needles = text.split(/[=∅]/).flatMap(piece => textScreen(piece, { in: 'headers', caseSensitive }) ?? [])
+  return everyScreen(needles.map(needle => ({ ...needle, isInHeaders: true })))
+}
+
+/** Letters, digits, groups, alternatives, quantifiers, and punctuation that is not part of JSON's syntax. */
+const harmlessCharacter = /[\w|()*+?/@#%&=;<>~'-]/
+/** `\d`, `\w`, or escaped punctuation such as `\.`. */
+const harmlessEscape = /\\[dw./+*?()|-]/
+/** Matches a user's pattern that can match neither white space nor JSON's punctuation, such as `order-\d+`. */
+const layoutIndependentPattern = new RegExp(`^(?:${harmlessCharacter.source}|${harmlessEscape.source})+$`)
+
+export function regexFilter(pattern: string, scope: Scope, fields: RecordFields): RecordFilter {
+  // `requiredText` is a literal that every match of the pattern contains.
+  const screen = textScreen(requiredText(pattern), scope)
+  const regex = compileRegex(pattern, scope.caseSensitive)
+  const textTest: TextTest = {
+    test: text => regex.test(text),
+    dependsOnLayout: !layoutIndependentPattern.test(pattern),
+    provesAbsence: createAbsenceTest(screen, fields),
+  }
+  return {
+    screen,
+    parts: listKeyAndValueParts(scope.in),
+    matches: createShownTextMatcher(scope.in, fields.decoding, textTest),
+  }
+}
+
+/** Throws BAD_INPUT. */
+export function compileRegex(pattern: string, caseSensitive: boolean): RegExp {
+  try {
+    return new RegExp(pattern, caseSensitive ? 'u' : 'iu')
+  } catch (error) {
+    throw badInput(`pattern: ${(error as Error).message}`)
+  }
+}
+
+/** Matches a header with this name that contains the text, if one is given. */
+export function headerFilter(headerName: string, text: string | null, decoding: Decoding): RecordFilter {
+  const textTest = { test: (headerText: string) => text !== null && headerText.includes(text), dependsOnLayout: true }
+  return {
+    // A header's name is always in the raw bytes, so no decoding can reveal it. The filter decodes neither the key nor the value.
+    screen: { kind: 'needle', bytes: Buffer.from(headerName), caseSensitive: true, decodedParts: [] },
+    parts: [],
+    matches: (_partition, record) =>
+      record.headers.some(
+        ({ name, value }) =>
+          name === headerName && (text === null || matchesAnyShownForm('header', value, record, decoding, textTest)),
+      ),
+  }
+}

@@ -1,0 +1,102 @@
+// The table of a cluster's ACLs, with actions to add, edit and delete them.
+import { useMemo, useState } from 'react'
+import type { AccessRuleView, AccessView } from '../../../../src-main/contract/views/access.ts'
+import { usePageAction } from '../../../navigation/page-actions.ts'
+import { Button } from '../../../widgets/controls/button.tsx'
+import { ConfirmDialog } from '../../../widgets/dialogs/confirm.tsx'
+import { EmptyState } from '../../../widgets/display/states.tsx'
+import type { Column } from '../../../widgets/table/column.ts'
+import { DataTable } from '../../../widgets/table/data-table.tsx'
+import { toast } from '../../../widgets/dialogs/toasts.ts'
+import { AclDialog, renderAclWarning } from './acl-dialog.tsx'
+import { CommandPreview } from '../command-preview.tsx'
+import { aclTexts as words, texts } from '../texts.ts'
+import { formatAclCommands, aclKey, findAclWarnings, formatResourceName } from './acl-format.ts'
+import type { AccessCluster } from '../use-access.ts'
+
+const columns: readonly Column<AccessRuleView>[] = [
+  { id: 'principal', title: words.principal, widthPx: 180, grows: true, mono: true, value: it => it.principal },
+  { id: 'permission', title: words.permission, widthPx: 100, value: it => (it.permission === 'DENY' ? words.deny : words.allow) },
+  { id: 'operation', title: words.operation, widthPx: 140, value: it => texts.operation(it.operation) },
+  { id: 'type', title: words.type, widthPx: 130, value: it => texts.resource(it.resourceType) },
+  { id: 'resource', title: words.resource, widthPx: 180, grows: true, mono: true, value: formatResourceName },
+  { id: 'host', title: words.host, widthPx: 120, mono: true, value: it => it.host },
+]
+
+/** A warning says why an ACL's principal, resource or host probably matches nothing. Returns an empty string if there is none. */
+const findFirstWarning = (acl: AccessRuleView): string => Object.values(findAclWarnings(acl)).find(it => it !== undefined) ?? ''
+
+/** Used when at least one ACL probably matches nothing. */
+const columnsWithWarnings: readonly Column<AccessRuleView>[] = [
+  ...columns,
+  {
+    id: 'warning',
+    title: words.warning,
+    widthPx: 200,
+    grows: true,
+    value: findFirstWarning,
+    render: it => renderAclWarning(findFirstWarning(it)),
+  },
+]
+
+interface AclsProps {
+  readonly cluster: AccessCluster
+  readonly acls: readonly AccessRuleView[]
+  /** The operations that apply to each resource type. */
+  readonly operations: AccessView['operations']
+}
+
+/** The dialog for `change` adds a new ACL if it is given none. */
+type OpenDialog =
+  | { readonly kind: 'change'; readonly acl: AccessRuleView | undefined }
+  | { readonly kind: 'remove'; readonly acl: AccessRuleView }
+
+export function AclsView({ acls, cluster, operations }: AclsProps) {
+  const hasWarnings = useMemo(() => acls.some(acl => findFirstWarning(acl) !== ''), [acls])
+  const [dialog, setDialog] = useState<OpenDialog | null>(null)
+  const openAddDialog = () => setDialog({ kind: 'change', acl: undefined })
+  // A page action lets the command palette open the dialog.
+  usePageAction({ kind: 'access', connection: cluster.connection }, 'add-acl', openAddDialog)
+  const readOnlyReason = cluster.readOnly
+  const close = () => setDialog(null)
+  return (
+    <>
+      <DataTable
+        name={texts.views.acls}
+        rowNoun={words.noun}
+        rows={acls}
+        columns={hasWarnings ? columnsWithWarnings : columns}
+        rowKey={aclKey}
+        storageKey="access.acls"
+        initialSorting={{ column: 'principal', descending: false }}
+        onOpen={acl => readOnlyReason === undefined && setDialog({ kind: 'change', acl })}
+        rowMenu={acl => [
+          { label: texts.change, disabledReason: readOnlyReason, run: () => setDialog({ kind: 'change', acl }) },
+          { label: texts.remove, tone: 'danger', disabledReason: readOnlyReason, run: () => setDialog({ kind: 'remove', acl }) },
+        ]}
+        tools={
+          <Button disabledReason={readOnlyReason} onClick={openAddDialog}>
+            {words.add}
+          </Button>
+        }
+        empty={<EmptyState title={texts.matrix.noAcls}>{texts.matrix.noAclsHint}</EmptyState>}
+      />
+      {dialog?.kind === 'change' && <AclDialog operations={operations} cluster={cluster} acl={dialog.acl} onClose={close} />}
+      {dialog?.kind === 'remove' && (
+        <ConfirmDialog
+          title={words.removeTitle}
+          isOpen
+          onClose={close}
+          action={words.removeAction}
+          run={async () => {
+            await cluster.change({ remove: [dialog.acl] })
+            toast({ level: 'info', title: words.removed, detail: '' })
+          }}
+        >
+          <p>{words.removeHint}</p>
+          <CommandPreview commands={[formatAclCommands([dialog.acl], cluster.server, '--remove')]} />
+        </ConfirmDialog>
+      )}
+    </>
+  )
+}

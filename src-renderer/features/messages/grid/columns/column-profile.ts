@@ -1,0 +1,56 @@
+import { formatCount } from '../../../../../src-main/shared/text/numbers.ts'
+import type { RecordRow } from '../../../../../src-main/contract/views/records.ts'
+import { type FirstField, chooseFirstFields, reviseField, computeColumnWidth } from './first-fields.ts'
+
+/**
+ * Summarizes all rows that a view has loaded so far, to decide on its columns. Once a column has had useful content, it counts as
+ * useful from then on, and no column gets narrower. The table therefore keeps its shape while rows are loaded and dropped.
+ */
+export interface ColumnProfile {
+  /** The latest rows. An empty list, as at the start of a search, does not replace them. */
+  readonly rows: readonly RecordRow[]
+  readonly hasKeys: boolean
+  readonly hasHeaders: boolean
+  /** The widths of the key and offset columns. */
+  readonly keyPx: number
+  readonly offsetPx: number
+  /** The fields of the JSON value that can get a column automatically. */
+  readonly fields: readonly FirstField[]
+}
+
+export const emptyProfile: ColumnProfile = {
+  rows: [],
+  hasKeys: false,
+  hasHeaders: false,
+  keyPx: computeColumnWidth(0),
+  offsetPx: computeColumnWidth(0),
+  fields: [],
+}
+
+/** A windowed Kafka Streams key needs extra room for its time window. */
+const windowedKeyMaxPx = 340
+
+/** A control record, such as a transaction marker, has a key too, but not one that is worth a column. */
+const hasApplicationKey = (row: RecordRow): boolean => row.key !== null && row.control === null
+
+/** Adds the new rows to the profile. Returns the same profile if the list is empty or unchanged. */
+export function extendProfile(profile: ColumnProfile, rows: readonly RecordRow[]): ColumnProfile {
+  if (rows.length === 0 || rows === profile.rows) return profile
+  const previousRows = new Set(profile.rows)
+  const addedRows = rows.filter(row => !previousRows.has(row))
+  const findMax = (size: (row: RecordRow) => number) => addedRows.reduce((max, row) => Math.max(max, size(row)), 0)
+  const keyChars = findMax(row => row.key?.text.length ?? 0)
+  const offsetChars = formatCount(findMax(row => row.offset)).length
+  const isWindowed = addedRows.some(row => row.key?.streamsKey !== undefined)
+  // A field may be marked as redundant, because it has so far been empty or repeated another column. A new row can disprove that.
+  const revisedFields = profile.fields.map(field => reviseField(field, addedRows))
+  return {
+    rows,
+    hasKeys: profile.hasKeys || addedRows.some(hasApplicationKey),
+    hasHeaders: profile.hasHeaders || addedRows.some(row => row.headerCount > 0),
+    keyPx: Math.max(profile.keyPx, computeColumnWidth(keyChars, isWindowed ? windowedKeyMaxPx : undefined)),
+    offsetPx: Math.max(profile.offsetPx, computeColumnWidth(offsetChars)),
+    // Picks the first fields that most rows have, and keeps those that were picked before.
+    fields: chooseFirstFields(rows, revisedFields),
+  }
+}

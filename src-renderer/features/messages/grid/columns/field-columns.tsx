@@ -1,0 +1,63 @@
+// The columns of the message table that each show one field of the records, such as `customer.city`. There are three kinds:
+// - temporary columns, for the fields that the submitted query names;
+// - automatic columns, for the first few fields of the JSON value, until the user chooses columns;
+// - stored columns, which the user has added for this topic.
+// The texts of the stored and temporary columns come with each row, in `row.fields`. Those of the automatic ones are read from the value.
+import type { RecordRow } from '../../../../../src-main/contract/views/records.ts'
+import { formatColumnTitle } from '../../../../../src-main/shared/fields/column-path.ts'
+import type { Column } from '../../../../widgets/table/column.ts'
+import { firstFieldText, type FirstField, maxWidthPx } from './first-fields.ts'
+import { Marked } from '../highlight.tsx'
+import { toAutomaticColumnId, toStoredColumnId, toTemporaryColumnId } from './column-keys.ts'
+
+export interface MessageFieldColumnOptions {
+  /** The paths of the stored columns, followed by those of the temporary columns. `row.fields` has the same order. */
+  readonly fields: readonly string[]
+  /** How many of `fields` are stored columns. By default, all are. */
+  readonly storedCount?: number
+  /** One width for each of `fields`. */
+  readonly fieldWidths?: readonly number[]
+  /** Those of `fields` that contain numbers. */
+  readonly numericFields: readonly string[]
+  /** The fields that get automatic columns. */
+  readonly firstFields: readonly FirstField[]
+  /** Matches the search terms, which are highlighted in the cells. */
+  readonly highlight: RegExp | null
+}
+
+/** Returns the columns in the order of the table: temporary, automatic, stored. */
+export function buildMessageFieldColumns(options: MessageFieldColumnOptions): Column<RecordRow>[] {
+  const { fields, storedCount = fields.length, firstFields, highlight } = options
+  const columns = fields.map((path, index) => buildPathColumn(path, index, options))
+  const storedColumns = columns.slice(0, storedCount)
+  const temporaryColumns = columns.slice(storedCount)
+  const automaticColumns = firstFields.map(field => buildAutomaticColumn(field, highlight))
+  return [...temporaryColumns, ...automaticColumns, ...storedColumns]
+}
+
+/** Builds a stored or temporary column. `index` is the position of its path in `fields`. */
+function buildPathColumn(path: string, index: number, options: MessageFieldColumnOptions): Column<RecordRow> {
+  const { fields, storedCount = fields.length, fieldWidths, numericFields, highlight } = options
+  return {
+    id: index < storedCount ? toStoredColumnId(path) : toTemporaryColumnId(path),
+    title: formatColumnTitle(path),
+    ...(fieldWidths === undefined ? { widthPx: 100 } : toFieldSizing(fieldWidths[index] ?? 0)),
+    mono: true,
+    ...(numericFields.includes(path) ? { align: 'end' as const } : {}),
+    value: row => row.fields[index] ?? null,
+    render: row => <Marked text={row.fields[index] ?? ''} highlight={highlight} />,
+  }
+}
+
+const buildAutomaticColumn = ({ name, widthPx, isNumeric }: FirstField, highlight: RegExp | null): Column<RecordRow> => ({
+  id: toAutomaticColumnId(name),
+  title: name,
+  ...toFieldSizing(widthPx),
+  mono: true,
+  ...(isNumeric ? { align: 'end' as const } : {}),
+  value: row => firstFieldText(row, name),
+  render: row => <Marked text={firstFieldText(row, name) ?? ''} highlight={highlight} />,
+})
+
+/** A column whose texts need more than the maximum width grows: it shares the table's spare width with the value column. */
+const toFieldSizing = (widthPx: number) => ({ widthPx, grows: widthPx >= maxWidthPx })

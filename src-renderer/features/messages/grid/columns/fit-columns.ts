@@ -1,0 +1,182 @@
+import { formatColumnTitle } from '../../../../../src-main/shared/fields/column-path.ts'
+import { formatPath } from '../../../../../src-main/shared/fields/field-path.ts'
+import { formatField } from '../../../../../src-main/shared/fields/record-field.ts'
+import type { RecordRow } from '../../../../../src-main/contract/views/records.ts'
+import type { ColumnLayout } from '../../../../widgets/table/column.ts'
+import { texts } from '../../texts.ts'
+import { toAutomaticColumnId, toStoredColumnId, toTemporaryColumnId } from './column-keys.ts'
+import type { ColumnProfile } from './column-profile.ts'
+import { type ColumnWidths, defaultWidths, shortTimePx } from './columns.tsx'
+import { type FirstField, type Redundancy, computeColumnWidth } from './first-fields.ts'
+import type { RowFormats } from '../row-formats.ts'
+import { isNumericField } from '../shown-rows.ts'
+import { spendTableWidth } from './width-budget.ts'
+
+/**
+ * Decides which columns of the message table are shown, and how wide they are. The built-in columns are time, partition, offset, key,
+ * value, headers and size. Single fields of a record can have columns too:
+ * - *Added* columns are either stored, because the user has chosen them, or temporary, because the submitted query names their fields.
+ * - *First-field* columns show the first few fields of the JSON value. They appear automatically unless there are stored columns.
+ * A column is redundant, and hidden by default, if it is empty or repeats another one. Example: for key `o-7` and value
+ * `{"id":"o-7","total":12}`, `id` is redundant, and `total` gets a first-field column.
+ * The value column takes whatever width the others leave. `widths.value` is only its minimum.
+ */
+
+interface TableContent {
+  /** A summary of the loaded rows: their first fields, the widths that they need, and whether any has a key or headers. */
+  readonly profile: ColumnProfile
+  readonly formats: RowFormats
+  /** The paths of the added columns: first the stored ones, then the temporary ones. */
+  readonly fields: readonly string[]
+  /** How many of `fields` are stored columns. */
+  readonly storedCount: number
+  /** The ids of the columns that the query names, and of the one that is sorted. */
+  readonly named: readonly string[]
+}
+
+interface TableSpace {
+  /** The columns that the user has resized (`widths`), hidden, or switched on (`chosen`). */
+  readonly layout: ColumnLayout
+  /** The width of the table. */
+  readonly roomPx: number
+  readonly isShortTime: boolean
+}
+
+/** The size column is only shown if the value column has at least this much room. */
+const valuePxMinForSize = 560
+
+const toColumnId = ({ name }: FirstField): string => toAutomaticColumnId(name)
+
+interface FittedColumns {
+  readonly showsSize: boolean
+  /** The widths of the built-in columns. */
+  readonly widths: ColumnWidths
+  /** The widths of the added columns, in the order of `fields`. */
+  readonly fieldWidths: number[]
+  /** The redundant columns by id, each with the reason. */
+  readonly redundant: Readonly<Record<string, Redundancy>>
+  /** The ids of query terms that turned out to be plain text, and so need no column. */
+  readonly plainTextIds: string[]
+  /** The first fields that fit, and the redundant ones, which the user can still switch on. */
+  readonly firstFields: FirstField[]
+  /** The paths of those first fields that were given a column automatically, because they fit. */
+  readonly automaticFields: string[]
+  /** The names of the redundant first fields. The value column leaves them out. */
+  readonly redundantFields: string[]
+  /** The fields that have a visible column. The value column leaves them out too. */
+  readonly inColumns: string[]
+  /** The paths of the added columns that contain numbers. */
+  readonly numericFields: string[]
+}
+
+export function fitColumns(content: TableContent, { layout, roomPx, isShortTime }: TableSpace): FittedColumns {
+  const { profile, fields: addedPaths, storedCount } = content
+  const widths = measureBuiltInColumns(content)
+  const addedColumns = addedPaths.map((path, index) => measureAddedColumn(content, path, index))
+  // A first field needs no column if an added column already shows it.
+  const firstFields = profile.fields.filter(field => !addedColumns.some(column => showsField(column, field)))
+  const redundant = findRedundantColumns(content, firstFields, layout)
+  const isRedundant = (field: FirstField) => redundant[toColumnId(field)] !== undefined
+
+  // A saved view shows exactly the columns that it was saved with.
+  const isSavedView = layout.isComplete === true
+  const allowsFirstFields = storedCount === 0 && !isSavedView
+  const candidates = allowsFirstFields ? firstFields.filter(field => !isRedundant(field)) : []
+  // Picks the candidates that still leave room for the value.
+  const { pickedFields, valuePx } = spendTableWidth({
+    tablePx: roomPx,
+    layout,
+    redundantIds: Object.keys(redundant),
+    builtInWidths: { ...widths, time: isShortTime ? shortTimePx : widths.time },
+    addedColumns,
+    mustKeepHeaders: mustKeepColumn('headers', content, layout),
+    candidates,
+    mandatoryCandidates: candidates.filter(field => isMandatoryCandidate(field, layout)),
+  })
+
+  const visibleFirstFields = pickedFields.filter(field => !layout.hidden.includes(toColumnId(field)))
+  const visibleAddedPaths = addedPaths.filter(path => !layout.hidden.includes(toStoredColumnId(path)))
+  return {
+    showsSize: mustKeepColumn('size', content, layout) || valuePx >= valuePxMinForSize,
+    widths,
+    fieldWidths: addedColumns.map(column => column.widthPx),
+    redundant,
+    plainTextIds: addedColumns.filter(column => column.isPlainText).map(column => column.id),
+    firstFields: firstFields.filter(field => pickedFields.includes(field) || isRedundant(field)),
+    automaticFields: pickedFields.map(({ name }) => formatPath([name])),
+    redundantFields: firstFields.filter(isRedundant).map(({ name }) => name),
+    inColumns: [...visibleFirstFields.map(({ name }) => name), ...visibleAddedPaths],
+    numericFields: addedPaths.filter((_, index) => isNumericField(profile.rows, index)),
+  }
+}
+
+/** A column is never left out for lack of room if the user has switched it on, if the query names it, or if it is sorted. */
+const mustKeepColumn = (id: string, { named }: TableContent, { chosen }: ColumnLayout): boolean =>
+  chosen?.includes(id) === true || named.includes(id)
+
+function measureBuiltInColumns({ profile, formats }: TableContent): ColumnWidths {
+  // The key column must be wide enough for its title, which is followed by the name of the keys' format.
+  const keyTitleLength = texts.grid.key.length + (formats.key?.title ?? '').length
+  const keyPx = Math.max(profile.keyPx, computeColumnWidth(keyTitleLength))
+  return { ...defaultWidths, offset: profile.offsetPx, key: keyPx }
+}
+
+interface AddedColumn {
+  readonly id: string
+  readonly title: string
+  /** True for a query term that is not a field after all. It gets no column, and its width is 0. */
+  readonly isPlainText: boolean
+  readonly widthPx: number
+}
+
+/** `index` is the position of the column's path in `fields`, and of its text in each row's `fields`. */
+function measureAddedColumn({ profile: { rows }, storedCount }: TableContent, path: string, index: number): AddedColumn {
+  const isFromQuery = index >= storedCount
+  const title = formatColumnTitle(path)
+  const longestTextLength = rows.reduce((max, row) => Math.max(max, row.fields[index]?.length ?? 0), 0)
+  // A query term such as `urn:order:7` looks like a condition on the field `urn`. If no row has that field but some row contains the
+  // text `urn:`, the term is plain text.
+  const isPlainText = isFromQuery && longestTextLength === 0 && hasRowWithText(rows, `${title.toLowerCase()}:`)
+  return {
+    id: isFromQuery ? toTemporaryColumnId(path) : toStoredColumnId(path),
+    title,
+    isPlainText,
+    widthPx: isPlainText ? 0 : computeColumnWidth(Math.max(title.length, longestTextLength)),
+  }
+}
+
+const hasRowWithText = (rows: readonly RecordRow[], lowercaseText: string): boolean =>
+  rows.some(({ key, value, headers }) =>
+    [key, value, ...headers.map(header => header.value)].some(part => part?.text.toLowerCase().includes(lowercaseText) === true),
+  )
+
+const showsField = ({ title }: AddedColumn, { name }: FirstField): boolean =>
+  title === formatField({ root: 'value', steps: [name] })
+
+/** Returns the columns that add nothing. Those that the user has switched on or that the query names are exempt. */
+function findRedundantColumns(
+  { profile, storedCount, named: namedIds }: TableContent,
+  firstFields: readonly FirstField[],
+  { chosen: chosenIds = [], hidden: hiddenIds }: ColumnLayout,
+): Readonly<Record<string, Redundancy>> {
+  const redundant: Record<string, Redundancy> = {}
+  const isSwitchedOn = (id: string) => chosenIds.includes(id) && !hiddenIds.includes(id)
+  const isExempt = (id: string) => isSwitchedOn(id) || namedIds.includes(id)
+  if (!profile.hasKeys && profile.rows.length > 0 && !isExempt('key')) redundant.key = { kind: 'empty' }
+  if (!profile.hasHeaders && !isExempt('headers')) redundant.headers = { kind: 'empty' }
+  for (const field of firstFields) {
+    const id = toColumnId(field)
+    // Stored columns replace the first-field columns, even those that the user had switched on.
+    const isFieldExempt = storedCount === 0 ? isExempt(id) : namedIds.includes(id)
+    // A field's `redundancy` says why its column would add nothing. It is null for an informative field.
+    if (field.redundancy !== null && !isFieldExempt) redundant[id] = field.redundancy
+  }
+  return redundant
+}
+
+/** A candidate gets a column regardless of its width if the user or the query has asked for it. */
+function isMandatoryCandidate(field: FirstField, { chosen: chosenIds = [] }: ColumnLayout): boolean {
+  // A field that adds nothing can only be a candidate because `findRedundantColumns` has exempted it.
+  const wasExempted = field.redundancy !== null
+  return wasExempted || chosenIds.includes(toColumnId(field))
+}

@@ -1,0 +1,192 @@
+// Chooses the columns of the message table, and keeps them stable while rows are loaded. Besides the built-in columns, such as the offset,
+// a field of the records can have a column:
+// - a *stored* column, if the user has added it;
+// - a *temporary* column, while the submitted query names the field;
+// - an *automatic* column, if it is one of the first fields of the JSON value, and the user has stored no columns.
+// A *profile* sums up the rows seen so far: which fields they have, and how wide their content is. The columns are fitted to that profile
+// and to the width of the list. Then the user's own widths and choices, the *layout*, are applied.
+import { useContext, useMemo, useState } from 'react'
+import { appendColumnPaths } from '../../../../../src-main/shared/fields/column-path.ts'
+import type { RecordField } from '../../../../../src-main/shared/fields/record-field.ts'
+import type { RecordRow, RecordSession } from '../../../../../src-main/contract/views/records.ts'
+import { useLatestValue } from '../../../../bridge/use-latest-value.ts'
+import { useTimeZone } from '../../../../preferences/use-appearance.ts'
+import { useRemembered } from '../../../../preferences/use-remembered.ts'
+import { useNow } from '../../../../widgets/display/states.tsx'
+import { isColumnLayout, type Column, type ColumnLayout } from '../../../../widgets/table/column.ts'
+import { useColumnLayout, type ColumnChoice } from '../../../../widgets/table/use-column-layout.ts'
+import { zoneOffsetMs } from '../../../../widgets/display/time.ts'
+import type { ReadContext } from '../../reading/read-context.ts'
+import { layoutKey, toAutomaticColumnId } from './column-keys.ts'
+import { type ColumnProfile, emptyProfile, extendProfile } from './column-profile.ts'
+import { batchColumns, messageColumns } from './columns.tsx'
+import type { Redundancy } from './first-fields.ts'
+import { fitColumns } from './fit-columns.ts'
+import { ListWidth } from '../list-frame.ts'
+import { texts } from '../../texts.ts'
+import type { RowFormats } from '../row-formats.ts'
+import { isAllToday } from '../shown-rows.ts'
+import { useNamedColumns } from './use-named-columns.ts'
+
+const defaultLayout: ColumnLayout = { widths: {}, hidden: batchColumns }
+const scrollbarPx = 12
+/** How often to check whether the rows are still from today. */
+const dateCheckIntervalMs = 60_000
+
+/** Whether a visible column needs batch metadata. */
+export function useNeedsBatchMetadata(topic: string): boolean {
+  const layout = useSavedLayout(topic)
+  return batchColumns.some(id => !layout.hidden.includes(id))
+}
+
+export interface ColumnsInput {
+  readonly context: Pick<ReadContext, 'topic' | 'keyDecoder' | 'valueDecoder'>
+  readonly rows: readonly RecordRow[]
+  readonly formats: RowFormats
+  /** The paths of the fields that the user has stored as columns for this topic. */
+  readonly fields: readonly string[]
+  readonly setFields: (fields: string[]) => void
+  /** The text in the query box. */
+  readonly query: string
+  /** The id of the column by which the rows are sorted. */
+  readonly sortedBy: string
+  /** The fields in the submitted query. The rows must have been read with `appendColumnPaths(fields, temporaryFields)`. */
+  readonly temporaryFields?: readonly RecordField[]
+  /** Matches the text to highlight in the cells. */
+  readonly highlight: RegExp | null
+  /** Has the topic's timestamp type. That and `isLive` decide the text that explains the order of the rows. */
+  readonly session: RecordSession | null
+  readonly isLive: boolean
+}
+
+export interface MessageColumns {
+  readonly all: readonly Column<RecordRow>[]
+  /** The fields that have columns, whether chosen by the user or automatically. */
+  readonly fields: readonly string[]
+  /** The paths of the stored and the temporary columns, whose values each row carries in its `fields`. */
+  readonly rowFields: readonly string[]
+  /** The fields of the automatic columns. They are kept when the user adds the first column. */
+  readonly automaticFields: readonly string[]
+  /** The visible columns, and the functions to resize, show and hide them. The object is stable while rows are added. */
+  readonly choice: ColumnChoice<RecordRow>
+}
+
+/** The columns chosen for the topic. Those that are empty or repeat another are hidden, unless the user or the query asks for them. */
+export function useMessageColumns(input: ColumnsInput): MessageColumns {
+  const rowFields = useSameContent(appendColumnPaths(input.fields, input.temporaryFields ?? []))
+  const table = useFittedTable(input, rowFields)
+  const choice = useColumnChoice(input, table)
+  const { automaticFields } = table.fitted
+  const shownFields = input.fields.length > 0 ? input.fields : automaticFields
+  return { all: table.allColumns, choice, fields: shownFields, rowFields, automaticFields }
+}
+
+interface FittedTable {
+  /** The widths, and which columns are empty or repeat another. */
+  readonly fitted: ReturnType<typeof fitColumns>
+  readonly allColumns: readonly Column<RecordRow>[]
+  /** The width that is available for the columns. */
+  readonly roomPx: number
+}
+
+/** Builds all columns, with widths that suit the rows and the width of the list. */
+function useFittedTable(input: ColumnsInput, rowFields: readonly string[]): FittedTable {
+  const { context, formats, highlight, session, isLive } = input
+  const storedCount = input.fields.length
+  const profile = useProfile(input)
+  // The columns that the query names, and the sort column, are not hidden automatically.
+  const requiredIds = useSameContent([...useNamedColumns(input.query), input.sortedBy])
+  const timeZone = useTimeZone()
+  const nowMs = useNow(dateCheckIntervalMs)
+  // The time column leaves out the date while all rows are from today.
+  const isShortTime = useMemo(() => isAllToday(profile.rows, nowMs, zoneOffsetMs(nowMs, timeZone)), [profile, nowMs, timeZone])
+  const order = orderText(session, { isLive })
+  const roomPx = useContext(ListWidth) - scrollbarPx
+  const savedLayout = useSavedLayout(context.topic)
+  const latestFit = useMemo(() => {
+    const content = { profile, fields: rowFields, storedCount, formats, named: requiredIds }
+    return fitColumns(content, { layout: savedLayout, roomPx, isShortTime })
+  }, [profile, rowFields, storedCount, formats, requiredIds, savedLayout, roomPx, isShortTime])
+  const fitted = useSameContent(latestFit)
+  const allColumns = useMemo(() => {
+    const columns = messageColumns({
+      ...fitted,
+      timeZone,
+      isShortTime,
+      order,
+      formats,
+      fields: rowFields,
+      storedCount,
+      highlight,
+    })
+    // A query term such as `urn:order:7` looks like a condition on a field. If it turns out to be plain text, it gets no column.
+    return columns.filter(({ id }) => !fitted.plainTextIds.includes(id)).map(column => markDroppable(column, requiredIds))
+  }, [fitted, timeZone, isShortTime, order, formats, rowFields, storedCount, highlight, requiredIds])
+  return { fitted, allColumns, roomPx }
+}
+
+/** Leaves out the columns that add nothing, and applies the user's widths and choices to the rest. */
+function useColumnChoice(input: ColumnsInput, { fitted, allColumns, roomPx }: FittedTable): ColumnChoice<RecordRow> {
+  const informativeColumns = useMemo(() => {
+    const isRedundant = (id: string) => id in fitted.redundant
+    // The size column is only shown if it leaves enough room for the value.
+    const isSizeWithoutRoom = (id: string) => id === 'size' && !fitted.showsSize
+    return allColumns.filter(({ id }) => !isRedundant(id) && !isSizeWithoutRoom(id))
+  }, [allColumns, fitted])
+  const storageKey = layoutKey(input.context.topic)
+  const { shown, layout, template, resize, show, reset } = useColumnLayout(storageKey, informativeColumns, roomPx)
+  // A ref to the newest function, so that the result below doesn't change with every render.
+  const showColumn = useLatestValue((id: string, isShown: boolean) => {
+    const automaticField = fitted.firstFields.find(({ name }) => id === toAutomaticColumnId(name))
+    // Once the user has stored a column, there are no automatic ones. Switching one of them on then stores its field.
+    const hasStoredColumns = input.fields.length > 0
+    if (hasStoredColumns && automaticField !== undefined)
+      input.setFields([...appendColumnPaths(input.fields, [{ root: 'value', steps: [automaticField.name] }])])
+    else show(id, isShown)
+  })
+  return useMemo(() => {
+    const explainHidden = (id: string) => explainHiddenColumn(fitted.redundant[id], layout.hidden.includes(id))
+    return { shown, layout, template, resize, reset, explainHidden, show: (id, isShown) => showColumn.current(id, isShown) }
+  }, [shown, layout, template, resize, reset, fitted, showColumn])
+}
+
+function useSavedLayout(topic: string): ColumnLayout {
+  const [layout] = useRemembered(`columns.${layoutKey(topic)}`, defaultLayout, isColumnLayout)
+  return layout
+}
+
+/** Extends the profile with each set of rows. It starts over when a decoder changes, since the rows then have other content. */
+function useProfile({ context, rows }: ColumnsInput): ColumnProfile {
+  const decoders = `${context.keyDecoder} ${context.valueDecoder}`
+  const [previous, setPrevious] = useState({ decoders, profile: emptyProfile })
+  const profile = extendProfile(previous.decoders === decoders ? previous.profile : emptyProfile, rows)
+  if (profile !== previous.profile || decoders !== previous.decoders) setPrevious({ decoders, profile })
+  return profile
+}
+
+/** Says why a column is hidden: it is empty, repeats another one, or has no room. A column that the user has hidden needs no reason. */
+function explainHiddenColumn(redundancy: Redundancy | undefined, isSwitchedOff: boolean): string | undefined {
+  const words = texts.grid.hiddenBecause
+  if (redundancy === undefined) return isSwitchedOff ? undefined : words.noRoom
+  return redundancy.kind === 'field' ? words.field(redundancy.name) : words[redundancy.kind]
+}
+
+/** If the list is too narrow, these columns are dropped in this order, so that the columns of fields can stay. */
+const droppableColumns = ['size', 'headers', 'offset', 'partition']
+
+/** Marks a column as one that a narrow list may drop, unless the query names it or the rows are sorted by it. */
+function markDroppable(column: Column<RecordRow>, requiredIds: readonly string[]): Column<RecordRow> {
+  const rank = droppableColumns.indexOf(column.id)
+  // The table drops the columns that have a `spare` number, lowest first.
+  return rank < 0 || requiredIds.includes(column.id) ? column : { ...column, spare: rank }
+}
+
+/** Returns a stable object while the content is unchanged, so that new rows do not re-render all cells. */
+export function useSameContent<T>(value: T): T {
+  const text = JSON.stringify(value)
+  return useMemo(() => JSON.parse(text) as T, [text])
+}
+
+/** Says by what the rows are ordered: by their arrival in the live view, and otherwise by the topic's type of timestamp. */
+export const orderText = (session: RecordSession | null, { isLive }: { readonly isLive: boolean }): string =>
+  isLive ? texts.foot.byArrival : texts.foot.orders[session?.timestampType ?? 'unknown']
