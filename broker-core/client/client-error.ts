@@ -76,7 +76,7 @@ export class KafkaClientError extends Error {
  * Whether an operator can fix the cause while the application is running, for example by adding an ACL. A consumer reports such an
  * error and retries.
  */
-export const isCurable = ({ code }: KafkaClientError): boolean =>
+export const needsOperator = ({ code }: KafkaClientError): boolean =>
   code.endsWith('_AUTHORIZATION_FAILED') || code === 'SASL_AUTHENTICATION_FAILED' || code === 'INCONSISTENT_CLUSTER_ID'
 
 function findDefaultText(code: ClientErrorCode, { topic, partition }: ErrorContext): string {
@@ -96,7 +96,7 @@ export function withContext(error: KafkaClientError, context: ErrorContext): Kaf
  * Converts the error of a request to a partition's leader. If that broker has left the cluster, the error becomes LEADER_NOT_AVAILABLE,
  * which is retriable, since fresh metadata will name another leader.
  */
-export function ofLeader(error: KafkaClientError): KafkaClientError {
+export function toLeaderError(error: KafkaClientError): KafkaClientError {
   return error.code === 'BROKER_NOT_AVAILABLE' ? new KafkaClientError('LEADER_NOT_AVAILABLE', error.context) : error
 }
 

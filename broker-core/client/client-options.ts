@@ -1,6 +1,6 @@
 import type { Env } from '../kafka/env/env.ts'
 import type { Endpoint, TlsOptions } from '../kafka/env/network.ts'
-import { type ClusterId, type ClusterPin, memoryPin } from '../kafka/wire/cluster-pin.ts'
+import { type ClusterId, type ClusterPin, createInMemoryClusterPin } from '../kafka/wire/cluster-pin.ts'
 import type { SaslCredentials } from '../kafka/wire/sasl-client.ts'
 import type { Logger } from './warnings.ts'
 import { type Backoff, backoffDefault } from './retry.ts'
@@ -83,7 +83,8 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     retries: options.retries ?? true,
     backoff: options.backoff ?? backoffDefault,
     logger: options.logger ?? null,
-    pin: options.pin ?? memoryPin('If this is intended, create a new client.'),
+    // The default pin learns the cluster id from the first broker. Its argument is the advice in the error about a changed id.
+    pin: options.pin ?? createInMemoryClusterPin('If this is intended, create a new client.'),
     writeGuard: options.writeGuard ?? allowWrites,
     onThrottle: options.onThrottle ?? (() => undefined),
   }

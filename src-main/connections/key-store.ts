@@ -1,6 +1,6 @@
 import { KeyStoreProblem, type StoreContents } from '../../broker-core/kafka/env/key-stores.ts'
 import { nodeKeyStores } from '../../broker-core/kafka/env/node/certificates/key-store.ts'
-import { openedKey as readPemKey } from '../../broker-core/kafka/env/node/certificates/private-key.ts'
+import { readPemKey } from '../../broker-core/kafka/env/node/certificates/private-key.ts'
 import { badInput } from '../base/failures.ts'
 
 export type { StoreContents } from '../../broker-core/kafka/env/key-stores.ts'

@@ -7,7 +7,7 @@ import { BrowserWindow, app, autoUpdater as squirrel, net, session } from 'elect
 import type { AppUpdater, BaseUpdater } from 'electron-updater'
 import { installDeb, type DebCommands } from './deb-update.ts'
 import { parseReleaseVersion, type Installer, type ExitStep } from './updates.ts'
-import { ownImage, startProgram } from '../base/process/installation.ts'
+import { findOwnAppImage, startProgram } from '../base/process/installation.ts'
 
 const timeoutMs = 10_000
 const noProgressBar = -1
@@ -44,7 +44,7 @@ function detectUpdaterKind(): UpdaterKind | undefined {
   if (!existsSync(join(process.resourcesPath, 'app-update.yml'))) return undefined
   if (process.platform === 'win32') return 'NsisUpdater'
   if (process.platform === 'darwin') return 'MacUpdater'
-  const isAppImage = ownImage() !== undefined
+  const isAppImage = findOwnAppImage() !== undefined
   if (isAppImage) return 'AppImageUpdater'
   const file = join(process.resourcesPath, 'package-type')
   const type = existsSync(file) ? readFileSync(file, 'utf8').trim() : undefined

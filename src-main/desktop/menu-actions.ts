@@ -14,7 +14,7 @@ import { escapeMenuLabel, menuTemplate, type MenuActions, toClusterMenuState } f
 import type { DesktopStateStore } from './desktop-state.ts'
 import { connectionHash } from './shown-connection.ts'
 import { installCommand, newIssueUrl, licenceText } from './help-menu.ts'
-import { ownImage as findAppImage, ownProgram, startProgram } from '../base/process/installation.ts'
+import { findOwnAppImage, ownProgram, startProgram } from '../base/process/installation.ts'
 import type { Updates } from './updates.ts'
 
 export interface MenuParts {
@@ -152,7 +152,7 @@ function helpActions({
       running.notices.add('error', 'Could not install the command', messageOf(error))
     }
   }
-  const canInstallCommand = app.isPackaged && (findAppImage() !== undefined || process.platform === 'darwin')
+  const canInstallCommand = app.isPackaged && (findOwnAppImage() !== undefined || process.platform === 'darwin')
   return {
     showLogs: () => shell.showItemInFolder(logPath),
     reportIssue: issueUrl === undefined ? undefined : () => void shell.openExternal(issueUrl),

@@ -1,11 +1,12 @@
 // Finds a batch in the segment files of a partition, by offset or by timestamp, and reads it. Like a broker, it starts at an entry of the
 // segment's sparse index, and then scans the batch headers. The files may be damaged, so an index entry is validated before it is used.
 // A span is a range of bytes in a segment file: a batch, messages in a format from before Kafka 0.11, or damaged bytes. Only a batch has a
-// `header`. `batchSpans` lists the spans from a position on, and `asBatches` converts a span's bytes to batches, skipping damaged ones.
+// `header`. `readBatchHeaders` lists the spans from a position on, and `asBatches` converts a span's bytes to batches, skipping damaged
+// ones.
 import { closeSync, openSync, readSync } from 'node:fs'
 import { batchMaxTimestamp } from '../../broker-core/kafka/records/batch-header.ts'
 import type { TimeEntry } from '../contract/views/storage.ts'
-import { asBatches, type BatchSpan, batchSpans, fileSizeOf, getMaxTimestamp, type SegmentFile } from './batch-spans.ts'
+import { asBatches, type BatchSpan, readBatchHeaders, fileSizeOf, getMaxTimestamp, type SegmentFile } from './batch-spans.ts'
 import {
   findLastValidEntry,
   type IndexEntries,
@@ -49,7 +50,7 @@ export function listSegmentsFrom(segments: readonly SegmentFile[], offset: numbe
 /** Finds the span that contains the offset, or else the next one. */
 export function findSpanAtOffset(segments: readonly SegmentFile[], offset: number): SegmentSpan | undefined {
   for (const segment of listSegmentsFrom(segments, offset))
-    for (const span of batchSpans(segment, findIndexEntry(segment, offset).position))
+    for (const span of readBatchHeaders(segment, findIndexEntry(segment, offset).position))
       if (span.lastOffset >= offset) return { segment, span }
   return undefined
 }
@@ -85,7 +86,7 @@ const isValid = (segment: SegmentFile, entry: TimeEntry): boolean =>
   isValidTimeEntry(segment, entry, findIndexEntry(segment, entry.offset).position)
 
 function scanForTime(segment: SegmentFile, startPosition: number, timestampMs: number): Uint8Array | undefined {
-  for (const span of batchSpans(segment, startPosition)) {
+  for (const span of readBatchHeaders(segment, startPosition)) {
     if (getMaxTimestamp(span) < timestampMs) continue
     const batch = readIntactBatches({ segment, span }).find(it => batchMaxTimestamp(it, 0) >= timestampMs)
     if (batch !== undefined) return batch
@@ -114,7 +115,7 @@ type TimedSpan = SegmentSpan & { readonly timestampMs: number }
 function findNewestSpan(segments: readonly SegmentFile[], damagedSpans: ReadonlySet<string>): TimedSpan | undefined {
   let newestSpan: TimedSpan | undefined
   for (const segment of segments)
-    for (const span of batchSpans(segment, 0)) {
+    for (const span of readBatchHeaders(segment, 0)) {
       const timestampMs = getMaxTimestamp(span)
       if (timestampMs <= (newestSpan?.timestampMs ?? -1) || damagedSpans.has(toSpanKey({ segment, span }))) continue
       newestSpan = { segment, span, timestampMs }

@@ -56,7 +56,7 @@ interface OpenSegment extends OpenFile {
 const offsetsPerSegment = 2 ** 31
 
 /** Yields the spans of a segment from the byte position `from`, which must be the start of a batch. */
-export function* batchSpans({ path, baseOffset, nextOffset }: SegmentFile, from: number): Generator<BatchSpan> {
+export function* readBatchHeaders({ path, baseOffset, nextOffset }: SegmentFile, from: number): Generator<BatchSpan> {
   const file = openSync(path, 'r')
   const { size, mtimeMs: writtenMs } = fstatSync(file)
   const segment: OpenSegment = {
@@ -205,7 +205,7 @@ export function* readValidBatches(segment: SegmentFile, from: number): Generator
   let window = new Uint8Array(0)
   let windowAt = 0
   try {
-    for (const span of batchSpans(segment, from)) {
+    for (const span of readBatchHeaders(segment, from)) {
       const { position, sizeBytes, header, old } = span
       const isDamaged = header === undefined && old === undefined
       if (isDamaged || sizeBytes > batchBytesMax) continue

@@ -3,7 +3,7 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { getInt32, getInt64 } from '../../broker-core/kafka/base/bytes/big-endian.ts'
 import type { OffsetEntry, TimeEntry } from '../contract/views/storage.ts'
-import { fileSizeOf, type SegmentFile, batchSpans, getMaxTimestamp } from './batch-spans.ts'
+import { fileSizeOf, type SegmentFile, readBatchHeaders, getMaxTimestamp } from './batch-spans.ts'
 import {
   batchBaseOffset,
   batchHeaderBytes,
@@ -54,7 +54,8 @@ export function isValidOffsetEntry({ path }: SegmentFile, { offset, position }: 
 /** Whether the entry's timestamp is the largest in the batch at the entry's offset. `from` is the position of an earlier batch. */
 export function isValidTimeEntry(segment: SegmentFile, { offset, timestampMs }: TimeEntry, from: number): boolean {
   if (offset < segment.baseOffset || offset >= (segment.nextOffset ?? Number.POSITIVE_INFINITY)) return false
-  for (const batch of batchSpans(segment, from)) if (batch.lastOffset >= offset) return getMaxTimestamp(batch) === timestampMs
+  for (const batch of readBatchHeaders(segment, from))
+    if (batch.lastOffset >= offset) return getMaxTimestamp(batch) === timestampMs
   return false
 }
 

@@ -1,5 +1,5 @@
 // Reads a partition straight from Kafka's segment and index files, without a broker.
-// A span is a range of bytes in a segment file, normally one batch. `batchSpans` lists the spans from a byte position on.
+// A span is a range of bytes in a segment file, normally one batch. `readBatchHeaders` lists the spans from a byte position on.
 import { readFileSync } from 'node:fs'
 import { batchLastOffset } from '../../broker-core/kafka/records/batch-header.ts'
 import { decodeTransactionIndex } from '../../broker-core/broker/storage/segments/transaction-index.ts'
@@ -12,7 +12,7 @@ import {
   listSegmentsFrom,
   readFromSpan,
 } from './batch-lookup.ts'
-import { batchSpans, fileSizeOf, type SegmentFile, readValidBatches } from './batch-spans.ts'
+import { readBatchHeaders, fileSizeOf, type SegmentFile, readValidBatches } from './batch-spans.ts'
 import { listSegments, segmentStats } from './segment-list.ts'
 
 /** The files of one partition, read-only. A broker may be writing them at the same time. */
@@ -91,7 +91,7 @@ export function partitionFiles(directory: string, logStartOffset: () => number |
 function scanEndOffset(segment: SegmentFile): number {
   const lastIndexEntry = findIndexEntry(segment, Number.MAX_SAFE_INTEGER)
   let endOffset = segment.baseOffset
-  for (const { lastOffset } of batchSpans(segment, lastIndexEntry.position)) endOffset = lastOffset + 1
+  for (const { lastOffset } of readBatchHeaders(segment, lastIndexEntry.position)) endOffset = lastOffset + 1
   return endOffset
 }
 
@@ -115,7 +115,7 @@ function locate(segments: readonly SegmentFile[], offset: number): BatchPosition
   if (segment === undefined) return undefined
   const index = findIndexEntry(segment, offset)
   let scannedBatches = 0
-  for (const { position, sizeBytes, firstOffset, lastOffset } of batchSpans(segment, index.position)) {
+  for (const { position, sizeBytes, firstOffset, lastOffset } of readBatchHeaders(segment, index.position)) {
     scannedBatches += 1
     if (lastOffset < offset) continue
     return {

@@ -2,7 +2,7 @@
 // It prints `ready bootstrap=HOST:PORT,…` when the ports are open.
 import { parseBootstrap } from '../../broker-core/client/client-options.ts'
 import { endpointText } from '../../broker-core/kafka/env/address-mapping.ts'
-import { memoryPin } from '../../broker-core/kafka/wire/cluster-pin.ts'
+import { createInMemoryClusterPin } from '../../broker-core/kafka/wire/cluster-pin.ts'
 import { printError, endWith, messageOf } from '../base/process/process-end.ts'
 import { plainSettingsOf, savedConnection, savedPin } from '../cli/connection/client-settings.ts'
 import { commandTunnels } from '../cli/connection/command-tunnels.ts'
@@ -31,7 +31,7 @@ try {
   const connectionPin = options.connection === undefined ? undefined : savedPin(options.connection, bootstrap, io)
   const proxy = await startControlledProxy(target, {
     mainFolder: import.meta.dirname,
-    pin: connectionPin ?? memoryPin('If this is intended, restart the proxy.'),
+    pin: connectionPin ?? createInMemoryClusterPin('If this is intended, restart the proxy.'),
     notice: sentence => printError(withoutControls(sentence)),
   })
   cleanups.push(() => proxy.close())

@@ -21,7 +21,7 @@ export function checkCapacity(state: RegistryView, subject: string, schema: stri
     reject(`All schemas together already have ${totalCharactersMax} characters`)
 }
 
-export function checkAssociations(state: RegistryView): void {
+export function checkAssociationLimit(state: RegistryView): void {
   if (state.associations().length >= associationsMax)
     throw new RegistryError(registryCodes.tooManyAssociations, `A maximum of ${associationsMax} associations already exist`)
 }

@@ -99,7 +99,7 @@ export function writeSettingsFiles(path: string, { profiles, unreadable, ...main
 const roundTripJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
 /** Parses the saved connections from the content of either settings file. Throws if it is invalid. */
-export const savedProfiles = (text: string): readonly ConnectionProfile[] =>
+export const parseSavedProfiles = (text: string): readonly ConnectionProfile[] =>
   parseProfiles(z.object({ profiles: z.array(z.unknown()) }).parse(JSON.parse(text)).profiles).profiles
 
 function parseProfiles(profiles: readonly unknown[]): Pick<SettingsContent, 'profiles' | 'unreadable'> {

@@ -10,7 +10,7 @@ import {
   markRestored,
   lacksFields,
   readSettingsFiles,
-  savedProfiles as parseProfiles,
+  parseSavedProfiles,
   mergeRenamedSettings,
   writeSettingsFiles,
   type ConnectionProfile,
@@ -117,7 +117,7 @@ function watchSettings(path: string, interval: number, onChange: () => void): ()
     try {
       // The file may be invalid for a moment, as while a user is editing it. A reload would then rename it as damaged, so it is parsed
       // here first, only to see whether that throws.
-      parseProfiles(readFileSync(path, 'utf8'))
+      parseSavedProfiles(readFileSync(path, 'utf8'))
     } catch {
       return
     }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import { bridge } from '../bridge/bridge.ts'
-import { copyReleasedSearches as migrateSavedSearches } from '../features/messages/scan/search-storage.ts'
+import { migrateSavedSearches } from '../features/messages/scan/search-storage.ts'
 import { loadPreferences, saveUiState, usePreferences } from '../preferences/preferences.ts'
 import { openPage, tabsFromText, tabsToText, useTabs, withoutRemovedConnections } from '../navigation/tabs.ts'
 import { useConnections } from '../common/cluster/connections.ts'

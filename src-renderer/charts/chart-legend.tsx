@@ -3,7 +3,7 @@ import { Button } from '../widgets/controls/button.tsx'
 import { classes } from '../widgets/classes.ts'
 import { formatCount, plural } from '../../src-main/shared/text/numbers.ts'
 import { Menu, type MenuEntry } from '../widgets/controls/menu.tsx'
-import { toggledMark as toggleInSet } from '../widgets/table/row-marks.ts'
+import { toggleInSet } from '../widgets/table/row-marks.ts'
 import type { ChartSeries } from './series.ts'
 import styles from './charts.module.css'
 

@@ -6,22 +6,22 @@ import type { TimeRange } from './series.ts'
 /** The shortest visible time range, which limits zooming in. */
 export const shortestMs = 10
 
-export const spanOf = ({ fromMs, toMs }: TimeRange): number => toMs - fromMs
+export const durationMsOf = ({ fromMs, toMs }: TimeRange): number => toMs - fromMs
 
-export const axisRangeOf = ({ fromMs, toMs }: TimeRange): AxisRange => ({ from: fromMs, to: toMs })
-const toAxisLimits = (limits: TimeRange): AxisLimits => ({ ...axisRangeOf(limits), shortest: shortestMs })
+export const toAxisRange = ({ fromMs, toMs }: TimeRange): AxisRange => ({ from: fromMs, to: toMs })
+const toAxisLimits = (limits: TimeRange): AxisLimits => ({ ...toAxisRange(limits), shortest: shortestMs })
 export const timesOf = ({ from, to }: AxisRange): TimeRange => ({ fromMs: from, toMs: to })
 
 /** A `factor` below 1 zooms in. The time `aroundMs` keeps its position on screen. */
 export const zoomedTime = (range: TimeRange, limits: TimeRange, factor: number, aroundMs?: number): TimeRange =>
-  timesOf(zoomedRange(axisRangeOf(range), toAxisLimits(limits), factor, aroundMs))
+  timesOf(zoomedRange(toAxisRange(range), toAxisLimits(limits), factor, aroundMs))
 
 export const pannedTime = (range: TimeRange, limits: TimeRange, byMs: number): TimeRange =>
-  timesOf(pannedRange(axisRangeOf(range), toAxisLimits(limits), byMs))
+  timesOf(pannedRange(toAxisRange(range), toAxisLimits(limits), byMs))
 
 /** Moves a range into the limits, and shortens it only if it is longer than they are. */
 export const withinLimits = (range: TimeRange, limits: TimeRange): TimeRange =>
-  timesOf(rangeWithin(axisRangeOf(range), toAxisLimits(limits)))
+  timesOf(rangeWithin(toAxisRange(range), toAxisLimits(limits)))
 
 /** What is being dragged: one edge of the zoomed range, or all of it. */
 export type ZoomPart = keyof TimeRange | 'whole'
@@ -32,7 +32,7 @@ const zoomShareMin = 0.005
 /** Moves a zoom, or one of its edges, within the limits. */
 export function movedZoom(zoom: TimeRange, limits: TimeRange, part: ZoomPart, byMs: number): TimeRange {
   if (part === 'whole') return pannedTime(zoom, limits, byMs)
-  const minSpanMs = Math.min(spanOf(zoom), spanOf(limits) * zoomShareMin)
+  const minSpanMs = Math.min(durationMsOf(zoom), durationMsOf(limits) * zoomShareMin)
   return part === 'fromMs'
     ? { ...zoom, fromMs: Math.min(zoom.toMs - minSpanMs, Math.max(limits.fromMs, zoom.fromMs + byMs)) }
     : { ...zoom, toMs: Math.max(zoom.fromMs + minSpanMs, Math.min(limits.toMs, zoom.toMs + byMs)) }

@@ -6,7 +6,7 @@ import { TimeAxis } from './axes.tsx'
 import type { ChartSeries, TimeRange } from './series.ts'
 import { Sparkline } from './sparkline.tsx'
 import { axisPx } from './time-chart.tsx'
-import { movedZoom, spanOf as durationMsOf, type ZoomPart } from './time-view.ts'
+import { movedZoom, durationMsOf, type ZoomPart } from './time-view.ts'
 import styles from './charts.module.css'
 
 interface ZoomOverviewProps {

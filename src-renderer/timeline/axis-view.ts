@@ -1,14 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla'
 import { dayMs } from '../../src-main/shared/time/time-units.ts'
 import { AxisGlide, type Frames } from '../charts/axis-glide.ts'
-import {
-  pannedTime,
-  axisRangeOf as toAxisRange,
-  spanOf,
-  timesOf as toTimeRange,
-  withinLimits,
-  zoomedTime,
-} from '../charts/time-view.ts'
+import { pannedTime, toAxisRange, durationMsOf, timesOf as toTimeRange, withinLimits, zoomedTime } from '../charts/time-view.ts'
 import type { TimeRange } from '../charts/series.ts'
 
 export interface AxisState {
@@ -65,7 +58,7 @@ export class AxisView {
 
   /** Pans by a fraction of the visible period. */
   pan(share: number): void {
-    this.#animateTo(pannedTime(this.#targetRange(), this.#limits(), spanOf(this.#targetRange()) * share))
+    this.#animateTo(pannedTime(this.#targetRange(), this.#limits(), durationMsOf(this.#targetRange()) * share))
   }
 
   /** Pans immediately, without animation, to follow a drag. `from` is the range at which the drag began. */
@@ -94,7 +87,7 @@ export class AxisView {
   }
 
   setLive(isLive: boolean): void {
-    if (isLive) this.showLast(spanOf(this.#targetRange()))
+    if (isLive) this.showLast(durationMsOf(this.#targetRange()))
     else this.store.setState({ isLive })
   }
 
@@ -106,7 +99,7 @@ export class AxisView {
   tick(): void {
     const { isLive, isAll, range } = this.store.getState()
     if (isLive && this.#animation.target === null)
-      this.store.setState({ range: isAll ? this.#fullRange() : this.#recentRange(spanOf(range)) })
+      this.store.setState({ range: isAll ? this.#fullRange() : this.#recentRange(durationMsOf(range)) })
   }
 
   /** Stops the animation at its current position. */
@@ -136,7 +129,7 @@ export class AxisView {
 
   #fullRange(): TimeRange {
     const toMs = this.#presentMs()
-    return { fromMs: Math.min(this.#stored.fromMs - spanOf(this.#stored) * marginShare, toMs - shortestStoredMs), toMs }
+    return { fromMs: Math.min(this.#stored.fromMs - durationMsOf(this.#stored) * marginShare, toMs - shortestStoredMs), toMs }
   }
 
   /** The range that the axis can reach. It includes future events, which exist after the clock was set back. */
@@ -146,6 +139,6 @@ export class AxisView {
   }
 
   #endsNow(range: TimeRange): boolean {
-    return Math.abs(range.toMs - this.#presentMs()) <= spanOf(range) * presentShare
+    return Math.abs(range.toMs - this.#presentMs()) <= durationMsOf(range) * presentShare
   }
 }

@@ -12,7 +12,7 @@ export function useDebounced<T>(value: T | null, afterMs: number): T | null {
 }
 
 /** The last value that was defined. */
-export function useLast<T>(value: T | undefined): T | undefined {
+export function useLastDefined<T>(value: T | undefined): T | undefined {
   const [last, setLast] = useState(value)
   if (value !== undefined && value !== last) setLast(value)
   return value ?? last

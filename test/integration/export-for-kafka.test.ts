@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { checkFolder, fillFolder, writeExport } from '../../src-main/local-cluster/to-kafka/write-export.ts'
+import { checkTargetFolder, fillFolder, writeExport } from '../../src-main/local-cluster/to-kafka/write-export.ts'
 import { reallyIgnoresCase, RuledFolder, ruleSets } from '../helpers/file-rules.ts'
 import { readSourceCluster } from '../../src-main/local-cluster/to-kafka/source-cluster.ts'
 import { readMetadata } from '../../src-main/local-cluster/to-kafka/stored-metadata.ts'
@@ -51,13 +51,13 @@ it('writes private copies with new addresses, and leaves the source as it is', a
 it('refuses a folder that is not empty, or inside the data directory', async () => {
   const [data, other] = [scratchFolder(), scratchFolder()]
   symlinkSync(data, join(other, 'link'))
-  await expect(checkFolder(other, data)).rejects.toThrow('is not empty')
+  await expect(checkTargetFolder(other, data)).rejects.toThrow('is not empty')
   for (const folder of [data, join(data, 'a', 'b'), join(other, 'link', 'a')])
-    await expect(checkFolder(folder, data)).rejects.toThrow('is inside the data directory')
-  await checkFolder(`${data}-export`, data)
+    await expect(checkTargetFolder(folder, data)).rejects.toThrow('is inside the data directory')
+  await checkTargetFolder(`${data}-export`, data)
   writeFileSync(join(other, 'UNFINISHED'), '')
-  await expect(checkFolder(other, data)).rejects.toThrow('was not finished')
-  await expect(checkFolder(join(other, 'UNFINISHED'), data)).rejects.toThrow('is a file')
+  await expect(checkTargetFolder(other, data)).rejects.toThrow('was not finished')
+  await expect(checkTargetFolder(join(other, 'UNFINISHED'), data)).rejects.toThrow('is a file')
 })
 
 it('leaves nothing behind when it is interrupted, or the disk is full', async () => {

@@ -221,8 +221,8 @@ export const coordinatorMutants = [
     seed: 2,
     why: 'the partitions of a crashed member are not read any more (CG-06)',
     file: `${groups}/consumer/leave.ts`,
-    find: `if (group === undefined || !group.members.has(memberId)) return nothing`,
-    put: `if (group === undefined || group.members.has(memberId)) return nothing`,
+    find: `if (group === undefined || !group.members.has(memberId)) return noChange`,
+    put: `if (group === undefined || group.members.has(memberId)) return noChange`,
     workload: 'groups',
   },
   {

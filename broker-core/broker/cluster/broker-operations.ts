@@ -1,7 +1,7 @@
 // The operations that the app performs directly on a running broker, because the Kafka protocol has no request for them. Examples are
 // importing batches with their original offsets, and preparing a snapshot of the log directory. `RunningBroker` documents each one.
 import { isBusy } from '../../kafka/env/disk.ts'
-import type { StopFiles } from '../storage/directory/log-directory-port.ts'
+import type { ShutdownFiles } from '../storage/directory/log-directory-port.ts'
 import { StorageFailure } from '../storage/partition-log.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { ContinuedOffset, PlacedBatches, RunningBroker } from './broker.ts'
@@ -71,7 +71,7 @@ function continueOffsetsAfterReset({ data, shares }: OperationParts, offsets: re
  * Returns the files that a clean shutdown would add to the first log directory, so that a copy of the running broker's directory can
  * include them. Returns none if the directory has failed or a file is locked.
  */
-function prepareForSnapshot({ node, storage }: OperationParts): StopFiles {
+function prepareForSnapshot({ node, storage }: OperationParts): ShutdownFiles {
   try {
     return storage.directories.all[0]?.readyForCopy(node.brokerEpoch()) ?? new Map()
   } catch (error) {

@@ -11,7 +11,12 @@ import type { RequestFaults } from '../../traffic/faults/request-faults.ts'
 import { Traffic, type TrafficQueries } from '../../traffic/traffic.ts'
 import { BrokerLoggers } from '../server/broker-loggers.ts'
 import { type BrokerLayers, brokerValue, effectiveTopicConfig } from '../server/config-layers.ts'
-import type { RecoveryProgress, StopFiles, MaintenanceResult, MaintenanceTask } from '../storage/directory/log-directory-port.ts'
+import type {
+  RecoveryProgress,
+  ShutdownFiles,
+  MaintenanceResult,
+  MaintenanceTask,
+} from '../storage/directory/log-directory-port.ts'
 import type { StorageFailure } from '../storage/partition-log.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { brokerFailure } from './broker-failure.ts'
@@ -32,7 +37,7 @@ import { brokerConnector } from './peer-wiring.ts'
 import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 import { createRequestHandling } from './listeners/request-handling.ts'
 
-export type { RecoveryProgress, StopFiles } from '../storage/directory/log-directory-port.ts'
+export type { RecoveryProgress, ShutdownFiles } from '../storage/directory/log-directory-port.ts'
 
 export type { ClusterSettings, ContinuedOffset, PlacedBatches, SettingsResult }
 
@@ -80,7 +85,7 @@ export interface RunningBroker {
    * files that a clean shutdown would write, so that the snapshot can include them. If the preparation fails, the result is empty, and
    * a broker that starts from the snapshot recovers its logs as it would after a crash.
    */
-  readyForCopy(): StopFiles
+  readyForCopy(): ShutdownFiles
   /** Runs a maintenance task on one replica immediately. Rejects with StorageFailure. */
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult>
   /**

@@ -21,7 +21,7 @@ import type { LostMember } from '../../traffic/groups/members.ts'
 import type { Traffic } from '../../traffic/traffic.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { brokerPeers } from '../peers/broker-peers.ts'
-import { peerLanes } from '../peers/peer-lanes.ts'
+import { createConnectionPool } from '../peers/peer-lanes.ts'
 import type { ConnectToPeer } from '../peers/peer-connector.ts'
 import { coordinatorMetadata } from './coordinator-metadata.ts'
 import type { LeadershipChange } from '../replicas/replica-assignment.ts'
@@ -156,7 +156,7 @@ function createShareStore(
   getLocalCoordinators: () => Coordinators,
 ): ShareStateStore & { close(): void } {
   const { config, env, settings } = options
-  const peers = peerLanes(
+  const peers = createConnectionPool(
     createPeerOptions(options, metadata, settings.shareState.writeTimeoutMs + shareStateMarginMs),
     shareStateConnectionsPerBroker,
   )

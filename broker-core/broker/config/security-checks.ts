@@ -3,7 +3,7 @@ import { listItemsOf } from '../../kafka/model/config-value.ts'
 import { ConfigError, type ConfigNotices } from './config-error.ts'
 import { hasSasl, hasTls, listenerSettings, prefixed, type ListenerSettings } from './listener-settings.ts'
 import { protocolMap, protocolOf } from './security-protocol.ts'
-import { enabledMechanisms, keysProperty, loginOptions, settingError, tokenRulesOf } from './sign-in-config.ts'
+import { enabledMechanisms, jwksUrlProperty, loginOptions, settingError, tokenRulesOf } from './sign-in-config.ts'
 import { strayProblems } from './stray-settings.ts'
 
 /**
@@ -59,7 +59,7 @@ function warnAboutOauthSettings(listener: ListenerSettings, notices: ConfigNotic
   const warn = (what: string, property: string) =>
     notices.warn(`listener ${listener.name} ${what}: set ${prefixed(listener.name, property, 'OAUTHBEARER')}`)
   if (keysUrl === undefined)
-    return warn('takes unsigned tokens, so any client can sign in under any name, which is for development only', keysProperty)
+    return warn('takes unsigned tokens, so any client can sign in under any name, which is for development only', jwksUrlProperty)
   if (issuer === undefined && listener.value('sasl.oauthbearer.allow.unverified.issuer', 'OAUTHBEARER') !== 'true')
     warn('does not check the issuer of tokens', 'sasl.oauthbearer.expected.issuer')
   if (audiences?.length === 0) warn('refuses every token that has an audience', 'sasl.oauthbearer.expected.audience')

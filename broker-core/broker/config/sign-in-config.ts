@@ -24,7 +24,7 @@ export interface TokenRules {
   readonly scopes: readonly string[]
 }
 
-export const keysProperty = 'sasl.oauthbearer.jwks.endpoint.url'
+export const jwksUrlProperty = 'sasl.oauthbearer.jwks.endpoint.url'
 const oauth = 'OAUTHBEARER'
 const loginModules = ['plain.PlainLoginModule', 'scram.ScramLoginModule', 'oauthbearer.OAuthBearerLoginModule'].map(
   name => `org.apache.kafka.common.security.${name}`,
@@ -85,11 +85,11 @@ export function tokenRulesOf(listener: ListenerSettings): TokenRules {
 
 /** Returns the JWKS endpoint, if there is one. Throws ConfigError if it is invalid, or does not fit the configured validator classes. */
 function readKeysUrl(listener: ListenerSettings): string | undefined {
-  const url = listener.value(keysProperty, oauth)
+  const url = listener.value(jwksUrlProperty, oauth)
   if (url !== null && !/^(file:|https?:\/\/)./i.test(url))
     throw settingError(
       listener,
-      keysProperty,
+      jwksUrlProperty,
       'must be the address of the keys, beginning with https://, http:// or file:',
       oauth,
     )
@@ -100,7 +100,7 @@ function readKeysUrl(listener: ListenerSettings): string | undefined {
     // The class is checked here too, because it may come from a dynamic config, which is not validated at startup.
     const unsupported = unsupportedProblem(name, value)
     if (unsupported !== undefined) throw wrongValue(name, unsupported)
-    const advice = `set ${prefixed(listener.name, keysProperty, oauth)}`
+    const advice = `set ${prefixed(listener.name, jwksUrlProperty, oauth)}`
     const requiresSignedTokens = signatureValidators.includes(value)
     if (url === null && requiresSignedTokens)
       throw wrongValue(name, `${name} asks for signed tokens, but listener ${listener.name} has no keys for them: ${advice}`)
@@ -122,7 +122,7 @@ function withUnsignedOptions(rules: TokenRules, options: ReadonlyMap<string, str
   const unsupportedOption = [...options.keys()].find(name => looksLikeTokenCheck(name) && !validatorOptions.includes(name))
   if (unsupportedOption !== undefined)
     throw createJaasError(
-      `has the option ${unsupportedOption}, which nothing reads here: set ${prefixed(listener.name, keysProperty, oauth)} for signed tokens, or use ${validatorOptions.join(', ')} for unsigned ones`,
+      `has the option ${unsupportedOption}, which nothing reads here: set ${prefixed(listener.name, jwksUrlProperty, oauth)} for signed tokens, or use ${validatorOptions.join(', ')} for unsigned ones`,
     )
   const [userClaim, scopeClaim, scopes, skewMs] = validatorOptions.map(name => options.get(name)?.trim() || undefined)
   if (!/^\d+$/.test(skewMs ?? '0'))

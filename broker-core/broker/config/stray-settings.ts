@@ -9,7 +9,7 @@ import { saslMechanisms } from '../../kafka/model/broker-configs/secured.ts'
 import { listItemsOf } from '../../kafka/model/config-value.ts'
 import type { ConfigNotices, ConfigProblem } from './config-error.ts'
 import { hasSasl, hasTls, prefixed, type ListenerSettings } from './listener-settings.ts'
-import { keysProperty as jwksUrlProperty } from './sign-in-config.ts'
+import { jwksUrlProperty } from './sign-in-config.ts'
 
 interface NodeSettings {
   /** The settings as the user wrote them. */

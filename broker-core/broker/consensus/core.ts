@@ -13,7 +13,7 @@ import {
   electionStateOf,
   isSameElection,
   leaderIdOf,
-  move as checkTransition,
+  checkTransition,
   restoredRole,
   type Role,
   roleAfterHearing,

@@ -58,7 +58,7 @@ interface Resigned {
 
 type RoleKind = Role['kind']
 
-/** The roles that each role may move to. `move` checks the further rules about epochs. */
+/** The roles that each role may move to. `checkTransition` checks the further rules about epochs. */
 export const moves: { readonly [From in RoleKind]: readonly RoleKind[] } = {
   unattached: ['unattached', 'prospective', 'follower'],
   prospective: ['unattached', 'candidate', 'follower'],
@@ -69,7 +69,7 @@ export const moves: { readonly [From in RoleKind]: readonly RoleKind[] } = {
 }
 
 /** Checks a move and returns the new role. An illegal move is a bug. */
-export function move(from: Role, to: Role, self: ReplicaKey): Role {
+export function checkTransition(from: Role, to: Role, self: ReplicaKey): Role {
   assert(moves[from.kind].includes(to.kind), `quorum: no move from ${from.kind} to ${to.kind}`)
   assert(to.epoch >= from.epoch, `quorum: epoch goes back from ${from.epoch} to ${to.epoch}`)
   if (to.epoch === from.epoch) {

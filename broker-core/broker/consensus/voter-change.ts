@@ -28,7 +28,7 @@ import {
   isVoterOf,
   keyText,
   listenerNamed,
-  majoritiesMeet as doMajoritiesOverlap,
+  doMajoritiesOverlap,
   type ReplicaKey,
   type Voter,
   type VoterListener,

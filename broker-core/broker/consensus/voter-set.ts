@@ -72,7 +72,7 @@ export const withUpdatedVoter = (voters: VoterSet, voter: Voter): VoterSet | und
  * Whether every majority of one set is sure to overlap every majority of the other, which makes a change safe without joint consensus.
  * That holds if at most one voter was added or removed. Replacing a voter's directory counts as a removal and an addition.
  */
-export function majoritiesMeet(one: VoterSet, other: VoterSet): boolean {
+export function doMajoritiesOverlap(one: VoterSet, other: VoterSet): boolean {
   const countOnlyInFirst = (first: VoterSet, second: VoterSet) =>
     [...first.values()].filter(voter => !isVoterOf(second, voter)).length
   return countOnlyInFirst(one, other) + countOnlyInFirst(other, one) <= 1

@@ -2,7 +2,7 @@
 // invalid config. Functions that look for one return undefined if there is none.
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { brokerValueProblem, unsupportedProblem } from '../../kafka/model/broker-config-rules.ts'
-import { brokerConfigEntry, ofOneListener } from '../../kafka/model/broker-config-table.ts'
+import { brokerConfigEntry, stripListenerPrefix } from '../../kafka/model/broker-config-table.ts'
 import { valueProblem } from '../../kafka/model/config-value.ts'
 import { topicConfigsProblem } from '../../kafka/model/topic-config-checks.ts'
 import { topicConfig } from '../../kafka/model/topic-configs.ts'
@@ -37,7 +37,7 @@ export function configNameProblem(resourceType: number, name: string): string | 
 
 function findBrokerNameProblem(name: string): string | undefined {
   // A name with a listener prefix, such as `listener.name.internal.ssl.keystore.location`, is always accepted.
-  const hasListenerPrefix = ofOneListener(name) !== undefined
+  const hasListenerPrefix = stripListenerPrefix(name) !== undefined
   if (hasListenerPrefix) return undefined
   const entry = brokerConfigEntry(name)
   if (entry?.isPerListener === true)

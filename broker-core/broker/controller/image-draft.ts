@@ -2,13 +2,7 @@
 // A draft collects the changes, and then builds the next image. The previous image is never modified.
 import { assert } from '../../kafka/base/assert.ts'
 import { resourceTypes } from '../../kafka/model/config-values.ts'
-import {
-  endpointOf,
-  featureRanges,
-  ownCredential as copyCredential,
-  registration,
-  changedRegistrationFields,
-} from './image-parts.ts'
+import { endpointOf, featureRanges, copyCredential, registration, changedRegistrationFields } from './image-parts.ts'
 import {
   configKey,
   quotaEntityKey,

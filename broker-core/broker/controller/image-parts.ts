@@ -12,7 +12,14 @@ import {
 } from './metadata-records.ts'
 
 /** Returns a copy of a credential, so that the image does not keep views on the bytes of the metadata log. */
-export const ownCredential = ({ name, mechanism, salt, storedKey, serverKey, iterations }: ScramCredential): ScramCredential => ({
+export const copyCredential = ({
+  name,
+  mechanism,
+  salt,
+  storedKey,
+  serverKey,
+  iterations,
+}: ScramCredential): ScramCredential => ({
   name,
   mechanism,
   salt: new Uint8Array(salt),

@@ -32,7 +32,7 @@ export function batchesFrom(
 ): StoredRaftBatch[] {
   const found: StoredRaftBatch[] = []
   let sizeBytes = 0
-  for (let index = firstWhere(batches, batch => batch.lastOffset >= fromOffset); index < batches.length; index++) {
+  for (let index = findFirstIndex(batches, batch => batch.lastOffset >= fromOffset); index < batches.length; index++) {
     const batch = batches[index] as StoredRaftBatch
     if (batch.baseOffset >= belowOffset || (found.length > 0 && sizeBytes + batch.bytes.length > maxBytes)) break
     found.push(batch)
@@ -44,7 +44,7 @@ export function batchesFrom(
 /** Returns the control records from `fromOffset` on that change the quorum's voters or its `kraft.version` (KIP-853). */
 export function membershipFrom(batches: readonly StoredRaftBatch[], fromOffset: number, codecs: BatchCodecs): MembershipRecord[] {
   const found: MembershipRecord[] = []
-  for (let index = firstWhere(batches, batch => batch.lastOffset >= fromOffset); index < batches.length; index++) {
+  for (let index = findFirstIndex(batches, batch => batch.lastOffset >= fromOffset); index < batches.length; index++) {
     const { bytes } = batches[index] as StoredRaftBatch
     if (!batchIsControl(bytes, 0)) continue
     for (const record of recordsOf(bytes, codecs.compression)) {
@@ -59,7 +59,7 @@ export function membershipFrom(batches: readonly StoredRaftBatch[], fromOffset: 
  * Returns the index of the first item that matches, or the length if none does. This is a binary search, so all later items must
  * match too.
  */
-export function firstWhere<T>(items: readonly T[], matches: (item: T) => boolean): number {
+export function findFirstIndex<T>(items: readonly T[], matches: (item: T) => boolean): number {
   let low = 0
   let high = items.length
   while (low < high) {
@@ -71,7 +71,7 @@ export function firstWhere<T>(items: readonly T[], matches: (item: T) => boolean
 }
 
 /** Extracts the values of a batch's records. A control batch gets an empty list. */
-export function openBatch(batch: StoredRaftBatch, codecs: BatchCodecs): RaftBatch {
+export function decodeRaftBatch(batch: StoredRaftBatch, codecs: BatchCodecs): RaftBatch {
   const { bytes, baseOffset, lastOffset, epoch } = batch
   const values: Uint8Array[] = []
   if (!batchIsControl(bytes, 0)) {

@@ -17,7 +17,7 @@ import { readWhole, replaceWhole } from '../../kafka/env/whole-file.ts'
  * Gives all records of a control batch the timestamp of the first, so that every node repairs it to the same bytes. Offsets and epoch are
  * kept. Returns the same array if the batch needs no repair, or is corrupt.
  */
-export function withOneTime(batch: Uint8Array, codecs: BatchCodecs): Uint8Array {
+export function repairTimestamps(batch: Uint8Array, codecs: BatchCodecs): Uint8Array {
   // The 0 is the position of the batch in the bytes.
   const mayNeedRepair = batchIsControl(batch, 0) && batchRecordCount(batch, 0) >= 2
   if (!mayNeedRepair || !batchCrcIsValid(batch, 0, codecs.crc32c)) return batch
@@ -42,7 +42,7 @@ export function withOneTime(batch: Uint8Array, codecs: BatchCodecs): Uint8Array 
 export function readRepaired(directory: string, name: string, disk: Disk, codecs: BatchCodecs): Uint8Array {
   const bytes = readWhole(`${directory}/${name}`, disk)
   const batches = [...batchesIn(bytes)]
-  const repaired = batches.map(batch => withOneTime(batch, codecs))
+  const repaired = batches.map(batch => repairTimestamps(batch, codecs))
   if (repaired.every((batch, index) => batch === batches[index])) return bytes
   const incompleteTail = bytes.subarray(wholeBatchesBytes(bytes))
   replaceWhole(directory, name, [...repaired, incompleteTail], disk)

@@ -24,14 +24,14 @@ import type {
 import type { MembershipChange } from '../consensus/voter-history.ts'
 import {
   batchesFrom,
-  firstWhere as findFirstIndex,
+  findFirstIndex,
   membershipFrom,
-  openBatch as decodeBatch,
+  decodeRaftBatch,
   type RaftSegment,
   type StoredRaftBatch,
 } from './raft-batches.ts'
 import { encodeControl } from './raft-control-records.ts'
-import { readRepaired, withOneTime as repairTimestamps } from './raft-log-repair.ts'
+import { readRepaired, repairTimestamps } from './raft-log-repair.ts'
 import { RaftSegmentFiles } from './raft-segment-files.ts'
 import { snapshotFiles, type SnapshotFiles } from './raft-snapshot-files.ts'
 
@@ -163,7 +163,9 @@ class DiskRaftLog implements RaftLog {
   }
 
   readBatches(fromOffset: number, belowOffset: number, maxBytes: number): readonly RaftBatch[] {
-    return batchesFrom(this.#batches, fromOffset, belowOffset, maxBytes).map(batch => decodeBatch(batch, this.#options.codecs))
+    return batchesFrom(this.#batches, fromOffset, belowOffset, maxBytes).map(batch =>
+      decodeRaftBatch(batch, this.#options.codecs),
+    )
   }
 
   /** Returns the largest known epoch at or below `epoch`, with its end offset. Both are -1 if there is no such epoch. */

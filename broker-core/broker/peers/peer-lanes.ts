@@ -5,7 +5,7 @@ import { type BrokerPeers, brokerPeers, type BrokerPeersOptions } from './broker
  * waits would hold up those behind it. Each *lane* has at most one connection per broker, which is opened on demand. A request takes the
  * first lane with the fewest requests in flight to its broker.
  */
-export function peerLanes(options: BrokerPeersOptions, laneCount: number): BrokerPeers {
+export function createConnectionPool(options: BrokerPeersOptions, laneCount: number): BrokerPeers {
   // `underWay` counts a lane's requests in flight, by broker id.
   const lanes = Array.from({ length: laneCount }, () => ({
     peers: brokerPeers(options),

@@ -12,7 +12,7 @@ import { WatchList } from './delayed/watch-list.ts'
 import { alignEmptyLogToBatch } from './follower-rules.ts'
 import { Leadership } from './leadership.ts'
 import type { AppendOptions, AppendOutcome, PartitionAssignment, PartitionPorts } from './partition-types.ts'
-import { appendPlaced as appendAtOwnOffsets, type PlacedBatches } from './placed-batches.ts'
+import { appendAtOwnOffsets, type PlacedBatches } from './placed-batches.ts'
 import type { FetchSeen, ReplicaProgress } from './replica-progress.ts'
 
 /**

@@ -18,7 +18,7 @@ export interface PlacedBatches {
 }
 
 /** Appends the batches to the leader's log. Returns OFFSET_OUT_OF_RANGE, and changes nothing, if the log does not end at `endOffset`. */
-export function appendPlaced(
+export function appendAtOwnOffsets(
   log: PartitionLog,
   { batches, endOffset, isLast }: PlacedBatches,
   leaderEpoch: number,

@@ -34,7 +34,7 @@ import { decideControllerRegistration, decideUnregisterController } from '../con
 import { decideUnregisterBroker } from '../controller/decisions/unregister-broker.ts'
 import type { Controller, ControllerState, ControllerDecision } from '../controller/controller.ts'
 import type { Handler } from './handler.ts'
-import { decided, notController } from './handlers/decided.ts'
+import { createControllerHandler, notController } from './handlers/decided.ts'
 import { type BeforeLevels, updateFeaturesHandler } from './handlers/57-update-features.ts'
 
 interface DecidedApi {
@@ -48,7 +48,7 @@ const defineDecidedApi = <A extends Api>(
   decide: (state: ControllerState, request: RequestOf<A>) => ControllerDecision<ResponseOf<A>>,
   /** The response of a node that is not the active controller. */
   respondNotController: (request: RequestOf<A>) => ResponseOf<A>,
-): DecidedApi => ({ api, handler: controller => decided(api, controller, decide, respondNotController) })
+): DecidedApi => ({ api, handler: controller => createControllerHandler(api, controller, decide, respondNotController) })
 
 // `notController` has the `errorCode` and `errorMessage` of NOT_CONTROLLER. Some responses have only the code.
 const { errorCode } = notController

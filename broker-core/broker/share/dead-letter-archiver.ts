@@ -1,5 +1,6 @@
-// Writes the records that a share group has given up to its dead-letter topic, and then archives them (SH-07). Until then, such a record
-// has the state `archiving` in the *ledger*, which is the in-memory state of a share partition's in-flight records.
+// A share group gives up on a record that a consumer rejects, or that has reached its delivery limit. This file copies such records to the
+// group's dead-letter topic, and then archives them (SH-07). Until then, they have the state `archiving` in the *ledger*, which is the
+// in-memory state of a share partition's in-flight records. The ledger stores *runs*: ranges of offsets that have the same state.
 import type { SharePartitionId } from '../coordinator/share-state/store.ts'
 import type { WatchList } from '../replication/delayed/watch-list.ts'
 import type { ShareActivityLog } from './activity-log.ts'
@@ -29,13 +30,14 @@ export class DeadLetterArchiver {
   }
 
   /**
-   * Archives the given ranges of records, unless an earlier call is still in progress. Their `archiving` state must already be stored at
+   * Archives the records of the given runs, unless an earlier call is still in progress. Their `archiving` state must already be stored at
    * the share coordinator, so that a new leader can finish the work.
    */
   async archive(runs: readonly Readonly<Run>[]): Promise<void> {
     if (this.#isBusy) return
     this.#isBusy = true
     const { onFailed, onFinished, partition, ports } = this.#options
+    // A dead-letter record states why the group has given up, so each range needs a cause.
     let pending = this.#selectStillArchiving(runs.map((run): GivenUp => ({ ...run, cause: run.cause ?? 'unknown' })))
     let hasFailed = false
     while (pending.length > 0 && !hasFailed && !this.#isStopped) {

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { pause } from '../cancel.ts'
 import { Canceller } from '../canceller.ts'
-import { isCurable, KafkaClientError } from '../client-error.ts'
+import { needsOperator, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { ClassicMembership } from './classic-membership.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
@@ -98,13 +98,13 @@ export class ConsumerGroupMember {
   }
 
   /**
-   * Runs the membership, and retries after an error that an operator can fix (`isCurable`), such as a missing ACL. The retry keeps
+   * Runs the membership, and retries after an error that an operator can fix (`needsOperator`), such as a missing ACL. The retry keeps
    * the member id, so that the group does not wait for the old id to time out.
    */
   async #run(membership: GroupMembership, events: MembershipEvents): Promise<void> {
     while (!events.signal.aborted) {
       await membership.run(events).catch((error: unknown) => {
-        if (events.signal.aborted || !(error instanceof KafkaClientError) || !isCurable(error)) throw error
+        if (events.signal.aborted || !(error instanceof KafkaClientError) || !needsOperator(error)) throw error
         this.#retriableError = error
         this.#wakePoll()
       })

@@ -1,6 +1,6 @@
 import type { IsolationLevel } from '../admin/offsets.ts'
 import { pause } from '../cancel.ts'
-import { isCurable, KafkaClientError } from '../client-error.ts'
+import { needsOperator, KafkaClientError } from '../client-error.ts'
 import { Canceller } from '../canceller.ts'
 import { startPositions } from './start-positions.ts'
 import type { KafkaClient } from '../kafka-client.ts'
@@ -69,7 +69,7 @@ export class PositionFinder {
         error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error),
       )
       // Retry if an operator can fix the cause, for example by adding an ACL.
-      if (error instanceof KafkaClientError && isCurable(error)) return await this.#retryAfterBackoff(readings, groupId)
+      if (error instanceof KafkaClientError && needsOperator(error)) return await this.#retryAfterBackoff(readings, groupId)
     }
     for (const reading of readings) this.#pending.delete(reading)
     this.#callbacks.found()

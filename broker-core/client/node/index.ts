@@ -18,7 +18,7 @@ import { nodeNetwork } from '../../kafka/env/node/network/network.ts'
 import { nodeRandom } from '../../kafka/env/node/random.ts'
 import { nodeTimers } from '../../kafka/env/node/timers.ts'
 import { type ClientNetwork, networkProperty } from './network-property.ts'
-import { type SecurityProperties, withoutSecurity as splitOffSecurity } from './security-properties.ts'
+import { type SecurityProperties, splitOffSecurity } from './security-properties.ts'
 
 export { KafkaClientError } from '../client-error.ts'
 export type {

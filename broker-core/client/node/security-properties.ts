@@ -28,7 +28,7 @@ export interface SecurityProperties extends TlsProperties {
 const securityPropertyNames: ReadonlySet<string> = new Set(securityNames)
 
 /** Separates the security properties from the others. Throws INVALID_CONFIG. */
-export function withoutSecurity<P extends object>(
+export function splitOffSecurity<P extends object>(
   given: P & SecurityProperties,
 ): { readonly rest: P; readonly security: Security } {
   const rest = Object.entries(given).filter(([name]) => !securityPropertyNames.has(name))

@@ -80,11 +80,11 @@ function readFirstSource(properties: TlsProperties, names: readonly (keyof TlsPr
   if (name === undefined) return undefined
   const value = properties[name] ?? ''
   if (!name.endsWith('.location')) return { label: name, bytes: Buffer.from(value) }
-  return { label: `${name} (${value})`, bytes: fileNamed(value, name) }
+  return { label: `${name} (${value})`, bytes: readConfigFile(value, name) }
 }
 
 /** Reads a file, or throws INVALID_CONFIG. `origin` is the setting that names the file, for the error message. */
-export function fileNamed(path: string, origin: string): Buffer {
+export function readConfigFile(path: string, origin: string): Buffer {
   try {
     return readFileSync(path)
   } catch (error) {

@@ -5,7 +5,7 @@ import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { batchCompression } from '../../kafka/records/batch-header.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
-import { KafkaClientError, ofLeader as toLeaderError, withContext } from '../client-error.ts'
+import { KafkaClientError, toLeaderError, withContext } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
 import type { UsedTransactionVersion } from './producer-identity.ts'
 

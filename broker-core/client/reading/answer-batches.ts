@@ -13,7 +13,7 @@ import {
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { BatchCodecs } from '../../kafka/records/batch-writer.ts'
 import { convertOldMessages } from '../../kafka/records/old-messages.ts'
-import { claimedLastOffset, type DamagedBatch, magicEnd, nextBatchAt, problemAt } from './damaged-batch.ts'
+import { claimedLastOffset, type DamagedBatch, headerPrefixBytes, nextBatchAt, problemAt } from './damaged-batch.ts'
 
 export interface AnswerContent {
   /**
@@ -80,7 +80,9 @@ export function batchesInAnswer(
  * that is valid for the current format means a current batch whose magic byte is damaged.
  */
 const isOldMessage = (bytes: Uint8Array, at: number, end: number, crc32c: Crc32c): boolean =>
-  bytes.length - at >= magicEnd && batchMagic(bytes, at) < currentMagic && (end === -1 || !batchCrcIsValid(bytes, at, crc32c))
+  bytes.length - at >= headerPrefixBytes &&
+  batchMagic(bytes, at) < currentMagic &&
+  (end === -1 || !batchCrcIsValid(bytes, at, crc32c))
 
 const isCutOff = (bytes: Uint8Array, at: number): boolean =>
   bytes.length - at < batchHeaderBytes || at + batchSizeBytes(bytes, at) > bytes.length

@@ -26,7 +26,7 @@ export interface DamagedBatch {
 }
 
 /** The position after the magic byte, which has the record format's version. It is the same in all versions. */
-export const magicEnd = 17
+export const headerPrefixBytes = 17
 
 /**
  * Limit for the bytes that are checked when searching for the next valid batch. Without it, malicious data could require time
@@ -37,7 +37,7 @@ const searchBytesMax = 268_435_456
 /** Describes the damage of the batch at `at`; undefined if the batch is valid. A wrong base offset goes unnoticed: the CRC omits it. */
 export function problemAt(bytes: Uint8Array, at: number, crc32c: Crc32c): string | undefined {
   const availableBytes = bytes.length - at
-  if (availableBytes < magicEnd) return `cut off: only ${availableBytes} bytes of its header are there`
+  if (availableBytes < headerPrefixBytes) return `cut off: only ${availableBytes} bytes of its header are there`
   const magic = batchMagic(bytes, at)
   if (magic !== currentMagic) return `record format ${magic} is unknown: it is newer than this program, or that byte is damaged`
   if (availableBytes < batchHeaderBytes) return `cut off: only ${availableBytes} bytes of its header are there`
@@ -60,11 +60,11 @@ export function nextBatchAt(bytes: Uint8Array, at: number, aboveOffset: number, 
   // Otherwise, try every byte that could be a magic byte, until the batch around it has a valid checksum.
   let searchBytesLeft = searchBytesMax
   for (
-    let magicAt = bytes.indexOf(currentMagic, at + magicEnd);
+    let magicAt = bytes.indexOf(currentMagic, at + headerPrefixBytes);
     magicAt !== -1;
     magicAt = bytes.indexOf(currentMagic, magicAt + 1)
   ) {
-    const start = magicAt - magicEnd + 1
+    const start = magicAt - headerPrefixBytes + 1
     const end = batchEnd(bytes, start)
     if (end === -1 || !looksLikeBatch(bytes, start, aboveOffset)) continue
     if (batchCrcIsValid(bytes, start, crc32c)) return start

@@ -5,7 +5,7 @@ import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
 import { isolationCodes, type IsolationLevel } from '../admin/offsets.ts'
-import { KafkaClientError, ofLeader, throwOnError } from '../client-error.ts'
+import { KafkaClientError, toLeaderError, throwOnError } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
 
 export interface FetchPosition extends TopicPartition {
@@ -77,9 +77,9 @@ export async function fetchPartitions(
       ...(signal === undefined ? {} : { signal }),
     },
   )
-  // If the broker has left the cluster, `ofLeader` reports LEADER_NOT_AVAILABLE, so that the caller looks for the new leader.
+  // If the broker has left the cluster, `toLeaderError` reports LEADER_NOT_AVAILABLE, so that the caller looks for the new leader.
   const response = await pendingResponse.catch((error: unknown) =>
-    Promise.reject(error instanceof KafkaClientError ? ofLeader(error) : error),
+    Promise.reject(error instanceof KafkaClientError ? toLeaderError(error) : error),
   )
   throwOnError(response.errorCode, { api: fetch.name, broker: `broker ${nodeId}` })
   const namesById = new Map([...topicIds].map(([name, id]) => [id, name]))

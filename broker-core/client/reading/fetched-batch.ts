@@ -44,7 +44,7 @@ export interface ReadAnswer {
 type Codecs = Pick<ClientEnv, 'compression' | 'crc32c'>
 
 /** Splits one response into batches. This is the only place where batches are checked. */
-export function readAnswer(fetched: FetchedPartition, fromOffset: number, env: Codecs): ReadAnswer {
+export function splitIntoBatches(fetched: FetchedPartition, fromOffset: number, env: Codecs): ReadAnswer {
   const { batches, unclear } = batchesInAnswer(fetched.records, { from: fromOffset, highWatermark: fetched.highWatermark }, env)
   // A valid batch is still a plain Uint8Array here, and a damaged one is a `DamagedBatch`.
   const outcomes = findTransactionOutcomes(fetched, batches, env.compression)
@@ -62,7 +62,7 @@ export function readAnswer(fetched: FetchedPartition, fromOffset: number, env: C
  * first batch is damaged.
  */
 export function batchesOf(fetched: FetchedPartition, fromOffset: number, env: Codecs): readonly FetchedBatch[] {
-  const { batches, unclear } = readAnswer(fetched, fromOffset, env)
+  const { batches, unclear } = splitIntoBatches(fetched, fromOffset, env)
   const validBatches: FetchedBatch[] = []
   for (const batch of batches) {
     if (!isDamaged(batch)) validBatches.push(batch)

@@ -4,7 +4,13 @@
 import { batchIsControl } from '../../kafka/records/batch-header.ts'
 import type { ClientEnv } from '../client-options.ts'
 import type { FetchedPartition } from './fetch-partitions.ts'
-import { type FetchedBatch, type FetchedOrDamagedBatch, isDamaged, readAnswer, type TransactionOutcome } from './fetched-batch.ts'
+import {
+  type FetchedBatch,
+  type FetchedOrDamagedBatch,
+  isDamaged,
+  splitIntoBatches,
+  type TransactionOutcome,
+} from './fetched-batch.ts'
 
 /** How many bytes are searched for markers. A transaction whose marker is not found in them still counts as open. */
 const markerSearchBytesMax = 8_388_608
@@ -31,7 +37,7 @@ export async function resolveOpenTransactions(
   let searchedBytes = 0
   while (unresolvedProducerIds.size > 0 && offset < highWatermark && searchedBytes < markerSearchBytesMax) {
     const fetched = await fetch(offset, markerFetchBytes)
-    const laterBatches = readAnswer(fetched, offset, env).batches
+    const laterBatches = splitIntoBatches(fetched, offset, env).batches
     const lastBatch = laterBatches.at(-1)
     if (lastBatch === undefined) break
     for (const { header, outcome } of laterBatches.filter(isMarker)) {

@@ -8,7 +8,7 @@ import type { CancelSignal } from '../cancel.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { FetchedPartition } from './fetch-partitions.ts'
 import { partitionBytesMax } from './fetch-size.ts'
-import { type FetchedOrDamagedBatch, isDamaged, readAnswer as parseBatches } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, isDamaged, splitIntoBatches } from './fetched-batch.ts'
 import { type KnownTopic, type PartitionAnswer, readPartition } from './read-partition.ts'
 import type { SpareBatches } from './spare-batches.ts'
 
@@ -71,7 +71,7 @@ export class RangeAdvancer<Range extends OffsetRange> {
       const range = rangesByPartition.get(fetched.partition)
       const isOkOrDamaged = fetched.error === 'NONE' || fetched.error === 'CORRUPT_MESSAGE'
       if (range === undefined || !isOkOrDamaged) continue
-      const { batches, unclear: damagedBytesAtStart } = parseBatches(fetched, range.next, client.env)
+      const { batches, unclear: damagedBytesAtStart } = splitIntoBatches(fetched, range.next, client.env)
       const startsWithDamage = damagedBytesAtStart !== undefined || fetched.error === 'CORRUPT_MESSAGE'
       if (startsWithDamage) {
         steps.push(await this.fetchAlone(range))

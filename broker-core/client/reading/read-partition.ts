@@ -9,7 +9,7 @@ import { withContext, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, type FetchOptions, type FetchPosition, fetchPartitions } from './fetch-partitions.ts'
 import type { FetchTogether } from './fetch-together.ts'
-import { type FetchedOrDamagedBatch, readAnswer } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, splitIntoBatches } from './fetched-batch.ts'
 import { resolveOpenTransactions } from './open-transactions.ts'
 import { skipDamage } from './skip-damage.ts'
 
@@ -117,7 +117,7 @@ async function extractBatches(
   // Brokers with tiered storage may need a moment, and return nothing unless the request waits.
   const mayNeedToWait = isUnexpectedlyEmpty && fetched.error === 'NONE'
   const response = mayNeedToWait ? await fetchOne(client, request, fetched.isolation, tieredStorageWaitMs) : fetched
-  const { batches, unclear: damageOfUnknownLength } = readAnswer(response, offset, client.env)
+  const { batches, unclear: damageOfUnknownLength } = splitIntoBatches(response, offset, client.env)
   const startsWithDamage = batches.length === 0 && (damageOfUnknownLength !== undefined || isUnexpectedlyEmpty)
   if (!startsWithDamage) return batches
   const fetch = (at: number, bytesMax: number) => fetchOne(client, { ...request, offset: at, bytesMax }, fetched.isolation)

@@ -6,7 +6,7 @@
 // a *step*. `done` follows once the caller has processed the batches of that step.
 import type { IsolationLevel } from '../admin/offsets.ts'
 import { type CancelSignal, pause, throwIfCancelled } from '../cancel.ts'
-import { isCurable as needsOperator, KafkaClientError } from '../client-error.ts'
+import { needsOperator, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
 import { type BatchSizes, chooseFetchBytes, fetchResponseBytesMax, getSharedSizes, noteSizes } from './fetch-size.ts'

@@ -5,9 +5,9 @@
 import { batchHeaderBytes, batchSizeBytes } from '../../kafka/records/batch-header.ts'
 import type { ClientEnv } from '../client-options.ts'
 import { damagedBatch } from './answer-batches.ts'
-import { claimedLastOffset, magicEnd as headerPrefixBytes, problemAt } from './damaged-batch.ts'
+import { claimedLastOffset, headerPrefixBytes, problemAt } from './damaged-batch.ts'
 import type { FetchedPartition } from './fetch-partitions.ts'
-import { type FetchedOrDamagedBatch, readAnswer } from './fetched-batch.ts'
+import { type FetchedOrDamagedBatch, splitIntoBatches } from './fetched-batch.ts'
 
 interface DamagedPosition {
   /** The first offset that cannot be read. */
@@ -30,7 +30,7 @@ const followingBytes = 65_536
 export async function skipDamage(position: DamagedPosition): Promise<readonly FetchedOrDamagedBatch[]> {
   const { offset, endOffset, env } = position
   const fetched = await fetchMoreBytes(position)
-  const { batches } = readAnswer(fetched, offset, env)
+  const { batches } = splitIntoBatches(fetched, offset, env)
   if (batches.length > 0) return batches
   const bytes = fetched.records
   const damage = bytes.length === 0 ? describeEmptyResponse(fetched) : (problemAt(bytes, 0, env.crc32c) ?? unknownEndProblem)

@@ -93,7 +93,7 @@ function* readDataRecords(
 }
 
 /** Sorts acknowledgements by offset, as brokers require, and joins neighbours of the same type. */
-export function joined(acknowledgements: readonly Acknowledgement[]): readonly Acknowledgement[] {
+export function joinAdjacent(acknowledgements: readonly Acknowledgement[]): readonly Acknowledgement[] {
   const merged: Acknowledgement[] = []
   for (const acknowledgement of [...acknowledgements].sort((a, b) => a.firstOffset - b.firstOffset)) {
     const last = merged.at(-1)

@@ -5,7 +5,7 @@
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { type CancelSignal, pause } from '../cancel.ts'
 import { Canceller } from '../canceller.ts'
-import { KafkaClientError, ofLeader as toLeaderError } from '../client-error.ts'
+import { KafkaClientError, toLeaderError } from '../client-error.ts'
 import { WakeablePause } from '../consumer/wakeable-pause.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { ClusterMetadata } from '../metadata/cluster-metadata.ts'

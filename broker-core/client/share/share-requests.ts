@@ -2,7 +2,7 @@
 // The broker remembers which partitions are in the session, so a ShareFetch also lists those that the member no longer wants.
 import type { shareFetch } from '../../kafka/protocol/messages/78-share-fetch.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
-import { type Acknowledgement, acknowledgementCodes, joined as joinAdjacent } from './acquired-records.ts'
+import { type Acknowledgement, acknowledgementCodes, joinAdjacent } from './acquired-records.ts'
 import type { SharePartition } from './share-membership.ts'
 
 /** The unsent acknowledgements of one partition. */

@@ -8,7 +8,7 @@ import { shareFetch } from '../../kafka/protocol/messages/78-share-fetch.ts'
 import { shareAcknowledge } from '../../kafka/protocol/messages/79-share-acknowledge.ts'
 import { KafkaClientError, throwOnError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import { type Acknowledgement, joined as joinAdjacent } from './acquired-records.ts'
+import { type Acknowledgement, joinAdjacent } from './acquired-records.ts'
 import type { SharePartition } from './share-membership.ts'
 import {
   buildShareAcknowledge,

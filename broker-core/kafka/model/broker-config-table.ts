@@ -1,4 +1,4 @@
-import { fixed, type BrokerConfigEntry, type BrokerConfigs } from './broker-configs/entry.ts'
+import { readOnly, type BrokerConfigEntry, type BrokerConfigs } from './broker-configs/entry.ts'
 import { ignoredConfigs } from './broker-configs/ignored.ts'
 import { restrictedConfigs } from './broker-configs/restricted.ts'
 import { securedConfigs, undescribedConfigs } from './broker-configs/secured.ts'
@@ -16,11 +16,11 @@ export const brokerConfigTable: BrokerConfigs = { ...servedConfigs, ...securedCo
 const unlistedConfigs: BrokerConfigs = {
   ...undescribedConfigs,
   // The cluster id for log directories that have not been formatted yet.
-  'cluster.id': fixed('string', null),
+  'cluster.id': readOnly('string', null),
   // Other host names by which clients can reach all brokers of the local cluster.
-  'advertised.host.aliases': fixed('string', null),
+  'advertised.host.aliases': readOnly('string', null),
   // The addresses that the local cluster's nodes have in this run.
-  'hosted.nodes': fixed('string', null),
+  'hosted.nodes': readOnly('string', null),
 }
 
 /** The only properties of a listener that can be set for all brokers at once, as in `listener.name.external.max.connections`. */
@@ -57,14 +57,14 @@ export function scopeOf(name: string): PropertyScope {
 }
 
 /** The property without its prefix for a listener; undefined for a name without that prefix. */
-export function ofOneListener(name: string): string | undefined {
+export function stripListenerPrefix(name: string): string | undefined {
   const { listener, property } = scopeOf(name)
   return listener === undefined ? undefined : property
 }
 
 /** Whether the property cannot be set for all brokers at once. That applies to most properties with a listener prefix. */
 export function isPerBroker(name: string): boolean {
-  const listenerProperty = ofOneListener(name)
+  const listenerProperty = stripListenerPrefix(name)
   return listenerProperty === undefined
     ? brokerConfigEntry(name)?.isPerBroker === true
     : !clusterWideListenerProperties.has(listenerProperty)

@@ -1,6 +1,6 @@
 // Lists the values that a config has in each of its sources, in order of precedence, like the synonyms in a DescribeConfigs response.
 // Each value is a "layer". Example: a topic's `retention.ms` overrides the broker's `log.retention.hours`, which overrides the default.
-import { brokerConfigTable, ofOneListener as stripListenerPrefix } from './broker-config-table.ts'
+import { brokerConfigTable, stripListenerPrefix } from './broker-config-table.ts'
 import { configSource, inMilliseconds } from './config-values.ts'
 import type { TopicConfigDefinition } from './topic-configs.ts'
 

@@ -64,7 +64,7 @@ export interface ClusterPin {
 }
 
 /** Creates a pin that is kept only in memory. */
-export function memoryPin(advice: string, initialId?: ClusterId): ClusterPin {
+export function createInMemoryClusterPin(advice: string, initialId?: ClusterId): ClusterPin {
   let pinnedId = initialId
   return {
     advice,
@@ -99,7 +99,7 @@ export function remotePin(
   onLearned: (id: ClusterId) => void,
   mismatches: Mismatches | null,
 ): ClusterPin {
-  const pin = memoryPin(advice, id)
+  const pin = createInMemoryClusterPin(advice, id)
   return {
     ...pin,
     mismatches,

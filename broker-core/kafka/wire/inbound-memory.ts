@@ -1,5 +1,5 @@
 // Buffer pools for the request frames that a server receives, and for the records in its responses. All connections of a thread share
-// them. A buffer is taken with `frameMemory` or `replyMemory`, and returned with `giveBackFrame` or `giveBackReply`.
+// them. A buffer is taken with `frameMemory` or `replyMemory`, and returned with `recycleFrame` or `recycleReply`.
 import { BufferPool } from '../base/bytes/buffer-pool.ts'
 
 const framePool = new BufferPool()
@@ -28,13 +28,13 @@ export const isProduce = (frame: Uint8Array): boolean => frame[0] === 0 && frame
  * Only the frames of Produce requests are reused. The handler of another request may keep a view on its frame, for example on the
  * subscription of a group member.
  */
-export function giveBackFrame(frame: Uint8Array): void {
+export function recycleFrame(frame: Uint8Array): void {
   if (isProduce(frame)) framePool.giveBack(frame)
 }
 
 /** Memory for one chunk of one response. It is used again as soon as that response was sent, so keep no view on it. */
 export const replyMemory = (sizeBytes: number): Uint8Array => replyPool.take(sizeBytes)
 
-export function giveBackReply(chunks: readonly Uint8Array[]): void {
+export function recycleReply(chunks: readonly Uint8Array[]): void {
   for (const chunk of chunks) replyPool.giveBack(chunk)
 }

@@ -6,7 +6,7 @@
 import { Fifo } from '../base/fifo.ts'
 import type { Socket } from '../env/network.ts'
 import { createFrameSplitter } from './frame-splitter.ts'
-import { frameMemory, giveBackFrame as recycleFrame, giveBackReply as recycleReply, isProduce } from './inbound-memory.ts'
+import { frameMemory, recycleFrame, recycleReply, isProduce } from './inbound-memory.ts'
 import { createReplySlots, type ReplyChunks } from './reply-slots.ts'
 
 interface RequestOptions {

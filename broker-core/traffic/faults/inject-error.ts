@@ -15,7 +15,7 @@ import { isAlwaysApplied, resolveError } from './error-rules.ts'
 import { failedReads } from './failed-reads.ts'
 import type { Fault } from './fault.ts'
 import { ClosedByFault, decodeReply, encodeReply, type MatchedRequest, reencodeRequest } from './matched-request.ts'
-import { type Body, partsOf, topicLists, type TopicPart, withOnly } from './topic-parts.ts'
+import { type Body, partsOf, topicFieldsByApi, type TopicPart, withOnly } from './topic-parts.ts'
 
 /** Fails a request with the fault's error, with the side effects that it has in Kafka. Returns null if the request is not hit. */
 export function injectError(request: MatchedRequest, fault: Fault): Promise<ReplyChunks> | null {
@@ -24,7 +24,7 @@ export function injectError(request: MatchedRequest, fault: Fault): Promise<Repl
   const isRead = failedReads.has(api)
   const isAcknowledgement = 'shareSessionEpoch' in body && acknowledgementErrors.some(it => it === fault.error)
   // If the fault is limited to a topic, these are the names of the fields that list the topics in this API.
-  const topicFields = fault.topic === undefined ? undefined : topicLists[api.name]
+  const topicFields = fault.topic === undefined ? undefined : topicFieldsByApi[api.name]
   if (!isRead && topicFields !== undefined && !partsOf(body, topicFields.request).some(matchesTopic)) return null
   const selectedBody = isRead || topicFields === undefined ? body : withOnly(body, topicFields.request, matchesTopic)
   // Undefined if Kafka could never return this error for this request.
@@ -56,7 +56,7 @@ interface SplitTopics {
 /** Returns undefined if the request has no other topics than that of the fault. */
 function splitTopics(
   { body, matchesTopic }: MatchedRequest,
-  topicFields: NonNullable<(typeof topicLists)[string]>,
+  topicFields: NonNullable<(typeof topicFieldsByApi)[string]>,
 ): SplitTopics | undefined {
   const isOther = (part: TopicPart) => !matchesTopic(part)
   const others = withOnly(body, topicFields.request, isOther)
@@ -117,7 +117,7 @@ async function failRead(request: MatchedRequest, fault: Fault, error: KafkaError
   const reply = await request.passOn(frame)
   if (reply === undefined) return reply
   const response = decodeReply(request, reply)
-  const topicFields = topicLists[api.name]
+  const topicFields = topicFieldsByApi[api.name]
   const parts = [...partsOf(body, topicFields?.request ?? []), ...partsOf(response, [topicFields?.response ?? ''])]
   if (fault.topic !== undefined && !parts.some(matchesTopic)) return reply
   const failedResponse: unknown = failedReads.get(api)?.(response, { error, version: header.apiVersion, matchesTopic })

@@ -3,7 +3,7 @@
 import type { ActiveFault } from './active-fault.ts'
 import { type Fault, feedingClient, matchesClient, touchesOnlyClients } from './fault.ts'
 import type { MatchedRequest } from './matched-request.ts'
-import { type Body, partsOf, topicLists } from './topic-parts.ts'
+import { type Body, partsOf, topicFieldsByApi } from './topic-parts.ts'
 
 /** Returns the fault with all the fields that select its requests. For use with `flatMap`: the list is empty if it affects no requests. */
 export function asRequestFault(active: ActiveFault): ActiveFault[] {
@@ -23,13 +23,13 @@ export function matchesRequestHeader(fault: Fault, api: string, clientId: string
   // but a duplicate fault has to put duplicates into the input.
   if (fault.duplicate === true && fault.client === undefined && clientId === feedingClient) return true
   // A fault for one topic can match only the APIs whose messages list topics.
-  return (fault.topic === undefined || topicLists[api] !== undefined) && matchesClient(fault.client, clientId)
+  return (fault.topic === undefined || topicFieldsByApi[api] !== undefined) && matchesClient(fault.client, clientId)
 }
 
 /** Whether the body of a request, or of its response, lists the topic that the fault selects. */
 export function namesFaultTopic({ api, matchesTopic }: MatchedRequest, body: Body, side: 'request' | 'response'): boolean {
   // The names of the fields in which this API lists its topics. A response has one such field, and a request may have several.
-  const fieldNames = [topicLists[api.name]?.[side] ?? []].flat()
+  const fieldNames = [topicFieldsByApi[api.name]?.[side] ?? []].flat()
   const topicEntries = partsOf(body, fieldNames)
   return topicEntries.some(matchesTopic)
 }

@@ -15,7 +15,7 @@ interface TopicLists {
 const usualTopicLists: TopicLists = { request: ['topics'], response: 'topics' }
 
 /** The fields that list topics, for each API in which a fault can select a topic. */
-export const topicLists: Readonly<Record<string, TopicLists | undefined>> = {
+export const topicFieldsByApi: Readonly<Record<string, TopicLists | undefined>> = {
   Produce: { request: ['topicData'], response: 'responses' },
   Fetch: { request: ['topics'], response: 'responses' },
   ListOffsets: usualTopicLists,

@@ -15,7 +15,7 @@ import {
   kindOf,
   touchesOnlyClients,
 } from './fault.ts'
-import { topicLists as topicFieldsByApi } from './topic-parts.ts'
+import { topicFieldsByApi } from './topic-parts.ts'
 import type { ProxyAddress } from '../proxy/proxy.ts'
 
 type FieldName = keyof Fault

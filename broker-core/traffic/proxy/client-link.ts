@@ -8,7 +8,7 @@ import { NetworkError, type Socket } from '../../kafka/env/network.ts'
 import { frameBytesMaxDefault } from '../../kafka/wire/frame-splitter.ts'
 import type { ReplyChunks } from '../../kafka/wire/reply-slots.ts'
 import type { ConnectionEnd } from '../../kafka/wire/inbound-connection.ts'
-import { frameMemory, giveBackFrame, giveBackReply } from '../../kafka/wire/inbound-memory.ts'
+import { frameMemory, recycleFrame, recycleReply } from '../../kafka/wire/inbound-memory.ts'
 import { resetSocket, lingerMs } from './broker-link.ts'
 import type { FrameBudget, Reservation } from './frame-budget.ts'
 import { FrameReader } from './frame-reader.ts'
@@ -193,15 +193,15 @@ export class ClientLink {
       this.#inFlight.shift()
       this.#inFlightBytes -= request.frame.length
       request.reservation?.release()
-      // `giveBackFrame` and `giveBackReply` return buffers to their pools.
-      giveBackFrame(request.frame)
+      // `recycleFrame` and `recycleReply` return buffers to their pools.
+      recycleFrame(request.frame)
       this.#send(request.outcome.reply, request.replyReservations)
     }
   }
 
   #send(reply: ReplyChunks, reservations: readonly Reservation[] | undefined): void {
     const onSent = (): void => {
-      giveBackReply(reply ?? [])
+      recycleReply(reply ?? [])
       for (const reservation of reservations ?? []) if (this.#replyReservations.delete(reservation)) reservation.release()
     }
     if (reply === undefined || this.#state === 'client-left') return onSent()

@@ -5,7 +5,7 @@ import { ClusterReplacedError } from '../../kafka/wire/cluster-pin.ts'
 import { ConnectionLost } from '../../kafka/wire/connection-errors.ts'
 import type { BrokerLink, Outgoing } from './broker-link.ts'
 import type { Reservation } from './frame-budget.ts'
-import { anyBroker, type Upstream } from './upstream.ts'
+import { bootstrapNodeId, type Upstream } from './upstream.ts'
 
 /** Takes over the memory that is reserved for a large response, and releases it when the response has been sent to the client. */
 export type KeepReservation = (reservation: Reservation) => void
@@ -19,7 +19,7 @@ interface LinkListener {
 
 export class LazyBrokerLink {
   readonly #upstream: Upstream
-  /** The id of the broker, or `anyBroker` for a client of the bootstrap port. */
+  /** The id of the broker, or `bootstrapNodeId` for a client of the bootstrap port. */
   readonly #nodeId: number
   readonly #listener: LinkListener
   /** Set by the first request. */
@@ -72,7 +72,7 @@ export class LazyBrokerLink {
 
   #open(): Promise<BrokerLink> {
     const opening = this.#upstream.open(this.#nodeId).catch((error: unknown) => {
-      const target = this.#nodeId === anyBroker ? 'the cluster' : `broker ${this.#nodeId}`
+      const target = this.#nodeId === bootstrapNodeId ? 'the cluster' : `broker ${this.#nodeId}`
       const reason = error instanceof Error ? error.message : String(error)
       this.#listener.notice(error instanceof ClusterReplacedError ? reason : `cannot reach ${target}: ${reason}`)
       throw new ConnectionLost(`the proxy cannot reach ${target}`)

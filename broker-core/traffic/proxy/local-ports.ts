@@ -1,5 +1,5 @@
 import { type Endpoint, type Listener, type Network, NetworkError, type Socket } from '../../kafka/env/network.ts'
-import { anyBroker as bootstrapNodeId, brokersMax } from './upstream.ts'
+import { bootstrapNodeId, brokersMax } from './upstream.ts'
 
 const loopback = '127.0.0.1'
 const portChosenBySystem = 0

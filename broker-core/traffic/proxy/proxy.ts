@@ -11,7 +11,7 @@ import { type ProxiedTopic, KnownTopics } from './known-topics.ts'
 import { LocalPorts } from './local-ports.ts'
 import { OwnAddress, OwnPorts } from './own-ports.ts'
 import { Session, type SessionParts } from './session.ts'
-import { anyBroker, type ProxyEnv, Upstream, type UpstreamOptions } from './upstream.ts'
+import { bootstrapNodeId, type ProxyEnv, Upstream, type UpstreamOptions } from './upstream.ts'
 
 export interface ProxyOptions extends UpstreamOptions {
   /** The bootstrap port, which leads to any broker. Brokers get the next free ports. With 0, all ports are chosen by the system. */
@@ -90,7 +90,7 @@ export class KafkaProxy {
     })
     if (brokers === undefined) this.#notice('the cluster asks for a sign-in, so each client must sign in itself')
     upstream.learn(brokers ?? [])
-    await ports.open([anyBroker, ...(brokers ?? []).map(it => it.nodeId)])
+    await ports.open([bootstrapNodeId, ...(brokers ?? []).map(it => it.nodeId)])
     // Throws if one of the cluster's addresses is now a port of the proxy.
     for (const endpoint of upstream.addresses()) ownPorts.refuse(endpoint)
     for (const broker of brokers ?? []) void this.#warnIfUnreachable(broker)

@@ -31,7 +31,7 @@ import type { OwnPorts } from './own-ports.ts'
 import { withoutAutoCreation } from './read-only.ts'
 import { admitRequest, type RequestAdmission } from './request-admission.ts'
 import { bareTokens } from './requests.ts'
-import { anyBroker, OtherClusterError, type ProxyEnv, type Upstream } from './upstream.ts'
+import { bootstrapNodeId, OtherClusterError, type ProxyEnv, type Upstream } from './upstream.ts'
 
 /** Shared by all connections of a proxy. */
 export interface SessionParts {
@@ -58,7 +58,7 @@ export interface SessionParts {
 interface NewConnection {
   readonly socket: Socket
   readonly connectionId: number
-  /** The broker that the client's port stands for, or `anyBroker`. */
+  /** The broker that the client's port stands for, or `bootstrapNodeId`. */
   readonly nodeId: number
   readonly traffic: Traffic
 }
@@ -150,7 +150,7 @@ export class Session implements ClientServer, Peer {
     const { faults, topics } = this.#parts
     if (!faults.isOn) return this.#handleRequest(frame, keepReservation)
     const faultContext = {
-      brokerId: this.#nodeId === anyBroker ? undefined : this.#nodeId,
+      brokerId: this.#nodeId === bootstrapNodeId ? undefined : this.#nodeId,
       topicNames: topics.nameOf,
       traffic: this.#traffic,
     }

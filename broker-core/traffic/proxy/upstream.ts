@@ -13,7 +13,7 @@ import {
   describeClusterId,
   type ClusterPin,
   ClusterReplacedError,
-  memoryPin,
+  createInMemoryClusterPin,
   type Mismatch,
 } from '../../kafka/wire/cluster-pin.ts'
 import type { SaslCredentials } from '../../kafka/wire/sasl-client.ts'
@@ -40,7 +40,7 @@ export type ProxyEnv = Pick<Env, 'clock' | 'timers' | 'random' | 'digest' | 'net
 type Metadata = ResponseOf<typeof metadata>
 
 /** The node id of the proxy's bootstrap port, which leads to whichever broker responds. */
-export const anyBroker = -1
+export const bootstrapNodeId = -1
 export const brokersMax = 1_000
 /** A Metadata request for no topics returns only the brokers and the cluster id. */
 const noTopics: MetadataTopics = []
@@ -65,7 +65,7 @@ export class Upstream {
   constructor(options: UpstreamOptions, budget: FrameBudget, ownPorts: OwnPorts, env: ProxyEnv) {
     this.#options = options
     this.#env = env
-    const pin = options.pin ?? memoryPin('If this is intended, restart the proxy.')
+    const pin = options.pin ?? createInMemoryClusterPin('If this is intended, restart the proxy.')
     this.#clusterId = new ClusterIdCheck(pin, options, mismatch => toMismatchError(mismatch, pin))
     this.#dialer = new BrokerDialer({
       security: options,
@@ -112,7 +112,7 @@ export class Upstream {
 
   /** Opens a connection to exactly this broker, and authenticates it if the proxy has credentials. */
   async open(nodeId: number): Promise<BrokerLink> {
-    if (nodeId === anyBroker) return await this.#openToAnyBroker()
+    if (nodeId === bootstrapNodeId) return await this.#openToAnyBroker()
     if (!this.#addresses.has(nodeId)) await this.#refreshAddresses()
     const triedAddress = this.#getAddress(nodeId)
     try {

@@ -100,7 +100,7 @@ function mergeSpans(spans: number[], nowMs: number): void {
 }
 
 /** Returns when an offset was handled, and where its span ends. Undefined if the run does not contain the offset. */
-export function findSpan(
+export function locateOffsetInRun(
   { firstOffset, endOffset, spans }: Run<unknown>,
   offset: number,
 ): { time: Period; endOffset: number } | undefined {

@@ -40,7 +40,7 @@ export type RecordedMessage =
   /** The format is unknown, so any byte may be a secret. */
   | { readonly kind: 'withheld'; readonly sizeBytes: null }
 
-export const withheld: RecordedMessage = { kind: 'withheld', sizeBytes: null }
+export const withheldContent: RecordedMessage = { kind: 'withheld', sizeBytes: null }
 export const recordedBytesMax = 4_096
 const sizeFieldBytes = 4
 
@@ -72,7 +72,7 @@ export const tryDecodeBody = (frame: Uint8Array, apis: ReadonlyMap<number, Api>)
   })
 
 export const recordRequest = (api: Api, version: number, frame: Uint8Array): RecordedMessage =>
-  hasVersion(api, version) ? recordMessage(api, version, 'request', copyFrameStart([frame], 0)) : withheld
+  hasVersion(api, version) ? recordMessage(api, version, 'request', copyFrameStart([frame], 0)) : withheldContent
 
 /** `body` is the decoded response, if the server provided it. Otherwise the response is decoded from the bytes, if it is small. */
 export function recordResponse(api: Api, requestedVersion: number, reply: readonly Uint8Array[], body: unknown) {

@@ -18,7 +18,7 @@ import {
   type RecordedMessage,
   recordRequest,
   recordResponse,
-  withheld as withheldContent,
+  withheldContent,
 } from './recorded-request.ts'
 import { type Summary, summarizeRequest } from './summary.ts'
 import type { RecordedRequests, RequestSender, Watcher } from './watcher.ts'

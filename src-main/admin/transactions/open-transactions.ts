@@ -147,7 +147,7 @@ export async function findHeldPartitions(client: KafkaClient, sources: HeldSourc
  * Whether a read_committed consumer would get any record between the offset and `end`, rather than only markers and aborted records.
  * Returns undefined if no record was found, but the read, whose size is limited, stopped before `end`.
  */
-export async function hasRecordsFrom(
+export async function fetchHasRecords(
   client: KafkaClient,
   { topic, partition, offset }: TopicPartition & { readonly offset: number },
   end: number,

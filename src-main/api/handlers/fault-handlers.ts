@@ -5,7 +5,7 @@ import { type Faults, type FaultStatus, joinWarnings } from '../../../broker-cor
 import { describeFault } from '../../../broker-core/traffic/faults/describe-fault.ts'
 import { findPrecondition } from '../../../broker-core/traffic/faults/error-rules.ts'
 import { FaultRefused, faultDurationMs } from '../../../broker-core/traffic/faults/fault.ts'
-import { topicLists } from '../../../broker-core/traffic/faults/topic-parts.ts'
+import { topicFieldsByApi } from '../../../broker-core/traffic/faults/topic-parts.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import { watched } from '../../base/scheduling/watch.ts'
@@ -40,7 +40,7 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
     'faults.errors': async () =>
       clientApiNames()
         .filter(api => !api.startsWith('Sasl'))
-        .map(api => ({ api, errors: errorsOfApi(api), hasTopics: api in topicLists })),
+        .map(api => ({ api, errors: errorsOfApi(api), hasTopics: api in topicFieldsByApi })),
   }
 }
 

@@ -18,7 +18,7 @@ import {
   type WorkerRunOptions,
 } from '../workers/dedicated-worker.ts'
 import { WorkerLost } from '../workers/worker-watch.ts'
-import { createResumableScan, createResumableTail, endScan } from '../../records/search/resumable-streams.ts'
+import { createResumableScan, createResumableTail, createDoneItem } from '../../records/search/resumable-streams.ts'
 import { computeHistogram, createHistogramCache } from '../../records/search/histogram.ts'
 import { checkExpression } from '../../records/search/filters/javascript-filter.ts'
 import type { Workbench } from '../workbench.ts'
@@ -174,7 +174,7 @@ async function* streamScan(
   } catch (error) {
     if (!(error instanceof WorkerLost)) throw error
     // `workers.stream` recovers from crashes that a bad value causes. A crash that reaches this point is due to the user's filter.
-    yield endScan(scan.progress(), 'filter-failed', describeFilterCrash(error))
+    yield createDoneItem(scan.progress(), 'filter-failed', describeFilterCrash(error))
   }
 }
 

@@ -3,7 +3,7 @@
 // - The local cluster (`workbench.host`). The slice is read into a temporary staging folder, and imported from there at once.
 // Before an import, the user is shown the `takenNames`: the slice's topics that already exist in the local cluster.
 import { stat } from 'node:fs/promises'
-import { streamEmitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { badInput, cancelled, refused } from '../../base/failures.ts'
 import { discardPath } from '../../base/files/file-operations.ts'
@@ -96,11 +96,11 @@ function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeR
     // A log directory is read through a simulated broker, which has this fixed address.
     bootstrap: `${directoryEndpoint.host}:${directoryEndpoint.port}`,
     security: {},
-    // A pin normally has the cluster id that the worker must find. This one has none, because a snapshot may be from before the local
-    // cluster was reset, and so have another id.
+    // A pin names the cluster id that the worker must find, and has advice for the error if it finds another. No id is required here,
+    // because a snapshot from before a reset has another id than the cluster has now.
     pin: { advice: 'Try again.' },
     registry: null,
-    // A worker reuses its client until the edition changes. It must not do so here, because the snapshot may have been replaced.
+    // The edition is a version number of these settings. A new one makes the worker open the snapshot again, which may have been replaced.
     edition: Date.now(),
   }
   // These workers use `source` for any connection id, and ignore the pins of the real connections.
@@ -110,7 +110,7 @@ function createReader(workbench: Workbench, { connection, snapshot }: Pick<TakeR
 
 function readSlice(workbench: Workbench, request: TakeRequest, signal: AbortSignal): AsyncIterable<SliceProgress> {
   const { workers, connection } = createReader(workbench, request)
-  // A crashed worker is normally replaced, and its call is repeated. `writes` prevents that, because it would read the whole slice again.
+  // A call that writes is not repeated after a worker has crashed. This one is marked so, because it would read the whole slice again.
   return workers.stream('slices.take', () => ({ ...request, connection }), { signal, writes: true })
 }
 
@@ -152,8 +152,8 @@ function runImport(
   const startMs = performance.now() - readProgress.tookMs
   const run = async (emit: (progress: SliceProgress) => void, workSignal: AbortSignal) => {
     const slice = await open()
-    // These say which fields were masked. The slice stores them too, but without the JSON property names that may be private data.
-    // So if the slice has just been read, they are taken from the report of that read.
+    // The summary lists the masked fields. A stored slice omits the JSON property names among them that may be private data. If the
+    // slice has just been read from a cluster, the report of that read still has all names, so it is preferred.
     const { masked, masking } = readProgress.report ?? slice.contents
     const summary = summarizeSlice({ ...slice.contents, masked, masking })
     const topics = summary.topics.map(topic => ({ ...topic, name: toLocalName(names, topic.name) }))
@@ -184,5 +184,5 @@ function runImport(
       throw clusterReplaced.aborted ? cancelled(clusterReplaced) : error
     })
   // Turns the emitted progress into a stream. A slow reader gets only the newest item.
-  return streamEmitted(signal, runUntilReplaced, newest)
+  return streamEmitted(signal, runUntilReplaced, keepNewestItem)
 }

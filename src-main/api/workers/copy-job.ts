@@ -1,7 +1,7 @@
 // Runs a copy of records from one topic to another, or its preview, in a worker process. This file gathers what the copy needs from the
 // worker: a Kafka client for the source and one for the target, the decoders, and the secret for masking.
 import { setMaxListeners } from 'node:events'
-import { streamEmitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { CopyProgress } from '../../contract/views/copy.ts'
 import { describeWriteSide } from './write-checks.ts'
@@ -37,7 +37,7 @@ export function runCopyJob(
       const copy = await prepareCopy(context, clients, { signal: combineSignals(runSignal, stopSignal), isPreview: false })
       await copyRecords(copy, { emit })
     }
-    return streamEmitted<CopyProgress>(cancelSignal, runCopy, newest)
+    return streamEmitted<CopyProgress>(cancelSignal, runCopy, keepNewestItem)
   })
 }
 

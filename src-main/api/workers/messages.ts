@@ -85,7 +85,7 @@ export type FromWorker =
 const rememberedMax = 1_024
 
 /** Stores a value, evicting the oldest at the limit. Null deletes it. Both the worker and the main process use this. */
-export function remember(values: Map<string, unknown>, name: string, value: unknown): void {
+export function setOrDelete(values: Map<string, unknown>, name: string, value: unknown): void {
   if (value === null) values.delete(name)
   else setNewest(values, name, value, rememberedMax)
 }

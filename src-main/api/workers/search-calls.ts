@@ -3,7 +3,7 @@
 // - `sources.run` gives the job its own Kafka client. `runScan` does too, and lets that client reuse batches from earlier scans.
 // - `createRequestDecoding` creates the key and value decoders that the request names.
 // - `streamEmitted` turns the job's `emit` calls into a stream. If the caller reads slowly, its last argument merges the unread items.
-import { streamEmitted, newest as keepNewestItem } from '../../base/calls/emitted.ts'
+import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -18,7 +18,14 @@ import { scan } from '../../records/search/scan-loop.ts'
 import { tail } from '../../records/search/tail.ts'
 import { computeStats } from '../../records/stats/compute-stats.ts'
 import { traceTopics } from '../../records/trace/trace-topics.ts'
-import { autoDecoders, createRequestDecoding, newSeed, runScan, scanClientId, type WorkerContext } from './worker-context.ts'
+import {
+  autoDecoders,
+  createRequestDecoding,
+  createHashSeed,
+  runScan,
+  scanClientId,
+  type WorkerContext,
+} from './worker-context.ts'
 
 const tailClientId = 'brokerbench'
 
@@ -87,7 +94,7 @@ export const searchWorkerCalls = (context: WorkerContext) => {
     'keys.read': (request, { signal }) =>
       runScan(context, request, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
-        const hashSeed = newSeed()
+        const hashSeed = createHashSeed()
         return keyTables.read({ client, request, decoding, signal, seed: hashSeed })
       }),
     'keys.page': request => keyTables.page(request),

@@ -2,7 +2,7 @@
 // from which the main process imports it. The main process passes absolute paths.
 // `context.sources` provides the settings of a connection (`get`), and its Kafka client and schemas (`open` and `run`).
 import { basename, isAbsolute } from 'node:path'
-import { streamEmitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
 import { previewSlice, toSliceSelection } from '../../transfer/slices/plan-slice.ts'
@@ -31,7 +31,7 @@ export function runSliceJob(
     streamEmitted<SliceProgress>(
       signal,
       (emit, runSignal) => takeSlice({ context, request, cluster, signal: runSignal }, emit),
-      newest,
+      keepNewestItem,
     ),
   )
 }

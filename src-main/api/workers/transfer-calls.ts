@@ -1,7 +1,7 @@
 // The worker's handlers for moving records: produce, import, export, copy, slices and the replay of dead-letter records.
 // `context.sources` provides the Kafka client and the schemas of each connection. That pair is an `OpenSource`, here named `cluster`.
 // Short calls share one pair, from `sources.open`. A long job gets its own from `sources.run`, which also takes the client id to use.
-import { streamEmitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { ExportProgress } from '../../contract/views/transfer.ts'
 import { checkRequest } from '../../records/produce/write-check/check-request.ts'
@@ -22,7 +22,7 @@ import type { OpenSource } from './sources.ts'
 import {
   autoDecoders,
   createRequestDecoding,
-  newSeed as createHashSeed,
+  createHashSeed,
   scanClientId,
   openSource,
   type WorkerContext,
@@ -39,7 +39,7 @@ interface TopicRequest {
 const streamProgress = <Progress>(
   signal: AbortSignal,
   job: (emit: (progress: Progress) => void, runSignal: AbortSignal) => Promise<void>,
-): AsyncGenerator<Progress, void> => streamEmitted<Progress>(signal, job, newest)
+): AsyncGenerator<Progress, void> => streamEmitted<Progress>(signal, job, keepNewestItem)
 
 /** Handlers that write records or files. The main process checks whether that is allowed, and passes absolute paths. */
 export function transferWorkerCalls(context: WorkerContext): Partial<Handlers> {

@@ -114,4 +114,4 @@ export function runScan<Item>(
 }
 
 /** Returns a random seed for hashing keys. */
-export const newSeed = (): number => Math.floor(Math.random() * 2 ** 32)
+export const createHashSeed = (): number => Math.floor(Math.random() * 2 ** 32)

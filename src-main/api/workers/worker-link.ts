@@ -11,7 +11,7 @@ import type { ToWindow } from '../../contract/messages.ts'
 import type { CacheAccess } from '../../records/reading/cache/scan-cache.ts'
 import { serveCache } from './cache-channel.ts'
 import type { DecodeGuard } from './decode-guard.ts'
-import { remember, type FromWorker, type RecordSource, type ToWorker } from './messages.ts'
+import { setOrDelete, type FromWorker, type RecordSource, type ToWorker } from './messages.ts'
 import type { WorkerProcess } from './worker-process.ts'
 import { watchWorker, type WatchLimits, type WorkerLost } from './worker-watch.ts'
 import { PortClients } from './port-clients.ts'
@@ -69,7 +69,7 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
   const handleMessage = (message: FromWorker) => {
     if (message.kind === 'port') ports.deliver(message.port, message.message)
     else if (message.kind === 'json') ports.deliver(message.port, toEncodedResponse(message))
-    else if (message.kind === 'remember') remember(survivingValues, message.name, message.value)
+    else if (message.kind === 'remember') setOrDelete(survivingValues, message.name, message.value)
     else if (message.kind === 'cluster-id' || message.kind === 'mismatch') sources.updatePin(message)
     else if (message.kind === 'throttled') options.onThrottle?.(message.connection, message.throttleTimeMs)
     // A busy worker is pinged regularly, so each pong is a chance to update its settings during a long call.

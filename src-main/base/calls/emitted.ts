@@ -5,7 +5,7 @@ import { FailureError } from '../../contract/failure.ts'
 export type Merge<Item> = (previous: Item, next: Item) => Item | undefined
 
 /** A `Merge` that keeps only the newer item. Suits progress reports, where each one supersedes the last. */
-export const newest = <Item>(_previous: Item, next: Item): Item => next
+export const keepNewestItem = <Item>(_previous: Item, next: Item): Item => next
 
 /**
  * Runs `work`, and yields the items that it emits. Items are queued while the reader is busy, and `merge` can keep that queue short. If the

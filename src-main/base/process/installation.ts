@@ -6,12 +6,12 @@ import { spawn } from 'node:child_process'
  * The AppImage that the app runs from, if any. The environment variables alone are not enough, because a terminal that is itself an
  * AppImage passes on its own values.
  */
-export function ownImage({ APPIMAGE, APPDIR } = process.env, program = process.execPath): string | undefined {
+export function findOwnAppImage({ APPIMAGE, APPDIR } = process.env, program = process.execPath): string | undefined {
   return APPDIR !== undefined && program.startsWith(`${APPDIR}/`) ? APPIMAGE : undefined
 }
 
 /** The executable that starts another instance. An AppImage is unmounted on exit, so the image itself has to be run. */
-export const ownProgram = (): string => ownImage() ?? process.execPath
+export const ownProgram = (): string => findOwnAppImage() ?? process.execPath
 
 /**
  * The Electron switches to put between the app's executable and the arguments of a CLI command, which opens no window.

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { FailureError } from '../../contract/failure.ts'
 import { manualFolder, manualIndex } from '../../shared/wording/manual-links.ts'
-import { ownImage as findOwnAppImage } from './installation.ts'
+import { findOwnAppImage } from './installation.ts'
 
 const topicNamePattern = /^[a-z0-9-]+$/
 

@@ -112,8 +112,9 @@ class ProxyThread implements RunningProxy {
 
   constructor(host: ProxyHost) {
     this.#host = host
-    // Both calls prepare for a new thread. The first tunes its garbage collection, and the second avoids a repeated warning about codecs.
+    // The new thread starts with a larger heap, and so collects garbage less often.
     raiseHeapFloor()
+    // If native codecs are missing, the new thread must not warn about that again.
     shareFallbackWarning()
     this.#worker = new Worker(join(host.mainFolder, 'proxy-thread.js'), { name: 'proxy' })
     const exited = awaitExit(this.#worker)
@@ -168,7 +169,10 @@ class ProxyThread implements RunningProxy {
     await Promise.all([this.#worker.terminate(), this.ended])
   }
 
-  /** The thread has learned the cluster's id. If another client has pinned a different id first, the thread must adopt that one. */
+  /**
+   * The thread has learned the cluster's id. The pin keeps the first id that any of Brokerbench's own connections has seen. If that is
+   * another id, the thread is told to expect it instead.
+   */
   #onClusterId(clusterId: ClusterId): void {
     const pinnedId = this.#host.pin.learn(clusterId)
     if (pinnedId !== clusterId) this.followPin().catch(() => undefined)

@@ -5,7 +5,7 @@ import { type ClientOptions, parseBootstrap } from '../../../broker-core/client/
 import type { ConnectionSecurity } from '../../contract/views/app.ts'
 import type { PastedConnection } from '../../contract/views/pasted.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
-import { type ConnectionProfile, savedProfiles } from '../../settings/settings-files.ts'
+import { type ConnectionProfile, parseSavedProfiles } from '../../settings/settings-files.ts'
 import { clientSecurity, noSecrets } from '../../connections/connection-secrets.ts'
 import { type ClientSecurity, securityOptions } from '../../connections/authentication/credentials.ts'
 import { oncePer } from '../../base/once.ts'
@@ -128,7 +128,9 @@ type SavedConnection = Pick<ConnectionProfile, 'id' | 'name' | 'bootstrap' | 're
 /** Lists the local cluster and the connections saved in the app. An invalid settings file is skipped, and stays unchanged. */
 export function listSavedConnections(io: CommandIo): readonly SavedConnection[] {
   const folder = defaultFolder(io)
-  const saved = ['settings.json', 'newer-settings.json'].flatMap(file => readItemsFromFile(join(folder, file), io, savedProfiles))
+  const saved = ['settings.json', 'newer-settings.json'].flatMap(file =>
+    readItemsFromFile(join(folder, file), io, parseSavedProfiles),
+  )
   return [...listLocalConnection(folder, io), ...saved]
 }
 

@@ -5,7 +5,7 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { WriteGuard } from '../../../broker-core/client/write-guard.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { type ClusterPin, memoryPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import { type ClusterPin, createInMemoryClusterPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { ConnectFailure, UsageFailure } from '../shell/failure.ts'
 import type { CommandIo } from '../shell/io.ts'
 import { type CommandTunnels, commandTunnels } from './command-tunnels.ts'
@@ -58,7 +58,7 @@ export async function connect(choice: ConnectionChoice, writeGuard: WriteGuard, 
 async function resolvePin({ saved, pins, followsAccepted = false }: ConnectionChoice, bootstrap: string, io: CommandIo) {
   const savedClusterPin = saved === undefined ? undefined : (await import('./client-settings.ts')).savedPin(saved, bootstrap, io)
   const key = JSON.stringify([saved, bootstrap])
-  const pin = pins?.get(key) ?? savedClusterPin ?? memoryPin('If this is intended, run the command again.')
+  const pin = pins?.get(key) ?? savedClusterPin ?? createInMemoryClusterPin('If this is intended, run the command again.')
   pins?.set(key, pin)
   if (savedClusterPin === undefined) return pin
   // The saved connection provides the expected id. The addresses known to lead to another cluster are shared with the earlier clients.

@@ -9,7 +9,7 @@ export const widthOf = (texts: readonly string[], min = 15): number =>
   texts.reduce((width, text) => Math.max(width, text.length), min)
 
 /** Shown in tables for a missing value. */
-export const missing = '-'
+export const missingCell = '-'
 
 /** A table with tabs, as some of Kafka's tools print it. Cells are padded to the width of their column. */
 export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { listCommandSwitches, ownImage, versionOf } from '../../base/process/installation.ts'
+import { listCommandSwitches, findOwnAppImage, versionOf } from '../../base/process/installation.ts'
 import { CommandFailure } from './failure.ts'
 import { type CommandIo, OutputClosed } from './io.ts'
 import { writeFailure } from '../../base/files/file-errors.ts'
@@ -60,7 +60,7 @@ export function programOf({ execPath, argv, env, versions, defaultApp, platform 
   const isInstalled = versions['electron'] !== undefined && defaultApp !== true
   // Node and a development build of Electron need the script's path. The installed app needs its switches for running without a window.
   if (!isInstalled) return [execPath, argv[1] ?? '']
-  return [ownImage(env, execPath) ?? execPath, ...listCommandSwitches(platform)]
+  return [findOwnAppImage(env, execPath) ?? execPath, ...listCommandSwitches(platform)]
 }
 
 type RunningProgram = Pick<NodeJS.Process, 'execPath' | 'argv' | 'env' | 'platform'> & {

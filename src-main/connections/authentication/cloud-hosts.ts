@@ -9,7 +9,7 @@ const authorities: ReadonlyMap<string, string> = new Map([
  * Returns the host of Microsoft Entra for an Event Hubs host such as `shop.servicebus.windows.net`, and undefined for any other host.
  * An accepted host contains only letters, digits, dots and dashes, so callers can safely put it in a command line.
  */
-export function eventHubsAuthority(host: string): string | undefined {
+export function findEntraHost(host: string): string | undefined {
   const domain = /^[a-z0-9][a-z0-9-]*\.([a-z.]+)$/.exec(host.toLowerCase())?.[1]
   return domain === undefined ? undefined : authorities.get(domain)
 }

@@ -1,11 +1,11 @@
 // Gets OAUTHBEARER tokens for Azure Event Hubs and Google's managed Kafka from the vendors' CLIs, to which the user has logged in.
 import { z } from 'zod'
-import { eventHubsAuthority, isGoogleKafkaHost } from './cloud-hosts.ts'
+import { findEntraHost, isGoogleKafkaHost } from './cloud-hosts.ts'
 import { type FreshToken, parseToken, runVendorCli } from './token-command.ts'
 
 /** Requests a Microsoft Entra token whose audience is the Event Hubs namespace at `host`, as Microsoft's callback handler does. */
 export async function tokenFromAzureCli(host: string): Promise<FreshToken> {
-  if (eventHubsAuthority(host) === undefined)
+  if (findEntraHost(host) === undefined)
     throw new Error(`the Azure CLI only provides tokens for Event Hubs (NAMESPACE.servicebus.windows.net), not for ${host}`)
   const output = await runVendorCli({
     program: 'az',

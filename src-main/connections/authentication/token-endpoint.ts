@@ -1,4 +1,4 @@
-import { addressTrials } from '../../../broker-core/kafka/env/node/network/host-addresses.ts'
+import { addressFallbackOptions } from '../../../broker-core/kafka/env/node/network/host-addresses.ts'
 import { secureContextOf } from '../../../broker-core/kafka/env/node/security/tls-connect.ts'
 import { boundedText, describeRequestError } from '../http/http-error.ts'
 import { environmentProxy, isLoopback, type ProxyVariables } from '../http/http-targets.ts'
@@ -152,7 +152,7 @@ async function sendThroughProxy(url: URL, request: TokenRequest): Promise<TokenR
 async function sendRequest(url: URL, { headers, form, caPem }: TokenRequest, proxy?: ProxyVariables): Promise<TokenResponse> {
   const undici = await import('undici')
   const tls = url.protocol === 'https:' ? { secureContext: await secureContextOf(caPem === null ? {} : { caPem }) } : {}
-  const connect = { ...tls, ...addressTrials(timeoutMs) }
+  const connect = { ...tls, ...addressFallbackOptions(timeoutMs) }
   const dispatcher =
     proxy === undefined
       ? new undici.Agent({ connect })

@@ -62,7 +62,7 @@ export function createLineFinder(text: string): (offset: number) => number {
 }
 
 /** Removes everything but the line breaks, so that the following lines of the pasted text keep their numbers. */
-export const blankOut = (text: string): string => text.replace(/[^\n]+/g, '')
+export const keepOnlyLineBreaks = (text: string): string => text.replace(/[^\n]+/g, '')
 
 type Changeable<T> = { -readonly [Field in keyof T]?: T[Field] }
 

@@ -6,7 +6,7 @@ import { JaasError, type JaasSections, loginModuleText, parseJaasFile } from '..
 import { toFailure } from '../../base/failures.ts'
 import { decodeText } from '../../shared/text/decode-text.ts'
 import {
-  blankOut,
+  keepOnlyLineBreaks,
   type ConnectionDraft,
   createLineFinder,
   type Setting,
@@ -88,7 +88,7 @@ function findSystemProperties(text: string, findLine: FindLine): Setting[] {
 function blankOutJaas(text: string): string {
   return text.replace(sectionOrComment, (part, sectionName?: string) => {
     const isComment = sectionName === undefined
-    return isComment || jaasStart.test(part) ? blankOut(part) : part
+    return isComment || jaasStart.test(part) ? keepOnlyLineBreaks(part) : part
   })
 }
 

@@ -38,7 +38,7 @@ const normalizeName = (name: string): string =>
     .replace('bootstrapservers', 'bootstrap.servers')
     .replace('schemaregistry', 'schema.registry')
     // For example, `sasl.config.username` becomes `sasl.username`.
-    .replace(/\b(?<topic>sasl|ssl|tls)\.config\./, '$<topic>.')
+    .replace(/\b(?<prefix>sasl|ssl|tls)\.config\./, '$<prefix>.')
     // In Redpanda Connect, `sasl` is a list of logins. The first one is used.
     .replace(/\bsasl\.0\./, 'sasl.')
 
@@ -48,7 +48,10 @@ export function splitName(name: string): readonly string[] {
   return normalizeName(dotted.toLowerCase()).split('.')
 }
 
-/** Tested on a section's title and a setting's name, joined by a space. It matches if both are about security, as in `ssl ssl.ca`. */
+/**
+ * A setting can get a prefix from the title of its section in an ini file, such as `[ssl]`. This pattern is tested on the title and the
+ * setting's name, joined by a space. It matches if both are about security, as in `ssl ssl.ca`.
+ */
 const securityNameAfterTitle = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i
 
 /** Splits a setting's name into words, including its implied prefix: `username` below `[sasl]` results in `sasl`, `username`. */
@@ -126,7 +129,7 @@ function isKafkaAddress(knownName: string, wordBefore: string, value: string): b
 export const isJavaProperty = (setting: Setting): boolean =>
   setting.name.includes('.') && lookUpSetting(setting)?.knownName === setting.name
 
-/** False if a name has characters which suggest that it is a piece of another format. */
+/** False if a name has characters which suggest that it is a piece of another format. Quarkus puts `%` before a profile: `%dev.kafka`. */
 export const isPlausibleName = (name: string): boolean => /^%?(?:[\p{L}\d_./-]|\[\d+\]){1,200}$/u.test(name)
 
 /** Names a setting in a message. Never includes the value, which may be a secret. */

@@ -19,7 +19,7 @@ import { messagePack } from './binary-json/message-pack.ts'
 import type { PartSpans } from './spans/field-spans.ts'
 import { locateJsonFields, locatedBytesMax } from './spans/span-tree.ts'
 import { protobufTree } from './protobuf/protobuf-tree.ts'
-import { separatedText, textDecoder, xml } from './text.ts'
+import { textWithSeparators, textDecoder, xml } from './text.ts'
 
 /** The name of a decoder, the decoder itself, or automatic choice. */
 export type DecoderChoice = DecoderName | 'auto' | Decoder
@@ -52,10 +52,10 @@ const decodersByName: ReadonlyMap<string, Decoder> = new Map([
 
 /**
  * The first decoder that recognises the bytes is used. The order is that of the imported list `decoders`, with hex as the final fallback.
- * `separatedText` is inserted just before hex: it accepts text with control characters, so it must come after the binary formats.
+ * `textWithSeparators` is inserted just before hex: it accepts text with control characters, so it must come after the binary formats.
  */
 const detectionOrder: readonly Decoder[] = decoders.flatMap(({ name }) =>
-  name === 'hex' ? [separatedText, hex] : (decodersByName.get(name) ?? []),
+  name === 'hex' ? [textWithSeparators, hex] : (decodersByName.get(name) ?? []),
 )
 
 interface SelectedDecoder {

@@ -107,8 +107,8 @@ const readZstd: ReadStream = (bytes, bytesMax) => {
 const xerialLengthBytes = 4
 
 /**
- * Unlike the other codecs, Snappy's reads all concatenated streams at once, but it doesn't report where it stopped. Raw Snappy always
- * uses all the bytes, while Xerial's format (snappy-java) may leave some.
+ * Unlike the other codecs, the Snappy codec reads all concatenated streams at once, and doesn't report where it stopped. Raw Snappy
+ * always uses all the bytes, while Xerial's format (snappy-java) may leave some.
  */
 const readSnappy: ReadStream = (bytes, bytesMax) => {
   const content = nodeCompression.decompress('snappy', bytes, bytesMax)
@@ -117,8 +117,8 @@ const readSnappy: ReadStream = (bytes, bytesMax) => {
 }
 
 /**
- * Xerial's format consists of 16-byte headers and length-prefixed blocks. The codec ignores up to three bytes at the end,
- * which are too few for a length. Their number is what remains after subtracting all blocks and whole headers.
+ * Each Xerial stream consists of a header, which is `xerialMagic`, and of length-prefixed blocks. The codec ignores up to three bytes at
+ * the end, which are too few for a length. Without the blocks, two headers and such bytes leave, for example, 34 bytes: 34 % 16 = 2.
  */
 function countXerialTrailingBytes(bytes: Uint8Array): number {
   const headerBytes = xerialMagic.length

@@ -46,7 +46,7 @@ const escapesAndSeparators = new RegExp(`${ansiEscape}|${separator}`, 'g')
 const visibleCharsMin = 4
 
 /** Text with colour codes or separators. Binary formats use the same bytes, so this decoder is tried after theirs. */
-export const separatedText: Decoder = {
+export const textWithSeparators: Decoder = {
   ...textDecoder,
   recognise(bytes, isWhole) {
     const characters = readText(bytes, isWhole) ?? ''

@@ -5,7 +5,7 @@
 // A `PathTree` merges all paths by prefix: `user.id` and `user.name` are two children of one node `user`.
 import {
   afterBlanks as skipWhitespace,
-  afterMemberValue as skipAnyValue,
+  skipAnyValue,
   closeBrace,
   colon,
   comma,

@@ -126,12 +126,12 @@ function afterColon(bytes: Uint8Array, from: number): number {
 }
 
 /** Skips the value of an object's member. Works like `afterValue`, with a fast path for strings and numbers, which most values are. */
-export function afterMemberValue(bytes: Uint8Array, from: number): number {
+export function skipAnyValue(bytes: Uint8Array, from: number): number {
   if (from >= bytes.length) return failed
   const first = bytes[from] as number
   if (first === openBrace || first === openBracket) return afterValue(bytes, from)
   if (first !== quote) return afterScalar(bytes, from)
-  const end = plainEnd(bytes, from + 1)
+  const end = skipPlainChars(bytes, from + 1)
   const endsWithoutEscapes = end < bytes.length && bytes[end] === quote
   return endsWithoutEscapes ? end + 1 : afterString(bytes, from)
 }
@@ -163,7 +163,7 @@ function afterString(bytes: Uint8Array, from: number): number {
   if (from >= length || bytes[from] !== quote) return failed
   let at = from + 1
   for (;;) {
-    at = plainEnd(bytes, at)
+    at = skipPlainChars(bytes, at)
     if (at >= length) return failed
     const byte = bytes[at]
     if (byte === quote) return at + 1
@@ -190,7 +190,7 @@ const isHex = (byte: number | undefined): boolean =>
 const isPlain = Uint8Array.from({ length: 256 }, (_, byte) => (byte >= space && byte !== quote && byte !== backslash ? 1 : 0))
 
 /** Returns the position of the next quote, backslash or control character, or the length of the array if there is none. */
-export function plainEnd(bytes: Uint8Array, from: number): number {
+export function skipPlainChars(bytes: Uint8Array, from: number): number {
   let at = from
   // The length check is only for speed: reading past the array would also end the loop, but makes it twice as slow.
   while (at < bytes.length && isPlain[bytes[at] as number] === 1) at += 1

@@ -14,7 +14,7 @@ import {
   isJsonText,
   openBrace,
   openBracket,
-  plainEnd as skipPlainChars,
+  skipPlainChars,
   quote,
 } from './json-bytes.ts'
 

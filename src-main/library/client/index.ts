@@ -1,5 +1,5 @@
 import type { ClientProperties, SecurityProperties } from '../../../broker-core/client/node/index.ts'
-import { fileNamed as readConfigFile, invalidConfig } from '../../../broker-core/client/node/tls-properties.ts'
+import { readConfigFile, invalidConfig } from '../../../broker-core/client/node/tls-properties.ts'
 import { parseJavaProperties } from '../../shared/text/java-properties.ts'
 import { decodeText } from '../../shared/text/decode-text.ts'
 

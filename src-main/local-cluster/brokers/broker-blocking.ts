@@ -1,5 +1,5 @@
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
-import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
+import type { ShutdownFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import type { Env } from '../../../broker-core/kafka/env/env.ts'
 import { type ActiveFault, blockThread, isOver } from '../../../broker-core/traffic/faults/active-fault.ts'
 import { BrokerFaults, type FaultUpdate } from '../../../broker-core/traffic/faults/broker-faults.ts'
@@ -23,7 +23,7 @@ export interface HoldCalls {
    * Freezes the broker for a snapshot: prepares its files for copying, and then blocks it until the latch opens. Returns the files that a
    * clean shutdown would write, which the snapshot includes. Also works while the broker is paused.
    */
-  hold(latch: Latch): StopFiles
+  hold(latch: Latch): ShutdownFiles
 }
 
 export interface FaultCalls {
@@ -32,7 +32,7 @@ export interface FaultCalls {
 }
 
 /** Serves `hold` calls on the port. Returns a function that polls for one such call, for use while the broker is paused. */
-export function serveHolds(port: MessagePort, readyForCopy: () => StopFiles): () => void {
+export function serveHolds(port: MessagePort, readyForCopy: () => ShutdownFiles): () => void {
   let currentLatch: Latch | undefined
   const hold = (latch: Latch) => {
     currentLatch = latch

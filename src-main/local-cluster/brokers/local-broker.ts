@@ -3,7 +3,7 @@
 import type { SecurityChange } from '../../../broker-core/broker/cluster/listeners/security-change.ts'
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../../broker-core/broker/security/usage.ts'
-import type { ContinuedOffset, PlacedBatches, StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
+import type { ContinuedOffset, PlacedBatches, ShutdownFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import type { ClusterSettings, SettingsResult } from '../../../broker-core/broker/controller/decisions/cluster-settings.ts'
 import type { KafkaErrorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { MaintenanceResult } from '../../../broker-core/broker/storage/directory/log-directory-port.ts'
@@ -48,7 +48,7 @@ export interface LocalBroker {
    * Blocks the broker's thread, so that its files can be copied for a snapshot. The caller unblocks it by opening the `latch`, a flag in
    * shared memory. Returns the files that a clean shutdown would add, which the snapshot must include.
    */
-  hold(latch: Latch): Promise<StopFiles>
+  hold(latch: Latch): Promise<ShutdownFiles>
   /**
    * Reports which permissions users have needed. From now on, the users in `learning` are allowed everything, so that their needs can be
    * recorded. Undefined if the broker is not running, or has no authorizer.

@@ -1,7 +1,7 @@
 // Saves and restores snapshots of the running local cluster. A snapshot is a copy of all brokers' files. To save one, every broker is
 // *held*: its thread blocks on a latch until the files are copied. To restore one, its files are *staged* (prepared beside the current
 // ones) while the brokers are still running. Then the brokers are stopped, the files are swapped, and the brokers are started again.
-import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
+import type { ShutdownFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import { isBusy } from '../../../broker-core/kafka/env/disk.ts'
 import { refused } from '../../base/failures.ts'
 import { messageOf } from '../../base/process/process-end.ts'
@@ -138,7 +138,7 @@ function checkBrokerStates(brokers: readonly LocalBroker[]) {
 }
 
 /** Returns the broker's folder name, and the files that a clean shutdown would write, which the snapshot must include. */
-async function holdBroker(broker: LocalBroker, latch: Latch): Promise<[folder: string, files: StopFiles]> {
+async function holdBroker(broker: LocalBroker, latch: Latch): Promise<[folder: string, files: ShutdownFiles]> {
   const { brokerId } = broker.view
   let timer: NodeJS.Timeout | undefined
   const timeout = new Promise<never>((_, reject) => {

@@ -4,7 +4,7 @@
 // A cluster's "shape" is its complete configuration: its id, brokers, ports, security and server properties.
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
+import type { ShutdownFiles } from '../../../broker-core/broker/cluster/broker.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import { discardPath, renamePath } from '../../base/files/file-operations.ts'
 import { describeCaseConflict, findCaseConflict } from '../../base/files/letter-case.ts'
@@ -29,7 +29,7 @@ const automaticMax = 5
  * Blocks all brokers, so that none is writing, and calls `copy`. Each blocked broker provides the files that it would write at a clean
  * shutdown, so that the snapshot needs no recovery. They are passed in memory, as `stopFiles`, by the name of the broker's folder.
  */
-export type WhileBrokersBlocked = (copy: (stopFiles: ReadonlyMap<string, StopFiles>) => void) => Promise<void>
+export type WhileBrokersBlocked = (copy: (stopFiles: ReadonlyMap<string, ShutdownFiles>) => void) => Promise<void>
 
 /**
  * Applies a restore whose files are ready, and returns the new shape and the name of the automatic snapshot. The brokers must be stopped.
@@ -171,7 +171,7 @@ export class SnapshotStore {
     requireSpace(this.#path, bytesBeyondSafetyMargin, this.#volume)
   }
 
-  #copyBrokerFiles(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
+  #copyBrokerFiles(to: string, stopFiles: ReadonlyMap<string, ShutdownFiles>): void {
     // The index files of an active segment are copied only if they are finalized. A broker that has provided `stopFiles` has done that.
     const hasFinalizedIndexes = (broker: string) => (stopFiles.get(broker)?.size ?? 0) > 0
     const files = brokerFilesIn(this.#path, hasFinalizedIndexes)

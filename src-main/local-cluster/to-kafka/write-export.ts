@@ -102,7 +102,7 @@ async function writeSettings({ source: { security }, to }: ExportJob, plan: Expo
 const markerName = 'UNFINISHED'
 
 /** Throws an Error unless an export may be written to `folder`. Changes nothing. */
-export async function checkFolder(folder: string, dataDirectory: string): Promise<void> {
+export async function checkTargetFolder(folder: string, dataDirectory: string): Promise<void> {
   if (isInside(folder, dataDirectory))
     throw new Error(`${folder} is inside the data directory: choose a folder outside ${dataDirectory}`)
   if (!existsSync(folder)) return
@@ -120,7 +120,7 @@ const isInside = (path: string, parent: string): boolean =>
 const resolveRealPath = (path: string): string =>
   existsSync(path) || dirname(path) === path ? realpathSync.native(path) : join(resolveRealPath(dirname(path)), basename(path))
 
-/** Lets `fill` write into a folder that `checkFolder` has accepted. If that fails, the folder is restored to its previous state. */
+/** Lets `fill` write into a folder that `checkTargetFolder` has accepted. If that fails, the folder is restored to its previous state. */
 export async function fillFolder<T>(folder: string, fill: () => Promise<T>): Promise<T> {
   const markerPath = join(folder, markerName)
   // The outermost folder that `mkdir` had to create, if any.

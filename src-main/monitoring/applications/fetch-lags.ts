@@ -6,7 +6,7 @@ import type { Position } from '../../../broker-core/traffic/consuming/positions.
 import { sumLags, toLag } from '../../contract/lag.ts'
 import type { FetchLag } from '../../contract/views/groups.ts'
 import type { SampledGroup } from '../../sampling/polling/probe.ts'
-import { clientName, isOurOwn as isBrokerbenchClient } from '../diagnosis/libraries.ts'
+import { clientName, isBrokerbenchClient } from '../diagnosis/libraries.ts'
 import { modelApplications } from './application-model.ts'
 import { findGroupInClientId, parseStreamsClientId } from './client-ids.ts'
 

@@ -81,7 +81,7 @@ export const clientName = ({ clientId, host }: Pick<ObservedClient, 'clientId' |
   clientId === '' ? `a client at ${host}` : clientId
 
 /** Matches Brokerbench's own UI, CLI and schema registry, but not its sample shop, which poses as a user's application. */
-export const isOurOwn = ({ clientId, software }: Pick<ObservedClient, 'clientId' | 'software'>): boolean =>
+export const isBrokerbenchClient = ({ clientId, software }: Pick<ObservedClient, 'clientId' | 'software'>): boolean =>
   software?.name === 'brokerbench' && /^(brokerbench($|-)|schema-registry$)/.test(clientId)
 
 /** Matches command-line tools for inspecting a topic, by their default client ids. */

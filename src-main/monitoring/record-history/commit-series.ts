@@ -2,7 +2,7 @@
 // ones: if a member commits 150 and then 200 while its group is at 100, that is one series from 100 to 200.
 import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
 import type { OffsetMove } from '../../../broker-core/traffic/record-history/offset-moves.ts'
-import { findSpan, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import { locateOffsetInRun, type Period, type Run } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 
 /** What OffsetFetch returns if the group has no committed offset. */
 export const noCommittedOffset = -1
@@ -42,7 +42,7 @@ export function toCommitSeries(run: Run<OffsetMove>): CommitSeries {
 /** Returns the commit with which the series passed this offset, or undefined if it did not. */
 export function findCommitPast(series: CommitSeries, offset: number): PassingCommit | undefined {
   // A run is divided into spans, which are ranges of offsets that were committed at about the same time.
-  const span = findSpan(series.run, offset)
+  const span = locateOffsetInRun(series.run, offset)
   return span && { ...series, time: span.time, committedOffset: span.endOffset }
 }
 

@@ -1,7 +1,7 @@
 // Works out when a record was deleted, and whether retention or a DeleteRecords request did it. The evidence is the DeleteRecords requests
 // that the brokers have observed, the timeline's retention events, and the log start offsets in Fetch responses.
 import type { Author } from '../../../broker-core/traffic/record-history/authors.ts'
-import { findSpan, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import { locateOffsetInRun, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
@@ -72,7 +72,7 @@ function findFirstDeleteRequest({ observed }: RecordEvidence, offset: number, ap
   const deletions = observed.brokers.flatMap(broker => broker.deletions)
   const requests = deletions.flatMap((deletion): DeleteRequest[] => {
     // A deletion is stored as a range of offsets. It has no span for an offset that it doesn't cover.
-    const time = findSpan(deletion, offset)?.time
+    const time = locateOffsetInRun(deletion, offset)?.time
     if (time === undefined) return []
     const client = deletion.source
     if (client !== null) return [{ result: 'deleted', client, time }]

@@ -5,7 +5,7 @@ import type { Period } from '../../../broker-core/traffic/record-history/offset-
 import type { HistoryEvent } from '../../contract/views/record-history.ts'
 import type { OffsetJump } from '../../sampling/groups/offset-resets.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
-import { clientName, isOurOwn } from '../diagnosis/libraries.ts'
+import { clientName, isBrokerbenchClient } from '../diagnosis/libraries.ts'
 import { type CommitSeries, findCommitPast, isPast, noCommittedOffset, nonMemberId, type PassingCommit } from './commit-series.ts'
 import type { ObservedRecord } from './deliveries/observed-record.ts'
 import { limitEvents } from './deliveries/delivery-events.ts'
@@ -86,7 +86,7 @@ function isResetByTool(
 ): boolean {
   // A tool commits without joining the group.
   if (memberId !== nonMemberId) return false
-  if (isOurOwn(client)) return true
+  if (isBrokerbenchClient(client)) return true
   // The remaining checks conclude from the absence of Fetch requests, so they need all requests to have been observed.
   if (!status.isFullyObserved) return false
   // A consumer that calls `assign()` also commits without joining. Unlike a tool, it fetches records.

@@ -4,7 +4,7 @@
 // After a leader change, an offset can be truncated and reused, so a record is identified by its offset and its leader epoch. If epoch 3
 // appended offset 7, and the log now has a record of epoch 4 there, the first record was lost. The evidence then has 3 in `lostEpochs`.
 import type { Append } from '../../../broker-core/traffic/record-history/authors.ts'
-import { findSpan as findOffsetInRange, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
+import { locateOffsetInRun, type Period } from '../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { RejectedBatch } from '../../../broker-core/traffic/record-history/rejections.ts'
 import { isFailedRead } from '../../contract/coverage.ts'
 import { formatCount } from '../../shared/text/numbers.ts'
@@ -76,7 +76,7 @@ function listAppends({ observed }: RecordEvidence, offset: number): TimedAppend[
   // Brokers remember ranges of consecutive offsets, each with one `Append` as its `source`.
   const appendedRanges = observed.brokers.flatMap(it => it.appends)
   const appends = appendedRanges.flatMap(range => {
-    const match = findOffsetInRange(range, offset)
+    const match = locateOffsetInRun(range, offset)
     return match === undefined ? [] : { ...range.source, time: match.time }
   })
   return appends.sort((one, other) => other.leaderEpoch - one.leaderEpoch || Number(other.isTimed) - Number(one.isTimed))

@@ -11,7 +11,7 @@ import type {
   RecordedRequestView,
 } from '../../contract/views/requests.ts'
 import { stripBidiControls } from '../diagnosis/wording.ts'
-import { isOurOwn, libraryText } from '../diagnosis/libraries.ts'
+import { isBrokerbenchClient, libraryText } from '../diagnosis/libraries.ts'
 import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import { apisByKey, knownApis } from '../../../broker-core/kafka/protocol/registry.ts'
 import { decodeFields } from '../../../broker-core/traffic/recording/fields.ts'
@@ -67,7 +67,7 @@ export class RequestMonitor {
         const results = [...resultByBroker]
         const requests = results.flatMap(([brokerId, result]) =>
           result.requests
-            .filter(it => showsOwnRequests || !isOurOwn(it))
+            .filter(it => showsOwnRequests || !isBrokerbenchClient(it))
             .map(it => buffer.add(this.#nextRequestId(), brokerId, it)),
         )
         // Brokers drop requests if there are too many to record.
@@ -110,7 +110,7 @@ function toClientViews(now: ClientActivity, before: ClientActivity | undefined):
       host: client.host,
       user: stripBidiControls(client.user),
       library: stripBidiControls(libraryText(client)),
-      isOwn: isOurOwn(client),
+      isOwn: isBrokerbenchClient(client),
       connections: client.connections,
       requestsPerSecond: computeRate(client),
     }))

@@ -4,7 +4,7 @@
 // This code runs in a worker process. `decoding` turns the bytes of the topic's keys and values into text.
 import { randomUUID } from 'node:crypto'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { streamEmitted, newest } from '../../base/calls/emitted.ts'
+import { streamEmitted, keepNewestItem } from '../../base/calls/emitted.ts'
 import { notFound } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyPage, KeysProgress } from '../../contract/views/keys.ts'
@@ -51,8 +51,8 @@ export function createKeyTables(env: KeyTablesEnv): KeyTables {
     read(tableRequest) {
       const scan = (emit: (progress: KeysProgress) => void, signal: AbortSignal) =>
         scanAndServe({ ...tableRequest, signal }, env, pageServers, emit)
-      // This turns the calls of `emit` into a stream. With `newest`, a slow consumer receives only the latest progress.
-      return streamEmitted(tableRequest.signal, scan, newest)
+      // This turns the calls of `emit` into a stream. With `keepNewestItem`, a slow consumer receives only the latest progress.
+      return streamEmitted(tableRequest.signal, scan, keepNewestItem)
     },
     async page(request) {
       const servePage = pageServers.get(request.table)

@@ -12,7 +12,7 @@ const headerOverheadBytes = 60
 
 /**
  * Builds the table row for a record, with short previews of its key, value and headers. `columns` fills the optional columns that the user
- * has added. `runsBackwards` flags an out-of-order timestamp, and is set later by `markBackwards`, which sees the whole page.
+ * has added. `runsBackwards` flags an out-of-order timestamp, and is set later by `markOutOfOrderRows`, which sees the whole page.
  */
 export function recordRow(
   partition: number,
@@ -76,7 +76,7 @@ export function rowBytes(record: LogRecord): number {
 }
 
 /** Marks rows whose timestamp is older than that of a preceding row from the same partition. */
-export function markBackwards(rows: readonly RecordRow[]): RecordRow[] {
+export function markOutOfOrderRows(rows: readonly RecordRow[]): RecordRow[] {
   const newestTimestampByPartition = new Map<number, number>()
   return rows.map(row => {
     const newestSoFarMs = newestTimestampByPartition.get(row.partition) ?? -1

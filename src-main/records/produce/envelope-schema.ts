@@ -22,7 +22,7 @@ interface ChosenSchema {
   readonly schema: RegisteredSchema
 }
 
-/** The envelope must have an id. Unlike a version number, an id still resolves after its version has been deleted. */
+/** Reads the schema that an envelope names. The envelope must have an `id`, which is whatever its framing uses to name a schema. */
 export async function readSchemaById(
   envelope: Envelope,
   { topic, part }: { readonly topic: string; readonly part: 'key' | 'value' },
@@ -53,9 +53,10 @@ export async function readSchemaVersion(
   registries: RegistrySources,
 ): Promise<ChosenSchema> {
   const registry = requireRegistry(registries)
+  // A Glue schema can only be chosen by the id that an existing record has, which `readSchemaById` handles.
   if (template.framing === 'glue') throw new Error('of AWS Glue, only versions that recent records use can be written')
   const schema = await schemaReader(registryClient(registry)).version(subject, version)
-  // The template's headers and its way of naming messages are specific to Avro, Protobuf or JSON Schema.
+  // The template's headers, and how it names a Protobuf message type, only fit another schema of the same format.
   const isSameFormat = template.format === schema.type
   // A `bare` record does not name its schema, so its envelope has no id.
   const id = template.framing === 'bare' ? undefined : await findEnvelopeId(schema, template.id, subject, registry)

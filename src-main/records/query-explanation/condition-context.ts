@@ -53,7 +53,7 @@ export const excludesValues = ({ test }: Condition): boolean => test.kind === 'n
  * Replaces the condition with `field:operand`, or with `-field:operand` if it excludes values. Within a group, only the operand can be
  * replaced, so the group must already have the operator `:`. A higher `to` also replaces the text that follows the condition.
  */
-export function rewriteCondition(
+export function rewriteWithOperand(
   { condition, field }: ConditionContext,
   operand: string,
   to = condition.source.to,

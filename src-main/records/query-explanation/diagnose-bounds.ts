@@ -5,7 +5,13 @@ import { type Condition, listBasicTests, type ValueTest } from '../../shared/que
 import { normalizeField } from '../../shared/query/query-text.ts'
 import { decimalOf } from '../search/filters/exact-compare.ts'
 import { parseBound } from '../search/filters/value-test.ts'
-import { type ConditionContext, type ConditionRule, excludesValues, replaceValue, rewriteCondition } from './condition-context.ts'
+import {
+  type ConditionContext,
+  type ConditionRule,
+  excludesValues,
+  replaceValue,
+  rewriteWithOperand,
+} from './condition-context.ts'
 import type { SampledValues } from './sampled-values.ts'
 import type { TermDiagnosis } from './term-diagnosis.ts'
 
@@ -81,7 +87,7 @@ export const checkAlphabeticalOrder: ConditionRule = context => {
   if (values.kind !== 'text' || textBounds.length === 0) return undefined
   if (!textBounds.some(({ operand }) => isAlphabeticalOrderMisleading(values, operand))) return undefined
   const levels = listLevelsInBounds(values.texts, textBounds)
-  const correction = levels.length === 0 ? undefined : rewriteCondition(context, levels.join(','))
+  const correction = levels.length === 0 ? undefined : rewriteWithOperand(context, levels.join(','))
   return { summary: `${typedCondition} compares text alphabetically.`, correction, isSuspicious: true }
 }
 

@@ -14,7 +14,7 @@ import {
   excludesValues,
   replaceCondition,
   replaceValue,
-  rewriteCondition as rewriteWithOperand,
+  rewriteWithOperand,
 } from './condition-context.ts'
 import { diagnoseUnmatchedValue, widenPattern } from './reinterpret-operand.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'

@@ -4,12 +4,7 @@
 import { parseQuery } from '../../shared/query/parse-query.ts'
 import { listBasicTests } from '../../shared/query/query-node.ts'
 import { formatOperand } from '../../shared/query/query-text.ts'
-import {
-  type ConditionContext,
-  excludesValues,
-  replaceCondition,
-  rewriteCondition as rewriteWithOperand,
-} from './condition-context.ts'
+import { type ConditionContext, excludesValues, replaceCondition, rewriteWithOperand } from './condition-context.ts'
 import type { SampledValues } from './sampled-values.ts'
 import type { Correction, TermDiagnosis } from './term-diagnosis.ts'
 

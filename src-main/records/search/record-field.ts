@@ -12,7 +12,7 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { buildPathTree, findExactValues, type JsonToken } from '../../formats/json/json-path.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
-import { decimalOf as parseDecimal, decimalOrder as compareDecimals, formatExactDecimal } from './filters/exact-compare.ts'
+import { decimalOf as parseDecimal, compareDecimals, formatExactDecimal } from './filters/exact-compare.ts'
 import type { RecordFields } from './record-fields.ts'
 import { keyAndValue, type PayloadPart } from '../reading/missing-schemas.ts'
 

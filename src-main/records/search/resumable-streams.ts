@@ -42,7 +42,7 @@ const countOffsets = (ranges: Progress['remaining']): number =>
   ranges.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
 
 /** Creates the last item of a scan, whose coverage also names the offsets that were not searched. */
-export function endScan(progress: Progress, reason: ScanEnd, message: string | null): ScanItem {
+export function createDoneItem(progress: Progress, reason: ScanEnd, message: string | null): ScanItem {
   const { remaining, coverage } = progress
   const failedPartitions = new Set(coverage.gaps.filter(isFailedRead).flatMap(gap => gap.partitions))
   // A partition whose read has failed already has a gap, so it is not counted again.

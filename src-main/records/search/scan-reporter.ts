@@ -8,7 +8,7 @@ import type { RecordRow } from '../../contract/views/records.ts'
 import type { OffsetRange, ScanEnd, ScanItem, ScanProgress } from '../../contract/views/search.ts'
 import type { RecordSearch } from './record-search.ts'
 import { countOffsets, type ResolvedSelection } from './record-selection.ts'
-import { endScan as createDoneItem } from './resumable-streams.ts'
+import { createDoneItem } from './resumable-streams.ts'
 
 const progressIntervalMs = 200
 const rowsPerItemMax = 500

@@ -2,7 +2,7 @@
 // A field's value arrives as a `CanonicalValue`, in one of two forms. A number that a double holds exactly is a JavaScript number.
 // Anything else is JSON text: a number with too many digits, such as `9007199254740993`, or a string with its quotes, such as `"12.5"`.
 import type { NumberStats } from '../../contract/views/stats.ts'
-import { type Decimal, decimalOf, decimalOrder, formatExactDecimal } from '../search/filters/exact-compare.ts'
+import { type Decimal, decimalOf, compareDecimals, formatExactDecimal } from '../search/filters/exact-compare.ts'
 import { type CanonicalValue, parseNumber, getValueType } from '../search/record-field.ts'
 import { DecimalSum } from './decimal-sum.ts'
 import { createRankSelection } from './rank-selection.ts'
@@ -124,7 +124,7 @@ function isLess(a: CanonicalValue, b: CanonicalValue): boolean {
   const difference = Number(a) - Number(b)
   if (difference !== 0 || a === b) return difference < 0
   // Long numbers may be equal as doubles, and still differ in their last digits.
-  return (decimalOrder(String(a), String(b)) ?? 0) < 0
+  return (compareDecimals(String(a), String(b)) ?? 0) < 0
 }
 
 const toText = (value: CanonicalValue): string => formatExactDecimal(decimalOf(String(value)) as Decimal)

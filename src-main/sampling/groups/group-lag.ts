@@ -238,7 +238,7 @@ export const createGroupLagTracker = (group: string, samplesMax: number): GroupL
 export const fallingBehindLagMs = 10_500
 
 /** Whether a group is rarely sampled, because it must wait for its turn, and has a small time lag. Such a group counts as healthy. */
-export function isKeepingUpInTurn({ wasQueued, stepMs, lagMs }: GroupTotals): boolean {
+export function isHealthyAndRarelySampled({ wasQueued, stepMs, lagMs }: GroupTotals): boolean {
   const isRarelySampled = wasQueued && stepMs > closeSamplesMs
   return isRarelySampled && lagMs !== null && lagMs < fallingBehindLagMs
 }

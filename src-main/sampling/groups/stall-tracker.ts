@@ -4,7 +4,7 @@
 // Example: the last waits took 4, 5 and 7 s. The current wait is a stall once it has lasted 14 s, twice the longest of them.
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { Stall } from '../../contract/views/groups.ts'
-import { type GroupLagTracker, isKeepingUpInTurn as isHealthyAndRarelySampled } from './group-lag.ts'
+import { type GroupLagTracker, isHealthyAndRarelySampled } from './group-lag.ts'
 import { closeSamplesMs } from '../offset-history.ts'
 import type { PartitionLag } from './partition-lag.ts'
 import { PartitionRows } from './partition-rows.ts'

@@ -2,7 +2,7 @@
 // A run is a sequence of samples without a gap, in which the lag is always known or always unknown. Each run is cut into
 // batches of 8 samples. The highest sample of each batch is kept, and so are the first and last sample of the run.
 // Example: a run with the lags 1 2 9 3 1 0 0 2 | 4 7 5 keeps 1, 9, 7 and 5.
-import { findHighest, isContinuedBy, isKnown as hasKnownLag } from './lag-series.ts'
+import { findHighest, isContinuedBy, hasKnownLag } from './lag-series.ts'
 import { MemorySegment, type YieldPoint, type LagSegment } from './segment.ts'
 import { decodeSamples, type StoredSample } from './series-codec.ts'
 

@@ -11,7 +11,7 @@ import { hourMs } from '../../shared/time/time-units.ts'
 import type { GroupLagLine, LagHistory, LagSample, Stall } from '../../contract/views/groups.ts'
 import type { TimelineLag } from '../../contract/views/timeline.ts'
 import type { ListedSegment } from './history-folder.ts'
-import { buildLine, downsample, isKnown, markGaps, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
+import { buildLine, downsample, hasKnownLag, markGaps, type LagPeriod, sortByTime, type LagTimeRange } from './lag-series.ts'
 import { tabulatePartitions } from './partition-table.ts'
 import { rankGroups } from './rank-groups.ts'
 import type { Series, YieldPoint } from './segment.ts'
@@ -104,7 +104,7 @@ function toLagSample(sample: StoredSample, lags: LagSample['lags'] | undefined, 
     appendedPerSecond,
     lags: lags ?? unknownLags,
     ...toGapField(sample),
-    ...(lags === undefined && isKnown(sample) && { isTotalOnly: true }),
+    ...(lags === undefined && hasKnownLag(sample) && { isTotalOnly: true }),
   }
 }
 

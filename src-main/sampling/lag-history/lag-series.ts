@@ -19,7 +19,7 @@ export interface LagPeriod extends LagTimeRange {
 
 type Sample = Pick<StoredSample, 'atMs' | 'lag' | 'lagMs' | 'gapSinceMs' | 'partitions'>
 
-export const isKnown = ({ lag }: { readonly lag: Lag }): boolean => lag.kind !== 'unknown'
+export const hasKnownLag = ({ lag }: { readonly lag: Lag }): boolean => lag.kind !== 'unknown'
 
 /** An unknown lag ranks below every known one. */
 const toSortValue = ({ lag }: Sample): number => knownRecords(lag) ?? -1
@@ -92,7 +92,7 @@ function chooseIntervalMs(spanMs: number, intervalCount: number): number {
 
 /** Whether there is a break between two neighboring samples. The start and the end of the list count as breaks. */
 const isBreak = (last: Sample | undefined, next: Sample | undefined): boolean =>
-  last === undefined || next === undefined || next.gapSinceMs !== undefined || isKnown(last) !== isKnown(next)
+  last === undefined || next === undefined || next.gapSinceMs !== undefined || hasKnownLag(last) !== hasKnownLag(next)
 
 function findHighestPerInterval<T extends Sample>(samples: readonly T[], intervalMs: number): T[] {
   const highest = new Map<number, T>()
@@ -110,11 +110,11 @@ function keepWithGaps<T extends Sample>(sorted: readonly T[], keptSamples: Reado
   let hasGap = false
   for (const sample of sorted) {
     if (!keptSamples.has(sample)) {
-      hasGap ||= sample.gapSinceMs !== undefined || !isKnown(sample)
+      hasGap ||= sample.gapSinceMs !== undefined || !hasKnownLag(sample)
       continue
     }
     const previous = samples.at(-1) ?? sorted[0]
-    samples.push(hasGap && isKnown(sample) ? { ...sample, gapSinceMs: previous?.atMs } : sample)
+    samples.push(hasGap && hasKnownLag(sample) ? { ...sample, gapSinceMs: previous?.atMs } : sample)
     hasGap = false
   }
   return samples
@@ -147,7 +147,7 @@ export function buildLine(group: string, sorted: readonly Sample[], { fromMs, to
 /** Returns a point of unknown lag if there is a gap between two known ones, so that the chart does not connect them. */
 function createGapPoint(previous: Sample | undefined, next: Sample): Sample | undefined {
   if (previous === undefined || next.gapSinceMs === undefined) return undefined
-  if (!isKnown(previous) || !isKnown(next)) return undefined
+  if (!hasKnownLag(previous) || !hasKnownLag(next)) return undefined
   const gapStartMs = Math.max(previous.atMs, next.gapSinceMs) + 1
   return { atMs: Math.min(next.atMs, gapStartMs), lag: unknownLag, lagMs: null }
 }

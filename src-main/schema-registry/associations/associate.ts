@@ -7,7 +7,7 @@
 // The functions here write nothing: they validate a request, and return the changes to store along with the result.
 import { checkWritable, purgeSubject } from '../deletion.ts'
 import { findLatestVersion, modeFor } from '../find.ts'
-import { checkAssociations as checkAssociationLimit } from '../limits.ts'
+import { checkAssociationLimit } from '../limits.ts'
 import type { SchemaRequest, ParsedVersions } from '../schema-request.ts'
 import { registryCodes, RegistryError } from '../registry-error.ts'
 import { register } from '../registration.ts'

@@ -47,7 +47,7 @@ export function parseSearchTerms(search: TextSearch): SearchTerm[] {
   const words = isSplit ? (search.words ?? splitWords(search.text)) : [search.text]
   const searchesMetadata = isSplit && scope === 'any'
   return words.map((text, index) => {
-    const normalize = createFolding(text, caseSensitive)
+    const normalize = createNormalizer(text, caseSensitive)
     const normalizedTerm = normalize(text)
     return {
       text,
@@ -66,7 +66,7 @@ export const splitWords = (text: string): string[] =>
   Array.from(text.matchAll(phraseOrWord), match => match.groups?.['phrase'] ?? match[0])
 
 /** Returns a function that normalizes Unicode forms and, unless `caseSensitive`, letter case, as far as a search for `text` needs it. */
-export function createFolding(text: string, caseSensitive: boolean): (text: string) => string {
+export function createNormalizer(text: string, caseSensitive: boolean): (text: string) => string {
   // An accent may be a separate code point, as in macOS file names.
   const compose = hasTwoForms(text) ? (given: string) => given.normalize('NFC') : (given: string) => given
   if (caseSensitive) return compose

@@ -5,7 +5,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
 import { CorruptRecords } from '../../../broker-core/kafka/records/record-varint.ts'
-import { judgeCleanable } from '../../../broker-core/broker/storage/compaction/cleanable.ts'
+import { decideCompaction } from '../../../broker-core/broker/storage/compaction/cleanable.ts'
 import { cleanableOf } from '../../../broker-core/broker/storage/compaction/cleaner.ts'
 import {
   CompactionRun,
@@ -128,7 +128,7 @@ async function runAndReport(
 function prepareRun(log: ForecastLog, { mapBytesMax, readers }: CompactionRequest, { env, readBytes }: ReadContext): PreparedRun {
   const asOfMs = env.clock.nowMs()
   // This is the range that the cleaner would compact, with the sizes of its clean and its dirty part.
-  const cleanable = judgeCleanable(cleanableOf(log), asOfMs)
+  const cleanable = decideCompaction(cleanableOf(log), asOfMs)
   // The estimate extrapolates the result from the part that has been read so far.
   const pass = new EstimatedPass(cleanable, readBytes)
   // The count replaces the cleaner's output files: it only counts the records that would be written or dropped.

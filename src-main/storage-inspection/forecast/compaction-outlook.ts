@@ -1,10 +1,7 @@
 // Predicts when the log cleaner will next compact a replica if no more records arrive, and which segments it will include.
 // `decideCompaction` is the broker's own rule. For a log at a given time, it says whether a compaction is due, and which offsets it would
 // cover: those from `firstDirtyOffset`, where the last compaction ended, up to `firstUncleanableOffset`.
-import {
-  type CleanableLog,
-  judgeCleanable as decideCompaction,
-} from '../../../broker-core/broker/storage/compaction/cleanable.ts'
+import { type CleanableLog, decideCompaction } from '../../../broker-core/broker/storage/compaction/cleanable.ts'
 import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import type { CompactionOutlook, SegmentForecast } from '../../contract/views/forecast.ts'
 import type { ReplicaLog } from './stored-replica.ts'

@@ -5,14 +5,14 @@ import { readFileSync } from 'node:fs'
 import { decodeProducerSnapshot } from '../../../broker-core/broker/storage/producers/producer-snapshot.ts'
 import { crc32c } from '../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { batchIsControl, batchProducerId } from '../../../broker-core/kafka/records/batch-header.ts'
-import { batchSpans, type SegmentFile } from '../../log-files/batch-spans.ts'
+import { readBatchHeaders, type SegmentFile } from '../../log-files/batch-spans.ts'
 
 /** Returns the first offset of the oldest transaction that began before the active segment and is still open, or undefined. */
 export function findEarlierOpenTransaction(active: SegmentFile): number | undefined {
   const firstOffsetsByProducer = readOpenTransactions(active)
   if (firstOffsetsByProducer.size === 0) return undefined
   // A control batch is the marker that ends its producer's transaction. `header` is undefined for bytes that are not a batch.
-  for (const { header } of batchSpans(active, 0)) {
+  for (const { header } of readBatchHeaders(active, 0)) {
     if (header !== undefined && batchIsControl(header, 0)) firstOffsetsByProducer.delete(batchProducerId(header, 0))
     if (firstOffsetsByProducer.size === 0) return undefined
   }

@@ -14,7 +14,7 @@ import {
 } from '../../../broker-core/kafka/records/batch-header.ts'
 import { createYielder } from '../../base/scheduling/async.ts'
 import type { BatchView, BatchWindow } from '../../contract/views/storage.ts'
-import { batchSpans, fileSizeOf, type BatchSpan, type SegmentFile } from '../../log-files/batch-spans.ts'
+import { readBatchHeaders, fileSizeOf, type BatchSpan, type SegmentFile } from '../../log-files/batch-spans.ts'
 import { findLastValidEntry, offsetEntries, searchEntries, timeEntries, type IndexEntries } from '../../log-files/index-files.ts'
 import { readIfExists } from '../../log-files/partition-files.ts'
 import { oldBatchView } from './old-batch.ts'
@@ -31,7 +31,7 @@ const checkedBytesMax = 4_194_304
 /** Yields the batches from a position, which must be the start of a batch. Pauses regularly so as not to block the event loop. */
 export async function* scanSpans(segment: SegmentFile, from: number, signal: AbortSignal): AsyncGenerator<BatchSpan> {
   const pause = createYielder(signal)
-  for (const span of batchSpans(segment, from)) {
+  for (const span of readBatchHeaders(segment, from)) {
     yield span
     await pause()
   }

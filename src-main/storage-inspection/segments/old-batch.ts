@@ -7,7 +7,7 @@ import { oldMessageHeader, openOldMessages, type OldMessage } from '../../../bro
 import { hexOf } from '../../base/hex.ts'
 import type { BatchDetail, BatchView, BytesField, RecordBytes, StoredRecord } from '../../contract/views/storage.ts'
 import { notFound } from '../../base/failures.ts'
-import { batchSpans, type BatchSpan, type SegmentFile } from '../../log-files/batch-spans.ts'
+import { readBatchHeaders, type BatchSpan, type SegmentFile } from '../../log-files/batch-spans.ts'
 import { bytesAt } from './stored-batch.ts'
 
 const codecs = { crc32c, compression: nodeCompression }
@@ -31,7 +31,7 @@ const listHeaderFields = (magic: 0 | 1): readonly (readonly [name: string, lengt
 
 /** Returns the span of old messages that begins at this position, or undefined if anything else is there. */
 export function oldSpanAt(segment: SegmentFile, position: number): BatchSpan | undefined {
-  const [span] = batchSpans(segment, position)
+  const [span] = readBatchHeaders(segment, position)
   return span?.old === undefined || span.position !== position ? undefined : span
 }
 

@@ -2,7 +2,7 @@
 // sealed (rolled, and none of the others).
 import { countToDelete, type SegmentSummary } from '../../../broker-core/broker/storage/retention.ts'
 import type { PartitionCheckpoints, SegmentState } from '../../contract/views/storage.ts'
-import { batchSpans, getMaxTimestamp } from '../../log-files/batch-spans.ts'
+import { readBatchHeaders, getMaxTimestamp } from '../../log-files/batch-spans.ts'
 import { offsetEntries } from '../../log-files/index-files.ts'
 import { newestTimeMs, type StoredSegment } from './stored-segments.ts'
 
@@ -115,7 +115,7 @@ function readNewest(segment: StoredSegment): Newest {
   if (segment.nextOffset === undefined || timestampMs < 0) {
     const index = offsetEntries(segment)
     const lastIndexedPosition = index.count === 0 ? 0 : index.at(index.count - 1).position
-    for (const batch of batchSpans(segment, lastIndexedPosition)) {
+    for (const batch of readBatchHeaders(segment, lastIndexedPosition)) {
       // Damaged bytes have neither a batch header nor messages in an old format.
       if (batch.header === undefined && batch.old === undefined) continue
       timestampMs = Math.max(timestampMs, getMaxTimestamp(batch))

@@ -7,7 +7,7 @@ import { decodeProducerSnapshot } from '../../../broker-core/broker/storage/prod
 import type { ProducerEntry } from '../../../broker-core/broker/storage/producers/producer-state.ts'
 import { decodeTransactionIndex } from '../../../broker-core/broker/storage/segments/transaction-index.ts'
 import type { ProducerView, SegmentStorage, OffsetEntry, TimeEntry } from '../../contract/views/storage.ts'
-import { fileSizeOf, type SegmentFile, batchSpans } from '../../log-files/batch-spans.ts'
+import { fileSizeOf, type SegmentFile, readBatchHeaders } from '../../log-files/batch-spans.ts'
 import { offsetEntries, timeEntries, offsetEntryBytes, timeEntryBytes, isValidOffsetEntry } from '../../log-files/index-files.ts'
 import { sampledEntries } from './stored-segments.ts'
 
@@ -99,8 +99,9 @@ function listProblems(segment: SegmentFile, { offsets, times }: ShownEntries): s
 
 /** Checks that the first batch belongs in this segment, whose offsets range from its `baseOffset` to the next segment's, `nextOffset`. */
 function checkFirstBatch(segment: SegmentFile): string | undefined {
-  // `batchSpans` yields the batches from a byte position. It is not given the segment's offsets, which would hide a batch outside of them.
-  const [first] = batchSpans({ ...segment, baseOffset: 0, nextOffset: undefined }, 0)
+  // `readBatchHeaders` yields the batches from a byte position. It is not given the segment's offsets, which would hide a batch outside
+  // of them.
+  const [first] = readBatchHeaders({ ...segment, baseOffset: 0, nextOffset: undefined }, 0)
   if (first === undefined || first.firstOffset === segment.baseOffset) return undefined
   // Compaction may have removed the first records.
   const isInside = first.firstOffset > segment.baseOffset && first.firstOffset < (segment.nextOffset ?? Number.POSITIVE_INFINITY)

@@ -58,7 +58,7 @@ export interface FoundFields {
 }
 
 /** Counts how many parts of a record the names cover. */
-export const countKnown = (fieldNames: readonly string[]): number =>
+export const countKnownNames = (fieldNames: readonly string[]): number =>
   Object.values(namesByPart).filter(knownNames => fieldNames.some(name => knownNames.includes(normalizeName(name)))).length
 
 /** Finds the parts of a record by their names. Undefined when none of the names is that of a value. */

@@ -87,7 +87,7 @@ async function sendRecord(request: SendRequest): Promise<void> {
   })
 }
 
-export function ConfirmSend() {
+export function SendSavedRecordDialog() {
   const request = usePendingSend(state => state.request)
   if (request === null) return null
   const { record, target } = request

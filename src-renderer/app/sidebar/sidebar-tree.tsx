@@ -17,7 +17,7 @@ import { useNamePartsLookup } from './use-name-parts.ts'
 import { useVisibleItems } from './use-visible-items.ts'
 import styles from './tree.module.css'
 import { texts } from '../texts.ts'
-import { toggledMark as toggleInSet } from '../../widgets/table/row-marks.ts'
+import { toggleInSet } from '../../widgets/table/row-marks.ts'
 
 /** The fixed entries, topics and groups of the current connection, favourites first. Internal topics are hidden by default. */
 export function SideTree() {

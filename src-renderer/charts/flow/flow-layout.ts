@@ -4,7 +4,7 @@ export const nodeMinPx = 48
 /** The vertical gap between two nodes. */
 export const gapPx = 14
 /** The length of an arrowhead. */
-export const headPx = 7
+export const arrowheadPx = 7
 
 export interface StackedNode<Node> {
   readonly node: Node
@@ -13,7 +13,7 @@ export interface StackedNode<Node> {
 }
 
 /** The height of a column whose nodes have these heights. */
-export const neededPx = (heights: readonly number[]): number =>
+export const measureStackPx = (heights: readonly number[]): number =>
   Math.max(
     0,
     // The sum starts at `-gapPx`, because the last node has no gap after it.
@@ -21,7 +21,7 @@ export const neededPx = (heights: readonly number[]): number =>
   )
 
 /** The average position of these nodes. */
-export const meanOf = <Node>(nodes: readonly Node[], positions: ReadonlyMap<Node, number>): number =>
+export const meanPosition = <Node>(nodes: readonly Node[], positions: ReadonlyMap<Node, number>): number =>
   nodes.reduce((sum, node) => sum + (positions.get(node) ?? 0), 0) / Math.max(1, nodes.length)
 
 interface Stacking<Node> {
@@ -40,7 +40,7 @@ export function stackColumn<Node>(
   let topMinPx = 0
   return column.map((node, index) => {
     // A node starts below the previous one, and leaves room for those that follow.
-    const topMaxPx = columnHeightPx - neededPx(column.slice(index).map(heightOf))
+    const topMaxPx = columnHeightPx - measureStackPx(column.slice(index).map(heightOf))
     const topPx = Math.round(Math.min(topMaxPx, Math.max(topMinPx, idealCenterOf(node) - heightOf(node) / 2)))
     topMinPx = topPx + heightOf(node) + gapPx
     return { node, topPx, heightPx: heightOf(node) }

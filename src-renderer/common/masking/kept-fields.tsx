@@ -9,7 +9,7 @@ import { Button } from '../../widgets/controls/button.tsx'
 import { Checkbox } from '../../widgets/controls/fields.tsx'
 import { SearchSelect } from '../../widgets/controls/search-select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 import { anonymizeTexts, shortField, type Treatment } from './anonymize.ts'
 import { NameReview, type NameChoice } from './name-review.tsx'
 import styles from './masking.module.css'
@@ -60,7 +60,7 @@ export function KeptFields({
 }: KeptFieldsProps) {
   const { data, failure, reload } = useCall('masking.propose', sample)
   // The previous proposal stays visible while the next one is loading.
-  const proposal = useLast(data)
+  const proposal = useLastDefined(data)
   const fields = proposal?.fields
   const nameGroups = proposal?.names ?? []
   const safeValues = proposal?.safeValues ?? []

@@ -10,14 +10,14 @@ export interface Sentence {
 }
 
 /** A check for one possible cause. `facts` is the data to explain. It returns a sentence if this cause applies. */
-export type Cause<Facts> = (facts: Facts) => Sentence | undefined
+export type SentenceRule<Facts> = (facts: Facts) => Sentence | undefined
 
 /** Unicode bidirectional controls. In a group's name they would reverse the rest of the sentence. */
 const bidiControls = /[\u202A-\u202E\u2066-\u2069]/g
 export const stripBidiControls = (text: string): string => text.replace(bidiControls, '')
 
 /** Tries the causes in the order in which they are listed, and returns the sentence of the first that applies. */
-export function firstCause<Facts>(causes: Readonly<Record<string, Cause<Facts>>>, facts: Facts): Sentence | undefined {
+export function applyFirstRule<Facts>(causes: Readonly<Record<string, SentenceRule<Facts>>>, facts: Facts): Sentence | undefined {
   for (const cause of Object.values(causes)) {
     const sentence = cause(facts)
     if (sentence !== undefined)

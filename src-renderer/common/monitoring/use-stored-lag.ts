@@ -3,7 +3,7 @@ import { minuteMs } from '../../../src-main/shared/time/time-units.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { toStoredLagPoints } from '../../charts/lag-points.ts'
 import type { ChartPoint, TimeRange } from '../../charts/series.ts'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 
 const pointsMax = 600
 
@@ -21,7 +21,7 @@ export function useStoredTotalLag(connection: string, period: TimeRange | null):
     toMs: roundToMinute(Math.ceil, period.toMs),
     max: pointsMax,
   }
-  // `useLast` keeps the previous response while the next one is loading.
-  const samples = useLast(useCall('timeline.lag', input).data)?.samples
+  // `useLastDefined` keeps the previous response while the next one is loading.
+  const samples = useLastDefined(useCall('timeline.lag', input).data)?.samples
   return useMemo(() => toStoredLagPoints(samples ?? []), [samples])
 }

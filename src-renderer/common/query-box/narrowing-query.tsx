@@ -4,7 +4,7 @@ import type { QueryDraft } from '../../../src-main/shared/query/query-text.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/controls/button.tsx'
 import { useScreenKeys } from '../../widgets/input/keys.ts'
-import { useDebounced, useLast } from '../../widgets/use-debounced.ts'
+import { useDebounced, useLastDefined } from '../../widgets/use-debounced.ts'
 import { QueryBox, type QueryBoxProps } from './query-box.tsx'
 import { draftToFilter, emptyDraft, type ScanFilter } from './query-draft.ts'
 import { texts } from './texts.ts'
@@ -54,8 +54,8 @@ export function useNarrowingQuery(): NarrowingQuery {
   }
   const addedText = draft.text.trim().slice(submitted.text.length).trim()
   const debouncedText = useDebounced(addedText, debounceMs)
-  // `debouncedText` is null while the user is typing. `useLast` then returns the previous text, so that it stays in effect.
-  const settledText = useLast(debouncedText ?? undefined) ?? ''
+  // `debouncedText` is null while the user is typing. `useLastDefined` then returns the previous text, so that it stays in effect.
+  const settledText = useLastDefined(debouncedText ?? undefined) ?? ''
   // Deleting all of the added text takes effect at once.
   const narrowing = { text: addedText === '' ? '' : settledText, caseSensitive: draft.caseSensitive }
   return { draft, submitted, filter, narrowing, edit, submit }

@@ -2,7 +2,7 @@
 // An arrow leads from a producer to a topic (`does` is `writes`), or from a topic to a consumer (`reads`). Its label is next to the
 // application, and has the rate and any lag: `20/s · lag 12`.
 import { isCaughtUp } from '../../../src-main/contract/lag.ts'
-import { curve, headPx } from '../../charts/flow/flow-layout.ts'
+import { curve, arrowheadPx } from '../../charts/flow/flow-layout.ts'
 import { FlowArrows, type FlowArrow } from '../../charts/flow/flow.tsx'
 import type { MapArrow, MapSide } from './map-nodes.ts'
 import type { PositionedArrow } from './map-layout.ts'
@@ -54,8 +54,8 @@ export const describeArrowLag = ({ total: lag }: MapArrow): string | undefined =
   lag === null || isCaughtUp(lag) ? undefined : texts.lag(lag)
 
 /**
- * Returns an SVG path that is straight next to the application, and curved next to the topic. It ends `headPx` before its target, which
- * leaves room for the arrowhead.
+ * Returns an SVG path that is straight next to the application, and curved next to the topic. It ends `arrowheadPx` before its target,
+ * which leaves room for the arrowhead.
  */
 function buildArrowPath(
   { arrow, atApplicationPx: applicationY, atTopicPx: topicY }: PositionedArrow,
@@ -64,10 +64,10 @@ function buildArrowPath(
   if (arrow.does === 'writes') {
     const bendX = nodePx + straightPx / 2
     const straightEndPx = 4
-    const curveToTopic = curve(bendX, applicationY, leftPx.topics - headPx - straightEndPx, topicY)
+    const curveToTopic = curve(bendX, applicationY, leftPx.topics - arrowheadPx - straightEndPx, topicY)
     return `M${nodePx} ${applicationY}H${bendX}${curveToTopic}h${straightEndPx}`
   }
   const fromX = leftPx.topics + nodePx
   const curveFromTopic = curve(fromX, topicY, leftPx.readers - straightPx, applicationY)
-  return `M${fromX} ${topicY}${curveFromTopic}H${leftPx.readers - headPx}`
+  return `M${fromX} ${topicY}${curveFromTopic}H${leftPx.readers - arrowheadPx}`
 }

@@ -1,13 +1,6 @@
 // Lays out the map of applications in three columns: producers (`writers`), topics and consumers (`readers`). Each arrow connects an
 // application with a topic. All positions are vertical, in pixels from the top.
-import {
-  gapPx,
-  meanOf as meanPosition,
-  neededPx as columnHeightPx,
-  nodeMinPx,
-  stackColumn,
-  type StackedNode,
-} from '../../charts/flow/flow-layout.ts'
+import { gapPx, meanPosition, measureStackPx, nodeMinPx, stackColumn, type StackedNode } from '../../charts/flow/flow-layout.ts'
 import { compareNaturally, type CollapsedMap, type MapArrow, type MapNode, type MapSide } from './map-nodes.ts'
 
 export type PositionedNode = StackedNode<MapNode>
@@ -47,7 +40,7 @@ export function layoutMap(map: CollapsedMap): MapLayout {
   const neighborsOf = (node: MapNode) => neighbors.get(node) ?? []
   const heightOf = (node: MapNode) => Math.max(nodeMinPx, node.side === 'topics' ? 0 : neighborsOf(node).length * linePx)
   const { writers, topics, readers } = minimizeCrossings(map, neighborsOf)
-  const heightPx = Math.max(...[writers, topics, readers].map(column => columnHeightPx(column.map(heightOf))))
+  const heightPx = Math.max(...[writers, topics, readers].map(column => measureStackPx(column.map(heightOf))))
   // The topics are spread evenly, and each application is placed as close as possible to the middle of its topics.
   const topicSpacingPx = (heightPx + gapPx) / topics.length
   const topicCenters = new Map(topics.map((node, index) => [node, Math.round((index + 0.5) * topicSpacingPx - gapPx / 2)]))

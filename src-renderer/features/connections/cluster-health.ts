@@ -5,7 +5,7 @@ import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { ClusterFigures, ConnectionHealth } from '../../../src-main/contract/views/cluster.ts'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { notRunningState } from '../../common/cluster/cluster-state.ts'
-import { firstCause, type Sentence } from '../../common/monitoring/sentence.ts'
+import { applyFirstRule, type Sentence } from '../../common/monitoring/sentence.ts'
 import { texts } from './texts.ts'
 
 const words = texts.health
@@ -49,7 +49,7 @@ export const findWorstCluster = (rows: readonly ClusterRow[]): ClusterRow | unde
 
 /** Describes the worst problem, or else how many clusters are healthy. */
 export const summarizeHealth = (rows: readonly ClusterRow[]): Sentence | undefined =>
-  firstCause({ describeProblems, describeHealthy }, rows)
+  applyFirstRule({ describeProblems, describeHealthy }, rows)
 
 function describeProblems(rows: readonly ClusterRow[]): Sentence | undefined {
   const worst = findWorstCluster(rows)

@@ -12,7 +12,7 @@ import { copyText } from '../../widgets/input/clipboard.ts'
 import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { useAction } from '../../widgets/use-action.ts'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 import {
   type FaultDraft,
   fillDraft,
@@ -103,7 +103,7 @@ function Preview({
 }) {
   const { data, failure } = useCall('faults.describe', { connection, fault })
   // The previous description stays visible while the next one is loading.
-  const description = useLast(data)
+  const description = useLastDefined(data)
   const endsAfterRequestCount = 'count' in fault
   return (
     <div className={styles.preview}>

@@ -88,7 +88,7 @@ function FindingCell({ group, finding, isChecked }: WatchedGroup) {
  * The recent lag of each group, for the sparklines. It is passed as a context, so that the columns stay the same when it changes.
  * New columns would make the table filter all rows again.
  */
-export const RecentLines = createContext<readonly GroupLagLine[] | undefined>(undefined)
+export const SparklinesContext = createContext<readonly GroupLagLine[] | undefined>(undefined)
 
 const createSparklineColumn = ({ hasMoreGroups }: Pick<ColumnOptions, 'hasMoreGroups'>): Column<WatchedGroup> => ({
   id: 'recent',
@@ -102,7 +102,7 @@ const createSparklineColumn = ({ hasMoreGroups }: Pick<ColumnOptions, 'hasMoreGr
 })
 
 function RecentLag({ group }: { readonly group: string }) {
-  const lines = useContext(RecentLines) ?? []
+  const lines = useContext(SparklinesContext) ?? []
   const line = lines.find(it => it.group === group)
   if (line === undefined) return null
   // A line's `atMs` has the times of its samples. All sparklines end at the newest sample of any group, so that they share a time axis.

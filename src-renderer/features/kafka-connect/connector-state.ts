@@ -1,7 +1,7 @@
 // Turns the states of Kafka Connect's connectors and tasks into what the UI shows: labels, summary sentences, the load of each worker,
 // and shortened stack traces. A `tone`, such as `good` or `bad`, selects the colour of a text.
 import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
-import { firstCause as applyFirstRule, type Cause as SentenceRule, type Sentence } from '../../common/monitoring/sentence.ts'
+import { applyFirstRule, type SentenceRule, type Sentence } from '../../common/monitoring/sentence.ts'
 import type { Tone } from '../../widgets/display/tone.ts'
 import { texts } from './texts.ts'
 

@@ -6,7 +6,7 @@
 // A list that starts at the newest record is `following`: it stays at that end until the user scrolls away.
 import { useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 import type { MessageGridProps } from './grid/message-grid.tsx'
 import type { RowOrder } from './grid/use-row-order.ts'
 import { openingRow } from './grid/scroll-position.ts'
@@ -45,8 +45,7 @@ export function useGridScrolling(messages: Messages, order: RowOrder): GridScrol
 /** Returns the typed query whose rows are on screen. It stays the previous query until the new one has a result. */
 function useAppliedQuery({ matching, unsubmittedText }: Messages): string {
   const areRowsOutdated = matching.state === 'outdated'
-  // While it gets undefined, `useLast` returns the last defined value.
-  return useLast(areRowsOutdated ? undefined : unsubmittedText) ?? ''
+  return useLastDefined(areRowsOutdated ? undefined : unsubmittedText) ?? ''
 }
 
 /**

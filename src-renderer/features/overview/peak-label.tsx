@@ -4,7 +4,7 @@ import { ChevronRight } from 'lucide-react'
 import { useCall } from '../../bridge/use-call.ts'
 import type { ChartPoint, TimeRange } from '../../charts/series.ts'
 import { axisPx } from '../../charts/time-chart.tsx'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 import styles from './findings.module.css'
 import type { GroupLagLine } from '../../../src-main/contract/views/groups.ts'
 import { formatLag } from '../../../src-main/contract/lag.ts'
@@ -70,7 +70,7 @@ function Label({ connection, points, range, onOpen, atMs }: PeakLabelProps & { r
   const isRecentPeak = latestPointMs - atMs < 3 * reloadIntervalMs
   // The response has one line for each group, with at most `max` points.
   const { data, reload } = useCall('groups.lagLines', { connection, ...period, max: 450 })
-  const lines = useLast(data)
+  const lines = useLastDefined(data)
   // The lines are reloaded whenever this number changes: regularly while the peak is recent, and afterwards only if the peak moves.
   const reloadStep = Math.floor((isRecentPeak ? latestPointMs : atMs) / reloadIntervalMs)
   useEffect(() => void reload(), [reloadStep, reload])

@@ -7,7 +7,7 @@ import { Select } from '../../widgets/controls/select.tsx'
 import { Labelled } from './fields/delivery-fields.tsx'
 import {
   defaultBulkOptions,
-  generatedInput,
+  toSchemaChoice,
   listSchemaParts,
   toProduceManyOptions,
   optionProblems,
@@ -61,7 +61,7 @@ export function BulkPanel({ connection, topic, form, onForm, run, disabledReason
   const schemaParts = listSchemaParts(form)
   const generatedParts = schemaParts.filter(name => options.generate.includes(name))
   const start = () => {
-    const generatedInputs = Object.fromEntries(generatedParts.map(name => [name, generatedInput(form[name])]))
+    const generatedInputs = Object.fromEntries(generatedParts.map(name => [name, toSchemaChoice(form[name])]))
     void run.start({
       connection,
       topic,

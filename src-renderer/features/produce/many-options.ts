@@ -81,7 +81,7 @@ export const listSchemaParts = (form: ProduceForm): KeyOrValue[] =>
  * Builds the request's input for a part that is generated, which needs only the schema. So the typed text is dropped, and so is
  * `original`, which the part has if the form was filled from an existing record.
  */
-export function generatedInput(part: PartField): ReturnType<typeof partInput> {
+export function toSchemaChoice(part: PartField): ReturnType<typeof partInput> {
   const { original: _original, ...partWithoutOriginal } = part
   return partInput({ ...partWithoutOriginal, text: '' })
 }

@@ -1,6 +1,6 @@
 import { useDeferredValue } from 'react'
 import { Section } from '../../widgets/layout/layout.tsx'
-import { generatedInput as toSchemaChoice, type KeyOrValue } from './many-options.ts'
+import { toSchemaChoice, type KeyOrValue } from './many-options.ts'
 import type { ProduceForm } from './produce-form.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'

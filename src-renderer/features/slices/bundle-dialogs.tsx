@@ -8,7 +8,7 @@ import { FailureText, Skeleton } from '../../widgets/display/states.tsx'
 import { useDebounced } from '../../widgets/use-debounced.ts'
 import { Contents } from './slice-contents.tsx'
 import { FileFields, LocalNames } from './form-fields.tsx'
-import { localNames, namesProblem, slugify } from './slice-form.ts'
+import { chooseLocalNames, namesProblem, slugify } from './slice-form.ts'
 import { startSlice, useBusyReason } from './slice-run.ts'
 import { texts } from './texts.ts'
 
@@ -35,7 +35,7 @@ export function OpenBundleDialog({ pageConnection, onClose }: OpenBundleDialogPr
   const bundle = failure === undefined ? data : undefined
   const fileName = path.split(/[\\/]/).at(-1) ?? path
   // A topic whose name is already taken in the local cluster needs another name.
-  const localTopicNames = localNames(bundle?.takenNames ?? [], typedNames, fileName.replace(/\.bundle$/, ''))
+  const localTopicNames = chooseLocalNames(bundle?.takenNames ?? [], typedNames, fileName.replace(/\.bundle$/, ''))
   const formProblem = bundle === undefined ? words.missing : namesProblem(localTopicNames)
   const disabledReason = useBusyReason() ?? formProblem
   const importBundle = () => {

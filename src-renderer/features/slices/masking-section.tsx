@@ -8,7 +8,7 @@ import { KeptFields, TreatmentFields } from '../../common/masking/kept-fields.ts
 import { Checkbox } from '../../widgets/controls/fields.tsx'
 import { Select } from '../../widgets/controls/select.tsx'
 import { FailureText } from '../../widgets/display/states.tsx'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 import { Line } from './form-fields.tsx'
 import { RecordCards, type SliceSide } from './record-cards.tsx'
 import { selectFields } from './preview-fields.ts'
@@ -101,7 +101,7 @@ function Preview({
   const input = { connection: form.connection, topic, otherTopics, masking: buildMasking(form), records: 1 }
   const { data, failure } = useCall('masking.preview', input)
   // The previous preview stays on screen while the next one is loading.
-  const preview = useLast(data)
+  const preview = useLastDefined(data)
   if (failure !== undefined) return <FailureText failure={failure} />
   if (preview === undefined) return null
   const [record] = preview.records

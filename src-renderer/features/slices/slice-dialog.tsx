@@ -12,11 +12,11 @@ import { addSliceSource } from '../../navigation/page-actions.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { CopyableCode } from '../../widgets/display/code-block.tsx'
 import { FormDialog } from '../../widgets/dialogs/form-dialog.tsx'
-import { useLast, useDebounced } from '../../widgets/use-debounced.ts'
+import { useLastDefined, useDebounced } from '../../widgets/use-debounced.ts'
 import { Line } from './form-fields.tsx'
 import { MaskingSection } from './masking-section.tsx'
 import { sliceCommand } from './slice-command.ts'
-import { localNames as chooseLocalNames, buildSliceRequest, type SliceForm, parseSpan } from './slice-form.ts'
+import { chooseLocalNames, buildSliceRequest, type SliceForm, parseSpan } from './slice-form.ts'
 import { startSlice, useBusyReason, describeTarget, useLocalConnection } from './slice-run.ts'
 import { texts } from './texts.ts'
 import { SliceGroupsLine, SliceQueryLine, SliceSourceLines, SliceSpanLine, SliceTargetLine } from './form-lines.tsx'
@@ -116,7 +116,7 @@ function usePreview(form: SliceForm) {
   const input = hasTopics && !('problem' in span) ? { connection: form.connection, topics: [...form.topics], span } : null
   const debouncedInput = useDebounced(input, debounceMs)
   const preview = useCall('slices.preview', debouncedInput)
-  const lastPreview = useLast(preview.data)
+  const lastPreview = useLastDefined(preview.data)
   return {
     span,
     timeOptions,

@@ -136,7 +136,7 @@ const topicCharsMax = 180
 const slugCharsMax = 60
 
 /** Returns a new name for each topic whose name is taken locally: what the user entered, or a default such as `orders-from-production`. */
-export const localNames = (
+export const chooseLocalNames = (
   takenNames: readonly string[],
   typedNames: ReadonlyMap<string, string>,
   sourceName: string,

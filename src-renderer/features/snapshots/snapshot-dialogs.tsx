@@ -12,7 +12,7 @@ import { useNow } from '../../widgets/display/states.tsx'
 import { toast } from '../../widgets/dialogs/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './snapshots.module.css'
-import { savedText, sinceText } from './snapshot-text.ts'
+import { savedText, describeChangesSince } from './snapshot-text.ts'
 import { texts } from './texts.ts'
 
 interface SnapshotDialogProps {
@@ -123,7 +123,7 @@ export function RestoreDialog({ snapshot: { name, savedAtMs, since: changesSince
     <ConfirmDialog title={words.title(name)} action={words.action} isOpen onClose={onClose} run={restore}>
       <div className={styles.paragraphs}>
         <p>
-          {words.what(savedAtText)} {words.since(sinceText(changesSince))}
+          {words.what(savedAtText)} {words.since(describeChangesSince(changesSince))}
         </p>
         <p>{words.savedFirst}</p>
         <p>{words.applications}</p>

@@ -13,7 +13,7 @@ import { EmptyState, FailureText, Skeleton, useNow } from '../../widgets/display
 import { CopyableCode } from '../../widgets/display/code-block.tsx'
 import styles from './snapshots.module.css'
 import { RemoveDialog, RenameDialog, RestoreDialog, SaveSnapshotDialog } from './snapshot-dialogs.tsx'
-import { savedText, sinceText as describeChangesSince } from './snapshot-text.ts'
+import { savedText, describeChangesSince } from './snapshot-text.ts'
 import { texts } from './texts.ts'
 
 const words = texts.saved

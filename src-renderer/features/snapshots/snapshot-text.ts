@@ -21,7 +21,7 @@ const irregularPlurals: Partial<typeof singularNouns> = { movedGroups: 'groups w
  * Describes what has changed in the cluster since a snapshot, such as `1 new topic, 2 changed settings`. If a count is unknown, the text
  * says so, and never claims that nothing has changed.
  */
-export function sinceText(since: ChangesSince): string {
+export function describeChangesSince(since: ChangesSince): string {
   const counts = (Object.keys(singularNouns) as (keyof ChangesSince)[]).map(kind => {
     // A change is a number, a list of names, or null if it could not be determined. The count is then undefined.
     const change = since[kind]

@@ -2,7 +2,7 @@
 import { useMemo } from 'react'
 import type { BatchWindow, SegmentStorage } from '../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 import type { Replica } from './use-batches.ts'
 
 /** Even sealed segments are polled, because compaction replaces them. */
@@ -27,7 +27,7 @@ export function useSegmentWithBatches(replica: Replica, baseOffset: number, posi
     [segment.data, window.data],
   )
   return {
-    data: useLast<ShownSegment>(bothLoaded),
+    data: useLastDefined<ShownSegment>(bothLoaded),
     failure: segment.failure ?? window.failure,
     asOfMs: Math.min(segment.asOfMs, window.asOfMs),
     reload: () => {

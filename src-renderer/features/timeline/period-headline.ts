@@ -2,7 +2,7 @@
 // lag grew most, or else just counts the events.
 import type { TimelineEvent } from '../../../src-main/contract/views/timeline.ts'
 import type { TimeRange } from '../../charts/series.ts'
-import { firstCause, type Cause, type Sentence } from '../../common/monitoring/sentence.ts'
+import { applyFirstRule, type SentenceRule, type Sentence } from '../../common/monitoring/sentence.ts'
 import { severity, type AxisItem } from '../../timeline/track-marks.ts'
 import { nearbyWindowMs } from './nearby-events.ts'
 import { findLagGrowth, type LagPoints } from './lag-points.ts'
@@ -101,7 +101,7 @@ const headlineRules = {
           main: words.events(events.length + unloadedCount),
           rest: unloadedCount === 0 ? words.noProblem(events.length) : '',
         },
-} as const satisfies Readonly<Record<string, Cause<PeriodContext>>>
+} as const satisfies Readonly<Record<string, SentenceRule<PeriodContext>>>
 
 /** Builds the headline for a period. It reports what followed an event, without claiming that the event caused it. */
 export function describePeriod(items: readonly AxisItem[], { fromMs, toMs }: TimeRange, lag: LagPoints): Sentence {
@@ -109,5 +109,5 @@ export function describePeriod(items: readonly AxisItem[], { fromMs, toMs }: Tim
   const events = visible.flatMap(({ event }) => event ?? [])
   const unloadedCount = visible.reduce((sum, { event, count }) => sum + (event === null ? count : 0), 0)
   const context = { events, counted: unloadedCount, lag, all: items }
-  return firstCause<PeriodContext>(headlineRules, context) ?? { tone: 'muted', main: words.quiet, rest: '' }
+  return applyFirstRule<PeriodContext>(headlineRules, context) ?? { tone: 'muted', main: words.quiet, rest: '' }
 }

@@ -12,9 +12,9 @@ export interface Track {
 }
 
 /** The height of the time axis. */
-export const timesPx = 24
+export const timeAxisHeightPx = 24
 /** The margin to the right of the present, for the newest mark and the lag axis labels. */
-export const endPx = 58
+export const rightMarginPx = 58
 
 /** Groups the items into tracks, omitting empty ones. */
 export const buildTracks = (items: readonly AxisItem[]): readonly Track[] =>
@@ -56,5 +56,5 @@ export function layoutStage(trackCount: number, windowHeightPx: number): StageLa
   const trackPx = clamp(Math.floor((availablePx * tracksShare) / Math.max(1, trackCount)), trackHeightLimits)
   const lagY = trackCount * trackPx
   const timesY = lagY + clamp(availablePx - lagY, lagHeightLimits)
-  return { trackPx, lagY, timesY, heightPx: timesY + timesPx }
+  return { trackPx, lagY, timesY, heightPx: timesY + timeAxisHeightPx }
 }

@@ -6,7 +6,7 @@ import type { TimelineBrush } from '../../timeline/paint.ts'
 import { xOfTime, type TrackScale } from '../../timeline/track-marks.ts'
 import { nearbyWindowMs } from './nearby-events.ts'
 import type { LagPoints } from './lag-points.ts'
-import { endPx as rightMarginPx, timesPx as timeAxisHeightPx, type StageLayout } from './stage-layout.ts'
+import { rightMarginPx, timeAxisHeightPx, type StageLayout } from './stage-layout.ts'
 
 interface Frame extends StageLayout {
   readonly scale: TrackScale

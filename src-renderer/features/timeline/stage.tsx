@@ -3,7 +3,7 @@
 import { useMemo, useRef, useState, type KeyboardEvent } from 'react'
 import type { TimelineEvent, ShownKind } from '../../../src-main/contract/views/timeline.ts'
 import { useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
-import { axisRangeOf, timesOf } from '../../charts/time-view.ts'
+import { toAxisRange, timesOf } from '../../charts/time-view.ts'
 import { useWidth, useWindowHeight } from '../../widgets/layout/use-width.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import type { AxisState, AxisView } from '../../timeline/axis-view.ts'
@@ -14,7 +14,7 @@ import { boxAt, markBoxes, trackMarks, type MarkBox, type TrackMark } from '../.
 import { useAxisCanvas } from '../../timeline/use-axis-canvas.ts'
 import { TrackLabel } from './kind-label.tsx'
 import type { LagChart } from './lag-points.ts'
-import { endPx, isOnlyTrack, layoutStage, type StageLayout, type Track } from './stage-layout.ts'
+import { rightMarginPx, isOnlyTrack, layoutStage, type StageLayout, type Track } from './stage-layout.ts'
 import { paintBackground, paintLag, paintPeriod, paintSelected } from './stage-paint.ts'
 import { texts } from './texts.ts'
 import { createHoverStore, StageTip } from './stage-tip.tsx'
@@ -43,8 +43,8 @@ export interface StageProps {
 export function TimelineStage(props: StageProps) {
   const { view, tracks, selected, onSelect } = props
   const [chartElement, fullPx] = useWidth()
-  // The time axis leaves a margin of `endPx` on the right.
-  const widthPx = Math.max(1, fullPx - endPx)
+  // The time axis leaves a margin of `rightMarginPx` on the right.
+  const widthPx = Math.max(1, fullPx - rightMarginPx)
   const layout = layoutStage(tracks.length, useWindowHeight())
   const { heightPx } = layout
   const painter = useStagePainter(props, layout, widthPx)
@@ -55,10 +55,10 @@ export function TimelineStage(props: StageProps) {
   }
   // Kept outside of React state, so that moving the pointer doesn't re-render this component.
   const [hover] = useState(createHoverStore)
-  // The pointer handling works with ranges in any unit. `axisRangeOf` and `timesOf` convert time ranges to and from those.
+  // The pointer handling works with ranges in any unit. `toAxisRange` and `timesOf` convert time ranges to and from those.
   const handlers = useAxisPointer(chartElement, {
     widthPx,
-    range: () => axisRangeOf(view.store.getState().range),
+    range: () => toAxisRange(view.store.getState().range),
     pan: (from, byMs) => view.drag(timesOf(from), byMs),
     zoom: (factor, atMs) => {
       view.zoom(factor, atMs)

@@ -6,7 +6,7 @@ import { Sparkline } from '../../charts/sparkline.tsx'
 import { useWindowHeight } from '../../widgets/layout/use-width.ts'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
-import { useLast } from '../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../widgets/use-debounced.ts'
 import { estimateHeldOverTime, type BlockingTransaction } from './blocking-transactions.ts'
 import { LaneRow } from './lanes.tsx'
 import { texts } from './texts.ts'
@@ -89,8 +89,8 @@ function HeldRecordsChart({ connection, held, range, sinceMs, asOfMs }: HeldReco
   const isDone = data !== undefined || failure !== undefined || requested.fromMs >= requested.toMs
   if (isDone && (requested.fromMs !== fromMs || requested.toMs !== toMs)) setRequested({ fromMs, toMs })
   const now = { records: held.endOffset - held.lastStableOffset, atMs: asOfMs }
-  // `useLast` keeps the previous histogram while the next one is loading.
-  const points = estimateHeldOverTime(useLast(data), now, sinceMs)
+  // `useLastDefined` keeps the previous histogram while the next one is loading.
+  const points = estimateHeldOverTime(useLastDefined(data), now, sinceMs)
   // The chart grows with the window, leaving room for the rest of the page.
   const heightPx = Math.max(56, Math.min(320, useWindowHeight() * 0.85 - 515))
   return (

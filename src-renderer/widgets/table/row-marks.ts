@@ -7,7 +7,7 @@ export interface RowMarks {
 }
 
 /** Returns the marks with this row added, or removed if it was marked. */
-export function toggledMark(marked: ReadonlySet<string>, key: string): ReadonlySet<string> {
+export function toggleInSet(marked: ReadonlySet<string>, key: string): ReadonlySet<string> {
   const next = new Set(marked)
   if (!next.delete(key)) next.add(key)
   return next
@@ -28,7 +28,7 @@ export function marksAfterClick(
 ): ReadonlySet<string> {
   const clickedKey = shownKeys[click.to]
   if (clickedKey === undefined) return marked
-  if (!click.isRange) return toggledMark(marked, clickedKey)
+  if (!click.isRange) return toggleInSet(marked, clickedKey)
   const from = click.from === -1 ? click.to : click.from
   return marksOfAll(marked, shownKeys.slice(Math.min(from, click.to), Math.max(from, click.to) + 1))
 }

@@ -2,7 +2,7 @@
 // that, any number of rows can be *marked* with their checkboxes, for an action on all of them.
 import { useEffect, useMemo, useState, type KeyboardEvent, type MouseEvent as ReactMouseEvent } from 'react'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
-import { marksAfterClick, marksOfAll, toggledMark, type RowMarks } from './row-marks.ts'
+import { marksAfterClick, marksOfAll, toggleInSet, type RowMarks } from './row-marks.ts'
 import type { LineActions } from './row-line.tsx'
 import { openRowContextMenu } from './row-context-menu.tsx'
 
@@ -80,7 +80,7 @@ function createRowActions<Row>(
     open: row => latest.current.options.onOpen?.(row),
     mark(row) {
       const { rowKey, marks } = latest.current.options
-      marks?.onChange(toggledMark(marks.keys, rowKey(row)))
+      marks?.onChange(toggleInSet(marks.keys, rowKey(row)))
     },
   }
 }

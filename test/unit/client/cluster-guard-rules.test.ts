@@ -4,7 +4,7 @@ import { ClusterGuard, findClusterReplacedError } from '../../../broker-core/cli
 import { clusterIdOf } from '../../../broker-core/client/connections/cluster-id.ts'
 import { errorCode } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api } from '../../../broker-core/kafka/protocol/api.ts'
-import { type ClusterPin, memoryPin, pinSnapshot, remotePin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import { type ClusterPin, createInMemoryClusterPin, pinSnapshot, remotePin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { OutboundConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
 
 function createConnection(versions: Readonly<Record<string, number>>, response: object): OutboundConnection {
@@ -19,7 +19,7 @@ function createConnection(versions: Readonly<Record<string, number>>, response: 
 const toEndpoint = (host: string) => ({ host, port: 9092 })
 
 /** A guard without sockets. `clusterIds` holds the cluster of each reachable host; `first` and `second` are the bootstrap hosts. */
-function createGuard(clusterIds: Record<string, string>, pin: ClusterPin = memoryPin('')) {
+function createGuard(clusterIds: Record<string, string>, pin: ClusterPin = createInMemoryClusterPin('')) {
   const time = { nowMs: 5_000 }
   const onReplaced = vi.fn<() => void>()
   const guard = new ClusterGuard(
@@ -53,7 +53,7 @@ describe('ClusterGuard', () => {
     [['advertised'], 'second', 'replaced'],
   ])('after connecting to %j, reports a different id at %s as: %s', async (earlierHosts, host, expected) => {
     const clusterIds = { first: 'own', second: 'own', advertised: 'own' }
-    const { connect } = createGuard(clusterIds, memoryPin('', 'own'))
+    const { connect } = createGuard(clusterIds, createInMemoryClusterPin('', 'own'))
     for (const earlier of earlierHosts) expect(await connect(earlier)).toBe('connected')
     Object.assign(clusterIds, { [host]: 'different' })
     expect(await connect(host)).toBe(expected)
@@ -72,7 +72,7 @@ describe('ClusterGuard', () => {
     [1_000, undefined, 'unreachable', false],
   ])('%i ms after a rejection, reports cluster %s as: %s', async (elapsedMs, clusterId, expected, isRejected) => {
     const clusterIds = { advertised: 'different' }
-    const { guard, connect, time } = createGuard(clusterIds, memoryPin('', 'own'))
+    const { guard, connect, time } = createGuard(clusterIds, createInMemoryClusterPin('', 'own'))
     await connect('advertised')
     Object.assign(clusterIds, { advertised: clusterId })
     time.nowMs += elapsedMs
@@ -86,7 +86,10 @@ describe('ClusterGuard', () => {
     [undefined, 'replaced', 0],
   ])('follows a moving pin from old to %s: %s', async (pinnedId, expected, replacements) => {
     const expectedId = vi.fn<ClusterPin['expectedId']>(() => 'old')
-    const { connect, onReplaced } = createGuard({ first: 'new' }, { ...memoryPin(''), expectedId, movesClients: true })
+    const { connect, onReplaced } = createGuard(
+      { first: 'new' },
+      { ...createInMemoryClusterPin(''), expectedId, movesClients: true },
+    )
     expect(await connect('first')).toBe('replaced')
     expectedId.mockReturnValue(pinnedId)
     expect(await connect('first')).toBe(expected)
@@ -118,7 +121,7 @@ describe('remotePin', () => {
     [null, null, []],
   ])('of a pin with the id %s stays on %s, and reports %j', (initialId, expected, reported) => {
     const learned: unknown[] = []
-    const pin = remotePin(pinSnapshot(memoryPin('', initialId)), id => learned.push(id), null)
+    const pin = remotePin(pinSnapshot(createInMemoryClusterPin('', initialId)), id => learned.push(id), null)
     expect([pin.learn('first'), pin.learn('second'), pin.expectedId()]).toEqual([expected, expected, expected])
     expect(learned).toEqual(reported)
   })

@@ -10,7 +10,7 @@ import { listGroups } from '../../../broker-core/kafka/protocol/messages/16-list
 import { saslHandshake } from '../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { describeCluster } from '../../../broker-core/kafka/protocol/messages/60-describe-cluster.ts'
-import { memoryPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import { createInMemoryClusterPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { connect } from '../../../src-main/cli/connection/connect.ts'
 import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
 import { testConnection } from '../../../src-main/connections/test-connection.ts'
@@ -126,7 +126,7 @@ describe('a broker of another cluster', () => {
   })
 
   it('is refused at the first connection, if another client has pinned its cluster', async () => {
-    const pin = memoryPin('Accept it.')
+    const pin = createInMemoryClusterPin('Accept it.')
     await clientOf(await clusterNamed('staging'), { pin }).refresh([])
     const client = clientOf(await clusterNamed('local'), { pin })
     await expect(client.refresh([])).rejects.toMatchObject(refusal(/cluster local instead of cluster staging\. .* Accept it\./))
@@ -134,7 +134,7 @@ describe('a broker of another cluster', () => {
 
   it('is refused by a running client even after it was accepted for new ones', async () => {
     const cluster = await clusterNamed('old')
-    const client = clientOf(cluster, { pin: { ...memoryPin(''), expectedId: () => cluster.clusterId } })
+    const client = clientOf(cluster, { pin: { ...createInMemoryClusterPin(''), expectedId: () => cluster.clusterId } })
     await ask(client)
     cluster.clusterId = 'new'
     dropConnections(cluster)
@@ -161,18 +161,18 @@ describe('credentials', () => {
 
   it('go to a replaced cluster once, whichever of its addresses the clients of a pin try', async () => {
     const cluster = await clusterNamed('new', 2)
-    const pin = memoryPin('', 'old')
+    const pin = createInMemoryClusterPin('', 'old')
     for (const nodeId of [1, 1, 2]) {
       const client = clientOf(cluster, { bootstrap: addressOf(cluster, nodeId), pin, sasl })
       await expect(ask(client)).rejects.toMatchObject(refusal(/cluster new instead of cluster old/))
     }
     expect(cluster.count(saslAuthenticate)).toBe(1)
-    await ask(clientOf(cluster, { pin: { ...memoryPin('', 'new'), mismatches: pin.mismatches }, sasl }))
+    await ask(clientOf(cluster, { pin: { ...createInMemoryClusterPin('', 'new'), mismatches: pin.mismatches }, sasl }))
   })
 
   it('go to an advertised address of another cluster once, and still to the right cluster', async () => {
     const { staging, local } = await misled()
-    const pin = memoryPin('')
+    const pin = createInMemoryClusterPin('')
     for (const client of [clientOf(staging, { pin, sasl }), clientOf(staging, { pin, sasl })])
       await expect(ask(client, { to: 'broker', nodeId: 1 })).rejects.toMatchObject(refusal(namesBoth))
     expect(local.count(saslAuthenticate)).toBe(1)
@@ -220,7 +220,9 @@ describe('the client goes on', () => {
 
   it('when the caller expects a new id, as after a reset of the local cluster', async () => {
     const cluster = await clusterNamed('old')
-    const client = clientOf(cluster, { pin: { ...memoryPin(''), expectedId: () => cluster.clusterId, movesClients: true } })
+    const client = clientOf(cluster, {
+      pin: { ...createInMemoryClusterPin(''), expectedId: () => cluster.clusterId, movesClients: true },
+    })
     await ask(client)
     cluster.clusterId = 'new'
     dropConnections(cluster)

@@ -9,7 +9,7 @@ import {
 } from '../../../broker-core/client/properties/consumer-properties.ts'
 import { producerRules, readProducerProperties } from '../../../broker-core/client/properties/producer-properties.ts'
 import { securityNames } from '../../../broker-core/client/properties/security-names.ts'
-import { withoutSecurity } from '../../../broker-core/client/node/security-properties.ts'
+import { splitOffSecurity } from '../../../broker-core/client/node/security-properties.ts'
 import { projectFolder } from '../../helpers/serve-process.ts'
 
 const servers = { 'bootstrap.servers': 'localhost:9092' }
@@ -59,18 +59,18 @@ describe('properties', () => {
     const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="secret";'
     const given = { ...servers, 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': jaas } as const
     const sasl = { mechanism: 'PLAIN', username: 'ann', password: 'secret' }
-    expect(withoutSecurity(given)).toEqual({ rest: servers, security: { tls: expect.any(Function), sasl } })
-    expect(() => withoutSecurity({ ...given, 'sasl.jaas.config': jaas.replace('required', '') })).toThrow(
+    expect(splitOffSecurity(given)).toEqual({ rest: servers, security: { tls: expect.any(Function), sasl } })
+    expect(() => splitOffSecurity({ ...given, 'sasl.jaas.config': jaas.replace('required', '') })).toThrow(
       'sasl.jaas.config: line 1',
     )
-    expect(() => withoutSecurity({ ...servers, 'sasl.username': 'ann' })).toThrow('no effect with security.protocol=PLAINTEXT')
+    expect(() => splitOffSecurity({ ...servers, 'sasl.username': 'ann' })).toThrow('no effect with security.protocol=PLAINTEXT')
   })
 
   it('add SASL extensions to a token, as Java and librdkafka write them', () => {
     const signIn = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'OAUTHBEARER' } as const
     const token = { 'sasl.login.callback.handler.class': () => Promise.resolve('token') }
     const jaas = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required extension_logicalCluster="lkc-1";'
-    const extensionsOf = (given: object) => withoutSecurity({ ...servers, ...signIn, ...token, ...given }).security.sasl
+    const extensionsOf = (given: object) => splitOffSecurity({ ...servers, ...signIn, ...token, ...given }).security.sasl
     expect(extensionsOf({ 'sasl.jaas.config': jaas })).toMatchObject({ extensions: { logicalCluster: 'lkc-1' } })
     expect(extensionsOf({ 'sasl.oauthbearer.extensions': 'logicalCluster=lkc-1, identityPoolId=pool-2' })).toMatchObject({
       extensions: { logicalCluster: 'lkc-1', identityPoolId: 'pool-2' },

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ownImage } from '../../../src-main/base/process/installation.ts'
+import { findOwnAppImage } from '../../../src-main/base/process/installation.ts'
 import type { DesktopState } from '../../../src-main/desktop/desktop-state.ts'
 import { newUpdates, type Installer, type UpdateParts } from '../../../src-main/desktop/updates.ts'
 
@@ -89,6 +89,6 @@ it.each([
 
 it("does not mistake the parent terminal's AppImage for its own", () => {
   const environment = { APPIMAGE: '/apps/Editor.AppImage', APPDIR: '/mounted' }
-  expect(ownImage(environment, '/opt/Brokerbench/brokerbench')).toBeUndefined()
-  expect(ownImage(environment, '/mounted/brokerbench')).toBe('/apps/Editor.AppImage')
+  expect(findOwnAppImage(environment, '/opt/Brokerbench/brokerbench')).toBeUndefined()
+  expect(findOwnAppImage(environment, '/mounted/brokerbench')).toBe('/apps/Editor.AppImage')
 })

@@ -3,13 +3,13 @@ import type { ChangesSince } from '../../../src-main/contract/views/snapshots.ts
 import { selectFields, compareWithCopy } from '../../../src-renderer/features/slices/preview-fields.ts'
 import { sliceCommand } from '../../../src-renderer/features/slices/slice-command.ts'
 import {
-  localNames,
+  chooseLocalNames,
   newForm,
   buildSliceRequest,
   type SliceForm,
   parseSpan,
 } from '../../../src-renderer/features/slices/slice-form.ts'
-import { savedText, sinceText } from '../../../src-renderer/features/snapshots/snapshot-text.ts'
+import { savedText, describeChangesSince } from '../../../src-renderer/features/snapshots/snapshot-text.ts'
 import { runShell } from '../../helpers/platform.ts'
 
 const nowMs = Date.UTC(2026, 11, 26, 14, 5)
@@ -57,7 +57,7 @@ describe('the form of a slice', () => {
   })
 
   it('proposes a valid name for a topic that already exists, and rejects an invalid one', () => {
-    expect(localNames(['constructor'], new Map(), 'Prod (EU)')).toEqual({ constructor: 'constructor-from-prod-eu' })
+    expect(chooseLocalNames(['constructor'], new Map(), 'Prod (EU)')).toEqual({ constructor: 'constructor-from-prod-eu' })
     expect(request({}, { orders: 'my orders' })).toEqual({ problem: expect.stringContaining('local name of orders') })
   })
 })
@@ -102,7 +102,7 @@ describe('a snapshot', () => {
     [{ records: null }, 'unknown'],
     [{ records: 1_200, movedGroups: null }, '1,200 new records; other changes are unknown'],
   ])('says what has changed: %j', (changed, text) => {
-    expect(sinceText({ ...unchanged, ...changed })).toBe(text)
+    expect(describeChangesSince({ ...unchanged, ...changed })).toBe(text)
   })
 
   it('says when it was saved, in the chosen time zone', () => {

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url'
 import { build } from 'vite'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { registryPorts } from '../../../src-main/settings/registry-ports.ts'
-import { savedProfiles } from '../../../src-main/settings/settings-files.ts'
+import { parseSavedProfiles } from '../../../src-main/settings/settings-files.ts'
 import { openSettings } from '../../../src-main/settings/settings.ts'
 import { projectFolder } from '../../helpers/serve-process.ts'
 
@@ -148,5 +148,5 @@ it('entries that only a later release can read stay in the files', () => {
   expect(idsOf(settings.profiles())).toEqual(['oauth', 'plain'])
   settings.changeProfiles(all => all.filter(({ id }) => id !== 'oauth'))
   expect(JSON.parse(readFileSync(newer, 'utf8'))).toMatchObject({ sound: 'on', profiles: [later] })
-  expect(savedProfiles(readFileSync(newer, 'utf8'))).toEqual([])
+  expect(parseSavedProfiles(readFileSync(newer, 'utf8'))).toEqual([])
 })

@@ -3,7 +3,7 @@
 // `classicGroupIn`, `consumerGroupIn` and `streamsGroupIn` return undefined if the group is missing or has another type.
 
 import { unreachable } from '../../../kafka/base/assert.ts'
-import { answer as respondWithoutChange, nothing as emptyDecision, replyTo } from '../runtime/machine.ts'
+import { answer as respondWithoutChange, noChange, replyTo } from '../runtime/machine.ts'
 import { decideCommit } from './classic/commit.ts'
 import { decideHeartbeat, decideLeave } from './classic/membership.ts'
 import { decideSync } from './classic/sync.ts'
@@ -140,7 +140,7 @@ function decideCompleteTransaction(state: GroupsState, command: CompleteTransact
   const isStaleMarker = openEpoch !== undefined && producer.producerEpoch < openEpoch + epochBump
   if (isStaleMarker) return respondWithoutChange(ticket, 'INVALID_PRODUCER_EPOCH')
   return {
-    ...emptyDecision,
+    ...noChange,
     facts: [{ kind: 'transaction-ended', producer, coordinatorEpoch, committed }],
     replies: [replyTo(ticket, 'NONE')],
   }

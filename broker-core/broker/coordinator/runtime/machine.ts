@@ -82,10 +82,10 @@ export type TimerChange<Command> =
 export type RefusalOf<Value> = (error: KafkaErrorName) => Value
 
 /** A decision that does nothing. */
-export const nothing: Decision<never, never> = { facts: [], replies: [], timers: [], effects: [] }
+export const noChange: Decision<never, never> = { facts: [], replies: [], timers: [], effects: [] }
 
 /** A decision that only responds to a request. */
 export const answer = <Value>(ticket: Ticket<Value>, value: Value): Decision<never, never> => ({
-  ...nothing,
+  ...noChange,
   replies: [replyTo(ticket, value)],
 })

@@ -5,7 +5,7 @@ import { type ShareStateRecord, decodeShareRecord } from '../../../kafka/protoco
 import {
   type Decision,
   type Machine,
-  nothing as emptyDecision,
+  noChange,
   replyTo,
   type Ticket,
   type PersistedFact,
@@ -70,12 +70,12 @@ export function shareStateMachine(updatesPerSnapshot: number): Machine<ShareStat
     initial: () => new Map(),
     decide(states, { request, ticket }, nowMs): Decision<ShareStateCommand, ShareStateRecord> {
       const { answer, facts = [] } = handleRequest(states, request, { nowMs, updatesPerSnapshot })
-      return { ...emptyDecision, facts, replies: [replyTo(ticket as number, answer)] }
+      return { ...noChange, facts, replies: [replyTo(ticket as number, answer)] }
     },
     evolve: evolveShareStates,
     encode: encodeShareFact,
     decode: decodeShareFact,
-    loaded: () => emptyDecision,
+    loaded: () => noChange,
   }
 }
 

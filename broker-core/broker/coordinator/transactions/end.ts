@@ -4,7 +4,7 @@
 // With transaction version 2 (KIP-890), every EndTxn bumps the epoch. When the epochs run out, the producer *rolls over* to a new id.
 import { unreachable } from '../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import { answer as replyOnly, nothing as emptyDecision, replyTo } from '../runtime/machine.ts'
+import { answer as replyOnly, noChange, replyTo } from '../runtime/machine.ts'
 import type { CompleteCommand, EndCommand, EndReply, TransactionDecision } from './commands.ts'
 import {
   epochAfter,
@@ -156,7 +156,7 @@ export function decideComplete(
 ): TransactionDecision {
   // If the prepared transaction is no longer the current one, the command is a repeat, or stems from an earlier leadership.
   if (transaction === undefined || transaction !== command.prepared)
-    return { ...emptyDecision, replies: [replyTo(command.ticket, 'NONE')] }
+    return { ...noChange, replies: [replyTo(command.ticket, 'NONE')] }
   const rollsOver = transaction.nextProducerId !== noProducerId
   const completed = transition(transaction, {
     status: transaction.status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
@@ -168,7 +168,7 @@ export function decideComplete(
       : {}),
   })
   return {
-    ...emptyDecision,
+    ...noChange,
     facts: [{ transactionalId: completed.transactionalId, transaction: completed }],
     replies: [replyTo(command.ticket, 'NONE')],
   }

@@ -2,7 +2,7 @@
 // *facts* (new states of transactions, which are written to the log and applied by `evolve`), *replies*, *timers*, and *effects* (markers
 // to send). A command's `ticket` identifies the request that is waiting for the reply.
 import { unreachable } from '../../../kafka/base/assert.ts'
-import { answer as replyWithoutChange, type Machine, replyTo, nothing as emptyDecision } from '../runtime/machine.ts'
+import { answer as replyWithoutChange, type Machine, replyTo, noChange } from '../runtime/machine.ts'
 import type {
   SendMarkers,
   TransactionCommand,
@@ -158,7 +158,7 @@ function decideExpireIds(state: TransactionsState, nowMs: number, settings: Tran
     if (facts.length >= itemsPerCheckMax) break
   }
   return {
-    ...emptyDecision,
+    ...noChange,
     facts,
     timers: [createExpiryTimer(facts.length < itemsPerCheckMax ? settings.expirationCheckIntervalMs : followUpCheckDelayMs)],
   }
@@ -172,7 +172,7 @@ function decideAfterLoading(state: TransactionsState, settings: TransactionSetti
   const effects: SendMarkers[] = []
   for (const transaction of state.values()) if (isPrepared(transaction)) effects.push({ kind: 'send-markers', transaction })
   return {
-    ...emptyDecision,
+    ...noChange,
     effects,
     timers: [createTimeoutTimer(settings.timeoutCheckIntervalMs), createExpiryTimer(settings.expirationCheckIntervalMs)],
   }

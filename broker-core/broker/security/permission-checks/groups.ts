@@ -56,7 +56,7 @@ const consumerHeartbeatCheck = permissionCheck(consumerGroupHeartbeat, ({ access
 })
 
 /** Fills in the operations that the user may perform on a group, if the request asked for them (KIP-430). */
-export function withOperations<G extends { groupId: string; errorCode: number; authorizedOperations: number }>(
+export function withAuthorizedOperations<G extends { groupId: string; errorCode: number; authorizedOperations: number }>(
   access: Access,
   group: G,
 ): G {
@@ -82,7 +82,7 @@ const describeGroupsCheck = permissionCheck(describeGroups, ({ access, context, 
   }))
   return mapResponse(next({ ...request, groups: allowed }), response => ({
     ...response,
-    groups: [...response.groups.map(group => withOperations(access, group)), ...errors],
+    groups: [...response.groups.map(group => withAuthorizedOperations(access, group)), ...errors],
   }))
 })
 
@@ -147,7 +147,7 @@ function checkAssignedTopics(access: Access, group: DescribedGroup): DescribedGr
     ...targetAssignment.topicPartitions,
   ])
   const hasHiddenTopic = topics.some(({ topicName }) => !access.may(aclOperation.describe, aclResource.topic, topicName))
-  if (!hasHiddenTopic) return withOperations(access, group)
+  if (!hasHiddenTopic) return withAuthorizedOperations(access, group)
   return { ...toDeniedGroupDescription(group.groupId), errorCode: topicDeniedCode, errorMessage: hiddenTopicsMessage }
 }
 

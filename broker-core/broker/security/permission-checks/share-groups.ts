@@ -8,7 +8,7 @@ import { describeShareGroupOffsets } from '../../../kafka/protocol/messages/90-d
 import { alterShareGroupOffsets } from '../../../kafka/protocol/messages/91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from '../../../kafka/protocol/messages/92-delete-share-group-offsets.ts'
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
-import { hiddenTopicsMessage, toDeniedGroupDescription, withOperations as withAuthorizedOperations } from './groups.ts'
+import { hiddenTopicsMessage, toDeniedGroupDescription, withAuthorizedOperations } from './groups.ts'
 import {
   mapResponse,
   groupAuthorizationFailed,

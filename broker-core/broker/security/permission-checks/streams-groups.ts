@@ -7,7 +7,7 @@ import { streamsGroupDescribe } from '../../../kafka/protocol/messages/89-stream
 import { streamsGroupTopologyDescriptionUpdate } from '../../../kafka/protocol/messages/93-streams-group-topology-description-update.ts'
 import { listTopologyTopics } from '../../../kafka/protocol/streams-group-parts.ts'
 import { undescribedStreamsGroup } from '../../server/handlers/89-streams-group-describe.ts'
-import { hiddenTopicsMessage, mayRead, withOperations } from './groups.ts'
+import { hiddenTopicsMessage, mayRead, withAuthorizedOperations } from './groups.ts'
 import {
   mapResponse,
   groupAuthorizationFailed,
@@ -47,10 +47,10 @@ const descriptionUpdateCheck = permissionCheck(streamsGroupTopologyDescriptionUp
 export const streamsGroupDescribeCheck = permissionCheck(streamsGroupDescribe, ({ access, next, request }) => {
   const { describe } = aclOperation
   const { allowed, refused } = splitByPermission(request.groupIds, groupId => access.may(describe, aclResource.group, groupId))
-  // A group is described only if the user may describe all of its topics. `withOperations` fills in `authorizedOperations`.
+  // A group is described only if the user may describe all of its topics. `withAuthorizedOperations` fills in `authorizedOperations`.
   const hideIfUnauthorized = (group: DescribedGroup): DescribedGroup =>
     listGroupTopics(group).every(topic => access.may(describe, aclResource.topic, topic))
-      ? withOperations(access, group)
+      ? withAuthorizedOperations(access, group)
       : { ...undescribedStreamsGroup(group.groupId, topicAuthorizationFailed), errorMessage: hiddenTopicsMessage }
   return mapResponse(next({ ...request, groupIds: allowed }), response => ({
     ...response,

@@ -3,14 +3,14 @@ import { decideCreateAcls } from '../../controller/decisions/acls.ts'
 import { createAcls } from '../../../kafka/protocol/messages/30-create-acls.ts'
 import { handler, type Handler } from '../handler.ts'
 import { securityDisabled } from './29-describe-acls.ts'
-import { decided, notController } from './decided.ts'
+import { createControllerHandler, notController } from './decided.ts'
 
 /**
  * CreateAcls (30) at the controller (SEC-15). `decideCreateAcls` returns the metadata records and the response. The last argument builds
  * the response of a node that is not the active controller.
  */
 export const createAclsHandler = (controller: Controller): Handler<typeof createAcls> =>
-  decided(createAcls, controller, decideCreateAcls, ({ creations }) => ({
+  createControllerHandler(createAcls, controller, decideCreateAcls, ({ creations }) => ({
     throttleTimeMs: 0,
     results: creations.map(() => notController),
   }))

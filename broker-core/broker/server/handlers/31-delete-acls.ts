@@ -3,14 +3,15 @@ import { decideDeleteAcls } from '../../controller/decisions/acls.ts'
 import { deleteAcls } from '../../../kafka/protocol/messages/31-delete-acls.ts'
 import { handler, type Handler } from '../handler.ts'
 import { securityDisabled } from './29-describe-acls.ts'
-import { decided, notController } from './decided.ts'
+import { createControllerHandler, notController } from './decided.ts'
 
 /**
- * Handles DeleteAcls (31) at the controller (SEC-15). `decided` runs `decideDeleteAcls`, and responds once its records are committed.
+ * Handles DeleteAcls (31) at the controller (SEC-15). `createControllerHandler` runs `decideDeleteAcls`, and responds once its records
+ * are committed.
  * The last argument builds the response of a node that is not the active controller.
  */
 export const deleteAclsHandler = (controller: Controller): Handler<typeof deleteAcls> =>
-  decided(deleteAcls, controller, decideDeleteAcls, ({ filters }) => ({
+  createControllerHandler(deleteAcls, controller, decideDeleteAcls, ({ filters }) => ({
     throttleTimeMs: 0,
     filterResults: filters.map(() => ({ ...notController, matchingAcls: [] })),
   }))

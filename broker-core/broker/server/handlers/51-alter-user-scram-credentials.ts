@@ -3,7 +3,7 @@ import { decideScramCredentials } from '../../controller/decisions/scram.ts'
 import type { RequestOf } from '../../../kafka/protocol/api.ts'
 import { alterUserScramCredentials } from '../../../kafka/protocol/messages/51-alter-user-scram-credentials.ts'
 import type { Handler } from '../handler.ts'
-import { decided as createControllerHandler, notController } from './decided.ts'
+import { createControllerHandler, notController } from './decided.ts'
 
 /**
  * Handles AlterUserScramCredentials (51, rule SEC-07). On the active controller, `decideScramCredentials` computes the metadata records

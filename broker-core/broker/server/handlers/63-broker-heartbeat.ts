@@ -2,7 +2,7 @@ import type { Controller } from '../../controller/controller.ts'
 import { decideBrokerHeartbeat } from '../../controller/decisions/heartbeat.ts'
 import { brokerHeartbeat } from '../../../kafka/protocol/messages/63-broker-heartbeat.ts'
 import type { Handler } from '../handler.ts'
-import { decided, notController } from './decided.ts'
+import { createControllerHandler, notController } from './decided.ts'
 
 /**
  * BrokerHeartbeat (63) at the controller. Extends the broker's session, and decides whether it is fenced (REPL-20) and whether it may
@@ -16,8 +16,9 @@ export function brokerHeartbeatHandler(controller: Controller): Handler<typeof b
     isFenced: true,
     shouldShutDown: false,
   })
-  // `decided` creates a handler that responds once the controller's decision is committed, or with the error if it is not active.
-  const { api, handle } = decided(brokerHeartbeat, controller, decideBrokerHeartbeat, createNotControllerResponse)
+  // `createControllerHandler` creates a handler that responds once the controller's decision is committed, or with the error if it is not
+  // active.
+  const { api, handle } = createControllerHandler(brokerHeartbeat, controller, decideBrokerHeartbeat, createNotControllerResponse)
   return {
     api,
     handle(request, context) {

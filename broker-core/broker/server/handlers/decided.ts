@@ -10,7 +10,7 @@ export const notController = { errorCode: errorCode('NOT_CONTROLLER'), errorMess
  * Creates the handler for an API that the active controller serves. `decide` returns the metadata records to write and the response,
  * which is sent once those records are committed. `perform` returns undefined if this node is not, or no longer, the active controller.
  */
-export function decided<A extends Api>(
+export function createControllerHandler<A extends Api>(
   api: A,
   controller: Controller,
   decide: (state: ControllerState, request: RequestOf<A>) => ControllerDecision<ResponseOf<A>>,

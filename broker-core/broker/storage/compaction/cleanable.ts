@@ -38,7 +38,7 @@ export interface Cleanable {
 /** Returns the offset after the segment with this index. */
 const findEndOffset = (log: CleanableLog, index: number): number => log.segments[index + 1]?.baseOffset ?? log.logEndOffset
 
-export function judgeCleanable(log: CleanableLog, nowMs: number): Cleanable {
+export function decideCompaction(log: CleanableLog, nowMs: number): Cleanable {
   const firstDirtyOffset = findFirstDirtyOffset(log)
   const firstUncleanableOffset = findFirstUncleanableOffset(log, firstDirtyOffset, nowMs)
   let cleanBytes = 0

@@ -2,7 +2,7 @@ import { isBusy, isDiskFull, unlessBusy } from '../../../kafka/env/disk.ts'
 import type { Log } from '../log.ts'
 import type { LogContext } from '../log-context.ts'
 import { StorageFailure } from '../partition-log.ts'
-import { type Cleanable, type CleanableLog, judgeCleanable } from './cleanable.ts'
+import { type Cleanable, type CleanableLog, decideCompaction } from './cleanable.ts'
 import { compactLog, mayBeCompacted, type SyncMode } from './compaction-pass.ts'
 import type { CompactionResult, Pause } from './compaction-run.ts'
 
@@ -60,7 +60,7 @@ export class Cleaner {
   *cleanNow(log: Log): Generator<Pause, CompactionResult | undefined> {
     while (this.#isRunning) yield 'wait'
     if (!mayBeCompacted(log) || this.#uncleanable.has(log)) return undefined
-    const cleanable = this.#unlessLocked(() => judgeCleanable(cleanableOf(log), this.#context.env.clock.nowMs()))
+    const cleanable = this.#unlessLocked(() => decideCompaction(cleanableOf(log), this.#context.env.clock.nowMs()))
     return cleanable === undefined ? undefined : yield* this.#clean(log, cleanable, syncInBackground)
   }
 
@@ -95,7 +95,7 @@ export class Cleaner {
     let dirtiest: { log: Log; cleanable: Cleanable } | undefined
     for (const log of this.#directory.logs()) {
       if (!mayBeCompacted(log) || this.#uncleanable.has(log) || skippedLogs.has(log)) continue
-      const cleanable = this.#unlessLocked(() => judgeCleanable(cleanableOf(log), nowMs))
+      const cleanable = this.#unlessLocked(() => decideCompaction(cleanableOf(log), nowMs))
       if (cleanable?.isDue === true && (dirtiest === undefined || cleanable.dirtyRatio > dirtiest.cleanable.dirtyRatio))
         dirtiest = { log, cleanable }
     }
@@ -110,7 +110,7 @@ export class Cleaner {
 
 type JudgedLog = Pick<Log, 'segments' | 'logStartOffset' | 'logEndOffset' | 'lastStableOffset' | 'firstDirtyOffset' | 'config'>
 
-/** Extracts the sizes, offsets and settings from which `judgeCleanable` computes a log's dirty range. */
+/** Extracts the sizes, offsets and settings from which `decideCompaction` computes a log's dirty range. */
 export const cleanableOf = (log: JudgedLog): CleanableLog => ({
   segments: log.segments.all.map(segment => ({
     baseOffset: segment.baseOffset,

@@ -148,7 +148,7 @@ export interface LogDirectory {
    * Prepares the running broker's files for a snapshot. The caller must then keep this thread blocked while it copies or hard-links
    * them, so that they don't change. Returns the files to add to the copy. Throws StorageFailure, or a DiskError `busy`.
    */
-  readyForCopy(brokerEpoch: number): StopFiles
+  readyForCopy(brokerEpoch: number): ShutdownFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
   close(brokerEpoch: number, onProgress?: () => void): void
   /** Like `close`, but also waits briefly for the changes that `disk` has postponed, so that the files have their final names. */
@@ -158,7 +158,7 @@ export interface LogDirectory {
 }
 
 /** The files that a clean shutdown would write, by relative path. A copy of the log directory that includes them needs no recovery. */
-export type StopFiles = ReadonlyMap<string, string | Uint8Array>
+export type ShutdownFiles = ReadonlyMap<string, string | Uint8Array>
 
 /** Kafka's broker properties, in milliseconds. */
 export interface MaintenanceIntervals {

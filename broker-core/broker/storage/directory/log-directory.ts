@@ -26,7 +26,7 @@ import {
   type LogDirectory,
   type LogDirectoryOptions,
   type MaintenanceIntervals,
-  type StopFiles,
+  type ShutdownFiles,
   type StorageEnv,
   type MaintenanceResult,
   type MaintenanceTask,
@@ -318,7 +318,7 @@ class OpenLogDirectory implements LogDirectory {
   }
 
   /** Prepares the running broker's files to be copied into a snapshot. Returns the extra files that a clean shutdown would write. */
-  readyForCopy(brokerEpoch: number): StopFiles {
+  readyForCopy(brokerEpoch: number): ShutdownFiles {
     try {
       this.missingRecords.flush()
       return prepareLogsForSnapshot([...this.#logsAndFutures()], this.#context, {

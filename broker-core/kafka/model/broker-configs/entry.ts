@@ -1,5 +1,5 @@
 // The type of an entry in the table of broker properties, and the shorthands with which that table is written.
-// Example: `fixed('int', '8', { min: 1 })` is a read-only integer with the default 8.
+// Example: `readOnly('int', '8', { min: 1 })` is a read-only integer with the default 8.
 import { topicConfig } from '../topic-configs.ts'
 import type { ConfigType } from '../config-value.ts'
 
@@ -46,7 +46,7 @@ export const open = (type: ConfigType, fallback: string | null, bounds: Bounds =
   ...bounds,
 })
 /** A read-only property, which only changes with a restart. */
-export const fixed = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
+export const readOnly = (type: ConfigType, fallback: string | null, bounds: Bounds = {}): BrokerConfigEntry => ({
   ...open(type, fallback, bounds),
   readOnly: true,
 })
@@ -62,7 +62,7 @@ export const perListener = (type: ConfigType, fallback: string | null): BrokerCo
  * A property that is the broker-wide default of the topic config `topicName`, whose type and default it takes. Pass null as `fallback` if
  * it has no default of its own, like `log.retention.ms`, which falls back to `log.retention.hours`.
  */
-export function ofTopics(topicName: string, fallback?: null): BrokerConfigEntry {
+export function topicDefault(topicName: string, fallback?: null): BrokerConfigEntry {
   const definition = topicConfig(topicName)
   if (definition === undefined) throw new Error(`there is no topic configuration ${topicName}`)
   return { ...open(definition.type, fallback === null ? null : definition.defaultValue), topicName }

@@ -1,12 +1,12 @@
 // Kafka's broker properties that this broker accepts and shows, but ignores. They are grouped by the reason, which users see.
 // An entry has the type, the default and optionally the limits. `readOnly`, `perBroker` and `clusterWide` are Kafka's update modes.
-// DescribeConfigs lists a `hidden` property only where it is set. `defaultForTopics` takes its definition from the named topic config.
+// DescribeConfigs lists a `hidden` property only where it is set. `topicDefault` takes its definition from the named topic config.
 import {
   anyCase,
-  fixed as readOnly,
+  readOnly,
   hidden,
   longMax,
-  ofTopics as defaultForTopics,
+  topicDefault,
   open as clusterWide,
   perBroker,
   withoutEffect,
@@ -139,10 +139,10 @@ const earlyListeners = withoutEffect('listeners for clients always wait for the 
 })
 
 const tieredStorage = withoutEffect('there is no tiered storage', {
-  'log.local.retention.bytes': defaultForTopics('local.retention.bytes'),
-  'log.local.retention.ms': defaultForTopics('local.retention.ms'),
-  'log.remote.copy.lag.bytes': defaultForTopics('remote.copy.lag.bytes'),
-  'log.remote.copy.lag.ms': defaultForTopics('remote.copy.lag.ms'),
+  'log.local.retention.bytes': topicDefault('local.retention.bytes'),
+  'log.local.retention.ms': topicDefault('local.retention.ms'),
+  'log.remote.copy.lag.bytes': topicDefault('remote.copy.lag.bytes'),
+  'log.remote.copy.lag.ms': topicDefault('remote.copy.lag.ms'),
   'follower.fetch.last.tiered.offset.enable': clusterWide('boolean', 'false'),
   'remote.fetch.max.wait.ms': clusterWide('int', '500', { min: 1 }),
   'remote.list.offsets.request.timeout.ms': clusterWide('long', '30000', { min: 1 }),

@@ -1,8 +1,8 @@
 // Kafka's broker properties that this broker cannot honor, mostly because they name Java classes. Each accepts only its default and its
 // `supported` values. Any other value is rejected with the message in `unsupported`.
-// `fixed`, `open`, `perBroker` and `perListener` take a property's type and default. They define it as read-only, or as dynamic for the
+// `readOnly`, `open`, `perBroker` and `perListener` take a property's type and default. They define it as read-only, or as dynamic for the
 // cluster, for one broker or for one listener.
-import { fixed, open, perBroker, perListener, type BrokerConfigEntry, type BrokerConfigs } from './entry.ts'
+import { readOnly, open, perBroker, perListener, type BrokerConfigEntry, type BrokerConfigs } from './entry.ts'
 
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
@@ -40,7 +40,7 @@ const interBrokerAdvice = 'brokers sign in to each other with the user in sasl.j
 
 const securityPlugIns: BrokerConfigs = {
   'sasl.server.callback.handler.class': restrictJavaClass(
-    fixed('class', null),
+    readOnly('class', null),
     'use sasl.oauthbearer.jwks.endpoint.url for tokens, and sasl.jaas.config or SCRAM for passwords',
     [
       ...signatureHandlers,
@@ -52,12 +52,12 @@ const securityPlugIns: BrokerConfigs = {
     ],
   ),
   'sasl.oauthbearer.jwt.validator.class': restrictJavaClass(
-    fixed('class', 'org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator'),
+    readOnly('class', 'org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator'),
     'tokens are checked with the keys at sasl.oauthbearer.jwks.endpoint.url',
     brokerValidator,
   ),
   'sasl.oauthbearer.jwt.retriever.class': restrictJavaClass(
-    fixed('class', 'org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever'),
+    readOnly('class', 'org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever'),
     interBrokerAdvice,
     qualifyClassNames(
       'oauthbearer.ClientCredentialsJwtRetriever',
@@ -65,17 +65,17 @@ const securityPlugIns: BrokerConfigs = {
       'oauthbearer.FileJwtRetriever',
     ),
   ),
-  'sasl.login.callback.handler.class': restrictJavaClass(fixed('class', null), interBrokerAdvice, [
+  'sasl.login.callback.handler.class': restrictJavaClass(readOnly('class', null), interBrokerAdvice, [
     ...tokenRequesters,
     ...qualifyClassNames('oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler'),
   ]),
   'sasl.login.class': restrictJavaClass(
-    fixed('class', null),
+    readOnly('class', null),
     interBrokerAdvice,
     qualifyClassNames('authenticator.DefaultLogin', 'oauthbearer.internals.OAuthBearerRefreshingLogin'),
   ),
   'sasl.client.callback.handler.class': restrictJavaClass(
-    fixed('class', null),
+    readOnly('class', null),
     interBrokerAdvice,
     qualifyClassNames('authenticator.SaslClientCallbackHandler', 'oauthbearer.internals.OAuthBearerSaslClientCallbackHandler'),
   ),
@@ -84,7 +84,7 @@ const securityPlugIns: BrokerConfigs = {
     'name the certificates with ssl.keystore.location and ssl.truststore.location',
     qualifyClassNames('ssl.DefaultSslEngineFactory'),
   ),
-  'security.providers': restrictJavaTls(fixed('string', null), []),
+  'security.providers': restrictJavaTls(readOnly('string', null), []),
   'ssl.keymanager.algorithm': restrictJavaTls(perBroker('string', 'SunX509'), ['PKIX', 'NewSunX509']),
   'ssl.protocol': restrictJavaTls(perBroker('string', 'TLSv1.3'), ['TLS', 'SSL', 'TLSv1.2', 'TLSv1.1', 'TLSv1']),
   'ssl.provider': restrictJavaTls(perBroker('string', null), ['SunJSSE']),
@@ -103,7 +103,7 @@ export const restrictedConfigs: BrokerConfigs = {
   ...securityPlugIns,
   'authorizer.class.name': {
     ...markUnsupported(
-      fixed('string', ''),
+      readOnly('string', ''),
       `only Kafka's own authorizer is there: use ${standardAuthorizer}, or leave it out where every client may do everything`,
     ),
     supported: [standardAuthorizer],
@@ -113,15 +113,15 @@ export const restrictedConfigs: BrokerConfigs = {
     'a class in Java cannot run here; leave it out, and use ssl.principal.mapping.rules for names in certificates',
   ),
   'create.topic.policy.class.name': markUnsupported(
-    fixed('class', null),
+    readOnly('class', null),
     'a policy in Java cannot run here; leave it out where no policy is needed',
   ),
   'alter.config.policy.class.name': markUnsupported(
-    fixed('class', null),
+    readOnly('class', null),
     'a policy in Java cannot run here; leave it out where no policy is needed',
   ),
   'client.quota.callback.class': markUnsupported(
-    fixed('class', null),
+    readOnly('class', null),
     'a class in Java cannot run here; leave it out, and quotas are those of kafka-configs',
   ),
   'config.providers': markUnsupported(
@@ -129,11 +129,11 @@ export const restrictedConfigs: BrokerConfigs = {
     'values are taken as they are written here; write them out in place of ${…}',
   ),
   'remote.log.storage.system.enable': markUnsupported(
-    fixed('boolean', 'false'),
+    readOnly('boolean', 'false'),
     'there is no tiered storage here, and records in remote storage could not be read; set it to false',
   ),
   'transaction.two.phase.commit.enable': markUnsupported(
-    fixed('boolean', 'false'),
+    readOnly('boolean', 'false'),
     'transactions of an outside coordinator are not supported; set it to false',
   ),
 }

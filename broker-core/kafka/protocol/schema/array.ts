@@ -1,5 +1,6 @@
-// The array type of Kafka's protocol. A `Codec` describes a value in all versions of a message, and its `zero` is the default value.
-// For one version (a `Wire`), it gives a `Layout`, which reads and writes the value. Flexible versions use compact counts (KIP-482).
+// The array type of Kafka's protocol. Flexible versions of a message use compact counts (KIP-482), so the type has two levels:
+// - A `Codec` describes a value in all versions of a message. Its `zero` is the default value.
+// - A `Layout` reads and writes the value in one version. `Wire` has that version's number, and whether it is flexible.
 import { WireFormatError } from '../../base/bytes/wire-format-error.ts'
 import type { Reader } from '../../base/bytes/reader.ts'
 import type { Writer } from '../../base/bytes/writer.ts'
@@ -23,19 +24,19 @@ function arrayLayout<T>(
   wire: Wire,
   { isNullable }: { readonly isNullable: boolean },
 ): Layout<readonly T[] | null> {
-  const elements = describeElements(element, wire, isNullable)
+  const header = describeElements(element, wire, isNullable)
   return {
     sizeBytesMin: wire.flexible ? 1 : 4,
-    elements,
+    elements: header,
     read(reader) {
-      const count = elements.readCount(reader)
+      const count = header.readCount(reader)
       if (count < 0) return null
       const items: T[] = []
       for (let i = 0; i < count; i++) items.push(element.read(reader))
       return items
     },
     write(writer, value) {
-      elements.writeCount(writer, value)
+      header.writeCount(writer, value)
       if (value !== null) for (const item of value) element.write(writer, item)
     },
   }
@@ -43,20 +44,20 @@ function arrayLayout<T>(
 
 /** Returns the element's layout with the functions for the count. They are exposed so that generated code can run its own loop. */
 function describeElements(layout: Layout<unknown>, wire: Wire, isNullable: boolean): Elements {
-  const readCount = wire.flexible ? readCompactCount : readClassicCount
-  const writeCount = wire.flexible ? writeCompactCount : writeClassicCount
+  const readRawCount = wire.flexible ? readCompactCount : readClassicCount
+  const writeRawCount = wire.flexible ? writeCompactCount : writeClassicCount
   const { sizeBytesMin } = layout
   return {
     layout,
     readCount(reader) {
-      const count = readCount(reader)
+      const count = readRawCount(reader)
       // Rejects a count that the remaining bytes cannot hold.
       if (count > 0) reader.checkCount(count, sizeBytesMin)
       return count < 0 && !isNullable ? reader.fail('null where it is not allowed') : count
     },
     writeCount(writer, value) {
-      if (Array.isArray(value)) writeCount(writer, value.length)
-      else if (value === null && isNullable) writeCount(writer, -1)
+      if (Array.isArray(value)) writeRawCount(writer, value.length)
+      else if (value === null && isNullable) writeRawCount(writer, -1)
       else throw new WireFormatError(`${String(value)} is not an array`)
     },
   }

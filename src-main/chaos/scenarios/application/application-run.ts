@@ -16,7 +16,7 @@ import { type CommandOptions, UserCommands } from '../baseline/user-commands.ts'
 import { clockText, type Report, withOutcome } from '../report.ts'
 import { type RunOptions, ScenarioRun } from '../scenario-run.ts'
 import { type Scenario, signalledFaults } from '../scenario.ts'
-import { timedOut as failWithPossibleTimeout } from '../verdicts/verdict.ts'
+import { failWithPossibleTimeout } from '../verdicts/verdict.ts'
 import { waitUntilApplicationWorks } from './application-start.ts'
 
 interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 'registry' | 'loadSource'>, CommandOptions {

@@ -9,9 +9,9 @@
 //   Kafka, the only part is the output of a command that the user has given with --result.
 import { hasProcessGroups as hasPosixSignals } from '../../../base/process/child-processes.ts'
 import { type Expectation, type PlannedFault, type Scenario, signalledFaults } from '../scenario.ts'
-import { type ScenarioBaseline, findSteadyFeeds, inputSize as baselineInputSize } from './baseline.ts'
+import { type ScenarioBaseline, findSteadyFeeds, baselineInputSize } from './baseline.ts'
 import type { ExpectedPart } from './expected-result.ts'
-import { commandPart as resultCommandPartName } from './run-result.ts'
+import { resultCommandPartName } from './run-result.ts'
 
 /** A share group redelivers a record whose response was lost only when its lock expires, after 30 s. */
 const shareTimeoutMs = 40_000
@@ -28,9 +28,10 @@ export function adaptScenario(scenario: Scenario, baseline: ScenarioBaseline): S
   if (result === 'endless-producer')
     return { ...adaptedScenario, expectations: expectProducedRecords(output ?? '', isExactlyOnce) }
 
-  // The baseline's result can only be expected for the same input. So the scenario's regular feed must have as many distinct keys.
-  const [regularFeed] = findSteadyFeeds(scenario)
-  const hasBaselineInput = regularFeed?.keys === baseline.keys
+  // The baseline's result can only be expected for the same input. Input records are generated, and only one setting makes them
+  // differ: `keys`, the number of distinct keys that they cycle through.
+  const [steadyFeed] = findSteadyFeeds(scenario)
+  const hasBaselineInput = steadyFeed?.keys === baseline.keys
   if (result !== 'one-to-one' && hasBaselineInput) return addResultComparison(adaptedScenario, baseline, result, isExactlyOnce)
   return adaptedScenario.expectations.length > 0
     ? adaptedScenario
@@ -122,13 +123,7 @@ function removeInapplicable(scenario: Scenario, baseline: ScenarioBaseline): Sce
   }
 }
 
-/**
- * Returns undefined for an expectation that does not apply to the application. These kinds get special treatment:
- * - `group`: the group's lag recovers in time.
- * - `committed-early`: no offset is committed before the output for that record is in Kafka.
- * - `reordered`: the records of each key stay in order.
- * - `lost`, `dropped` and `writable`: no produced record is lost or dropped, and the topics accept records again in time.
- */
+/** Returns undefined for an expectation that does not apply to the application. */
 function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline): Expectation | undefined {
   if (!fitsConsumer(expectation, baseline)) return undefined
   // The scenarios are written for a one-to-one application.
@@ -137,9 +132,11 @@ function adaptExpectation(expectation: Expectation, baseline: ScenarioBaseline):
 
 /** Whether the expectation can be checked, given how the application consumes. */
 function fitsConsumer(expectation: Expectation, { group: groupType, commits }: ScenarioBaseline): boolean {
-  // The members of a share group acknowledge records in any order.
+  // The kind `group` expects the lag to recover in time. `committed-early` expects no offset to be committed before its record's output,
+  // and `reordered` expects each key's records in order. None fits a share group, whose members acknowledge records in any order.
   const needsOrderedConsumption = ['group', 'committed-early', 'reordered'].includes(expectation.kind)
   if (needsOrderedConsumption && groupType === 'share') return false
+  // An expectation of any kind that names a consumer group is judged by that group's committed offsets.
   const needsCommittedOffsets = 'group' in expectation
   return needsCommittedOffsets ? commits : true
 }
@@ -150,16 +147,18 @@ function adaptToOtherResult(expectation: Expectation, baseline: ScenarioBaseline
   switch (expectation.kind) {
     case 'committed-early':
     case 'reordered':
-      // These can be checked only if each output record repeats the id of its input record.
+      // These can be checked only if each output record repeats the id of its input record. The application may filter its input, so
+      // `mayDropInputs` tells the judge that an input without any output is no failure.
       return areOutputsTraceable ? { ...expectation, mayDropInputs: true } : undefined
     case 'lost':
     case 'dropped':
     case 'writable': {
+      // These expect that no produced record is lost or dropped, and that the topics accept records again in time.
       const onlyConsumes = input !== undefined && output === undefined
       return onlyConsumes ? undefined : expectation
     }
     default:
-      // The comparison with the baseline's result replaces the other kinds. The lag is not checked at all: what is left of the fixed
+      // The comparison with the baseline's result replaces the other kinds. That includes the lag's recovery: what is left of the fixed
       // input is produced at once, which would look like a slow recovery.
       return undefined
   }

@@ -7,7 +7,7 @@ import type { Evidence } from '../verdicts/verdict.ts'
 import type { ExpectedPart } from './expected-result.ts'
 
 /** The number of input records in each baseline run. */
-export const inputSize = 400
+export const baselineInputSize = 400
 
 /** A feed is a source of input records. The first run's feed produces them within `fastFeedMs`, and the second's within `slowFeedMs`. */
 const fastFeedMs = 500
@@ -81,6 +81,6 @@ export function planBaseline(
     faults: [],
     expectations: [{ kind: 'baseline', input: feed?.topic, topics: outputTopics }],
     lengthMs,
-    inputSize,
+    inputSize: baselineInputSize,
   }
 }

@@ -4,7 +4,7 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { type Entries, type ChangeDirection, findChanges, findUpdates, keepLastPerKey, serializeFields } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
-import { commandPart, type ResultEntry } from './run-result.ts'
+import { resultCommandPartName, type ResultEntry } from './run-result.ts'
 
 export interface Difference {
   /** Expected entries that are absent, or whose numbers are too low. */
@@ -54,7 +54,7 @@ export function comparePart(expected: ExpectedPart, actualEntries: Entries): Dif
  */
 function revealsAggregate({ name, entries, fields, link }: ExpectedPart, actualEntries: Entries): boolean {
   // `link` is set if each entry repeats the id of one input record. Such a part is not an aggregate, nor is the command's output.
-  const canBeAggregate = name !== commandPart && link === undefined && hasUniqueKeys(entries)
+  const canBeAggregate = name !== resultCommandPartName && link === undefined && hasUniqueKeys(entries)
   return canBeAggregate && findUpdates(actualEntries, fields).length > 0
 }
 

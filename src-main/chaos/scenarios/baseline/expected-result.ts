@@ -7,7 +7,7 @@ import { formatList } from '../../../shared/text/lists.ts'
 import { formatCount } from '../../../shared/text/numbers.ts'
 import type { ScenarioFields } from '../record-fields.ts'
 import { type Entries, findUpdates, keepLastPerKey, serializeFields } from './entry-changes.ts'
-import { commandPart } from './run-result.ts'
+import { resultCommandPartName } from './run-result.ts'
 
 /** What one output topic, or the result command, is expected to contain. */
 export interface ExpectedPart {
@@ -46,7 +46,7 @@ export function expectPart(
   const link = findLink(firstEntries, secondEntries, inputs)
   const hasOneInputPerEntry = link !== undefined || hasOneInputPerKey(firstEntries, inputs)
   // The command prints a final state, so its lines are never updates of an aggregate.
-  const isCommandOutput = name === commandPart
+  const isCommandOutput = name === resultCommandPartName
   const aggregate = isCommandOutput ? undefined : expectAggregate(firstEntries, secondEntries, hasOneInputPerEntry)
   if (aggregate !== undefined) return { name, link: undefined, ...aggregate }
 

@@ -23,11 +23,11 @@ import { findChangedFields } from './compare-results.ts'
 import type { Entries } from './entry-changes.ts'
 import type { ExpectedPart } from './expected-result.ts'
 import { measureTimeSinceAllCommitted } from './input-progress.ts'
-import { commandPart, listEntries } from './run-result.ts'
+import { resultCommandPartName, listEntries } from './run-result.ts'
 
 /** Returns a text such as "3 lines", "3 keys" or "3 records". */
 export function formatEntryCount(count: number, { name, isAggregate }: ExpectedPart): string {
-  if (name === commandPart) return plural(count, 'line')
+  if (name === resultCommandPartName) return plural(count, 'line')
   return plural(count, isAggregate ? 'key' : 'record')
 }
 
@@ -91,7 +91,7 @@ function traceToInputs(wrongEntries: WrongEntries, inputTopic: string, run: Evid
   const [firstInput] = inputsToExplain
   if (firstInput === undefined) return undefined
   // The lines of the --result command are in no topic, so there are no produce requests to show for them.
-  const outputTopic = part.name === commandPart ? '' : part.name
+  const outputTopic = part.name === resultCommandPartName ? '' : part.name
   const explanation = explainInputs(problem, inputsToExplain, run, outputTopic)
   // If an output with the input's id exists, the entry is not missing but has other values.
   const hasChangedOutput = problem === 'missing' && firstInput.hasOutputWithSameId

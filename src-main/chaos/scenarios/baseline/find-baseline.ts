@@ -7,7 +7,7 @@ import { plural } from '../../../shared/text/numbers.ts'
 import type { Scenario } from '../scenario.ts'
 import { listLoggedRecords } from '../verdicts/run-evidence.ts'
 import { type ExpectedPart, expectPart } from './expected-result.ts'
-import { commandPart, listEntries } from './run-result.ts'
+import { resultCommandPartName, listEntries } from './run-result.ts'
 import type { BaselineRun, ScenarioBaseline } from './baseline.ts'
 import { type Observation, observeRun } from './observe-run.ts'
 
@@ -47,7 +47,7 @@ const usesResultCommand = ({ lines }: BaselineRun): boolean => lines !== undefin
 
 /** Returns the name of the main part: the result command's output, or else the main output topic. Empty if there is neither. */
 const findMainPart = ({ traits }: Observation, run: BaselineRun): string =>
-  usesResultCommand(run) ? commandPart : (traits.output ?? '')
+  usesResultCommand(run) ? resultCommandPartName : (traits.output ?? '')
 
 const isPartEmpty = ({ evidence }: BaselineRun, partName: string): boolean => listEntries(evidence.result, partName).length === 0
 

@@ -17,11 +17,11 @@ export interface ResultEntry {
   readonly located?: LocatedRecord
 }
 
-/** The entries of each part, by its name. That is the name of an output topic, or `commandPart`. */
+/** The entries of each part, by its name. That is the name of an output topic, or `resultCommandPartName`. */
 type RunResult = ReadonlyMap<string, readonly ResultEntry[]>
 
 /** The name of the part with the lines of the result command. No topic can have this name. */
-export const commandPart = 'the output of --result'
+export const resultCommandPartName = 'the output of --result'
 
 export interface ObservedResult {
   readonly parts: RunResult

@@ -8,7 +8,7 @@ import { type Scenario, describeExpectation } from '../scenario.ts'
 import { planFaults } from '../timeline.ts'
 import { inconclusive } from '../verdicts/verdict.ts'
 import { adaptScenario } from './adapt-scenario.ts'
-import { type ScenarioBaseline, inputSize } from './baseline.ts'
+import { type ScenarioBaseline, baselineInputSize } from './baseline.ts'
 import { type BaselineRunOptions, runWithoutFaults, toInconclusiveReport } from './run-without-faults.ts'
 
 export interface RenamableScenario extends NamedScenario {
@@ -45,8 +45,8 @@ export async function runWithBaseline(
   return await runApplicable(firstScenario, adaptScenarios(scenarios, baseline), options)
 }
 
-/** The scenario and its baseline each need `inputSize` records of their own. */
-const recordsNeeded = 2 * inputSize
+/** The scenario and its baseline each need `baselineInputSize` records of their own. */
+const recordsNeeded = 2 * baselineInputSize
 
 const areRecordsScarce = ({ recordsMax }: Options): boolean => recordsMax !== undefined && recordsMax < recordsNeeded
 

@@ -11,7 +11,7 @@ import {
 } from '../../../base/process/child-processes.ts'
 import { plural } from '../../../shared/text/numbers.ts'
 import type { ScenarioBaseline } from './baseline.ts'
-import { commandPart, type ObservedResult, parseLine, splitLines } from './run-result.ts'
+import { resultCommandPartName, type ObservedResult, parseLine, splitLines } from './run-result.ts'
 
 export interface CommandOptions {
   /** Shell commands, which come only from the command line. */
@@ -69,7 +69,7 @@ export class UserCommands {
     }
     this.lines.after = outcome
     // A result can have several parts, such as one for each output topic. All lines of the command form a single part.
-    return { parts: new Map([[commandPart, outcome.map(parseLine)]]) }
+    return { parts: new Map([[resultCommandPartName, outcome.map(parseLine)]]) }
   }
 
   /** Prints the error output unless it repeats the previous one. Returns a summary without that output, which is safe for the report. */

@@ -20,7 +20,7 @@ import {
   isOrAre,
   passed,
   provisional,
-  timedOut,
+  failWithPossibleTimeout,
   type ScenarioVerdict,
 } from './verdict.ts'
 
@@ -91,7 +91,7 @@ export function judgeDropped(evidence: Evidence): ScenarioVerdict {
   if (droppedAttempts.length > 0)
     // The application may only be slow, and still retry these records. So the failure is marked as a possible timeout.
     return {
-      ...timedOut(
+      ...failWithPossibleTimeout(
         `${plural(droppedAttempts.length, 'record')} never got into the log, ${describeFirstFailure(droppedAttempts)}.`,
       ),
       explanation: explainAttempts('dropped', droppedAttempts, evidence),

@@ -3,7 +3,8 @@
 // 100 from 20 s after the last fault until the end of the scenario.
 // A judge reads the `Evidence` of the run: the faults, samples of each group's lag, and a `history` of the clients' requests. That
 // history stores the hashes of topic and group names, not the names themselves.
-// A verdict is passed, failed (here always `timedOut`), inconclusive, or `waiting`, which means that it is judged again later.
+// A verdict is passed, failed (here always `failWithPossibleTimeout`), inconclusive, or `waiting`, which means that it is judged again
+// later.
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash, producerIdOf } from '../../../../broker-core/traffic/journal/journal.ts'
@@ -18,7 +19,7 @@ import {
   inconclusive,
   lastFaultEndMs,
   passed,
-  timedOut,
+  failWithPossibleTimeout,
   type ScenarioVerdict,
   waiting,
   type ScenarioLag,
@@ -108,7 +109,7 @@ function findTransactionWait(commitRequests: readonly ClientEvent[], faultsEndMs
 
 function failForLag(group: string, { lag, atMs }: ScenarioLag, evidence: Evidence): ScenarioVerdict {
   const sentence = `${group} still had a lag of ${plural(lag, 'record')} after ${durationText(atMs - lastFaultEndMs(evidence))}.`
-  return { ...timedOut(sentence), explanation: explainLag(evidence) }
+  return { ...failWithPossibleTimeout(sentence), explanation: explainLag(evidence) }
 }
 
 interface Recovery {
@@ -153,7 +154,7 @@ export function judgeWritable(
   const [longestPause] = pauses.toSorted((a, b) => b.durationMs - a.durationMs)
   if (longestPause === undefined) return inconclusive('No record was sent that could have been acknowledged.')
   if (longestPause.durationMs > withinMs)
-    return timedOut(`${longestPause.name} acknowledged no record for ${durationText(longestPause.durationMs)}.`)
+    return failWithPossibleTimeout(`${longestPause.name} acknowledged no record for ${durationText(longestPause.durationMs)}.`)
   const unusedTopic = topics?.find(topic => !attempts.some(it => it.topic === nameHash(topic)))
   if (unusedTopic !== undefined) return inconclusive(`No record was sent to ${unusedTopic} that could have been acknowledged.`)
   const unfinishedPauses = pauses.filter(it => !it.isOver)

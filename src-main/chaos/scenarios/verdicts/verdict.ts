@@ -79,7 +79,7 @@ export interface ScenarioVerdict extends Omit<ExpectationView, 'title'> {
 
 export const passed = (sentence: string): ScenarioVerdict => ({ state: 'met', evidence: sentence })
 export const failed = (sentence: string): ScenarioVerdict => ({ state: 'missed', evidence: sentence })
-export const timedOut = (sentence: string): ScenarioVerdict => ({ ...failed(sentence), mayBeTimeout: true })
+export const failWithPossibleTimeout = (sentence: string): ScenarioVerdict => ({ ...failed(sentence), mayBeTimeout: true })
 export const inconclusive = (sentence: string): ScenarioVerdict => ({ state: 'unknown', evidence: sentence })
 export const waiting = (sentence: string): ScenarioVerdict => ({ state: 'waiting', evidence: sentence })
 

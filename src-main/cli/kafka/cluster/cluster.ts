@@ -1,6 +1,6 @@
 // The `cluster` command, the counterpart of kafka-cluster.sh. `context.given` holds the parsed command-line options.
 import { describeCluster, unregisterBroker, unregisterController } from '../../../../broker-core/client/admin/cluster.ts'
-import { describeClusterId, memoryPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
+import { describeClusterId, createInMemoryClusterPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ConnectionChoice } from '../../connection/connect.ts'
 import { command, runAction, type CommandContext } from '../../shell/command.ts'
 import { row, widthOf } from '../../shell/columns.ts'
@@ -62,7 +62,7 @@ async function acceptId(context: Context): Promise<void> {
     throw new UsageFailure('-c names the cluster already: leave --bootstrap-server out')
   const { name, bootstrap } = savedConnection(given.connection, io)
   // A temporary pin replaces the saved one. It accepts the cluster of `--cluster-id`, or any cluster without that option.
-  const pin = memoryPin('Check --cluster-id.', given['cluster-id'])
+  const pin = createInMemoryClusterPin('Check --cluster-id.', given['cluster-id'])
   const client = await connectWithConfig(context, { bootstrap: bootstrap.join(','), options: { pin } })
   const id = client.identity()?.id ?? null
   const previousId = acceptClusterId(given.connection, id, io)

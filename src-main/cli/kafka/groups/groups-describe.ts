@@ -4,7 +4,7 @@ import type { GroupDescription } from '../../../../broker-core/client/admin/desc
 import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import { missing as missingCell, widthOf } from '../../shell/columns.ts'
+import { missingCell, widthOf } from '../../shell/columns.ts'
 import { listConsumerGroups, selectGroups, type GroupsContext } from './consumer-groups.ts'
 import { table, type TextColumn } from './group-tables.ts'
 import { describeGroupsInBatches, type FailedGroup, type GroupOffset, readGroupOffsets } from './read-groups.ts'

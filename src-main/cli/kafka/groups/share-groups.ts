@@ -4,7 +4,7 @@ import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topi
 import { alterShareOffsets, deleteShareOffsets, shareOffsets } from '../../../../broker-core/client/admin/share-offsets.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { expectShareGroups } from '../../../../broker-core/client/share/share-membership.ts'
-import { missing, widthOf } from '../../shell/columns.ts'
+import { missingCell, widthOf } from '../../shell/columns.ts'
 import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import {
@@ -100,7 +100,7 @@ async function formatOffsets(client: KafkaClient, groupId: string, isVerbose: bo
     topic,
     partition,
     // A negative number is unknown. Without a start offset, none of the three is shown.
-    ...[leaderEpoch, startOffset, lag].map(number => (number < 0 || startOffset < 0 ? missing : number)),
+    ...[leaderEpoch, startOffset, lag].map(number => (number < 0 || startOffset < 0 ? missingCell : number)),
   ])
   return `\n${table(columns, rows, isVerbose)}`
 }

@@ -1,9 +1,10 @@
-// The tables of `streams-groups --describe`, with the columns and widths of Kafka's tool. `missing` is the text of a cell without a value.
+// The tables of `streams-groups --describe`, with the columns and widths of Kafka's tool. `missingCell` is the text of a cell without a
+// value.
 import { committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { offsetRanges } from '../../../../broker-core/client/admin/offsets.ts'
 import { partitionsOfTasks, type StreamsGroup, type StreamsTasks } from '../../../../broker-core/client/admin/streams-group.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { missing, widthOf } from '../../shell/columns.ts'
+import { missingCell, widthOf } from '../../shell/columns.ts'
 import { table, type TextColumn } from './group-tables.ts'
 import { sortPartitions } from '../../shell/topic-pattern.ts'
 
@@ -36,7 +37,7 @@ async function formatOffsets(client: KafkaClient, group: StreamsGroup, isVerbose
     const { offset, leaderEpoch = -1 } = committed.find(it => it.topic === topic && it.partition === partition) ?? {}
     // Without a committed offset, all records count as lag.
     const lag = endOffset - (offset ?? startOffset)
-    return [group.groupId, topic, partition, offset ?? missing, leaderEpoch < 0 ? missing : leaderEpoch, endOffset, lag]
+    return [group.groupId, topic, partition, offset ?? missingCell, leaderEpoch < 0 ? missingCell : leaderEpoch, endOffset, lag]
   })
   return table(columns, rows, isVerbose)
 }
@@ -58,7 +59,7 @@ function formatMembers(group: StreamsGroup, isVerbose: boolean): string {
   const rows = members.map(it => [
     groupId,
     assignmentEpoch,
-    topology?.epoch ?? missing,
+    topology?.epoch ?? missingCell,
     it.memberId,
     it.isClassic ? 'classic' : 'streams',
     it.memberEpoch,

@@ -3,7 +3,7 @@ import type { PolledBatches } from '../../../../broker-core/client/consumer/cons
 import { consumerProperties } from '../../connection/client-properties.ts'
 import { command } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
-import { follow, walkRecords, type Walked } from '../records/consume-records.ts'
+import { pollUntilDone, walkRecords, type Walked } from '../records/consume-records.ts'
 import { flag, text, integer } from '../../shell/options.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
 
@@ -76,7 +76,7 @@ export const verifiableConsumer = command({
       onPartitionsRevoked: partitions => printEvent('partitions_revoked', { partitions }),
     })
     // Polls until Ctrl-C or --max-messages, and then commits and closes the consumer.
-    await follow(consumer, io.signal, printBatches, given['close-timeout'] ?? 30_000)
+    await pollUntilDone(consumer, io.signal, printBatches, given['close-timeout'] ?? 30_000)
     await printEvent('offsets_committed', { success: true, offsets: lastCommittedOffsets })
     await printEvent('shutdown_complete')
   },

@@ -95,7 +95,7 @@ export type TakeRecords = (batches: PolledBatches) => Promise<Walked> | Walked
  * group commits
  * the offset after the last processed record of each partition.
  */
-export async function follow(
+export async function pollUntilDone(
   consumer: KafkaConsumer,
   signal: AbortSignal,
   processBatches: TakeRecords,

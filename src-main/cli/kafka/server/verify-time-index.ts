@@ -1,6 +1,6 @@
 // Compares a time index with its segment for `dump-log`. Each entry must name the last offset of a batch and that batch's largest
 // timestamp, and the timestamps must ascend. The reports have the wording of Kafka's tool.
-import { batchSpans as readBatchHeaders, getMaxTimestamp, type SegmentFile } from '../../../log-files/batch-spans.ts'
+import { readBatchHeaders, getMaxTimestamp, type SegmentFile } from '../../../log-files/batch-spans.ts'
 
 export interface TimeIndexEntry {
   readonly timestampMs: number

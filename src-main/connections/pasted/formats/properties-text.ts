@@ -2,7 +2,7 @@
 // is tagged with its ini section or Fluentd block, so that the settings of different clusters can be separated later.
 // Example: `password = "s3cret"` below `[prod]` results in `password=s3cret` in the section `[prod]`.
 import { parseJavaProperties } from '../../../shared/text/java-properties.ts'
-import { blankOut as keepOnlyLineBreaks, type Setting, type SettingsText } from '../connection-draft.ts'
+import { keepOnlyLineBreaks, type Setting, type SettingsText } from '../connection-draft.ts'
 import { assignSection, sectionHeader } from './sections.ts'
 
 export function readPropertiesText(pasted: string): SettingsText {

@@ -2,7 +2,7 @@
 // a client secret, a managed identity or the `az` CLI. `host` is the host of the first bootstrap server.
 // The pasted options are in `draft.oauthOptions`. The results are written into the draft, which collects the values for the connection
 // form, and errors are added to `draft.problems`.
-import { eventHubsAuthority as findEntraHost, isGoogleKafkaHost } from '../../authentication/cloud-hosts.ts'
+import { findEntraHost, isGoogleKafkaHost } from '../../authentication/cloud-hosts.ts'
 import type { ConnectionDraft } from '../connection-draft.ts'
 
 /** `findEntraHost` returns the host that issues the tokens for a broker of Azure Event Hubs, and undefined for any other broker. */

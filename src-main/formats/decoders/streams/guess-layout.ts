@@ -12,7 +12,7 @@
 // they are shown unchanged, and the hint offers the decoder `windowed>auto` (remove the window, then detect the format of the rest).
 import { formatWindowSize, type StreamsLayout } from '../../../contract/decoders.ts'
 import type { FormatHint } from '../../../contract/views/records.ts'
-import { measureShare, type RecordToDecode } from '../topic-format/guess.ts'
+import { measureFraction, type RecordToDecode } from '../topic-format/guess.ts'
 import { splitRecentKey, type StreamsKey } from './streams-key.ts'
 
 /** How the keys of a topic are shown. `layout` is set if it is applied. A layout that is merely possible is only offered in the hint. */
@@ -110,7 +110,7 @@ const alignmentMs = 5_000
  */
 function findFittingLayout(topic: string, sample: readonly KeyedSample[]): StreamsLayout | undefined {
   const layouts: StreamsLayout[] = isOuterJoinStore(topic) ? ['outer-join'] : ['session', 'windowed', 'window-store']
-  return layouts.find(layout => measureShare(sample, ({ key }) => splitRecentKey(key, layout) !== undefined) > fittingShareMin)
+  return layouts.find(layout => measureFraction(sample, ({ key }) => splitRecentKey(key, layout) !== undefined) > fittingShareMin)
 }
 
 /**

@@ -2,7 +2,7 @@
 // wins. Floats tend to have few digits or an everyday magnitude, whereas ids and counters lie close together or have equal gaps.
 import { countSignificantDigits, float32 } from '../binary.ts'
 import { shortestFloat32 } from '../value-text.ts'
-import { convincingCount, measureShare, nearlyAll, recogniseWhole } from './guess.ts'
+import { convincingCount, measureFraction, nearlyAll, recogniseWhole } from './guess.ts'
 
 /** How likely it is that values are floats rather than integers. */
 type FloatLikelihood = 'certain' | 'likely' | 'possible' | 'no'
@@ -15,9 +15,9 @@ export const favoursFloats = (likelihood: FloatLikelihood): boolean => likelihoo
  */
 export function estimateFloatLikelihood(values: readonly Buffer[]): FloatLikelihood {
   const isFloat32 = values[0]?.length === 4
-  const fewDigitsShare = measureShare(values, isFloatWithFewDigits)
+  const fewDigitsShare = measureFraction(values, isFloatWithFewDigits)
   if (fewDigitsShare >= nearlyAll) return estimateForFewDigits(values, isFloat32)
-  const everydayShare = measureShare(values, bytes => hasEverydayMagnitude(readFloat(bytes)) || isFloatWithFewDigits(bytes))
+  const everydayShare = measureFraction(values, bytes => hasEverydayMagnitude(readFloat(bytes)) || isFloatWithFewDigits(bytes))
   if (everydayShare >= nearlyAll) return estimateForManyDigits(values, isFloat32)
   if (areScientificDoubles(values)) return values.length >= convincingCount ? 'certain' : 'likely'
   const someLookLikeFloats = everydayShare >= 0.5 || fewDigitsShare >= 0.2
@@ -40,7 +40,7 @@ function estimateForFewDigits(values: readonly Buffer[], isFloat32: boolean): Fl
 }
 
 const areScientificDoubles = (values: readonly Buffer[]): boolean =>
-  values.length > 1 && measureShare(values, isScientificDouble) >= nearlyAll && !areCloseAsIntegers(values)
+  values.length > 1 && measureFraction(values, isScientificDouble) >= nearlyAll && !areCloseAsIntegers(values)
 
 /** For values that are floats of an everyday magnitude, but have many digits. Large ids look like that too. */
 function estimateForManyDigits(values: readonly Buffer[], isFloat32: boolean): FloatLikelihood {
@@ -96,7 +96,7 @@ function computeGaps(values: readonly Buffer[]): bigint[] {
  */
 export function areCloseAsIntegers(values: readonly Buffer[]): boolean {
   const gaps = computeGaps(values)
-  if (measureShare(gaps, gap => gap <= 16n) > 0.5) return true
+  if (measureFraction(gaps, gap => gap <= 16n) > 0.5) return true
   const range = gaps.reduce((sum, gap) => sum + gap, 0n)
   return gaps.length > 0 && range < 8_192n
 }

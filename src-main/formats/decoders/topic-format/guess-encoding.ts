@@ -3,7 +3,7 @@
 import { ChunkDecoder, type OtherEncoding } from '../../../shared/text/decode-text.ts'
 import { encodedText } from '../encoded-text.ts'
 import { hasControlBytes, readText } from '../text.ts'
-import { type Guess, isMarkup, isOtherBinary, type SampledValue, measureShare } from './guess.ts'
+import { type Guess, isMarkup, isOtherBinary, type SampledValue, measureFraction } from './guess.ts'
 
 /** Returns the number of matches per character of the text. */
 const matchShare = (text: string, pattern: RegExp): number => (text.match(pattern)?.length ?? 0) / Math.max(1, text.length)
@@ -100,5 +100,5 @@ function isClearlyChinese(latin1: string): boolean {
   const chinesePairs = bytePairs.filter(pair => commonChinese.test(pair))
   if (chinesePairs.length < Math.max(6, 0.8 * bytePairs.length)) return false
   // Korean has the same byte pairs as common Chinese characters, but none that starts with 0xC9 or higher.
-  return measureShare(chinesePairs, pair => pair >= '\xc9') >= 0.1
+  return measureFraction(chinesePairs, pair => pair >= '\xc9') >= 0.1
 }

@@ -7,7 +7,7 @@
 // The resulting `Guess` may have a `decoder` for the values of this size. If the format is doubtful, it has an `ambiguity`, which names
 // the `current` format and `others` that the user is offered.
 import { hex, uuidDecoder } from '../binary.ts'
-import { separatedText as textWithSeparators } from '../text.ts'
+import { textWithSeparators } from '../text.ts'
 import {
   convincingCount,
   countRecords,
@@ -16,7 +16,7 @@ import {
   isOtherBinary,
   isSelfDescribing,
   isTextName,
-  measureShare as measureFraction,
+  measureFraction,
   nearlyAll,
   recogniseWhole,
   type SampledValue,

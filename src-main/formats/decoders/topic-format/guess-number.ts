@@ -14,7 +14,7 @@ import {
   isSmallInteger,
   readFloat,
 } from './float-likelihood.ts'
-import { type Guess, measureShare, nearlyAll, recogniseWhole, type SampledValue } from './guess.ts'
+import { type Guess, measureFraction, nearlyAll, recogniseWhole, type SampledValue } from './guess.ts'
 import { type Alternative, findLittleEndian, findProtobuf, findSchemaId, findUtf16 } from './number-alternatives.ts'
 import { restrictDecoderToSize } from './size-decoder.ts'
 
@@ -67,7 +67,7 @@ function createIntegerDecoder(size: NumberSize, values: readonly Buffer[], part:
   const integers = values.filter(bytes => !isFloat(bytes))
   // An integer is small if its first byte is 0x00 or 0xff. If nearly all sampled integers are small, a large one may be a stray value
   // in another format. This does not apply to 2 bytes, where every integer counts as typical.
-  const areOnlySmallOnesTypical = size !== 2 && measureShare(integers, isSmallInteger) >= nearlyAll
+  const areOnlySmallOnesTypical = size !== 2 && measureFraction(integers, isSmallInteger) >= nearlyAll
   const isTypical = (bytes: Uint8Array) => (areOnlySmallOnesTypical ? isSmallInteger(bytes) : true)
   return restrictDecoderToSize(integerDecoders[size], size, { isTypical, fitsOtherFormat: isFloat })
 }

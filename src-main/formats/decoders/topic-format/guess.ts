@@ -54,7 +54,7 @@ export const recogniseWhole = (decoder: Decoder, bytes: Uint8Array): string | un
 }
 
 /** Returns the fraction of the items that pass the test. */
-export const measureShare = <T>(items: readonly T[], test: (item: T) => boolean): number =>
+export const measureFraction = <T>(items: readonly T[], test: (item: T) => boolean): number =>
   items.filter(test).length / Math.max(1, items.length)
 
 export const countRecords = (values: readonly SampledValue[]): number => values.reduce((sum, { count }) => sum + count, 0)

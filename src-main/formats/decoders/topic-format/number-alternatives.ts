@@ -7,7 +7,7 @@ import {
   isFloatWithFewDigits,
   isSmallInteger,
 } from './float-likelihood.ts'
-import { type Ambiguity, measureShare, nearlyAll, type SampledValue } from './guess.ts'
+import { type Ambiguity, measureFraction, nearlyAll, type SampledValue } from './guess.ts'
 import type { NumberSize } from './guess-number.ts'
 
 /** `others` are the decoders to offer. If no decoder can read the format, `unsupported` describes it. */
@@ -24,8 +24,10 @@ export const findProtobuf = (values: readonly Buffer[]): Alternative | undefined
 /** Without a byte order mark, short words in UTF-16 have the size of a number. */
 export function findUtf16(values: readonly Buffer[]): Alternative | undefined {
   const isAscii = (bytes: Buffer) => /^[ -~]{2,}$/.test(bytes.toString('utf16le'))
-  if (measureShare(values, isAscii) >= nearlyAll) return { others: ['utf-16le'] }
-  return measureShare(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= nearlyAll ? { others: ['utf-16be'] } : undefined
+  if (measureFraction(values, isAscii) >= nearlyAll) return { others: ['utf-16le'] }
+  return measureFraction(values, bytes => isAscii(Buffer.from(bytes).swap16())) >= nearlyAll
+    ? { others: ['utf-16be'] }
+    : undefined
 }
 
 /**
@@ -63,7 +65,7 @@ export function findLittleEndian(size: NumberSize, values: readonly Buffer[]): A
   const areFloats = size !== 2 && favoursFloats(estimateFloatLikelihood(reversed))
   if (areFloats && (isFirstByteVaried || reversed.every(isFloatWithFewDigits)))
     return { others: ['hex'], unsupported: 'little-endian floats' }
-  const areIntegers = isFirstByteVaried && measureShare(reversed, isSmallInteger) >= nearlyAll
+  const areIntegers = isFirstByteVaried && measureFraction(reversed, isSmallInteger) >= nearlyAll
   return areIntegers ? { others: ['hex'], unsupported: 'little-endian integers' } : undefined
 }
 

@@ -4,7 +4,7 @@ import type { ClientActivity } from '../../../../broker-core/traffic/client-acti
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { DiagnosisScope, Finding } from '../../../contract/views/findings.ts'
 import { type Draft, determineLevel, toFindings } from '../finding.ts'
-import { isOurOwn } from '../libraries.ts'
+import { isBrokerbenchClient } from '../libraries.ts'
 import { noOddRecords } from '../records/odd-records.ts'
 import { distinct, joinSentences } from '../wording.ts'
 import { type Check, type ClientContext, rowsOfClient } from './client-context.ts'
@@ -130,7 +130,7 @@ function listApplications({ clients, errors }: ClientActivity): ReadonlyMap<stri
   ) as ObservedClient['counts']
   // Later entries win in the map, so a client that is still tracked replaces its placeholder.
   const all = [...evicted.map(it => ({ ...it, counts, lastMs: 0, lastClosing: null })), ...clients]
-  return new Map(all.filter(client => !isOurOwn(client)).map(client => [client.key, client]))
+  return new Map(all.filter(client => !isBrokerbenchClient(client)).map(client => [client.key, client]))
 }
 
 function restrictTo(activity: ClientActivity, clients: ReadonlyMap<string, ObservedClient>): ClientActivity {

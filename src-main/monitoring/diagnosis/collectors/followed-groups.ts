@@ -9,7 +9,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { abortAfter } from '../../../base/scheduling/abort-after.ts'
 import type { ClusterSample } from '../../../sampling/cluster-sample.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
-import { type GroupLag, isKeepingUpInTurn } from '../../../sampling/groups/group-lag.ts'
+import { type GroupLag, isHealthyAndRarelySampled } from '../../../sampling/groups/group-lag.ts'
 import type { PartitionLag } from '../../../sampling/groups/partition-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import { indexByPartition } from '../groups/partition-index.ts'
@@ -71,8 +71,8 @@ export class FollowedGroups {
   /** A large cluster has too many groups to follow all. Those that are healthy and not on screen are left out. */
   #isWorthFollowing(group: string, lag: GroupLag): boolean {
     const { sampler } = this.#sources
-    // `isKeepingUpInTurn` is true for a group that is sampled in turns, and has a small time lag.
-    const isHealthyInLargeCluster = isKeepingUpInTurn(lag) && !isRebalancing(sampler.listed(group)?.state ?? '')
+    // `isHealthyAndRarelySampled` is true for a group that is sampled in turns, and has a small time lag.
+    const isHealthyInLargeCluster = isHealthyAndRarelySampled(lag) && !isRebalancing(sampler.listed(group)?.state ?? '')
     return !isHealthyInLargeCluster || sampler.onScreen.groups.has(group)
   }
 

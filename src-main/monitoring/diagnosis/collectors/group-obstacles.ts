@@ -4,11 +4,7 @@
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
-import {
-  findHeldPartitions,
-  hasRecordsFrom as fetchHasRecords,
-  type HeldPartitions,
-} from '../../../admin/transactions/open-transactions.ts'
+import { findHeldPartitions, fetchHasRecords, type HeldPartitions } from '../../../admin/transactions/open-transactions.ts'
 import { mapConcurrently } from '../../../base/scheduling/async.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import type { DenialCache } from '../../../sampling/polling/denial-cache.ts'

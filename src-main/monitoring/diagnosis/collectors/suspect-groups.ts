@@ -6,7 +6,7 @@ import { knownRecords } from '../../../contract/lag.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { type GroupLag, fallingBehindLagMs as lateWithRareSamplesMs } from '../../../sampling/groups/group-lag.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
-import { churnWindowMs as recentRebalanceMs } from '../groups/rebalances.ts'
+import { recentRebalanceMs } from '../groups/rebalances.ts'
 import { isNotReady } from '../groups/progress.ts'
 
 type Sampler = ConnectionMonitor['sampler']
@@ -24,7 +24,7 @@ const quietMs = 6_000
 export function mayHaveFindings(sampler: Sampler, { group, state }: SampledGroup): boolean {
   const sample = sampler.group(group)?.now
   if (sample === undefined) return false
-  if (isLargeCluster(sampler) && isIncomplete(sample)) return true
+  if (isLargeCluster(sampler) && hasUnreadOffsets(sample)) return true
   const isWaitingForAssignment = state === 'PreparingRebalance' || isNotReady(state)
   return (
     isLate(sampler, group, sample) ||
@@ -53,7 +53,7 @@ function hasRebalanced(sampler: Sampler, group: string, { asOfMs: sampledAtMs }:
 }
 
 /** Whether the group's offsets, or those of one of its partitions, could not be read in the last poll. */
-export const isIncomplete = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
+export const hasUnreadOffsets = ({ isStale, isPartlyRead }: GroupLag): boolean => isStale || isPartlyRead
 
 /** Whether a committed offset is outside its log: the records were deleted, or the offset is past the end. */
 export const hasOffsetOutOfRange = ({ removed: deletedRecords, pastEnd }: GroupLag): boolean =>

@@ -5,9 +5,9 @@
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import type { SampledGroup } from '../../../sampling/polling/probe.ts'
 import type { GroupProgress } from '../groups/progress.ts'
-import { churnWindowMs as recentRebalanceMs } from '../groups/rebalances.ts'
+import { recentRebalanceMs } from '../groups/rebalances.ts'
 import { mayBeStalled } from './possible-stall.ts'
-import { isIncomplete as hasUnreadOffsets } from './suspect-groups.ts'
+import { hasUnreadOffsets } from './suspect-groups.ts'
 
 type Sampler = ConnectionMonitor['sampler']
 

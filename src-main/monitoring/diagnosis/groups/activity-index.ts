@@ -8,7 +8,7 @@ import type { GroupSummary } from '../../../contract/views/groups.ts'
 import { oncePer } from '../../../base/once.ts'
 import { type GroupEvidence, modelApplications } from '../../applications/application-model.ts'
 import { parseStreamsClientId } from '../../applications/client-ids.ts'
-import { isOurOwn } from '../libraries.ts'
+import { isBrokerbenchClient } from '../libraries.ts'
 import { indexByPartition } from './partition-index.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/groups/members.ts'
@@ -123,7 +123,7 @@ function indexStandalone(activity: ClientActivity): ActivityIndex['standalone'] 
  * its fetches may be that member's. So are Brokerbench's own clients.
  */
 function listNonMemberFetches({ clients, consumed, members }: ClientActivity): ClientActivity['consumed'] {
-  const excludedClients = new Set([...members.map(it => it.client), ...clients.filter(isOurOwn).map(it => it.key)])
+  const excludedClients = new Set([...members.map(it => it.client), ...clients.filter(isBrokerbenchClient).map(it => it.key)])
   return consumed.filter(it => !excludedClients.has(it.client) && it.positions.some(position => position.isConnected))
 }
 

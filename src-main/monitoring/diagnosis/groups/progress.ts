@@ -34,7 +34,7 @@ export interface OffsetSample {
 const gapMinMs = 10_000
 const gapFactor = 3
 /** A lag of this many records is negligible, because they can still be on their way to the consumer. */
-export const fewRecords = 10
+export const negligibleLag = 10
 const noRows = new ProgressRows([])
 
 export const isRebalancing = (state: string): boolean => /Rebalance|Assigning|Reconciling/.test(state)
@@ -132,7 +132,7 @@ export class GroupProgress {
       isComparable &&= areBothEndsKnown
 
       const progress = isContinuous ? previous : restartProgress(partition, previous)
-      applySampleInPlace(progress, partition, interval, fewRecords)
+      applySampleInPlace(progress, partition, interval, negligibleLag)
       this.#rows.write(row, progress)
       totals.committed += progress.offset
       totals.end += progress.end

@@ -9,7 +9,7 @@ import { formatSeconds, nameOrCount, distinct } from '../wording.ts'
 import { groupDraft } from './group-draft.ts'
 
 /** Churn means that members keep joining and leaving. It is looked for in this period. */
-export const churnWindowMs = 300_000
+export const recentRebalanceMs = 300_000
 /** A stay is the time from a member's joining to its leaving. A longer stay than this does not count as churn. */
 const shortStayMs = 120_000
 /** The number of consecutive short stays that count as churn. A deployment or a restart replaces each member only once. */
@@ -20,7 +20,7 @@ const calmAfterMinMs = 30_000
 /** Detects members that keep joining and leaving, interrupting the others each time. */
 export function checkChurn(context: GroupContext): Draft[] {
   const { nowMs, rebalances = [] } = context
-  const recentRebalances = rebalances.filter(it => it.atMs > nowMs - churnWindowMs)
+  const recentRebalances = rebalances.filter(it => it.atMs > nowMs - recentRebalanceMs)
   const stays = findShortStays(recentRebalances)
   const firstStay = stays[0]
   const lastStay = stays.at(-1)

@@ -7,7 +7,7 @@
 // `record.traffic` has what the brokers saw of the record's partition: the responses with the record, and the members that owned it.
 // A response's `fetcher` is the connection on which it was sent. A connection's `share` is null unless it sends ShareFetch requests.
 import type { Period } from '../../../../broker-core/traffic/record-history/offset-runs.ts'
-import { isOurOwn as isBrokerbenchClient } from '../../diagnosis/libraries.ts'
+import { isBrokerbenchClient } from '../../diagnosis/libraries.ts'
 import { listConsumers, type ObservedRecord } from './observed-record.ts'
 import { haveSameIsolationLevel, listCommitsPastRecord, proveByCommit } from './proof-by-commit.ts'
 import { isPast } from '../commit-series.ts'

@@ -8,7 +8,7 @@ import type { OffsetLookup, RejectedCommit } from '../../../../broker-core/traff
 import type { Run } from '../../../../broker-core/traffic/record-history/offset-runs.ts'
 import type { ObservedMembership } from '../../../../broker-core/traffic/groups/members.ts'
 import { ApplicationModel } from '../../applications/application-model.ts'
-import { isOurOwn as isBrokerbenchClient } from '../../diagnosis/libraries.ts'
+import { isBrokerbenchClient } from '../../diagnosis/libraries.ts'
 import { type CommitSeries, toCommitSeries } from '../commit-series.ts'
 import type { RecordEvidence } from '../record-evidence.ts'
 import type { RecordLogStatus } from '../record-outcome.ts'

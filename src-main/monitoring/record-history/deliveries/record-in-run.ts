@@ -3,11 +3,7 @@
 // one run. Its details are in a `Delivery`, and the consumer's connection is the *fetcher*.
 // A run that covers the record's offset need not have contained the record. The offset may have held another record then, or none at all.
 import type { Delivery, PartitionFetcher } from '../../../../broker-core/traffic/record-history/deliveries.ts'
-import {
-  findSpan as locateOffsetInRun,
-  type Period,
-  type Run,
-} from '../../../../broker-core/traffic/record-history/offset-runs.ts'
+import { locateOffsetInRun, type Period, type Run } from '../../../../broker-core/traffic/record-history/offset-runs.ts'
 import { isLoopbackName } from '../../../local-cluster/security/host-name.ts'
 import type { RecordEvidence } from '../record-evidence.ts'
 import { isInLog, type RecordLogStatus } from '../record-outcome.ts'

@@ -73,7 +73,7 @@ function matchesValue(value: unknown, operator: PathOperator, operand: string): 
   if (typeof value !== 'string') return matchesOperand(value, operator, operand)
   if (operator === 'contains') return value.includes(operand) || (operand.includes(' ') && oneLine(value).includes(operand))
   const isOrdering = operator.startsWith('<') || operator.startsWith('>')
-  const order = isOrdering ? decimalOrder(value, operand) : undefined
+  const order = isOrdering ? compareDecimals(value, operand) : undefined
   return order === undefined ? matchesOperand(value, operator, operand) : matchesOrder(order, operator)
 }
 
@@ -95,7 +95,7 @@ function matchesToken(token: string, operator: PathOperator, operand: string): b
   const isString = token.startsWith('"')
   if (operator === 'contains' && !isString)
     return token.includes(operand) || (isNested && containsWhenReformatted(token, operand))
-  const order = decimalOrder(token, operand)
+  const order = compareDecimals(token, operand)
   return order === undefined ? matchesValue(JSON.parse(token), operator, operand) : matchesOrder(order, operator)
 }
 
@@ -107,7 +107,7 @@ const containsWhenReformatted = (json: string, operand: string): boolean =>
   [minifyJson(json), JSON.stringify(JSON.parse(json))].some(text => text.includes(operand))
 
 /** Compares two decimal numbers: negative, zero or positive. Undefined when one of them cannot be compared exactly. */
-export function decimalOrder(left: string, right: string): number | undefined {
+export function compareDecimals(left: string, right: string): number | undefined {
   if (shortDecimalPattern.test(left) && shortDecimalPattern.test(right)) return Math.sign(Number(left) - Number(right))
   const a = decimalOf(left)
   const b = decimalOf(right)

@@ -7,9 +7,9 @@ import { escapeRegExp } from '../../../shared/query/query-text.ts'
 import { forEachChild, minifyJson, parseString, valueEnd } from '../../../shared/json/json-scanner.ts'
 import { parseEndTime, parseTime, type ParsedTime } from '../../../shared/time/parse-time.ts'
 import type { RecordField } from '../../../shared/fields/record-field.ts'
-import { createFolding as createNormalizer } from '../../../shared/text/text-search.ts'
+import { createNormalizer } from '../../../shared/text/text-search.ts'
 import { minuteMs } from '../../../shared/time/time-units.ts'
-import { decimalOf, decimalOrder, losesDigits } from './exact-compare.ts'
+import { decimalOf, compareDecimals, losesDigits } from './exact-compare.ts'
 import { compileRegex } from './text-filter.ts'
 
 export interface QuerySettings {
@@ -128,7 +128,7 @@ function compileNumberOrder(operand: string): ((number: string | number) => numb
   const hasExponent = /e/i.test(operand)
   const exactDouble = losesDigits(operand) || hasExponent ? undefined : Number(operand)
   return number =>
-    typeof number === 'number' && exactDouble !== undefined ? number - exactDouble : decimalOrder(String(number), operand)
+    typeof number === 'number' && exactDouble !== undefined ? number - exactDouble : compareDecimals(String(number), operand)
 }
 
 // Equality

@@ -7,7 +7,7 @@ import { type Entry, fromBufferPromise, openPromise, type ZipFile } from 'yauzl'
 import { crc32 } from '../../../../broker-core/kafka/env/node/codecs/checksum.ts'
 import { badInput, notFound } from '../../../base/failures.ts'
 import { FailureError } from '../../../contract/failure.ts'
-import { contentsPath, piecesMax as bundleFilesMax, unpackedBytesAlwaysAllowed } from './table-of-contents.ts'
+import { contentsPath, bundleFilesMax, unpackedBytesAlwaysAllowed } from './table-of-contents.ts'
 import { formatList } from '../../../shared/text/lists.ts'
 
 /** The innermost layer: the zip file that contains the table of contents. */

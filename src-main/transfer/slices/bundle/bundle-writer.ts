@@ -17,7 +17,14 @@ import type { SliceContents } from '../../../contract/slice-contents.ts'
 import { PieceCollector } from './piece-collector.ts'
 import { plainBatches } from './plain-batches.ts'
 import type { SliceWriter } from './slice.ts'
-import { contentsBytesMax, contentsPath, formatContents, mayUnpackTo, type BundlePiece, piecesMax } from './table-of-contents.ts'
+import {
+  contentsBytesMax,
+  contentsPath,
+  formatContents,
+  mayUnpackTo,
+  type BundlePiece,
+  bundleFilesMax,
+} from './table-of-contents.ts'
 import { writingTo } from '../../../base/files/file-errors.ts'
 import { discardPath, renamePath } from '../../../base/files/file-operations.ts'
 
@@ -98,7 +105,7 @@ class BundleWriter implements SliceWriter {
   }
 
   async #writePiece(topic: string, partition: number, bytes: Uint8Array, compressed: Uint8Array): Promise<void> {
-    if (this.#pieces.length === piecesMax) throw createTooManyPiecesError()
+    if (this.#pieces.length === bundleFilesMax) throw createTooManyPiecesError()
     this.#sizes.unpacked += bytes.length
     // Highly repetitive records are stored uncompressed, or the bundle would be rejected as a zip bomb.
     const isCompressed = mayUnpackTo(this.#sizes.stored + compressed.length, this.#sizes.unpacked)

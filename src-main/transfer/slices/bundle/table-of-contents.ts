@@ -8,7 +8,7 @@ import { type SliceContents, sliceContents } from '../../../contract/slice-conte
 export const bundleFormat = 1
 export const contentsPath = 'contents.json'
 export const contentsBytesMax = 134_217_728
-export const piecesMax = 500_000
+export const bundleFilesMax = 500_000
 /** Pieces are a few megabytes, but a batch is never split. */
 const pieceBytesMax = 268_435_456
 
@@ -22,15 +22,16 @@ const piece = z.object({
 })
 
 /** The schema of `contents.json`. Each partition's pieces are listed in offset order. */
-export const tableOfContents = sliceContents.extend({ pieces: z.array(piece).max(piecesMax) })
+export const tableOfContents = sliceContents.extend({ pieces: z.array(piece).max(bundleFilesMax) })
 
 export type BundlePiece = z.output<typeof piece>
 export type TableOfContents = z.output<typeof tableOfContents>
 
-/** Starts an object that is put on one line: a partition's offset range (`from`), a piece (`path`), or a group's offset (`topic`). */
+// `JSON.stringify` puts each property on its own line. The following pattern finds the small objects whose lines are then joined. It knows
+// them by their first property: `from` in a partition's offset range, `path` in a piece, and `topic` in a group's offset.
 const firstProperty = String.raw` +"(?:from|path|topic)":.*\n`
 const furtherProperty = String.raw` +".*\n`
-/** Matches such an object in indented JSON, with one property on each line. It cannot match inside a string, which has no line breaks. */
+/** This cannot match inside a JSON string, which has no line breaks. */
 const flatObjectPattern = new RegExp(String.raw`\{\n${firstProperty}(?:${furtherProperty})+ +\}`, 'g')
 
 /** Formats the table as indented JSON, with only one line per piece and partition, since there may be thousands. */

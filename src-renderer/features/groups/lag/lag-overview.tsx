@@ -4,7 +4,7 @@ import { toStoredLagPoints } from '../../../charts/lag-points.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import type { ShownRange } from '../../../charts/shown-range.ts'
 import { ZoomOverview } from '../../../charts/zoom-overview.tsx'
-import { useLast } from '../../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../../widgets/use-debounced.ts'
 import { texts } from '../texts.ts'
 
 const samplesMax = 240
@@ -27,7 +27,7 @@ export function LagOverview({ connection, group, nowMs, shown }: LagOverviewProp
   const limits = useMemo(() => ({ fromMs: Math.max(0, Math.floor(fromMs / minuteMs) * minuteMs), toMs }), [fromMs, toMs])
   const { data } = useCall('timeline.lag', zoom === null ? null : { connection, group, ...limits, max: samplesMax })
   // The period changes every minute. Keep the last samples while new ones load, or the line would flicker.
-  const samples = useLast(data)?.samples
+  const samples = useLastDefined(data)?.samples
   const series = useMemo(
     () => ({
       id: 'lag',

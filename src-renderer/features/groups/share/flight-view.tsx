@@ -28,7 +28,7 @@ interface FlightViewProps {
  * Shows a share group's in-flight records, as reported by the local brokers: the counts by state, a *strip* for each partition (a row of
  * cells, coloured by the state of its offsets), a table of records, and the members. `flight` is the brokers' latest response.
  */
-export function FlightView({ connection, detail, diagnosis }: FlightViewProps) {
+export function InFlightRecordsView({ connection, detail, diagnosis }: FlightViewProps) {
   const state = useCall('groups.inFlight', { connection, group: detail.summary.group }, { refreshMs })
   return (
     <Stack>

@@ -28,7 +28,7 @@ function toStatus({ state, deliveryCount }: FlightRun): RecordStatus {
 
 const isUnfinished = ({ state }: FlightRun): boolean => state === 'acquired' || state === 'available'
 /** Whether the records keep coming back, which means that they are still unfinished after several deliveries. */
-export const comesBack = (run: FlightRun): boolean => isUnfinished(run) && run.deliveryCount >= repeatedDeliveryMin
+export const keepsBeingRedelivered = (run: FlightRun): boolean => isUnfinished(run) && run.deliveryCount >= repeatedDeliveryMin
 
 type OffsetRange = Pick<FlightRun, 'firstOffset' | 'lastOffset'>
 
@@ -72,7 +72,7 @@ const comesBackWeight = 5
 
 /** Ranks a run by its status, and within a status by its delivery count. Records that keep coming back rank highest. */
 function rankRun(run: FlightRun): number {
-  const statusWeight = comesBack(run) ? comesBackWeight : weights[toStatus(run)]
+  const statusWeight = keepsBeingRedelivered(run) ? comesBackWeight : weights[toStatus(run)]
   return statusWeight * 100 + run.deliveryCount
 }
 
@@ -97,7 +97,7 @@ export function buildCells(partition: PartitionFlight): readonly StripCell[] {
     offset: Math.max(run.firstOffset, startOffset + cell * recordsPerCell),
     status: toStatus(run),
     deliveryCount: run.deliveryCount,
-    comesBack: comesBack(run),
+    comesBack: keepsBeingRedelivered(run),
   }))
 }
 
@@ -121,12 +121,12 @@ export function buildFlightRows(partitions: readonly PartitionFlight[], members:
   const ranges = [...listUnfinishedRanges(partitions), ...listDroppedRanges(partitions)]
   const rows: FlightRow[] = []
   for (const range of ranges) {
-    const { source, lock, drop, deliveryCount, comesBack } = range
+    const { source, lock, drop, deliveryCount, comesBack: keepsBeingRedelivered } = range
     const { topic, partition, deliveryCountLimit: limit } = source
     const memberId = (lock ?? drop)?.memberId
     const worker = memberId === undefined ? null : findName(memberId)
     for (let offset = range.firstOffset; offset <= range.lastOffset && rows.length < rowsMax; offset += 1)
-      rows.push({ topic, partition, limit, lock, drop, worker, deliveryCount, comesBack, offset })
+      rows.push({ topic, partition, limit, lock, drop, worker, deliveryCount, comesBack: keepsBeingRedelivered, offset })
   }
   return { rows, leftOut: sumRecords(ranges) - rows.length }
 }
@@ -141,7 +141,7 @@ function listUnfinishedRanges(partitions: readonly PartitionFlight[]): RowRange[
   const ranges: RowRange[] = partitions.flatMap(source =>
     source.runs
       .filter(run => isUnfinished(run) && run.deliveryCount > 0)
-      .map(run => ({ ...run, source, lock: run.lock, drop: undefined, comesBack: comesBack(run) })),
+      .map(run => ({ ...run, source, lock: run.lock, drop: undefined, comesBack: keepsBeingRedelivered(run) })),
   )
   const rankUrgency = (range: RowRange) => (range.comesBack ? range.deliveryCount : 0)
   // A run without a lock is awaiting redelivery. It ranks below even the newest lock.

@@ -9,7 +9,7 @@ import { partitionName } from '../../../common/topics/partition-name.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
 import { usePaged } from '../../../widgets/layout/use-paged.tsx'
-import { type StripCell, buildCells, comesBack as keepsBeingRedelivered, countByStatus, type RecordStatus } from './flight.ts'
+import { type StripCell, buildCells, keepsBeingRedelivered, countByStatus, type RecordStatus } from './flight.ts'
 import { texts } from './texts.ts'
 import styles from './share.module.css'
 

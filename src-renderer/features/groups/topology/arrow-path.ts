@@ -1,7 +1,7 @@
 // Computes the shape of one arrow in the topology drawing. An arrow starts at a box and ends at a box in another column. In each column
 // between them, it runs through a gap between that column's boxes. These boxes and gaps are the arrow's *slots*.
 // Example: an arrow from column 0 to column 2 curves from its first box to a gap, crosses the gap horizontally, and curves to its last box.
-import { curve, headPx as arrowheadPx } from '../../../charts/flow/flow-layout.ts'
+import { curve, arrowheadPx } from '../../../charts/flow/flow-layout.ts'
 import type { ColumnBounds } from './topology-layout.ts'
 
 /** The left edge, the width and the vertical center (`y`) of a box or a gap. */

@@ -2,13 +2,7 @@
 // has already been assigned to a column.
 // A column is a stack of slots. An arrow from a box in column 0 to a box in column 2 has a route of three slots: the two boxes,
 // and a gap in column 1 that keeps other boxes out of its way.
-import {
-  gapPx as spacingPx,
-  meanOf as averagePosition,
-  neededPx as measureStackPx,
-  nodeMinPx,
-  stackColumn,
-} from '../../../charts/flow/flow-layout.ts'
+import { gapPx as spacingPx, meanPosition, measureStackPx, nodeMinPx, stackColumn } from '../../../charts/flow/flow-layout.ts'
 import { groupedBy } from '../../../common/grouped-by.ts'
 import type { Graph, GraphEdge, GraphNode } from './topology-graph.ts'
 
@@ -127,7 +121,7 @@ function layoutComponent(slots: readonly Slot[], neighbors: Neighbors) {
   const findIdealCenter = (slot: Slot, sweep: Sweep): number => {
     const previousColumn = sweep === 'rightwards' ? slot.column - 1 : slot.column + 1
     const previousNeighbors = neighbors.get(slot)?.filter(it => it.column === previousColumn) ?? []
-    if (previousNeighbors.length > 0) return averagePosition(previousNeighbors, positions)
+    if (previousNeighbors.length > 0) return meanPosition(previousNeighbors, positions)
     return positions.get(slot) ?? heightPx / 2
   }
   const arrangeColumn = (column: Slot[], sweep: Sweep): void => {

@@ -4,7 +4,7 @@ import { parseQuery } from '../../../../src-main/shared/query/parse-query.ts'
 import { createRowTest } from '../../../../src-main/shared/text/text-search.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { QueryExplanation } from '../../../../src-main/contract/views/search.ts'
-import { useLast } from '../../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../../widgets/use-debounced.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import { rowKey } from '../reading/row-window.ts'
 import type { ScanFilter } from '../../../common/query-box/query-draft.ts'
@@ -93,8 +93,7 @@ function chooseState(usesPreviews: boolean, scanResult: RowScanResult | undefine
 
 /** While the first scan for a new query is running, the previous query's rows stay on screen. */
 function useRowsOnScreen(matchingRows: readonly RecordRow[], loadedRows: readonly RecordRow[], isOutdated: boolean) {
-  // `useLast` returns the last value that was not undefined.
-  const previousRows = useLast(isOutdated ? undefined : matchingRows)
+  const previousRows = useLastDefined(isOutdated ? undefined : matchingRows)
   return useMemo(
     () => (isOutdated ? keepLoaded(previousRows ?? [], loadedRows) : matchingRows),
     [isOutdated, previousRows, loadedRows, matchingRows],
@@ -105,8 +104,8 @@ function useRowsOnScreen(matchingRows: readonly RecordRow[], loadedRows: readonl
 function useExplanation(scanResult: RowScanResult | undefined, scansAllRows: boolean) {
   const hasScanFailed = scanResult?.hasFailed === true
   const hasExplanation = scansAllRows && !hasScanFailed
-  // Passing `noExplanation` makes `useLast` forget the previous explanation.
-  const lastExplanation = useLast(hasExplanation ? scanResult?.explanation : noExplanation)
+  // Passing `noExplanation` makes `useLastDefined` forget the previous explanation.
+  const lastExplanation = useLastDefined(hasExplanation ? scanResult?.explanation : noExplanation)
   if (!hasExplanation) return { explanation: undefined, isExplanationOutdated: false }
   return { explanation: lastExplanation, isExplanationOutdated: scanResult === undefined }
 }

@@ -7,7 +7,7 @@ import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { parseRowKey, rowKey } from '../reading/row-window.ts'
 import { texts } from '../texts.ts'
 import type { Messages } from '../use-messages.ts'
-import { marksAfterClick, toggledMark } from '../../../widgets/table/row-marks.ts'
+import { marksAfterClick, toggleInSet } from '../../../widgets/table/row-marks.ts'
 
 export type SelectedRows = ReturnType<typeof useRowSelection>
 
@@ -91,7 +91,7 @@ function applyClick(before: RowSelection | null, { key, how, shown, active }: Ro
   // A new selection starts at the active row, if that is in the list.
   const startKey = active !== null && shown.includes(active) ? active : key
   if (how === 'toggle') {
-    const keys = before === null ? new Set([startKey, key]) : toggledMark(before.keys, key)
+    const keys = before === null ? new Set([startKey, key]) : toggleInSet(before.keys, key)
     return keys.size === 0 ? null : { keys, cursor: key, anchor: key, beforeRun: keys }
   }
   const { anchor, beforeRun } = before ?? { anchor: startKey, beforeRun: new Set<string>() }

@@ -7,7 +7,7 @@ import type { KeyMoments } from '../../../navigation/topic-address.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { Checkbox } from '../../../widgets/controls/fields.tsx'
 import { ColumnsMenu } from '../../../widgets/table/table-menus.tsx'
-import { useLast } from '../../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../../widgets/use-debounced.ts'
 import { type NarrowingQuery, NarrowingQueryBox, useNarrowingQuery } from '../../../common/query-box/narrowing-query.tsx'
 import { QueryHints } from '../../../common/query-box/query-hints.tsx'
 import { KeyNotes, hasNoKeys } from './key-notices.tsx'
@@ -140,7 +140,7 @@ function useSuggestionRows(
   records: readonly RecordRow[],
   { areUnfiltered }: { readonly areUnfiltered: boolean },
 ): readonly RecordRow[] {
-  return useLast(areUnfiltered && records.length > 0 ? records : undefined) ?? records
+  return useLastDefined(areUnfiltered && records.length > 0 ? records : undefined) ?? records
 }
 
 const isInterrupted = ({ isCancelled, failure }: ReadingKeys): boolean => isCancelled || failure !== undefined

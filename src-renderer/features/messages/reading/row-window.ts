@@ -105,7 +105,7 @@ export function positionOfRow(window: RowWindow, row: RecordRow, session: Record
 }
 
 /** Makes a session start at a position. Offsets that no longer exist are replaced by the nearest that do. */
-export function resumedSession(session: RecordSession, position: ReadingPosition | null): RecordSession {
+export function moveAnchor(session: RecordSession, position: ReadingPosition | null): RecordSession {
   if (position === null) return session
   const offsets = new Map(position.partitions.map((partition, index) => [partition, position.cut[index]]))
   const anchor = session.partitions.map(({ partition, startOffset, endOffset }) =>

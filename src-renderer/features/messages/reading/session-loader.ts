@@ -5,7 +5,7 @@
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { Cut, RecordPage, RecordSession } from '../../../../src-main/contract/views/records.ts'
 import { failureOf } from '../../../bridge/bridge.ts'
-import { resumedSession as moveAnchor, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
+import { moveAnchor, type ReadingPosition, emptyWindow, withPage, type RowWindow } from './row-window.ts'
 import { type Coverage, fullCoverage, type Gap, isFailedRead, toCoverage } from '../../../../src-main/contract/coverage.ts'
 import { type SessionPageDirection as Direction, SessionPages, type SessionPagesOptions } from './session-pages.ts'
 

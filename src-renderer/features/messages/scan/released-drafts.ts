@@ -9,7 +9,7 @@ const operators = ['=', '!=', '<', '<=', '>', '>=', 'contains', 'exists'] as con
 const scopes = ['any', 'value', 'key', 'headers'] as const
 
 /** Returns null if the value is empty or not such a search. */
-export function readReleasedDraft(draft: unknown): ScanFilter | null {
+export function readLegacyDraft(draft: unknown): ScanFilter | null {
   if (!isObject(draft)) return null
   const readString = (name: string): string => (typeof draft[name] === 'string' ? draft[name] : '')
   const kind = kinds.find(it => it === (draft.kind ?? 'text'))
@@ -62,7 +62,7 @@ function readComparison(path: string, operator: string, operand: string): ScanFi
  * Reads a link's parameter `search` or `typed`, which is plain text or a draft as JSON. Earlier releases never put code or a regular
  * expression into a link, so those are ignored.
  */
-export function readReleasedLink(text: string | undefined): ScanFilter | null {
-  const filter = readReleasedDraft(text?.startsWith('{') === true ? tryParseJson(text) : { text })
+export function readLegacyLink(text: string | undefined): ScanFilter | null {
+  const filter = readLegacyDraft(text?.startsWith('{') === true ? tryParseJson(text) : { text })
   return filter?.kind === 'regex' || filter?.kind === 'javascript' ? null : filter
 }

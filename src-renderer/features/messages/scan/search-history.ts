@@ -6,7 +6,7 @@ import { filterToQuery, type QueryDraft } from '../../../../src-main/shared/quer
 import { isStringList } from '../../../preferences/use-remembered.ts'
 import { isSameDraft } from '../../../common/query-box/query-draft.ts'
 import { filterText } from './filter-draft.ts'
-import { readReleasedDraft } from './released-drafts.ts'
+import { readLegacyDraft } from './released-drafts.ts'
 
 interface StoredQuery {
   readonly query: string
@@ -100,7 +100,7 @@ export function migrateSearches(stored: unknown): { readonly saved: readonly Sav
 
 function migrateEntry(entry: unknown): unknown {
   const { draft, ...otherFields } = isObject(entry) ? entry : {}
-  const filter = readReleasedDraft(draft)
+  const filter = readLegacyDraft(draft)
   if (filter === null) return null
   // A filter with an invalid JSON path cannot be converted to a query. Its description is stored instead, so that the text is not lost.
   const query = filterToQuery(filter) ?? { text: filterText(filter), caseSensitive: false }

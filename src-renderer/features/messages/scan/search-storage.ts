@@ -19,7 +19,7 @@ export function useSearchHistory() {
 }
 
 /** Copies the saved searches of earlier releases to the default file of saved views. One that fails is retried at the next start. */
-export async function copyReleasedSearches(): Promise<void> {
+export async function migrateSavedSearches(): Promise<void> {
   const { window } = usePreferences.getState().preferences
   const stored = tryParseJson(window[copiedKey] ?? '')
   const copiedNames = isStringList(stored) ? stored : []

@@ -7,7 +7,7 @@ import { filterToQuery, type QueryDraft, removeScript } from '../../../../src-ma
 import type { RecordField } from '../../../../src-main/shared/fields/record-field.ts'
 import type { MessagesShown } from '../../../navigation/topic-address.ts'
 import { emptyDraft, isSameDraft } from '../../../common/query-box/query-draft.ts'
-import { readReleasedDraft as readLegacyDraft, readReleasedLink as readLegacyLink } from './released-drafts.ts'
+import { readLegacyDraft, readLegacyLink } from './released-drafts.ts'
 
 /** The state of the search field. */
 export interface Search {
@@ -36,7 +36,7 @@ export const searchFor = ({ text, caseSensitive }: QueryDraft, nowMs: number): S
  * Applies an edit of the field. Emptying it ends the search. Toggling case sensitivity reruns the search, if the field still contains
  * it.
  */
-export function withTyped(search: Search, draft: QueryDraft): Search {
+export function applyEdit(search: Search, draft: QueryDraft): Search {
   const { submitted } = search
   if (draft.text.trim() === '') return { ...search, draft, submitted: null }
   const isOnlyCaseToggled = submitted !== null && draft.text === search.draft.text && isSameDraft(search.draft, submitted)

@@ -11,7 +11,7 @@ import { useRemembered } from '../../../preferences/use-remembered.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import { draftToFilter, type ScanFilter } from '../../../common/query-box/query-draft.ts'
 import { combineFilters, type FieldValueFilter } from './field-filters.ts'
-import { readReleasedLink } from './released-drafts.ts'
+import { readLegacyLink } from './released-drafts.ts'
 import { withRecentSearch } from './search-history.ts'
 import { useSearchHistory } from './search-storage.ts'
 import { cancelScan, clearScan, scanKey, startScan, useScanRuns } from './scan-runs.ts'
@@ -99,7 +99,7 @@ export function useSearch({ opening: initial, context, fields, isLive, onLeaveLi
   // Links from earlier releases may have a search that cannot be written as a query. It is kept apart from the search field.
   const { linked } = search
   const submittedFilter = useMemo(() => {
-    const linkFilter = readReleasedLink(linked)
+    const linkFilter = readLegacyLink(linked)
     const linkFilterWithZone =
       linkFilter?.kind === 'text' || linkFilter?.kind === 'path' ? { ...linkFilter, timeZone } : linkFilter
     return combineFilters([

@@ -2,7 +2,7 @@ import { X } from 'lucide-react'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { withoutField } from '../scan/field-filters.ts'
 import { filterText } from '../scan/filter-draft.ts'
-import { readReleasedLink } from '../scan/released-drafts.ts'
+import { readLegacyLink } from '../scan/released-drafts.ts'
 import type { Searching } from '../scan/use-search.ts'
 import { texts } from './texts.ts'
 import styles from './stats.module.css'
@@ -14,7 +14,7 @@ import styles from './stats.module.css'
 export function FieldFilterBar({ searching }: { readonly searching: Searching }) {
   const { fieldFilters, setFieldFilters, search, setSearch } = searching
   // A link from an earlier release may contain a filter that the search field cannot express. It gets a chip too.
-  const filterFromOldLink = readReleasedLink(search.linked)
+  const filterFromOldLink = readLegacyLink(search.linked)
   const filters = filterFromOldLink === null ? fieldFilters : [filterFromOldLink, ...fieldFilters]
   if (filters.length === 0) return null
   return (

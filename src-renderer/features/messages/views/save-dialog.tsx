@@ -11,7 +11,7 @@ import { Facts } from '../../../widgets/layout/layout.tsx'
 import { useNow } from '../../../widgets/display/states.tsx'
 import { toast } from '../../../widgets/dialogs/toasts.ts'
 import { filterText } from '../scan/filter-draft.ts'
-import { readReleasedLink } from '../scan/released-drafts.ts'
+import { readLegacyLink } from '../scan/released-drafts.ts'
 import { shortenLabel } from '../scan/search-history.ts'
 import { texts as messagesTexts } from '../texts.ts'
 import { partitionsText } from '../toolbar/partition-list.ts'
@@ -77,7 +77,7 @@ export function SaveViewDialog({ file, messages, columns, onClose }: SaveViewDia
  * cannot store either kind, so the dialog warns about them.
  */
 function listUnsavedFilters({ fieldFilters, search }: Messages['searching']) {
-  const linkedFilter = readReleasedLink(search.linked)
+  const linkedFilter = readLegacyLink(search.linked)
   return linkedFilter === null ? fieldFilters : [linkedFilter, ...fieldFilters]
 }
 

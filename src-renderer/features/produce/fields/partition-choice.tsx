@@ -8,7 +8,7 @@ import styles from '../produce.module.css'
 import { useCall } from '../../../bridge/use-call.ts'
 import { Button } from '../../../widgets/controls/button.tsx'
 import { partitionColour } from '../../../widgets/display/marks.tsx'
-import { useLast as useLastDefined } from '../../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../../widgets/use-debounced.ts'
 
 const words = texts.delivery
 

@@ -11,7 +11,7 @@ import { Section } from '../../../widgets/layout/layout.tsx'
 import { Status } from '../../../widgets/display/marks.tsx'
 import { Loaded } from '../../../widgets/display/states.tsx'
 import { formatTime } from '../../../widgets/display/time.ts'
-import { useLast } from '../../../widgets/use-debounced.ts'
+import { useLastDefined } from '../../../widgets/use-debounced.ts'
 import { formatHeaderField, formatCompressionRatio } from './batch-format.ts'
 import { batchTexts } from './batch-texts.ts'
 import { BytesView, countBytes } from './bytes-view.tsx'
@@ -40,7 +40,7 @@ export function BatchPanel({ replica, segment, position, record, onRecord }: Bat
   const page = paging.position === position ? paging.page : pageOfSelectedRecord
   const response = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * batchRecordsPerPage })
   // The previous batch or page stays on screen while the next one is loading.
-  const state = { ...response, data: useLast(response.data) }
+  const state = { ...response, data: useLastDefined(response.data) }
   const setPage = (next: number) => setPaging({ position, page: next })
   return (
     <Section title={words.title(position)} aside={state.data && <BatchSummary batch={state.data} />}>

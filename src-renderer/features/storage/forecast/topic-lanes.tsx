@@ -7,12 +7,12 @@ import { useTopicSummary } from '../../../bridge/use-topics.ts'
 import { TimeAxis } from '../../../charts/axes.tsx'
 import { AxisHandle } from '../../../charts/axis-handle.tsx'
 import type { TimeRange } from '../../../charts/series.ts'
-import { axisRangeOf, spanOf } from '../../../charts/time-view.ts'
+import { toAxisRange, durationMsOf } from '../../../charts/time-view.ts'
 import { useWidth } from '../../../widgets/layout/use-width.ts'
 import { readableValue } from '../../../common/configs/config-value-text.ts'
 import { PageHead } from '../../../common/monitoring/headline.tsx'
 import { PartitionBadge } from '../../../widgets/display/marks.tsx'
-import { useLast, useDebounced } from '../../../widgets/use-debounced.ts'
+import { useLastDefined, useDebounced } from '../../../widgets/use-debounced.ts'
 import type { Replica } from '../use-batches.ts'
 import { layoutStripPieces } from '../map/strip-layout.ts'
 import { texts } from './texts.ts'
@@ -48,7 +48,7 @@ interface TopicLanesProps {
 export function TopicLanes({ replica, partitionCount, asOfMs, current, set, changed, onLimit }: TopicLanesProps) {
   const { connection, topic } = replica
   // While the user is still changing the settings, the previous ones stay in use.
-  const debouncedWhatIf = useLast(useDebounced(set, debounceMs) ?? undefined) ?? set
+  const debouncedWhatIf = useLastDefined(useDebounced(set, debounceMs) ?? undefined) ?? set
   // Each lane reports the time of its oldest record, so that the shared axis can cover all of them.
   const [oldestMsByPartition, setOldestMsByPartition] = useState<ReadonlyMap<number, number>>(new Map())
   const onOldest = useCallback(
@@ -85,8 +85,8 @@ export function TopicLanes({ replica, partitionCount, asOfMs, current, set, chan
           <AxisHandle
             label={words.limit}
             text={readableValue('retention.ms', retentionMs)}
-            share={retentionMs === '-1' ? 0 : 1 - Number(retentionMs) / spanOf(range)}
-            onMove={share => onLimit(roundLimit((1 - share) * spanOf(range), spanOf(range)))}
+            share={retentionMs === '-1' ? 0 : 1 - Number(retentionMs) / durationMsOf(range)}
+            onMove={share => onLimit(roundLimit((1 - share) * durationMsOf(range), durationMsOf(range)))}
           />
         )}
       </div>
@@ -140,12 +140,12 @@ function Lane({ range, changed, onOldest, ...request }: LaneProps) {
   useEffect(() => {
     if (changed !== null) void reload()
   }, [changed, reload])
-  const response = useLast(data)
+  const response = useLastDefined(data)
   const forecast = response?.tried ?? response?.now ?? null
   const oldestMs = forecast?.oldestMs ?? Number.POSITIVE_INFINITY
   useEffect(() => onOldest(partition, oldestMs), [partition, oldestMs, onOldest])
   // A piece is one box in the lane. It covers the segments from `first` to `last`, because narrow ones are merged.
-  const pieces = forecast === null ? [] : layoutStripPieces(layoutSegmentTimes(forecast, range.toMs), axisRangeOf(range), widthPx)
+  const pieces = forecast === null ? [] : layoutStripPieces(layoutSegmentTimes(forecast, range.toMs), toAxisRange(range), widthPx)
   return (
     <div
       ref={laneRef}

@@ -3,7 +3,7 @@
 // compaction "pass" would remove is known only after reading the log, so a large log gets an estimate until the user requests a count.
 import { useState, useEffect } from 'react'
 import { useCall } from '../../../bridge/use-call.ts'
-import { useLast, useDebounced } from '../../../widgets/use-debounced.ts'
+import { useLastDefined, useDebounced } from '../../../widgets/use-debounced.ts'
 import type { Replica } from '../use-batches.ts'
 import { parseWhatIfSettings, type TypedSettings } from './what-if-settings.ts'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
@@ -79,7 +79,7 @@ export function useForecasts(replica: Replica, typed: TypedSettings) {
   const whatIfState = useCall('storage.forecast', debouncedSettings === null ? null : { ...replica, set: debouncedSettings }, {
     refreshMs,
   })
-  const lastTried = useLast(whatIfState.data?.tried ?? undefined) ?? null
+  const lastTried = useLastDefined(whatIfState.data?.tried ?? undefined) ?? null
   const now = state.data?.now ?? null
   const tried = isTrying ? lastTried : null
   const currentOutlook = now?.compaction ?? null

@@ -5,7 +5,7 @@ import { useMemo } from 'react'
 import type { PartitionStorage } from '../../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import type { StoragePart } from '../../../navigation/storage-part.ts'
-import { useLast, useDebounced } from '../../../widgets/use-debounced.ts'
+import { useLastDefined, useDebounced } from '../../../widgets/use-debounced.ts'
 import {
   buildBatchLayer,
   buildFieldLayer,
@@ -44,7 +44,7 @@ export interface MapSubject {
 /** Loads whatever is large enough to see: batches, then one batch's records, then the bytes of one record or header. */
 export function useMapLayers({ replica, storage, items, part }: MapSubject, view: StripView, widthPx: number): MapLayers {
   // While the user is zooming or panning, keep the last view that stayed unchanged for a moment, to avoid a load for every frame.
-  const settledView = useLast(useDebounced(view, debounceMs) ?? undefined) ?? view
+  const settledView = useLastDefined(useDebounced(view, debounceMs) ?? undefined) ?? view
   const { partition, broker } = part
   const wholePartition = useMemo(() => toPartitionPart({ partition, broker }), [partition, broker])
   const batches = useBatches(replica, { segments: storage.segments, items }, settledView)
@@ -119,7 +119,7 @@ function useOpenBatch(
     [data, segment, start],
   )
   // Keep showing the batch while another page of its records is loading, but never show it in place of another batch.
-  const lastLoadedBatch = useLast(loadedBatch)
+  const lastLoadedBatch = useLastDefined(loadedBatch)
   return lastLoadedBatch?.start === start ? lastLoadedBatch : undefined
 }
 

@@ -46,11 +46,11 @@ const hasDeletePolicy = (configs: ReadonlyMap<string, string>): boolean =>
   (configs.get('cleanup.policy') ?? 'delete').includes('delete')
 
 /** The placeholder while the affected records are being counted. */
-export const counting: Effect = { text: words.counting, isLoss: false }
+export const countingPlaceholder: Effect = { text: words.counting, isLoss: false }
 
 /** `olderRecords` is undefined while they are being counted, and null if that failed. */
 export function describeAgeEffect({ retentionMs }: RetentionChange, olderRecords: number | null | undefined): Effect {
-  if (olderRecords === undefined) return counting
+  if (olderRecords === undefined) return countingPlaceholder
   if (olderRecords === null) return { text: words.unknown, isLoss: true }
   if (olderRecords === 0) return { text: words.nothingDeleted, isLoss: false }
   return { text: words.tooOld(formatRecordCount(olderRecords), readableDuration(retentionMs)), isLoss: true }

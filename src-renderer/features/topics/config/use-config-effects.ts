@@ -8,7 +8,7 @@ import { buildAlterInput, type ChangeLine } from './config-changes.ts'
 import {
   type Effect,
   describeAgeEffect,
-  counting as countingPlaceholder,
+  countingPlaceholder,
   findDeletionChange,
   describeDeletionEffect,
   estimateEffect,

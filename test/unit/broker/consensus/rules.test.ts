@@ -4,7 +4,7 @@ import {
   electionStateOf,
   grantsVote,
   isAtLeast,
-  move,
+  checkTransition,
   moves,
   restoredRole,
   type Role,
@@ -84,14 +84,14 @@ describe('moves between roles', () => {
     for (const from of roles) {
       for (const to of roles) {
         const isListed = moves[from.kind].includes(to.kind)
-        if (!isListed) expect(() => move(from, { ...to, epoch: 5 }, self)).toThrow('no move')
-        if (isListed) expect(() => move(from, { ...to, epoch: 3 }, self)).toThrow('epoch goes back from 4 to 3')
+        if (!isListed) expect(() => checkTransition(from, { ...to, epoch: 5 }, self)).toThrow('no move')
+        if (isListed) expect(() => checkTransition(from, { ...to, epoch: 3 }, self)).toThrow('epoch goes back from 4 to 3')
       }
     }
-    expect(() => move({ ...unattached, voted: key(2) }, unattached, self)).toThrow('changed or forgotten')
-    expect(() => move(follower, { ...follower, leaderId: 3 }, self)).toThrow('two leaders')
-    expect(() => move(unattached, { ...follower, leaderId: self.id }, self)).toThrow('cannot follow itself')
-    expect(() => move(prospective, { kind: 'candidate', epoch: 6 }, self)).toThrow('next epoch')
+    expect(() => checkTransition({ ...unattached, voted: key(2) }, unattached, self)).toThrow('changed or forgotten')
+    expect(() => checkTransition(follower, { ...follower, leaderId: 3 }, self)).toThrow('two leaders')
+    expect(() => checkTransition(unattached, { ...follower, leaderId: self.id }, self)).toThrow('cannot follow itself')
+    expect(() => checkTransition(prospective, { kind: 'candidate', epoch: 6 }, self)).toThrow('next epoch')
   })
 
   it('a later epoch makes a node follow its leader, or unattached without one', () => {

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   isVoterOf,
-  majoritiesMeet,
+  doMajoritiesOverlap,
   majorityOf,
   type ReplicaKey,
   supportsKRaftVersion,
@@ -87,7 +87,7 @@ describe('one change at a time', () => {
     fc.assert(
       fc.property(sets, fc.integer({ min: 1, max: 7 }), fc.constantFrom('a', 'b'), (voters, id, directoryId) => {
         const after = [withVoter(voters, voter(id, directoryId)), withoutVoter(voters, { id, directoryId })]
-        for (const next of after) if (next !== undefined) expect(majoritiesMeet(voters, next)).toBe(true)
+        for (const next of after) if (next !== undefined) expect(doMajoritiesOverlap(voters, next)).toBe(true)
       }),
     )
   })
@@ -98,10 +98,10 @@ describe('one change at a time', () => {
         const areApart = majorities(one).some(mine =>
           majorities(other).some(theirs => [...theirs].every(each => !mine.has(each))),
         )
-        if (areApart) expect(majoritiesMeet(one, other)).toBe(false)
+        if (areApart) expect(doMajoritiesOverlap(one, other)).toBe(false)
       }),
     )
     const replaced = voterSet([voter(1), voter(2), voter(3, 'new')])
-    expect(majoritiesMeet(three, replaced)).toBe(false)
+    expect(doMajoritiesOverlap(three, replaced)).toBe(false)
   })
 })

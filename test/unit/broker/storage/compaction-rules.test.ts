@@ -7,7 +7,11 @@ import {
 } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
-import { groupSegments, judgeCleanable, type CleanableLog } from '../../../../broker-core/broker/storage/compaction/cleanable.ts'
+import {
+  groupSegments,
+  decideCompaction,
+  type CleanableLog,
+} from '../../../../broker-core/broker/storage/compaction/cleanable.ts'
 import { OffsetMap } from '../../../../broker-core/broker/storage/compaction/offset-map.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import {
@@ -222,7 +226,7 @@ describe('compaction, rule by rule', () => {
       maxCompactionLagMs: 1e15,
       minCleanableDirtyRatio: 0.5,
     }
-    expect(judgeCleanable(base, 10_000)).toEqual({
+    expect(decideCompaction(base, 10_000)).toEqual({
       firstDirtyOffset: 0,
       firstUncleanableOffset: 300,
       isDue: true,
@@ -230,11 +234,11 @@ describe('compaction, rule by rule', () => {
       dirtyBytes: 30,
       dirtyRatio: 1,
     })
-    expect(judgeCleanable({ ...base, lastStableOffset: 250 }, 10_000).firstUncleanableOffset).toBe(200)
-    expect(judgeCleanable({ ...base, minCompactionLagMs: 9_500 }, 10_000).firstUncleanableOffset).toBe(100)
-    expect(judgeCleanable({ ...base, firstDirtyOffset: 200 }, 10_000)).toMatchObject({ firstDirtyOffset: 200, isDue: false })
-    expect(judgeCleanable({ ...base, firstDirtyOffset: 9999 }, 10_000).firstDirtyOffset).toBe(0)
-    expect(judgeCleanable({ ...base, logStartOffset: 150, firstDirtyOffset: 20 }, 10_000).firstDirtyOffset).toBe(150)
+    expect(decideCompaction({ ...base, lastStableOffset: 250 }, 10_000).firstUncleanableOffset).toBe(200)
+    expect(decideCompaction({ ...base, minCompactionLagMs: 9_500 }, 10_000).firstUncleanableOffset).toBe(100)
+    expect(decideCompaction({ ...base, firstDirtyOffset: 200 }, 10_000)).toMatchObject({ firstDirtyOffset: 200, isDue: false })
+    expect(decideCompaction({ ...base, firstDirtyOffset: 9999 }, 10_000).firstDirtyOffset).toBe(0)
+    expect(decideCompaction({ ...base, logStartOffset: 150, firstDirtyOffset: 20 }, 10_000).firstDirtyOffset).toBe(150)
   })
 
   it('CLEAN-02: due above the dirty ratio, or when the oldest dirty segment waited longer than max.compaction.lag.ms', () => {
@@ -253,10 +257,10 @@ describe('compaction, rule by rule', () => {
       maxCompactionLagMs: 5000,
       minCleanableDirtyRatio: 0.5,
     }
-    expect(judgeCleanable(log, 6000)).toMatchObject({ dirtyRatio: 0.25, isDue: false })
-    expect(judgeCleanable(log, 6001).isDue).toBe(true)
-    expect(judgeCleanable({ ...log, minCleanableDirtyRatio: 0.2 }, 6000).isDue).toBe(true)
-    expect(judgeCleanable({ ...log, minCleanableDirtyRatio: 0.25 }, 6000).isDue).toBe(false)
+    expect(decideCompaction(log, 6000)).toMatchObject({ dirtyRatio: 0.25, isDue: false })
+    expect(decideCompaction(log, 6001).isDue).toBe(true)
+    expect(decideCompaction({ ...log, minCleanableDirtyRatio: 0.2 }, 6000).isDue).toBe(true)
+    expect(decideCompaction({ ...log, minCleanableDirtyRatio: 0.25 }, 6000).isDue).toBe(false)
   })
 
   it('CLEAN-07: groups respect size, index and offset range', () => {

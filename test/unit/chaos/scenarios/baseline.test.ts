@@ -4,7 +4,7 @@ import { adaptScenario } from '../../../../src-main/chaos/scenarios/baseline/ada
 import type { ScenarioBaseline, BaselineRun } from '../../../../src-main/chaos/scenarios/baseline/baseline.ts'
 import { findBaseline, findBaselineInOneRun } from '../../../../src-main/chaos/scenarios/baseline/find-baseline.ts'
 import { judgeResult } from '../../../../src-main/chaos/scenarios/baseline/judge-result.ts'
-import { commandPart, parseLine } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
+import { resultCommandPartName, parseLine } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
 import { UserCommands } from '../../../../src-main/chaos/scenarios/baseline/user-commands.ts'
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
 import type { ExpectationOf, Guarantee, Scenario } from '../../../../src-main/chaos/scenarios/scenario.ts'
@@ -26,7 +26,7 @@ function runSink(after: string, before = ''): BaselineRun {
     ],
     new Map(),
   )
-  const result = { parts: new Map([[commandPart, split(after).map(parseLine)]]), changedMs: 0 }
+  const result = { parts: new Map([[resultCommandPartName, split(after).map(parseLine)]]), changedMs: 0 }
   const empty = { logs: [], endOffsets: new Map(), disruptions: [], lags: new Map(), names: new Map() }
   const evidence = { ...empty, history, result, startMs: 0, endMs: 0, nowMs: 60_000, isApplicationGone: false }
   return { evidence, lines: { before: split(before), after: split(after) } }

@@ -2,7 +2,12 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { comparePart } from '../../../../src-main/chaos/scenarios/baseline/compare-results.ts'
 import { type ExpectedPart, expectPart } from '../../../../src-main/chaos/scenarios/baseline/expected-result.ts'
-import { commandPart, parseLine, type ResultEntry, splitLines } from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
+import {
+  resultCommandPartName,
+  parseLine,
+  type ResultEntry,
+  splitLines,
+} from '../../../../src-main/chaos/scenarios/baseline/run-result.ts'
 
 /** Lines are separated by spaces. */
 const lines = (text: string): ResultEntry[] => splitLines(text.replaceAll(' ', '\n')).map(parseLine)
@@ -58,7 +63,7 @@ it.each([
   ['row numbers', '1|a 2|b', '1|b 2|a', '1|a 2|b', expect.stringContaining('combine column 1 and column 2 differently')],
   ['rows that pile up', '1 2', '1 2 1 2', '1 2', expect.stringContaining('2 and 4 entries')],
 ])('lines with %s', (_, first, second, result, outcome) => {
-  expect(compare(commandPart, lines(first), lines(second), lines(result))).toEqual(outcome)
+  expect(compare(resultCommandPartName, lines(first), lines(second), lines(result))).toEqual(outcome)
 })
 
 it.each([

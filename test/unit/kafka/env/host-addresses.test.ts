@@ -1,22 +1,26 @@
 import * as net from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
-import { addressTrials, answeredFirst, noteAnswer } from '../../../../broker-core/kafka/env/node/network/host-addresses.ts'
+import {
+  addressFallbackOptions,
+  answeredFirst,
+  rememberWorkingAddress,
+} from '../../../../broker-core/kafka/env/node/network/host-addresses.ts'
 import { nodeNetwork } from '../../../../broker-core/kafka/env/node/network/network.ts'
 
 const six = { address: '2001:db8::1', family: 6 }
 const four = { address: '192.0.2.1', family: 4 }
 
 it('each address of a host gets two seconds of ten, and never less than Node gives it', () => {
-  expect(addressTrials(10_000).autoSelectFamilyAttemptTimeout).toBe(2_000)
-  expect(addressTrials(500).autoSelectFamilyAttemptTimeout).toBe(250)
+  expect(addressFallbackOptions(10_000).autoSelectFamilyAttemptTimeout).toBe(2_000)
+  expect(addressFallbackOptions(500).autoSelectFamilyAttemptTimeout).toBe(250)
 })
 
 it('the address that answered last is tried first, the others in their order', () => {
   expect(answeredFirst('both.example', [six, four])).toEqual([six, four])
-  noteAnswer('both.example', four.address)
+  rememberWorkingAddress('both.example', four.address)
   expect(answeredFirst('both.example', [six, four])).toEqual([four, six])
   expect(answeredFirst('other.example', [six, four])).toEqual([six, four])
-  noteAnswer('both.example', six.address)
+  rememberWorkingAddress('both.example', six.address)
   expect(answeredFirst('both.example', [six, four])).toEqual([six, four])
 })
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type FetchedOrDamagedBatch, readAnswer } from '../../../../broker-core/client/reading/fetched-batch.ts'
+import { type FetchedOrDamagedBatch, splitIntoBatches } from '../../../../broker-core/client/reading/fetched-batch.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
@@ -42,7 +42,7 @@ interface Reading {
 function read(records: Uint8Array, { from = 0, aborted = [] }: Reading = {}) {
   const ends = { highWatermark: 100, lastStableOffset: 100, logStartOffset: 0, preferredReplica: -1 }
   const fetched = { topic: 't', partition: 0, error: 'NONE', isolation: 'read_committed', aborted, records, ...ends } as const
-  return recordsOf(readAnswer(fetched, from, codecs).batches, from)
+  return recordsOf(splitIntoBatches(fetched, from, codecs).batches, from)
 }
 const recordsOf = (batches: readonly FetchedOrDamagedBatch[], from = 0) =>
   batches.flatMap(batch => [...recordsOfBatch(batch, { compression, from })].flat())
@@ -92,7 +92,7 @@ describe('records of a response', () => {
       aborted: [],
       records: batch,
     } as const
-    const [only] = readAnswer(answer, 0, codecs).batches
+    const [only] = splitIntoBatches(answer, 0, codecs).batches
     const parts = [...recordsOfBatch(only as FetchedOrDamagedBatch, { compression, from: 5 })]
     expect(parts.map(part => [part[0]?.offset, part.length])).toEqual([
       [5, recordsAtOnceMax],

@@ -10,7 +10,7 @@ import { findEndOffsets } from '../../../../src-main/records/reading/end-offsets
 import { PartitionGaps } from '../../../../src-main/records/reading/partition-gaps.ts'
 import { CountingFilter } from '../../../../src-main/records/search/filters/counting-filter.ts'
 import type { Filter } from '../../../../src-main/records/search/filters/record-filter.ts'
-import { endScan } from '../../../../src-main/records/search/resumable-streams.ts'
+import { createDoneItem } from '../../../../src-main/records/search/resumable-streams.ts'
 
 it('combines gaps with the same cause, and keeps different causes apart', () => {
   const down = (partition: number, detail: string) => createGap('unreachable', { partitions: [partition], detail })
@@ -130,7 +130,7 @@ describe('a value whose schema is not available', () => {
 it('the last item of a scan names the offsets that are left, apart from those of a partition that failed', () => {
   const remaining = [0, 1].map(partition => ({ partition, fromOffset: 10, toOffset: 15 + partition }))
   const gapsOf = (progress: Partial<ScanProgress>) => {
-    const last = endScan({ remaining, coverage: { gaps: [] }, ...progress } as ScanProgress, 'hits-reached', null)
+    const last = createDoneItem({ remaining, coverage: { gaps: [] }, ...progress } as ScanProgress, 'hits-reached', null)
     return last.kind === 'done' && last.coverage.gaps.map(({ reason, partitions, records }) => [reason, partitions, records])
   }
   expect(gapsOf({ remaining: [] })).toEqual([])

@@ -4,7 +4,7 @@ import { parsePath } from '../../../../src-main/shared/fields/field-path.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
 import { bucketCounts, risingSums } from '../../../../src-main/records/search/histogram.ts'
-import { decimalOrder } from '../../../../src-main/records/search/filters/exact-compare.ts'
+import { compareDecimals } from '../../../../src-main/records/search/filters/exact-compare.ts'
 import { buildPathTree, findExactValues } from '../../../../src-main/formats/json/json-path.ts'
 import { needleSearch } from '../../../../src-main/records/search/screens/needle-search.ts'
 import { recordFilter } from '../../../../src-main/records/search/filters/record-filter.ts'
@@ -256,13 +256,13 @@ describe('the exact comparison of numbers', () => {
       fc.property(decimal, decimal, ([a, e], [b, f]) => {
         const left = a * 10n ** BigInt(e + 20)
         const right = b * 10n ** BigInt(f + 20)
-        expect(decimalOrder(`${a}e${e}`, `${b}E${f}`)).toBe(left < right ? -1 : left > right ? 1 : 0)
+        expect(compareDecimals(`${a}e${e}`, `${b}E${f}`)).toBe(left < right ? -1 : left > right ? 1 : 0)
       }),
     )
-    expect(decimalOrder('1.50', '1.5')).toBe(0)
-    expect(decimalOrder('-0.5', '0.25')).toBe(-1)
-    expect(decimalOrder('x', '1')).toBeUndefined()
-    expect(decimalOrder('1e999999999', '1')).toBeUndefined()
+    expect(compareDecimals('1.50', '1.5')).toBe(0)
+    expect(compareDecimals('-0.5', '0.25')).toBe(-1)
+    expect(compareDecimals('x', '1')).toBeUndefined()
+    expect(compareDecimals('1e999999999', '1')).toBeUndefined()
   })
 })
 

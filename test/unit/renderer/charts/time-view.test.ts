@@ -2,10 +2,10 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   pannedTime,
-  axisRangeOf,
+  toAxisRange,
   timesOf,
   shortestMs,
-  spanOf,
+  durationMsOf,
   withinLimits,
   zoomedTime,
 } from '../../../../src-renderer/charts/time-view.ts'
@@ -24,7 +24,7 @@ describe('the visible period', () => {
         for (const after of [zoomedTime(before, limits, by), pannedTime(before, limits, ms)]) {
           expect(after.fromMs).toBeGreaterThanOrEqual(limits.fromMs)
           expect(after.toMs).toBeLessThanOrEqual(limits.toMs + 1e-6)
-          expect(spanOf(after)).toBeGreaterThanOrEqual(shortestMs - 1e-6)
+          expect(durationMsOf(after)).toBeGreaterThanOrEqual(shortestMs - 1e-6)
         }
       }),
     )
@@ -34,8 +34,8 @@ describe('the visible period', () => {
     const before = { fromMs: 400_000, toMs: 600_000 }
     const after = zoomedTime(before, limits, 0.5, 450_000)
     expect(after).toEqual({ fromMs: 425_000, toMs: 525_000 })
-    const half = timesOf(rangeBetween(axisRangeOf(before), axisRangeOf(after), 0.5))
-    expect((450_000 - half.fromMs) / spanOf(half)).toBeCloseTo(0.25)
+    const half = timesOf(rangeBetween(toAxisRange(before), toAxisRange(after), 0.5))
+    expect((450_000 - half.fromMs) / durationMsOf(half)).toBeCloseTo(0.25)
   })
 
   it('keeps its length at the end of the axis', () => {

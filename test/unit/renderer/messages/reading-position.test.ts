@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { RecordSession } from '../../../../src-main/contract/views/records.ts'
-import { positionOfRow, resumedSession, emptyWindow } from '../../../../src-renderer/features/messages/reading/row-window.ts'
+import { positionOfRow, moveAnchor, emptyWindow } from '../../../../src-renderer/features/messages/reading/row-window.ts'
 import { row } from './row-fixtures.ts'
 
 const session: RecordSession = {
@@ -23,12 +23,12 @@ describe('a reading position', () => {
   it('is right before a row, and a later session continues from it', () => {
     const position = positionOfRow(window, row(0, 51), session)
     expect(position).toEqual({ partitions: [0, 2], cut: [51, 11] })
-    expect(resumedSession(session, position)).toMatchObject({ anchor: [51, 11], firstDirection: 'forward' })
+    expect(moveAnchor(session, position)).toMatchObject({ anchor: [51, 11], firstDirection: 'forward' })
   })
 
   it('moves to existing offsets, and is ignored for other partitions', () => {
-    expect(resumedSession(session, { partitions: [0, 2], cut: [5, 400] }).anchor).toEqual([20, 40])
-    expect(resumedSession(session, { partitions: [0], cut: [51] })).toBe(session)
+    expect(moveAnchor(session, { partitions: [0, 2], cut: [5, 400] }).anchor).toEqual([20, 40])
+    expect(moveAnchor(session, { partitions: [0], cut: [51] })).toBe(session)
     expect(positionOfRow(window, row(0, 99), session)).toBeNull()
   })
 })

@@ -17,7 +17,7 @@ import {
   searchToUrlState,
   searchFromUrlState,
   findFinishedPart,
-  withTyped,
+  applyEdit,
 } from '../../../../src-renderer/features/messages/scan/search.ts'
 import { parsePartitionList, partitionList } from '../../../../src-renderer/features/messages/toolbar/partition-list.ts'
 import { parseTimeRange, initialChoice, positionText } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
@@ -42,7 +42,7 @@ describe('the search field', () => {
     ['city:', 'city: Lyon', [undefined, 'city: Lyon']],
     ['/a/', '/a/', ['/a/', '']],
   ])('after a search for %j, %j shows these hits and narrows by this query: %j', (submitted, text, expected) => {
-    expect(shown(withTyped(searchFor(draft(submitted), 0), draft(text)))).toEqual(expected)
+    expect(shown(applyEdit(searchFor(draft(submitted), 0), draft(text)))).toEqual(expected)
   })
   it.each([
     ['a city:', 'a'],
@@ -61,13 +61,13 @@ describe('the search field', () => {
     expect(findFinishedPart(text)).toBe(expected)
   })
   it('restores the hits when a typo is undone, but not after the field was cleared', () => {
-    const typed = (...texts: string[]) => texts.reduce((search, text) => withTyped(search, draft(text)), head)
+    const typed = (...texts: string[]) => texts.reduce((search, text) => applyEdit(search, draft(text)), head)
     expect(shown(typed('hea', 'head'))).toEqual(['head', ''])
     expect(shown(typed('', 'head'))).toEqual([undefined, 'head'])
   })
   it('searches again when the case is toggled, but starts no search', () => {
-    expect(activeSearch(withTyped(head, draft('head', true)))).toMatchObject({ caseSensitive: true })
-    expect(activeSearch(withTyped({ ...head, draft: draft('js: x') }, draft('js: x', true)))).toBeNull()
+    expect(activeSearch(applyEdit(head, draft('head', true)))).toMatchObject({ caseSensitive: true })
+    expect(activeSearch(applyEdit({ ...head, draft: draft('js: x') }, draft('js: x', true)))).toBeNull()
   })
 })
 

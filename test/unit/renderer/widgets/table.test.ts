@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { Column } from '../../../../src-renderer/widgets/table/column.ts'
 import { columnTemplate, firstLayout } from '../../../../src-renderer/widgets/table/column.ts'
 import { copyFormats, rowsAsText } from '../../../../src-renderer/widgets/table/copy-rows.ts'
-import { marksAfterClick, marksOfAll, toggledMark } from '../../../../src-renderer/widgets/table/row-marks.ts'
+import { marksAfterClick, marksOfAll, toggleInSet } from '../../../../src-renderer/widgets/table/row-marks.ts'
 import { filterRows, sortRows } from '../../../../src-renderer/widgets/table/sort-and-filter.ts'
 
 interface Row {
@@ -44,7 +44,7 @@ describe('lists', () => {
   it('marks one row, a range, or all visible rows', () => {
     const shown = ['a', 'b', 'c', 'd']
     const marked = new Set(['x'])
-    expect([...toggledMark(toggledMark(marked, 'a'), 'x')]).toEqual(['a'])
+    expect([...toggleInSet(toggleInSet(marked, 'a'), 'x')]).toEqual(['a'])
     expect([...marksOfAll(marked, shown)]).toEqual(['x', ...shown])
     expect([...marksAfterClick(marked, shown, { from: 3, to: 1, isRange: true })]).toEqual(['x', 'b', 'c', 'd'])
     expect([...marksAfterClick(marked, shown, { from: -1, to: 1, isRange: true })]).toEqual(['x', 'b'])

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { mappedNetwork, parseAddressMapping, reachableEndpoint } from '../../../../broker-core/kafka/env/address-mapping.ts'
 import { heartbeat } from '../../../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
 import { saslAuthenticate } from '../../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
-import { memoryPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
+import { createInMemoryClusterPin } from '../../../../broker-core/kafka/wire/cluster-pin.ts'
 import { freePortRun } from '../../../helpers/free-ports.ts'
 import { proxyTo, rawClient, type ScriptedBroker, scriptedBroker } from '../../../helpers/proxy-scene.ts'
 import { steadyEnv } from '../../../helpers/steady-env.ts'
@@ -54,12 +54,12 @@ describe('a cluster that is replaced behind the proxy', () => {
 
   it('keeps the proxy from starting', async () => {
     const broker = await respondingBroker({ clusterId: 'new' })
-    await expect(proxyTo([broker], { pin: memoryPin('', 'scripted') })).rejects.toThrow(namesBoth)
+    await expect(proxyTo([broker], { pin: createInMemoryClusterPin('', 'scripted') })).rejects.toThrow(namesBoth)
   })
 
   it('is used once it is accepted, and no client stays on the old one', async () => {
     const broker = await respondingBroker()
-    const { proxy, portOf } = await proxyTo([broker], { pin: { ...memoryPin(''), learn: () => broker.clusterId } })
+    const { proxy, portOf } = await proxyTo([broker], { pin: { ...createInMemoryClusterPin(''), learn: () => broker.clusterId } })
     const client = await rawClient(portOf(1))
     await client.call(heartbeat, 0)
     broker.clusterId = 'new'

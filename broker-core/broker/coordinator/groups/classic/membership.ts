@@ -3,7 +3,7 @@
 // A pending member has been given a member id (MEMBER_ID_REQUIRED), but has not joined with it yet.
 import { unreachable } from '../../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { answer as replyOnly, nothing as noChange } from '../../runtime/machine.ts'
+import { answer as replyOnly, noChange } from '../../runtime/machine.ts'
 import type { HeartbeatCommand, LeaveCommand, LeaveReply, MemberIdentity } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupSettings } from '../settings.ts'

@@ -1,7 +1,7 @@
 // Handles the timers of a classic group when they expire: a member's session timeout, and the time limits of a rebalance.
 // Nothing is changed directly. The result is a *decision*: the changed group (a *fact*), the responses to send and the timers to set.
 
-import { nothing as emptyDecision } from '../../runtime/machine.ts'
+import { noChange } from '../../runtime/machine.ts'
 import type { GroupCommand } from '../commands.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupSettings } from '../settings.ts'
@@ -23,7 +23,7 @@ export function decideClassicTimer(
     const decision = decideSessionExpired(group, timer.memberId, nowMs, settings)
     return removeGroupIfUnused(state, decision)
   }
-  if (group === undefined) return emptyDecision
+  if (group === undefined) return noChange
   // The draft is a working copy of the group, which collects the decision.
   const draft = new ClassicDraft(group, nowMs)
   if (timer.kind === 'join-timeout') joinTimedOut(draft)

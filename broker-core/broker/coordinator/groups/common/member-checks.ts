@@ -4,7 +4,7 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
 import { membersPerGroupMax } from '../settings.ts'
 import { type TopicIdPartitions, joinEpoch, type MemberProgress, staticLeaveEpoch } from './members.ts'
-import { reportsOnly as ownsOnly } from './reconcile.ts'
+import { ownsOnly } from './reconcile.ts'
 
 export interface Rejection {
   readonly error: KafkaErrorName

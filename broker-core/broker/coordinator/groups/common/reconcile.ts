@@ -101,14 +101,14 @@ function mayOwnAny(reported: readonly TopicIdPartitions[] | null, partitions: Ow
 }
 
 /** CG-07: whether the member reports only partitions that it was assigned. */
-export function reportsOnly(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
+export function ownsOnly(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
   if (reported === null) return false
   return reported.every(({ topicId, partitions }) => partitions.every(id => assigned.get(topicId)?.has(id) === true))
 }
 
 /** Whether a member reports exactly the partitions that it is assigned. */
 export function reportsExactly(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
-  if (reported === null || !reportsOnly(reported, assigned)) return false
+  if (reported === null || !ownsOnly(reported, assigned)) return false
   const count = reported.reduce((sum, { partitions }) => sum + partitions.length, 0)
   return count >= [...assigned.values()].reduce((sum, partitions) => sum + partitions.size, 0)
 }

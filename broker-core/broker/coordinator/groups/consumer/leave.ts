@@ -1,8 +1,8 @@
 // Removes members from a consumer group (KIP-848) when they leave or time out. Changes are recorded in a *draft*, a working copy
 // of the group, and returned as a *decision*: records to write, timers and the response.
-// A *ticket* identifies the request to respond to. `answer` is a decision with only a response, and `nothing` is an empty one.
+// A *ticket* identifies the request to respond to. `answer` is a decision with only a response, and `noChange` is an empty one.
 
-import { answer, nothing } from '../../runtime/machine.ts'
+import { answer, noChange } from '../../runtime/machine.ts'
 import { type GroupContext, sessionTimeoutMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { GroupHeartbeatReply } from '../common/heartbeat-reply.ts'
@@ -40,7 +40,7 @@ export function decideConsumerLeave(
     draft.sessionTimer(memberId, sessionTimeoutMs(context, command.groupId))
     draft.cancelRevocationTimer(memberId)
   } else {
-    fence(draft, memberId, nowMs, context)
+    removeMemberAndRebalance(draft, memberId, nowMs, context)
   }
   draft.reply(ticket, buildLeaveReply('NONE', memberId, isTemporary ? staticLeaveEpoch : leaveEpoch))
   return draft.decision()
@@ -59,7 +59,7 @@ const buildLeaveReply = (error: GroupHeartbeatReply['error'], memberId: string, 
  * Removes the member and frees its partitions. If only classic members remain, the group becomes a classic group (CG-11). Otherwise its
  * epoch is increased, so that the next heartbeat of any member computes a new assignment (CG-03).
  */
-export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, context: GroupContext): void {
+export function removeMemberAndRebalance(draft: ConsumerDraft, memberId: string, nowMs: number, context: GroupContext): void {
   draft.removeMember(memberId)
   if (mayDowngrade(draft.group, context)) downgrade(draft, nowMs, context)
   else refreshEpoch(draft, context, nowMs, { hasChangedMembers: true })
@@ -75,9 +75,9 @@ export function decideConsumerSessionExpired(
   nowMs: number,
   context: GroupContext,
 ): GroupDecision {
-  if (group === undefined || !group.members.has(memberId)) return nothing
+  if (group === undefined || !group.members.has(memberId)) return noChange
   const draft = new ConsumerDraft(group, group.groupId)
-  fence(draft, memberId, nowMs, context)
+  removeMemberAndRebalance(draft, memberId, nowMs, context)
   return draft.decision()
 }
 
@@ -89,6 +89,6 @@ export function decideRevocationExpired(
   context: GroupContext,
 ): GroupDecision {
   const member = group?.members.get(command.memberId)
-  if (group === undefined || member?.state !== 'unrevoked' || member.epoch !== command.memberEpoch) return nothing
+  if (group === undefined || member?.state !== 'unrevoked' || member.epoch !== command.memberEpoch) return noChange
   return decideConsumerSessionExpired(group, command.memberId, nowMs, context)
 }

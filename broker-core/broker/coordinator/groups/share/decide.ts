@@ -7,7 +7,7 @@
 // Nothing is changed here. Each command yields a decision: the records to write (facts), the replies and the timers. A draft, which is a
 // working copy of the group, collects them. A command's `ticket` identifies the caller that is waiting for the reply.
 
-import { answer as replyOnly, nothing as emptyDecision } from '../../runtime/machine.ts'
+import { answer as replyOnly, noChange } from '../../runtime/machine.ts'
 import { type GroupContext, shareTimeMs } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import { refusedHeartbeat } from '../common/heartbeat-reply.ts'
@@ -79,7 +79,7 @@ export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal
     case 'share-done':
       return replyOnly(command.ticket, refusal.error)
     default:
-      return emptyDecision
+      return noChange
   }
 }
 

@@ -8,7 +8,7 @@ import type { ShareHeartbeat, ShareHeartbeatReply, ShareRefusal } from './comman
 import { noShareGroup } from './decide.ts'
 import { invalidShareHeartbeat } from './heartbeat.ts'
 import type { ShareGroup } from './share-group.ts'
-import { shareRefusal, type StateWork } from './state-work.ts'
+import { toShareErrorResult, type StateWork } from './state-work.ts'
 
 /** How long the response to a join waits for the share state of its partitions to be initialized. */
 const joinWaitMsMax = 500
@@ -71,7 +71,7 @@ export async function describeShareGroup(parts: ShareParts, groupId: string): Pr
     (await parts.shards.query<ShareGroup | ShareRefusal>(
       groupId,
       state => shareGroupIn(state, groupId) ?? noShareGroup(state, groupId),
-      shareRefusal,
+      toShareErrorResult,
     ))
   )
 }

@@ -8,7 +8,7 @@ import type { ShareStateSummary, StoreAnswer } from '../../share-state/store.ts'
 import { shareGroupIn } from '../state.ts'
 import type { NamedPartition, ShareRefusal, StartOfPartition } from './commands.ts'
 import { shareGroupsOff, type ShareParts, shareRequestRefusal } from './members.ts'
-import { answersFor as callForEach, shareRefusal as toErrorResult } from './state-work.ts'
+import { callForEach, toShareErrorResult } from './state-work.ts'
 
 export interface ShareTopic<Partition> {
   readonly topicName: string
@@ -71,7 +71,7 @@ function listInitializedTopics({ shards, ports }: ShareParts, groupId: string) {
       [...(shareGroupIn(state, groupId)?.ledger.initialized ?? [])]
         .filter(([topicId]) => ports.metadata.topicById(topicId) !== undefined)
         .map(([, { name, partitions }]) => ({ topicName: name, partitions: [...partitions].toSorted((a, b) => a - b) })),
-    toErrorResult,
+    toShareErrorResult,
   )
 }
 

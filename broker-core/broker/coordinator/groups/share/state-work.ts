@@ -25,7 +25,7 @@ interface ChangeQueue {
 }
 
 /** Creates an error result. It can never have the code NONE, which marks a success. */
-export const shareRefusal = (error: KafkaErrorName): ShareRefusal => ({
+export const toShareErrorResult = (error: KafkaErrorName): ShareRefusal => ({
   error: error === 'NONE' ? 'UNKNOWN_SERVER_ERROR' : error,
 })
 
@@ -77,7 +77,7 @@ export class StateWork {
     const plan = await this.#shards.ask(
       groupId,
       (ticket: Ticket<StatePlan | ShareRefusal>) => ({ kind: 'share-plan', ticket, groupId, purpose }),
-      shareRefusal,
+      toShareErrorResult,
     )
     if (plan.error !== 'NONE') return plan
     const answers = await this.#carryOut(groupId, plan)
@@ -109,13 +109,13 @@ export class StateWork {
     const toStateKey = ({ topicId, partition }: NamedPartition) => ({ groupId, topicId, partition })
     const initialize = (start: StartOfPartition) =>
       shareStore.initialize(toStateKey(start), { stateEpoch, startOffset: start.startOffset ?? -1 })
-    const deleted = await answersFor(toDelete, partition => shareStore.delete(toStateKey(partition)))
-    return new Map([...deleted, ...(await answersFor(toInitialize, initialize))])
+    const deleted = await callForEach(toDelete, partition => shareStore.delete(toStateKey(partition)))
+    return new Map([...deleted, ...(await callForEach(toInitialize, initialize))])
   }
 }
 
 /** Makes one call for each item, at most `callsMax` at a time, and returns the responses by item. */
-export async function answersFor<Item, Answer>(
+export async function callForEach<Item, Answer>(
   items: readonly Item[],
   call: (item: Item) => Promise<Answer>,
 ): Promise<Map<Item, Answer>> {

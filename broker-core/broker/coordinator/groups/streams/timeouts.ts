@@ -1,7 +1,7 @@
 // The member timers of a streams group (KIP-1071): what happens when one expires, and how a new coordinator restarts them. Changes are
 // collected in a draft, a working copy of the group. A member is `unrevoked` while it still has tasks that it was told to give up.
 
-import { nothing as noChange } from '../../runtime/machine.ts'
+import { noChange } from '../../runtime/machine.ts'
 import { type GroupContext, streamsSetting } from '../common/context.ts'
 import type { GroupDecision } from '../common/decision.ts'
 import type { MemberTimeoutCommand } from '../common/members.ts'

@@ -3,7 +3,7 @@ import { createHash, createPrivateKey } from 'node:crypto'
 import type Forge from 'node-forge'
 import { KeyStoreProblem } from '../../key-stores.ts'
 import { pemBlocks } from './pem-text.ts'
-import { openedKey as decryptKey } from './private-key.ts'
+import { readPemKey } from './private-key.ts'
 import { type CertificatesAndKeys, parseCertificate } from './store-contents.ts'
 
 const sha1Bytes = 20
@@ -29,7 +29,7 @@ export async function readJksStore(
   // An entry is either a trusted certificate (`ca`), or a key with its certificates (`key` and `cert`).
   const certificateBlocks = Object.values(entries).flatMap(({ ca, cert }) => pemBlocks(`${ca ?? ''}\n${cert ?? ''}`))
   // `toPem` has already decrypted the keys, so they need no password.
-  const keys = Object.values(entries).flatMap(({ key }) => (key === undefined ? [] : [decryptKey(key, null)]))
+  const keys = Object.values(entries).flatMap(({ key }) => (key === undefined ? [] : [readPemKey(key, null)]))
   return { certificates: certificateBlocks.map(it => parseCertificate(it.text)), keys: await Promise.all(keys) }
 }
 

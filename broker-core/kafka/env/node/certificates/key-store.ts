@@ -6,7 +6,7 @@ import { tryHandshake } from '../security/trial-handshake.ts'
 import { findKeyPemLabel, isPkcs7, parseAsn1Sequence, readPkcs7Certificates } from './asn1-files.ts'
 import { keytoolConversionHint, readJksStore, readPkcs12Store } from './java-key-stores.ts'
 import { pemBlocks } from './pem-text.ts'
-import { openedKey as decryptKey } from './private-key.ts'
+import { readPemKey } from './private-key.ts'
 import { type CertificatesAndKeys, parseCertificate, toStoreContents } from './store-contents.ts'
 import { subjectText } from './subject.ts'
 
@@ -71,7 +71,7 @@ function detectEncoding([first, second]: Buffer): string {
 async function readPem(text: string, password: string | null): Promise<CertificatesAndKeys> {
   const blocks = pemBlocks(text)
   const certificates = blocks.filter(it => it.label.endsWith('CERTIFICATE')).map(it => parseCertificate(it.text))
-  const keys = blocks.filter(it => it.label.endsWith('PRIVATE KEY')).map(it => decryptKey(it.text, password))
+  const keys = blocks.filter(it => it.label.endsWith('PRIVATE KEY')).map(it => readPemKey(it.text, password))
   for (const block of blocks.filter(it => it.label === 'PKCS7')) {
     const base64 = block.text.replace(/-----.*-----/g, '')
     const elements = await parseAsn1Sequence(Buffer.from(base64, 'base64'))

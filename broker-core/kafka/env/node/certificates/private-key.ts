@@ -5,7 +5,7 @@ import { pemBlocks } from './pem-text.ts'
 export const isEncrypted = (pem: string): boolean => /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(pem)
 
 /** Returns the private key of a PEM text, decrypted, as PKCS#8. Rejects with KeyStoreProblem if there is none or the password is wrong. */
-export async function openedKey(text: string, password: string | null): Promise<string> {
+export async function readPemKey(text: string, password: string | null): Promise<string> {
   const pem = pemBlocks(text).find(it => it.label.endsWith('PRIVATE KEY'))?.text
   if (pem === undefined)
     throw new KeyStoreProblem('the private key must be in PEM format, beginning with -----BEGIN PRIVATE KEY-----')

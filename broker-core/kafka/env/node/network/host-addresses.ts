@@ -10,7 +10,7 @@ const hostsMax = 1_000
 const lastWorkingAddressByHost = new Map<string, string>()
 
 /** Remembers the address at which a connection to `host` has succeeded. */
-export function noteAnswer(host: string, address: string | undefined): void {
+export function rememberWorkingAddress(host: string, address: string | undefined): void {
   if (address === undefined || address === host) return
   setNewest(lastWorkingAddressByHost, host, address, hostsMax)
 }
@@ -53,7 +53,7 @@ const lookUpWorkingFirst: LookupFunction = (host, options, done) =>
  * the rest. Node's default of 250 ms per address is too short for a distant broker, and would abandon a connection that was about to
  * succeed.
  */
-export const addressTrials = (timeoutMs: number) => ({
+export const addressFallbackOptions = (timeoutMs: number) => ({
   autoSelectFamilyAttemptTimeout: Math.max(Math.floor(timeoutMs / 5), 250),
   lookup: lookUpWorkingFirst,
 })

@@ -3,7 +3,7 @@
 import * as net from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import { ipOf, NetworkError, type Endpoint, type Network, type Socket, type TlsOptions } from '../../network.ts'
-import { addressTrials as addressFallbackOptions, noteAnswer as rememberWorkingAddress } from './host-addresses.ts'
+import { addressFallbackOptions, rememberWorkingAddress } from './host-addresses.ts'
 import { createLentReads, type LentReads, wrapAcceptedSocket, wrapAcceptedTlsSocket } from './lent-reads.ts'
 import { ipv6Loopback, listen, loopback } from './listen.ts'
 import { networkError } from './network-error.ts'

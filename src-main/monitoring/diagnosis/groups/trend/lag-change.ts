@@ -12,7 +12,7 @@ import { type CommitLag, isShortDecline, listCommitLags, listDeclines } from './
 import {
   averageCommitRate,
   commitIntervalMaxMs,
-  computeSpanMs,
+  computeDurationMs,
   estimateCommitIntervalMs,
   findLowestPerBlock,
   type LagPoint,
@@ -56,7 +56,7 @@ function isFallOverdue(points: readonly LagPoint[], sinceFall: readonly LagPoint
   // group gets the longest commit interval that any application is expected to have.
   const mayBeUndoneByOneCommit = recentFallSizes.some(size => size >= recordsSinceFall)
   const expectedWithinMs = mayBeUndoneByOneCommit ? commitIntervalMaxMs : Math.max(estimateCommitIntervalMs(points), riseMinMs)
-  return computeSpanMs(sinceFall) > sawtoothMargin * expectedWithinMs
+  return computeDurationMs(sinceFall) > sawtoothMargin * expectedWithinMs
 }
 
 /** A commit has the time of the sample that revealed it. */
@@ -130,7 +130,7 @@ const thirdMinMs = 20_000
 
 /** Detects a small lag that is creeping up. Splits the sampled period into thirds, and checks that the lowest lag rises with each. */
 export function growsThroughout(points: readonly LagPoint[]): boolean {
-  const thirdMs = Math.floor(computeSpanMs(points) / 3)
+  const thirdMs = Math.floor(computeDurationMs(points) / 3)
   // Each third must include a commit. Records wait for the next commit, so the highest time lag shows how far apart the commits are.
   const highestTimeLagMs = points.reduce((most, it) => Math.max(most, it.total.lagMs ?? commitIntervalMaxMs), 0)
   const commitIntervalMs = Math.min(highestTimeLagMs, commitIntervalMaxMs)

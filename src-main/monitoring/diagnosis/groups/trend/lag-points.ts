@@ -57,7 +57,7 @@ function isGapAfter(point: LagPoint, nextAtMs: number): boolean {
   return intervalMs < 0 || intervalMs > Math.max(gapMinMs, 3 * point.sincePreviousMs)
 }
 
-export const computeSpanMs = (points: readonly LagPoint[]): number => (points.at(-1)?.atMs ?? 0) - (points[0]?.atMs ?? 0)
+export const computeDurationMs = (points: readonly LagPoint[]): number => (points.at(-1)?.atMs ?? 0) - (points[0]?.atMs ?? 0)
 
 /** Returns the change of the lag in records per second. */
 export const computeSlope = (from: LagPoint, to: LagPoint): number =>
@@ -103,7 +103,7 @@ export const estimateHiddenAmplitude = (commitRate: number, samplingIntervalMs: 
  */
 export function findLowestPerBlock(points: readonly LagPoint[], blockMs: number): LagPoint[] {
   const endMs = points.at(-1)?.atMs ?? 0
-  const completeBlockCount = Math.floor(computeSpanMs(points) / blockMs)
+  const completeBlockCount = Math.floor(computeDurationMs(points) / blockMs)
   const lowestByBlock = new Map<number, LagPoint>()
   for (const point of points) {
     // The newest block is number 1, and includes the last point itself.

@@ -3,13 +3,7 @@
 // the lag has increased. Example: a lag has had a rise every 10 s. If the last one was 5 s ago, it is growing. If the last one was 3
 // minutes ago, it is steady. In between, the result is unknown.
 // A healthy lag forms a *sawtooth*: it climbs, and drops at each commit. If the samples may have missed those drops, the result is unknown.
-import {
-  averageCommitRate,
-  computeSlope,
-  computeSpanMs as computeDurationMs,
-  estimateHiddenAmplitude,
-  type LagPoint,
-} from './lag-points.ts'
+import { averageCommitRate, computeSlope, computeDurationMs, estimateHiddenAmplitude, type LagPoint } from './lag-points.ts'
 
 /** To count as growth, a climb must be this many times as long, or as high, as that of a normal sawtooth. */
 export const sawtoothMargin = 1.5

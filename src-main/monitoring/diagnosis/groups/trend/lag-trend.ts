@@ -8,7 +8,7 @@ import type { GroupDiagnosis } from '../../../../contract/views/findings.ts'
 import type { GroupSummary, ListedGroup } from '../../../../contract/views/groups.ts'
 import type { GroupLagTracker } from '../../../../sampling/groups/group-lag.ts'
 import { findLowestPossibleChange, growsThroughout, type LagChange, measureLagChange } from './lag-change.ts'
-import { assumedCommitIntervalMs, computeSpanMs, type LagPoint, type LagTotal, toLagPoints } from './lag-points.ts'
+import { assumedCommitIntervalMs, computeDurationMs, type LagPoint, type LagTotal, toLagPoints } from './lag-points.ts'
 
 /** Most clients commit every 5 s, so younger records are merely awaiting the next commit. */
 const normalLagMs = 5_500
@@ -75,7 +75,7 @@ function nameTrend(perSecond: number): LagTrend {
 /** Even a healthy lag rises between two commits, so samples from within one commit interval show no trend. */
 function mayAllLieBetweenCommits(points: readonly LagPoint[]): boolean {
   const hasCommit = points.some(it => it.lagDelta < 0 || (it.total.committedPerSecond ?? 0) > 0)
-  return !hasCommit && computeSpanMs(points) < assumedCommitIntervalMs
+  return !hasCommit && computeDurationMs(points) < assumedCommitIntervalMs
 }
 
 /**

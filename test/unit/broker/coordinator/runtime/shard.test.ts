@@ -3,7 +3,7 @@ import { factsIn } from '../../../../../broker-core/broker/coordinator/runtime/f
 import {
   type Decision,
   type Machine,
-  nothing,
+  noChange,
   type PersistedFact,
   replyTo,
   type Ticket,
@@ -38,10 +38,10 @@ const machine: Machine<Sum, Command, Fact, string> = {
     if (command.kind === 'alarm') {
       const { by, delayMs, key, ticket } = command
       const timer = { key, delayMs, command: { kind: 'add', facts: [{ kind: 'added', by }] } } as const
-      return { ...nothing, timers: [timer], replies: [replyTo(ticket, 'set')] }
+      return { ...noChange, timers: [timer], replies: [replyTo(ticket, 'set')] }
     }
     return {
-      ...nothing,
+      ...noChange,
       facts: command.facts,
       replies: command.ticket === undefined ? [] : [replyTo(command.ticket, 'done')],
       effects: command.effect === undefined ? [] : [command.effect],
@@ -63,7 +63,7 @@ const machine: Machine<Sum, Command, Fact, string> = {
     const by = Number(text(persisted.value))
     return Number.isNaN(by) ? undefined : { kind: 'added', by }
   },
-  loaded: () => nothing,
+  loaded: () => noChange,
 }
 
 interface Rig {
@@ -334,7 +334,7 @@ describe('leaderships', () => {
     const { at, log } = await rig()
     const performed: string[] = []
     const shards = new Shards<Sum, Command, Fact, string>({
-      machine: () => ({ ...machine, loaded: () => ({ ...nothing, effects: ['sent markers'] }) }),
+      machine: () => ({ ...machine, loaded: () => ({ ...noChange, effects: ['sent markers'] }) }),
       ports: at,
       partitionOf: () => 0,
       perform: effect => performed.push(effect),
