@@ -19,6 +19,8 @@ import {
 const batchBytesMax = 104_857_600
 /** How many damaged bytes are returned at most. */
 const damagedBytesMax = 1_048_576
+/** Kafka's value for a missing timestamp. Damaged bytes have it too. */
+const noTimestamp = -1
 
 interface SegmentSpan {
   readonly segment: SegmentFile
@@ -117,7 +119,8 @@ function findNewestSpan(segments: readonly SegmentFile[], damagedSpans: Readonly
   for (const segment of segments)
     for (const span of readBatchHeaders(segment, 0)) {
       const timestampMs = getMaxTimestamp(span)
-      if (timestampMs <= (newestSpan?.timestampMs ?? -1) || damagedSpans.has(toSpanKey({ segment, span }))) continue
+      const isNewer = timestampMs > (newestSpan?.timestampMs ?? noTimestamp)
+      if (!isNewer || damagedSpans.has(toSpanKey({ segment, span }))) continue
       newestSpan = { segment, span, timestampMs }
     }
   return newestSpan
@@ -129,8 +132,11 @@ const readIntactBatches = (found: SegmentSpan): Uint8Array[] => asBatches(readFr
 
 /** Reads the span even if it is larger than `bytesMax`. If it is smaller, continues in the same segment up to a total of `bytesMax`. */
 export function readFromSpan({ segment, span }: SegmentSpan, bytesMax: number): Uint8Array {
-  const spanBytes = Math.min(span.sizeBytes, span.header === undefined ? damagedBytesMax : batchBytesMax)
-  const length = Math.min(Math.max(spanBytes, bytesMax), fileSizeOf(segment.path) - span.position)
+  const isBatch = span.header !== undefined
+  const spanBytes = Math.min(span.sizeBytes, isBatch ? batchBytesMax : damagedBytesMax)
+  const wantedBytes = Math.max(spanBytes, bytesMax)
+  const bytesLeftInFile = fileSizeOf(segment.path) - span.position
+  const length = Math.min(wantedBytes, bytesLeftInFile)
   const bytes = new Uint8Array(length)
   const file = openSync(segment.path, 'r')
   try {

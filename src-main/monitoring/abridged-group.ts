@@ -10,26 +10,30 @@ import type { GroupDetail, GroupMember, GroupPartition, LagHistory, LagItem, Lag
 /** The minimum time between two selections of partitions, because each selection sends their whole history. */
 const reselectAfterMs = 60_000
 
-/** Finds the highest lags, and returns their indexes in the order of the list. */
-function selectIndexesOfHighestLags(lags: readonly (number | null)[]): number[] {
-  return takeHighest(lags.keys(), abridgedPartitionsMax, index => scoreLag(lags[index] ?? null)).sort((a, b) => a - b)
+/**
+ * Selects the partitions to list, and returns their indexes in ascending order. The one at `requiredIndex` is always selected, and the
+ * others by their lag.
+ */
+function selectIndexesOfHighestLags(lags: readonly (number | null)[], requiredIndex?: number): number[] {
+  const score = (index: number) => (index === requiredIndex ? Number.POSITIVE_INFINITY : scoreLag(lags[index] ?? null))
+  return takeHighest(lags.keys(), abridgedPartitionsMax, score).sort((a, b) => a - b)
 }
 
-/** Scores start at 1, because `takeHighest` drops a score of 0, and a partition without lag should still be listed if there is room. */
-function scoreLag(lag: number | null): number {
-  // An unknown lag is more interesting than no lag, and less so than a lag of 1.
-  if (lag === null) return 1.5
-  // A negative lag means that the committed offset is past the log end, which is as notable as a lag of that size.
-  return 1 + Math.abs(lag)
-}
+/** Not 0, because `takeHighest` drops a score of 0, and a partition without lag should still be listed if there is room. */
+const baseScore = 1
+/** An unknown lag is more interesting than no lag, and less so than a lag of 1. */
+const assumedUnknownLag = 0.5
+
+/** A negative lag means that the committed offset is past the log end, which is as notable as a lag of that size. */
+const scoreLag = (lag: number | null): number => baseScore + Math.abs(lag ?? assumedUnknownLag)
 
 /** Keeps the partitions with the highest lag, and the one with the oldest record. The totals still cover all partitions. */
 export function abridgeDetail(detail: GroupDetail): GroupDetail {
   const { summary, partitions } = detail
-  const [withOldestRecord] = takeHighest(partitions, 1, it => it.lagMs ?? 0)
-  // An infinite lag ensures that this partition is selected.
-  const lags = partitions.map(it => (it === withOldestRecord ? Number.POSITIVE_INFINITY : it.lag))
-  const listedPartitions = selectIndexesOfHighestLags(lags).map(at => partitions[at] as GroupPartition)
+  // Undefined if no partition has a waiting record of known age.
+  const [oldestRecordIndex] = takeHighest(partitions.keys(), 1, at => partitions[at]?.lagMs ?? 0)
+  const lags = partitions.map(it => it.lag)
+  const listedPartitions = selectIndexesOfHighestLags(lags, oldestRecordIndex).map(at => partitions[at] as GroupPartition)
   const listedByTopic = new Map<string, Set<number>>()
   for (const { topic, partition } of listedPartitions) {
     const numbers = listedByTopic.get(topic) ?? new Set<number>()
@@ -132,9 +136,14 @@ function selectForHistory({ partitions, samples }: LagHistory): Selection | unde
 
 /** True if the last selection is old enough to be replaced, and none of its partitions has the sample's highest lag. */
 function isSelectionOutdated({ indexes, atMs }: Selection, sample: LagSample): boolean {
-  if (Math.abs(sample.atMs - atMs) < reselectAfterMs) return false
+  const isRecent = Math.abs(sample.atMs - atMs) < reselectAfterMs
+  if (isRecent) return false
   const [highestIndex] = takeHighest(sample.lags.keys(), 1, at => sample.lags[at] ?? 0)
-  return highestIndex !== undefined && !indexes.some(at => sample.lags[at] === sample.lags[highestIndex])
+  // No partition is known to have a lag.
+  if (highestIndex === undefined) return false
+  // Lags are compared instead of indexes, because a selected partition may tie for the highest lag.
+  const showsHighestLag = indexes.some(at => sample.lags[at] === sample.lags[highestIndex])
+  return !showsHighestLag
 }
 
 const abridgeSample = (sample: LagSample, { indexes }: Selection): LagSample => ({

@@ -69,17 +69,19 @@ export class StickyPartitioner {
   /** Returns the partition for a record of `bytes` bytes. `queueLengths` is only called when switching to another partition. */
   choose(topic: TopicMetadata, bytes: number, queueLengths: () => QueueLengths): number {
     let current = this.#current.get(topic.name)
-    // Switch partitions once a batch is full, or if the current partition has no leader.
-    if (
-      current === undefined ||
-      current.bytes >= this.#options.batchSize ||
-      (topic.partitions[current.partition]?.leaderId ?? -1) < 0
-    ) {
+    if (current === undefined || this.#shouldSwitch(topic, current)) {
       current = { partition: this.#chooseNextPartition(topic, queueLengths), bytes: 0 }
       this.#current.set(topic.name, current)
     }
     current.bytes += bytes
     return current.partition
+  }
+
+  #shouldSwitch(topic: TopicMetadata, current: CurrentPartition): boolean {
+    const isBatchFull = current.bytes >= this.#options.batchSize
+    const leaderId = topic.partitions[current.partition]?.leaderId
+    const hasLeader = leaderId !== undefined && leaderId >= 0
+    return isBatchFull || !hasLeader
   }
 
   #chooseNextPartition(topic: TopicMetadata, queueLengths: () => QueueLengths): number {
@@ -90,24 +92,25 @@ export class StickyPartitioner {
     const lengths = queueLengths()
     const available = eligible.filter(partition => lengths[partition] !== 'stuck')
     const candidates = available.length > 0 ? available : eligible
-    return chooseByQueueLength(
-      candidates,
-      candidates.map(partition => Number(lengths[partition]) || 0),
-      this.#random.fraction(),
-    )
+    const candidateLengths = candidates.map(partition => countWaitingBatches(lengths[partition]))
+    return chooseByQueueLength(candidates, candidateLengths, this.#random.fraction())
   }
 }
 
+/** A stuck partition is a candidate only if all are stuck. Counting their queues as empty gives each the same chance. */
+const countWaitingBatches = (length: QueueLengths[number] | undefined): number => (typeof length === 'number' ? length : 0)
+
 /**
  * Chooses a partition by `fraction`, a random number from 0 to 1. The partition with the longest queue has weight 1, and one with n fewer
- * batches has weight n + 1.
+ * batches has weight n + 1. Example: queues of 0, 2 and 3 batches have the weights 4, 2 and 1, so the first is chosen 4 times out of 7.
  */
 function chooseByQueueLength(candidates: readonly number[], lengths: readonly number[], fraction: number): number {
   const longest = Math.max(...lengths)
-  const totalWeight = lengths.reduce((sum, length) => sum + longest + 1 - length, 0)
+  const weigh = (length: number): number => longest + 1 - length
+  const totalWeight = lengths.reduce((sum, length) => sum + weigh(length), 0)
   let remainingWeight = Math.floor(fraction * totalWeight)
   for (const [index, length] of lengths.entries()) {
-    remainingWeight -= longest + 1 - length
+    remainingWeight -= weigh(length)
     if (remainingWeight < 0) return candidates[index] as number
   }
   return candidates[0] ?? 0

@@ -24,6 +24,12 @@ interface TooWideWindow {
 
 /** Limits a window by its records too, because a few compressed bytes can contain millions of them. */
 const windowRecordsMax = 65_536
+/** A new width aims at this share of the limit, to leave room for larger records. */
+const targetFillRatio = 0.5
+/** A window is at most this many times as wide as the one before it. */
+const growthFactorMax = 4
+/** A window with more offsets per record than this is almost empty, for example after compaction. */
+const sparseOffsetsPerRecord = 8
 
 export async function readOffsetWindow(
   source: PartitionSource,
@@ -40,17 +46,25 @@ export async function readOffsetWindow(
     for (const record of result.records) if (record.offset < high) records.push(clampDamage(record, high))
     bytes += result.bytes
     const hasAdvanced = result.nextOffset > fetchOffset
+    // Retention may have moved the log start offset past the next offset.
     fetchOffset = Math.max(result.nextOffset, result.startOffset)
     const bounds = { startOffset: result.startOffset, endOffset: result.endOffset }
     if (fetchOffset >= high || !hasAdvanced) return { kind: 'complete', bounds, records, bytes }
-    // A window of a single record is read whatever its size.
     const isFull = bytes >= limits.bytesMax || records.length >= windowRecordsMax
-    if (isFull && width > 1) {
-      const shareRead = Math.max(1, fetchOffset - low) / width
-      return { kind: 'too-wide', bounds, narrowerWidth: Math.max(1, Math.floor(width * 0.5 * shareRead)) }
-    }
+    // A window of a single record is read whatever its size.
+    const canBeNarrowed = width > 1
+    if (isFull && canBeNarrowed) return { kind: 'too-wide', bounds, narrowerWidth: chooseNarrowerWidth(width, fetchOffset - low) }
   }
 }
+
+/** Sizes the retry of a window that reached a limit after `offsetsRead` of its offsets. */
+function chooseNarrowerWidth(width: number, offsetsRead: number): number {
+  const shareRead = Math.max(1, offsetsRead) / width
+  return roundDownToWidth(width * targetFillRatio * shareRead)
+}
+
+/** A width is a whole number of offsets, and at least one. */
+const roundDownToWidth = (offsets: number): number => Math.max(1, Math.floor(offsets))
 
 /** A damaged batch appears as one placeholder record for all of its offsets. This shortens a placeholder so that it ends before `high`. */
 const clampDamage = (record: LogRecord, high: number): LogRecord =>
@@ -58,11 +72,16 @@ const clampDamage = (record: LogRecord, high: number): LogRecord =>
     ? record
     : { ...record, damage: { ...record.damage, lastOffset: high - 1 } }
 
-/** Sizes the next window so that it takes about half of `bytesMax`. It is at most four times as wide as the last one. */
+/**
+ * Sizes the next window from the record sizes in the last one. Example: 1,000 offsets took 100 kB, and `bytesMax` is 1 MB. The target of
+ * 500 kB would fit 5,000 offsets, but the limit on growth allows only 4,000.
+ */
 export function chooseNextWidth(lastWidth: number, lastWindow: CompleteWindow, bytesMax: number): number {
-  // This happens if compaction has removed most records.
-  const wasAlmostEmpty = lastWindow.records.length * 8 < lastWidth
-  if (wasAlmostEmpty) return Math.min(lastWidth * 4, Number.MAX_SAFE_INTEGER)
+  const widthMax = lastWidth * growthFactorMax
+  const wasAlmostEmpty = lastWindow.records.length * sparseOffsetsPerRecord < lastWidth
+  // A series of empty windows keeps growing, and the width must remain an exact integer.
+  if (wasAlmostEmpty) return Math.min(widthMax, Number.MAX_SAFE_INTEGER)
   const bytesPerOffset = Math.max(1, lastWindow.bytes / lastWidth)
-  return Math.min(Math.max(1, Math.floor((bytesMax * 0.5) / bytesPerOffset)), lastWidth * 4)
+  const targetBytes = bytesMax * targetFillRatio
+  return Math.min(roundDownToWidth(targetBytes / bytesPerOffset), widthMax)
 }

@@ -93,8 +93,10 @@ export class CompactionCount implements CompactionOutput {
     if (removal !== undefined) return this.#countRemoval(record, batch, { why: removal as DataRemoval, offset, newestOffset })
     this.#kept += 1
     // A kept record stands for one distinct key only in the part that this run compacts. After that part, keys may still repeat.
-    const isCovered = newestOffset >= 0 || offset < this.#options.firstDirtyOffset
-    if (record.keyLength >= 0 && isCovered) this.#keysKept += 1
+    const isKeyMapped = newestOffset >= 0
+    const isAlreadyClean = offset < this.#options.firstDirtyOffset
+    const hasKey = record.keyLength >= 0
+    if (hasKey && (isKeyMapped || isAlreadyClean)) this.#keysKept += 1
     const isTombstone = record.valueLength < 0
     if (isTombstone) this.#countKeptTombstone(batch)
   }
@@ -153,25 +155,27 @@ interface Removed {
   readonly newestOffset: number
 }
 
-/** Counts, for each group, the removed records that it has not consumed. Offsets must be added in ascending order. */
+/**
+ * Counts, for each group, the removed records that it has not consumed. Offsets must be added in ascending order.
+ * Example: offsets 10, 20 and 30 are removed, and a group has committed 15. One record came before that offset, so it misses 3 - 1 = 2.
+ */
 function createUnreadCounter(committedOffsets: readonly ForecastGroupOffset[]) {
   const groupsByOffset = committedOffsets.toSorted((a, b) => a.offset - b.offset)
-  /** Index n counts the removed records that exactly n groups have not consumed. Those are the n groups with the lowest offsets. */
-  const recordCounts = Array.from({ length: groupsByOffset.length + 1 }, () => 0)
-  /** The number of groups that have not consumed the offset that was added last. */
-  let laggingGroupCount = 0
+  /** The groups whose committed offset has been reached, each with the number of removed records before that offset. */
+  const reachedGroups: { readonly group: GroupLoss['group']; readonly consumedCount: number }[] = []
+  let removedCount = 0
   return {
     add(offset: number): void {
-      while ((groupsByOffset[laggingGroupCount]?.offset ?? Infinity) <= offset) laggingGroupCount += 1
-      recordCounts[laggingGroupCount] = (recordCounts[laggingGroupCount] ?? 0) + 1
+      let nextGroup = groupsByOffset[reachedGroups.length]
+      while (nextGroup !== undefined && nextGroup.offset <= offset) {
+        reachedGroups.push({ group: nextGroup.group, consumedCount: removedCount })
+        nextGroup = groupsByOffset[reachedGroups.length]
+      }
+      removedCount += 1
     },
     losses(): GroupLoss[] {
-      // A group misses all records that the groups ahead of it miss, so the counts add up from the highest offset to the lowest.
-      let unreadRecords = 0
-      const losses = groupsByOffset.toReversed().map(({ group }, index) => {
-        unreadRecords += recordCounts[groupsByOffset.length - index] ?? 0
-        return { group, unreadRecords }
-      })
+      // A group that was never reached has consumed all removed records.
+      const losses = reachedGroups.map(({ group, consumedCount }) => ({ group, unreadRecords: removedCount - consumedCount }))
       return sumLossesByGroup(losses)
     },
   }

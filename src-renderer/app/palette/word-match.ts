@@ -1,4 +1,4 @@
-// Ranks the command palette's entries against the typed text. A lower rank is a better match, and undefined or Infinity means no match.
+// Ranks the command palette's entries against the typed text. A lower rank is a better match, and undefined means no match.
 // Example: for the text `orders`, the name `orders` has rank 0, `orders-eu` 1, `eu-orders` 2 and `reorders` 4. A name that only
 // has the letters in this order, such as `order-events`, has rank 50.
 import type { ActionName } from './action-texts.ts'
@@ -32,6 +32,9 @@ export function matchRank(name: string, words: readonly string[], description = 
   return rank
 }
 
+const isMatch = <Entry extends { readonly rank: number | undefined }>(entry: Entry): entry is Entry & { readonly rank: number } =>
+  entry.rank !== undefined
+
 type Section<Item> = readonly [heading: string, items: readonly Item[]]
 
 /** Filters and sorts each section by rank. The section with the best match comes first, because Enter selects the first item. */
@@ -40,7 +43,7 @@ export function bestFirst<Item extends ActionName>(sections: readonly Section<It
   const rankItems = (items: readonly Item[]) =>
     items
       .map(item => ({ item, rank: rankItem(item, words) }))
-      .filter(({ rank }) => rank < Infinity)
+      .filter(isMatch)
       .sort((a, b) => a.rank - b.rank)
   return sections
     .map(([heading, items]) => ({ heading, matches: rankItems(items) }))
@@ -50,10 +53,14 @@ export function bestFirst<Item extends ActionName>(sections: readonly Section<It
 }
 
 /** Returns the best rank among an item's label and its aliases. */
-function rankItem({ label, hint, aliases }: ActionName, words: readonly string[]): number {
-  let bestRank = matchRank(label, words, hint) ?? Infinity
+function rankItem({ label, hint, aliases }: ActionName, words: readonly string[]): number | undefined {
+  let bestRank = matchRank(label, words, hint)
   if (aliases === undefined) return bestRank
-  for (const alias of aliases) bestRank = Math.min(bestRank, rankAlias(alias, words) ?? Infinity)
+  for (const alias of aliases) {
+    const aliasRank = rankAlias(alias, words)
+    if (aliasRank === undefined) continue
+    if (bestRank === undefined || aliasRank < bestRank) bestRank = aliasRank
+  }
   return bestRank
 }
 
@@ -61,6 +68,23 @@ function rankItem({ label, hint, aliases }: ActionName, words: readonly string[]
 const wholeNameRank = -1
 /** For `narrowNames`: the rank of a typed word that is not in the name, but in the text of an action. It is worse than any of them. */
 const actionTextRank = 10
+
+interface TypedWord {
+  readonly word: string
+  readonly isInActionText: boolean
+}
+
+/** Adds up the ranks of the typed words. Returns undefined if a word is neither in the name nor in the text of an action. */
+function rankName(lowerCaseName: string, words: readonly TypedWord[]): number | undefined {
+  let rank = 0
+  for (const { word, isInActionText } of words) {
+    const rankInName = lowerCaseName === word ? wholeNameRank : rankWord(lowerCaseName, word)
+    if (rankInName !== undefined) rank += rankInName
+    else if (isInActionText) rank += actionTextRank
+    else return undefined
+  }
+  return rank
+}
 
 /**
  * The palette offers several actions for each topic or group, such as deleting it. Building them for every name is too slow, so this
@@ -77,15 +101,7 @@ export function narrowNames(
   if (names.length <= count) return names
   const actionText = actionsWithoutName.map(({ label, hint }) => `${label} ${hint}`.toLowerCase()).join(' ')
   const words = splitWords(text).map(word => ({ word, isInActionText: actionText.includes(word) }))
-  const rankName = (lowerCaseName: string) =>
-    words.reduce((sum, { word, isInActionText }) => {
-      if (lowerCaseName === word) return sum + wholeNameRank
-      const rankIfNotInName = isInActionText ? actionTextRank : Infinity
-      return sum + (rankWord(lowerCaseName, word) ?? rankIfNotInName)
-    }, 0)
-  const rankedNames = names
-    .map((name, index) => ({ name, index, rank: rankName(name.toLowerCase()) }))
-    .filter(({ rank }) => rank < Infinity)
+  const rankedNames = names.map((name, index) => ({ name, index, rank: rankName(name.toLowerCase(), words) })).filter(isMatch)
   // Callers put the name of the open page first, and it must stay whatever its rank.
   const firstMatch = rankedNames.slice(0, 1)
   const bestMatches = rankedNames.sort((a, b) => a.rank - b.rank).slice(0, count)

@@ -112,13 +112,14 @@ function startCleanup(shards: ShareShards, { metadata, timers }: Ports, interval
  * share partition is left alone, because it would not get shorter.
  */
 async function prune(shard: ShareShard, log: FactLog): Promise<void> {
-  // If the shard fails, the infinite count skips the pruning.
-  const sharePartitionCount = await shard.query(
+  const sharePartitionCount = await shard.query<number | 'shard-failed'>(
     states => states.size,
-    () => Infinity,
+    () => 'shard-failed',
   )
+  if (sharePartitionCount === 'shard-failed') return
   const endOffset = log.logEndOffset
-  if (endOffset - log.logStartOffset <= sharePartitionCount) return
+  const recordCount = endOffset - log.logStartOffset
+  if (recordCount <= sharePartitionCount) return
   const { error } = await shard.ask<StoreAnswer>(toCommandFactory({ kind: 'snapshot-all' }), toErrorResponse)
   if (error === 'NONE') log.deleteBefore(endOffset)
 }

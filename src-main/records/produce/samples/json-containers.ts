@@ -73,9 +73,16 @@ function chooseItemCount(
 ): number {
   const prefixCount = countPrefixItems(schemas)
   const isList = prefixCount === 0 && listKeywordValues(schemas, 'items').length > 0
-  const preferredCount = isList ? values.chooseLength() + Math.max(0, minItems - 1) : prefixCount + containsCount
-  return Math.min(...listKeywordValues(schemas, 'maxItems'), Math.max(minItems, preferredCount))
+  // The chosen length is 1 in an example, which then has exactly `minItems` items, or one item if none is required.
+  const requiredAfterFirst = Math.max(0, minItems - 1)
+  const preferredCount = isList ? values.chooseLength() + requiredAfterFirst : prefixCount + containsCount
+  const countWithRequiredItems = Math.max(minItems, preferredCount)
+  return Math.min(countWithRequiredItems, findUpperLimit(schemas, 'maxItems'))
 }
+
+/** Returns the strictest limit among the schemas, or Infinity if none has one. */
+const findUpperLimit = (schemas: readonly Schema[], keyword: 'maxItems' | 'maxProperties'): number =>
+  Math.min(Infinity, ...listKeywordValues(schemas, keyword))
 
 function createDistinctItem(
   sampler: NestedSampler,
@@ -110,7 +117,7 @@ export function createObjectSample(sampler: NestedSampler, constraints: ObjectCo
   const minProperties = Math.max(0, ...listKeywordValues(schemas, 'minProperties'))
   const isOmitted = (name: string): boolean =>
     isObject(previousCandidate) ? !Object.hasOwn(previousCandidate, name) : field.values.shouldOmit()
-  let optionalSlotsLeft = Math.min(Infinity, ...listKeywordValues(schemas, 'maxProperties')) - requiredNames.size
+  let optionalSlotsLeft = findUpperLimit(schemas, 'maxProperties') - requiredNames.size
   const members = new Map<string, unknown>()
   for (const name of declaredNames) {
     const isOptional = !requiredNames.has(name)

@@ -14,22 +14,35 @@ const quietMinMs = 120_000
 /** The growth rate is measured over the last `latestRiseCount` rises, or over `rateOverMs` if that is longer. */
 const latestRiseCount = 8
 const rateOverMs = 30_000
+/** The next rise is late after this many times the longest recent pause between two rises. */
+const lateAfterPauses = 2
+/** The lag has stopped rising after this many times that pause, but not before `quietMinMs`. */
+const stoppedAfterPauses = 3
+/** This many irregularly timed samples rule out a sawtooth: the chance that they are in rising order is 1 in 8!, or 40,320. */
+const irregularSamplesMin = 8
+/** Samples are periodic if this share of their intervals fits one period. */
+const periodicShareMin = 0.75
+/** An interval fits a period if it misses a multiple of it by at most this share of the period. */
+const periodTolerance = 0.1
 
 /** Returns the growth in records per second: 0 if the lag is steady, and null if the samples don't tell. */
 export function measureRise(points: readonly LagPoint[]): number | null {
   const rises = points.filter(it => it.lagDelta > 0)
   const lastRise = rises.at(-1)
-  if (lastRise === undefined) return computeDurationMs(points) >= quietMinMs ? 0 : null
+  if (lastRise === undefined) {
+    const isSteady = computeDurationMs(points) >= quietMinMs
+    return isSteady ? 0 : null
+  }
   // One rise by a single record may be a very slow growth, or none.
   if (rises.length === 1 && lastRise.lagDelta === 1) return null
 
   const latestRises = selectLatest(rises, lastRise)
   const longestPauseMs = findLongestPauseMs(latestRises)
   const sinceLastRiseMs = (points.at(-1) as LagPoint).atMs - lastRise.atMs
-  const hasStoppedRising = sinceLastRiseMs >= Math.max(quietMinMs, 3 * longestPauseMs)
+  const hasStoppedRising = sinceLastRiseMs >= Math.max(quietMinMs, stoppedAfterPauses * longestPauseMs)
   if (hasStoppedRising) return 0
 
-  const isNextRiseLate = sinceLastRiseMs > 2 * longestPauseMs
+  const isNextRiseLate = sinceLastRiseMs > lateAfterPauses * longestPauseMs
   const isTooBrief = computeDurationMs(rises) < riseMinMs
   if (isNextRiseLate || isTooBrief || mayBeAliased(points)) return null
   return computeSlope(latestRises[0] as LagPoint, lastRise)
@@ -42,9 +55,6 @@ function findLongestPauseMs(rises: readonly LagPoint[]): number {
   const pausesMs = rises.slice(1).map((it, index) => it.atMs - (rises[index] as LagPoint).atMs)
   return Math.max(0, ...pausesMs)
 }
-
-/** This many irregularly timed samples rule out a sawtooth: the chance that they are in rising order is 1 in 8!, or 40,320. */
-const irregularSamplesMin = 8
 
 /**
  * Whether the climb may be an artefact of sampling (aliasing). For example, samples every 61 s of a group that commits every 60 s
@@ -77,11 +87,11 @@ function isPeriodic(points: readonly LagPoint[]): boolean {
   const medianMs = intervalsMs.toSorted((one, other) => one - other)[Math.floor(intervalsMs.length / 2)] as number
   return [shortestMs, medianMs].some(periodMs => {
     const fittingIntervals = intervalsMs.filter(ms => isNearMultiple(ms, periodMs))
-    return fittingIntervals.length >= 0.75 * intervalsMs.length
+    return fittingIntervals.length >= periodicShareMin * intervalsMs.length
   })
 }
 
 function isNearMultiple(ms: number, periodMs: number): boolean {
   const nearestMultipleMs = Math.round(ms / periodMs) * periodMs
-  return Math.abs(ms - nearestMultipleMs) <= 0.1 * periodMs
+  return Math.abs(ms - nearestMultipleMs) <= periodTolerance * periodMs
 }
