@@ -63,8 +63,11 @@ export class ProducerSnapshots {
       this.#lastOffset = 0
       return this.#loadNewest(states, range, upTo) ?? logStartOffset
     }
-    let from = load(logEndOffset)
-    if (highWatermark !== undefined && hasControlBatch(segments, { from: highWatermark, to: from })) from = load(highWatermark)
+    const newestOffset = load(logEndOffset)
+    // Example: the high watermark is 90, a commit marker is at 95, and the newest snapshot is at 100. It already lacks that transaction.
+    const isPastUnreplicatedMarker =
+      highWatermark !== undefined && hasControlBatch(segments, { from: highWatermark, to: newestOffset })
+    const from = isPastUnreplicatedMarker ? load(highWatermark) : newestOffset
     if (from < logEndOffset) replayProducers(states, segments.from(from), { from, to: logEndOffset }, compression)
     if (highWatermark !== undefined) states.highWatermarkMoved(highWatermark)
   }
@@ -77,8 +80,8 @@ export class ProducerSnapshots {
     const { files, env } = this.#context
     const expirationMs = this.#context.producerIdExpirationMs()
     for (const offset of this.offsets().reverse()) {
-      // A snapshot that is too new but still within the log is kept for later.
-      if (offset > upTo && offset <= logEndOffset) continue
+      const isKeptForLater = offset > upTo && offset <= logEndOffset
+      if (isKeptForLater) continue
       const isWithinLog = offset > logStartOffset && offset <= logEndOffset
       const entries = isWithinLog ? decodeProducerSnapshot(files.readAll(this.#path(offset))!, env.crc32c) : undefined
       if (entries === undefined) {
@@ -86,9 +89,10 @@ export class ProducerSnapshots {
         continue
       }
       // A producer expires after a time without writes, unless it has an open transaction.
-      const isLive = (entry: (typeof entries)[number]) =>
-        entry.currentTransactionFirstOffset >= 0 || env.clock.nowMs() - entry.lastTimestampMs < expirationMs
-      for (const entry of entries) if (isLive(entry)) states.load(entry)
+      for (const entry of entries) {
+        const hasOpenTransaction = entry.currentTransactionFirstOffset >= 0
+        if (hasOpenTransaction || env.clock.nowMs() - entry.lastTimestampMs < expirationMs) states.load(entry)
+      }
       this.#lastOffset = offset
       return offset
     }

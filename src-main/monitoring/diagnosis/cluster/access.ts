@@ -11,6 +11,9 @@ import { formatTimes } from '../wording.ts'
 /** librdkafka waits up to 10 s between retries, and kafkajs up to 30 s. A client that is silent for longer has given up. */
 export const rejectionWindowMs = 35_000
 
+/** Requests that were in flight when a fault ended may still be rejected for this long. */
+const inFlightGraceMs = 1_000
+
 /** The client ids of this app. `internalClientIds` are those of the cluster's own clients. */
 const ownClientIds = /^brokerbench($|-)/
 
@@ -20,19 +23,29 @@ const about = { kind: 'access' } as const
 /** Finds the clients that the local cluster rejects. An active fault is listed first, since it causes the rejections. */
 export function checkAccess({ access, local, nowMs }: ClusterState): Draft[] {
   const fault = local?.securityFault
-  // `rehearsal` is the latest security fault that was injected. Once it has ended, the rejections that it caused are ignored. That
-  // includes the following second, for requests that were in flight.
-  const lastFaultEndMs = access?.rehearsal?.untilMs ?? Number.NEGATIVE_INFINITY
-  const fromMs = Math.max(access?.sinceMs ?? 0, lastFaultEndMs + 1_000)
-  // The cluster's own clients can be rejected for a moment while its security changes, so only their recent rejections count.
-  const findClientFromMs = ({ clientId }: ClientView) =>
-    ownClientIds.test(clientId) || internalClientIds.test(clientId) ? Math.max(fromMs, nowMs - rejectionWindowMs) : fromMs
-  const rejections = [
-    ...(access?.clients.flatMap(client => describeAuthenticationFailure(client, findClientFromMs(client))) ?? []),
-    // Ignore the app's own clients, which probe their permissions by trying.
-    ...(access?.refused.filter(it => it.lastMs > fromMs && !ownClientIds.test(it.clientId)).map(describeDeniedOperation) ?? []),
-  ]
+  const rejections = access ? listRejections(access, nowMs) : []
   return fault === undefined ? rejections : [describeFault(fault, rejections), ...rejections]
+}
+
+type Access = NonNullable<ClusterState['access']>
+
+function listRejections(access: Access, nowMs: number): Draft[] {
+  const fromMs = findReportingStartMs(access)
+  // The cluster's own clients can be rejected for a moment while its security changes, so only their recent rejections count.
+  const recentFromMs = Math.max(fromMs, nowMs - rejectionWindowMs)
+  const authenticationFailures = access.clients.flatMap(client => {
+    const isOwnClient = ownClientIds.test(client.clientId) || internalClientIds.test(client.clientId)
+    return describeAuthenticationFailure(client, isOwnClient ? recentFromMs : fromMs)
+  })
+  // Ignore the app's own clients, which probe their permissions by trying.
+  const deniedOperations = access.refused.filter(it => it.lastMs > fromMs && !ownClientIds.test(it.clientId))
+  return [...authenticationFailures, ...deniedOperations.map(describeDeniedOperation)]
+}
+
+/** Returns the time after which rejections are reported. Once an injected security fault has ended, those that it caused are ignored. */
+function findReportingStartMs({ sinceMs, rehearsal: latestFault }: Access): number {
+  const faultEndMs = latestFault?.untilMs ?? null
+  return faultEndMs === null ? sinceMs : Math.max(sinceMs, faultEndMs + inFlightGraceMs)
 }
 
 function describeFault({ fault, sentence, startedAtMs }: SecurityFault, rejections: readonly Draft[]): Draft {
@@ -59,7 +72,9 @@ function describeFault({ fault, sentence, startedAtMs }: SecurityFault, rejectio
 
 /** Returns a draft if the client's latest rejection was a failed authentication after `fromMs`, and it has not authenticated since. */
 function describeAuthenticationFailure({ clientId, host, lastSignInMs, refusal, user }: ClientView, fromMs: number): Draft[] {
-  if (refusal?.step !== 'sign-in' || refusal.lastMs <= Math.max(fromMs, lastSignInMs ?? 0)) return []
+  if (refusal?.step !== 'sign-in' || refusal.lastMs <= fromMs) return []
+  const hasAuthenticatedSince = lastSignInMs !== null && lastSignInMs >= refusal.lastMs
+  if (hasAuthenticatedSince) return []
   const name = clientId === '' ? user : clientId
   const isAnonymous = name === ''
   // From "the client ended the connection …: it may not trust …", this extracts "ended the connection …".

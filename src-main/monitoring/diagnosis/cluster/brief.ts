@@ -7,7 +7,9 @@ import type { ClusterState, LocalState } from './cluster-state.ts'
 import { detectLostQuorum } from './cluster-findings.ts'
 import { listDownBrokers, countUnhealthyPartitions } from './partitions.ts'
 
-interface Counts extends Pick<ClusterStatus, 'reachable' | 'brokersUp' | 'brokersTotal'> {
+type BrokerCounts = Pick<ClusterStatus, 'brokersUp' | 'brokersTotal'>
+
+interface Counts extends BrokerCounts, Pick<ClusterStatus, 'reachable'> {
   readonly health: ReturnType<typeof countUnhealthyPartitions>
 }
 
@@ -15,24 +17,33 @@ interface Counts extends Pick<ClusterStatus, 'reachable' | 'brokersUp' | 'broker
 export function clusterBrief(cluster: ClusterState): ClusterBrief | undefined {
   const { brokers, failure, local } = cluster
   if (brokers === null && failure === null) return undefined
-  // All local brokers count as up here, because `summarizeHealth` subtracts the stopped ones itself.
-  const brokersUp = local?.brokers.length ?? brokers?.length ?? 0
-  const brokersTotal = local === null ? brokersUp + listDownBrokers(cluster).length : brokersUp
-  return summarizeHealth(
-    { reachable: failure === null, brokersUp, brokersTotal, health: countUnhealthyPartitions(cluster) },
-    local ?? undefined,
-  )
+  const health = countUnhealthyPartitions(cluster)
+  return summarizeHealth({ reachable: failure === null, ...countListedBrokers(cluster), health }, local ?? undefined)
+}
+
+function countListedBrokers(cluster: ClusterState): BrokerCounts {
+  const { brokers, local } = cluster
+  // All local brokers count as up here. `countDownBrokers` finds the stopped ones by their state.
+  if (local !== null) return { brokersUp: local.brokers.length, brokersTotal: local.brokers.length }
+  const brokersUp = brokers === null ? 0 : brokers.length
+  return { brokersUp, brokersTotal: brokersUp + listDownBrokers(cluster).length }
+}
+
+/** The metadata shows a change only after a while, whereas the state of a local broker is known at once. The higher count wins. */
+function countDownBrokers({ brokersTotal, brokersUp }: BrokerCounts, local: LocalState | undefined) {
+  const missingFromMetadata = brokersTotal - brokersUp
+  const localBrokers = local?.brokers ?? []
+  const notRunningLocally = localBrokers.filter(it => it.state !== 'running').length
+  return { down: Math.max(missingFromMetadata, notRunningLocally), total: Math.max(brokersTotal, localBrokers.length) }
 }
 
 /** Names the most important problem of the brokers and replicas. The tone is 'bad' if clients cannot produce or consume. */
 function summarizeHealth({ brokersTotal, brokersUp, health, reachable }: Counts, local: LocalState | undefined): ClusterBrief {
   if (local !== undefined && detectLostQuorum(local) !== undefined) return { tone: 'bad', text: 'no controller' }
   if (!reachable) return { tone: 'bad', text: 'not reachable' }
-  // The state of local brokers is known immediately, and that of remote brokers from the metadata.
-  const total = Math.max(brokersTotal, local?.brokers.length ?? 0)
-  const stoppedLocalBrokers = local?.brokers.filter(it => it.state !== 'running').length ?? 0
-  const down = Math.max(stoppedLocalBrokers, brokersTotal - brokersUp)
-  const tone = health.offline + health.underMinIsr > 0 ? 'bad' : 'warn'
+  const { down, total } = countDownBrokers({ brokersTotal, brokersUp }, local)
+  const areClientsAffected = health.offline > 0 || health.underMinIsr > 0
+  const tone = areClientsAffected ? 'bad' : 'warn'
   // Brokers that are down are named first, because they explain the problems of the partitions.
   if (down > 0) return { tone, text: `${total - down} of ${plural(total, 'broker')}` }
   if (health.offline > 0) return { tone, text: `${plural(health.offline, 'partition')} without a leader` }

@@ -26,20 +26,41 @@ const examinedPerRound = 200
 
 /** Returns as many suspects as a round can examine, the most urgent first. */
 export function selectMostUrgentSuspects(suspects: readonly ListedSampledGroup[], input: SelectionInput): ListedSampledGroup[] {
-  return takeHighest(suspects, examinedPerRound, ({ group }) => scoreUrgency(group, input))
+  const byPriority = groupedBy(suspects, ({ group }) => findPriority(group, input))
+  const listSuspects = (priority: Priority) => byPriority.get(priority) ?? []
+  return [
+    ...listSuspects('every round'),
+    ...listSuspects('urgent first result'),
+    ...takeHighestLags(listSuspects('first result'), input),
+    ...takeOldestResults(listSuspects('refresh'), input),
+  ].slice(0, examinedPerRound)
 }
 
-/** A higher score is more urgent. */
-function scoreUrgency(group: string, { sampler, withMemberIssues, lastResults }: SelectionInput): number {
-  if (sampler.onScreen.groups.isOpen(group) || withMemberIssues.has(group)) return Number.POSITIVE_INFINITY
-  const lastResult = lastResults.get(group)
-  // A group with a result scores below 1, and higher if the result is from an earlier round.
-  if (lastResult !== undefined) return 1 / (1 + lastResult.roundNumber)
-  // A group without a result scores at least 2.
+type Priority = 'every round' | 'urgent first result' | 'first result' | 'refresh'
+
+function findPriority(group: string, { sampler, withMemberIssues, lastResults }: SelectionInput): Priority {
+  if (sampler.onScreen.groups.isOpen(group) || withMemberIssues.has(group)) return 'every round'
+  if (lastResults.has(group)) return 'refresh'
   const lagSample = sampler.group(group)?.now
   const isVisible = sampler.onScreen.groups.has(group)
-  if (lagSample === undefined || isVisible || hasOffsetOutOfRange(lagSample)) return Number.MAX_SAFE_INTEGER
-  return 2 + (knownRecords(lagSample.lag) ?? 0)
+  const isUrgent = lagSample === undefined || isVisible || hasOffsetOutOfRange(lagSample)
+  return isUrgent ? 'urgent first result' : 'first result'
+}
+
+/** Returns at most one round's suspects, highest lag first. An unknown lag counts as no lag. */
+function takeHighestLags(suspects: readonly ListedSampledGroup[], { sampler }: SelectionInput): ListedSampledGroup[] {
+  return takeHighest(suspects, examinedPerRound, ({ group }) => {
+    const lag = sampler.group(group)?.now.lag
+    const records = lag === undefined ? null : knownRecords(lag)
+    // `takeHighest` leaves out a score of 0, but a group without lag must be examined too.
+    return (records ?? 0) + 1
+  })
+}
+
+/** Returns at most one round's suspects, oldest result first. Each of the given suspects must have a result. */
+function takeOldestResults(suspects: readonly ListedSampledGroup[], { lastResults }: SelectionInput): ListedSampledGroup[] {
+  // `takeHighest` needs positive scores. Results from the rounds 0, 1 and 2 score 1, 1/2 and 1/3.
+  return takeHighest(suspects, examinedPerRound, ({ group }) => 1 / (1 + lastResults.get(group)!.roundNumber))
 }
 
 /**

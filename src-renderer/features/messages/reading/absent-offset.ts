@@ -2,33 +2,56 @@ import type { SessionPartition } from '../../../../src-main/contract/views/recor
 import type { StartChoice } from '../toolbar/start-choice.ts'
 import type { RowWindow } from './row-window.ts'
 
+type Jump = Pick<StartChoice, 'kind' | 'record' | 'offset'>
+type RecordPosition = NonNullable<StartChoice['record']>
+
 /**
  * If the user has jumped to a single offset that has no row in the message table, returns its partition and offset, and otherwise null.
- * Either the offset is outside the log, or it was read without yielding a row, as after compaction. `window` holds the loaded rows, and
- * the offsets at which loading started and ended, in the order of `partitions`.
+ * An offset that just has not been loaded yet is not absent. `window` holds the loaded rows. Its `start` and `end` are the offsets at which
+ * loading started and ended, in the order of `partitions`.
  */
 export function findAbsentOffset(
-  { kind, record, offset: offsetChoice }: Pick<StartChoice, 'kind' | 'record' | 'offset'>,
+  jump: Jump,
   partitions: readonly SessionPartition[],
   window: Pick<RowWindow, 'rows' | 'start' | 'end'>,
-): StartChoice['record'] {
-  // The user enters either an offset for each partition, or one for all of them.
-  const startOffsets =
-    offsetChoice.kind === 'offsets'
-      ? offsetChoice.offsets
-      : partitions.map(({ partition }) => ({ partition, offset: offsetChoice.offset }))
-  const onlyStartOffset = kind === 'offset' && startOffsets.length === 1 ? startOffsets[0] : null
-  const requested = kind === 'record' ? record : onlyStartOffset
-  const index = partitions.findIndex(it => it.partition === requested?.partition)
+): RecordPosition | null {
+  const target = findJumpTarget(jump, partitions)
+  if (!target) return null
+  const { partition, offset } = target
+  const index = partitions.findIndex(it => it.partition === partition)
   const log = partitions[index]
-  if (!requested || log === undefined) return null
-  const { partition, offset } = requested
-  if (window.rows.some(row => row.partition === partition && row.offset === offset)) return null
-  const loadedFrom = window.start[index] ?? Infinity
-  const loadedUntil = window.end[index] ?? 0
-  const wasRead = loadedFrom <= offset && offset < loadedUntil
-  const isPastEnd = offset >= log.endOffset && offset >= loadedUntil
-  // An offset past the end counts only in a link to a record, which once existed. A user who types one is waiting for new records.
-  const isGone = offset < log.startOffset || (kind === 'record' && isPastEnd)
-  return wasRead || isGone ? requested : null
+  if (log === undefined) return null
+  const hasRow = window.rows.some(row => row.partition === partition && row.offset === offset)
+  if (hasRow) return null
+
+  const isBeforeLogStart = offset < log.startOffset
+  if (isBeforeLogStart) return target
+
+  const loadedFrom = window.start[index]
+  const loadedUntil = window.end[index]
+  const isLoadedFromEarlier = loadedFrom !== undefined && loadedFrom <= offset
+  const isLoadedBeyond = loadedUntil !== undefined && offset < loadedUntil
+  // For example, compaction has removed the record.
+  const wasReadWithoutRow = isLoadedFromEarlier && isLoadedBeyond
+  if (wasReadWithoutRow) return target
+
+  // If loading has got beyond the offset, the log has grown since `log.endOffset` was listed.
+  const isPastLogEnd = offset >= log.endOffset && !isLoadedBeyond
+  // A link names a record that once existed. A user who types an offset past the end is waiting for new records instead.
+  const isLinkToRecord = jump.kind === 'record'
+  return isPastLogEnd && isLinkToRecord ? target : null
+}
+
+/** Returns the linked record, or the typed start offset if it applies to exactly one partition. Null for any other choice. */
+function findJumpTarget(jump: Jump, partitions: readonly SessionPartition[]): RecordPosition | null {
+  if (jump.kind === 'record') return jump.record
+  if (jump.kind !== 'offset') return null
+  const [first, ...others] = listStartOffsets(jump.offset, partitions)
+  return first !== undefined && others.length === 0 ? first : null
+}
+
+/** The user types either an offset for each partition (`offsets`), or one for all of them. */
+function listStartOffsets(typed: StartChoice['offset'], partitions: readonly SessionPartition[]): readonly RecordPosition[] {
+  if (typed.kind === 'offsets') return typed.offsets
+  return partitions.map(({ partition }) => ({ partition, offset: typed.offset }))
 }

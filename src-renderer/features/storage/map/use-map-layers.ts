@@ -74,16 +74,22 @@ interface Candidate {
   readonly isSelected: boolean
 }
 
-/** Returns the selected item if it is wide enough, or else the one in the center. */
-export function itemToOpen<Item extends Candidate>(items: readonly Item[], { view, widthPx }: Screen): Item | undefined {
-  const measureVisiblePx = ({ start, size }: Item) =>
-    ((Math.min(start + size, view.to) - Math.max(start, view.from)) * widthPx) / Math.max(1, view.to - view.from)
-  const middle = (view.from + view.to) / 2
-  const selectedItem = items.find(item => item.isSelected && measureVisiblePx(item) >= openWidthMinPx.selected)
-  return (
-    selectedItem ??
-    items.find(item => item.start <= middle && item.start + item.size > middle && measureVisiblePx(item) >= openWidthMinPx.other)
-  )
+/** Returns the selected item if it is wide enough, or else the one in the center if that is. */
+export function itemToOpen<Item extends Candidate>(items: readonly Item[], screen: Screen): Item | undefined {
+  const center = findCenter(screen.view)
+  const isAtCenter = ({ start, size }: Item) => start <= center && center < start + size
+  const selectedItem = items.find(item => item.isSelected && measureVisiblePx(item, screen) >= openWidthMinPx.selected)
+  return selectedItem ?? items.find(item => isAtCenter(item) && measureVisiblePx(item, screen) >= openWidthMinPx.other)
+}
+
+const findCenter = (view: StripView): number => (view.from + view.to) / 2
+
+/** Returns the width of the part of an item that is in view. It is negative for an item outside the view. */
+function measureVisiblePx({ start, size }: Candidate, { view, widthPx }: Screen): number {
+  const visibleFrom = Math.max(start, view.from)
+  const visibleTo = Math.min(start + size, view.to)
+  const viewBytes = Math.max(1, view.to - view.from)
+  return ((visibleTo - visibleFrom) * widthPx) / viewBytes
 }
 
 /** Chooses the batch to open, and loads its records. `useCall` makes no call while its request is null. */
@@ -133,12 +139,14 @@ export function firstRecordToLoad(
   view: StripView,
 ): number {
   if (recordCount <= recordsPerCall) return 0
-  const centerFraction = ((view.from + view.to) / 2 - start) / Math.max(1, size)
+  const centerFraction = (findCenter(view) - start) / Math.max(1, size)
   const centerRecord = selectedRecord ?? Math.round(centerFraction * recordCount)
   const halfPage = recordsPerCall / 2
-  // Pages start at multiples of half a page, so that a small movement needs no new call.
+  // Pages start at multiples of half a page, so that a small movement needs no new call. For example, the records 400 to 499
+  // all get the page from 300 to 499.
   const pageStart = Math.floor(centerRecord / halfPage) * halfPage - halfPage
-  return Math.max(0, Math.min(pageStart, recordCount - recordsPerCall))
+  const lastPageStart = recordCount - recordsPerCall
+  return Math.max(0, Math.min(pageStart, lastPageStart))
 }
 
 /** Returns the bytes of the open item in the open batch. An item without a `record` index is the batch header, which needs no call. */
