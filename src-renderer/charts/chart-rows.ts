@@ -18,69 +18,94 @@ export const lowerBoundKey = (index: number) => `b${index}` as const
  */
 export function chartRows(series: readonly ChartSeries[], range: TimeRange, rowsMax: number): readonly ChartRow[] {
   const bucketMs = Math.max(1, (range.toMs - range.fromMs) / Math.max(1, rowsMax))
-  const toBucket = (atMs: number) => Math.floor((atMs - range.fromMs) / bucketMs)
-  // The first point that falls into a bucket determines the time of its row.
+  // The first point that falls into a bucket, from any line, determines the time of its row.
   const timeByBucket = new Map<number, number>()
-  const lines = series.map(({ points }) => {
-    const values = new Map<number, number | null>()
-    const lowerBounds = new Set<number>()
-    const lastIndex = firstAtOrAfter(points, range.toMs)
-    const firstIndex = Math.max(0, firstAtOrAfter(points, range.fromMs) - 1)
-    for (let index = firstIndex; index <= lastIndex && index < points.length; index += 1) {
-      const { atMs, value, isLowerBound } = points[index] as ChartPoint
-      // A null value starts a gap in the line. If its bucket already has a value, the gap would be lost. So it moves to the next bucket,
-      // provided that no point of this line falls into that one.
-      const isHiddenGap = value === null && values.has(toBucket(atMs))
-      const movesToNextBucket = isHiddenGap && toBucket(points[index + 1]?.atMs ?? atMs) > toBucket(atMs) + 1
-      const bucket = toBucket(atMs) + (movesToNextBucket ? 1 : 0)
-      if (!timeByBucket.has(bucket)) timeByBucket.set(bucket, movesToNextBucket ? range.fromMs + bucket * bucketMs : atMs)
-      const maxSoFar = values.get(bucket)
-      // A bucket counts as a gap only if it has no value at all.
-      values.set(bucket, value === null ? (maxSoFar ?? null) : Math.max(value, maxSoFar ?? value))
-      if (isLowerBound === true) lowerBounds.add(bucket)
-    }
-    return { values, lowerBounds }
-  })
+  const lines = series.map(({ points }) => downsampleLine(points, range, bucketMs, timeByBucket))
   const buckets = [...timeByBucket].sort(([a], [b]) => a - b)
   const rows = buckets.map(([, atMs]): MutableRow => ({ atMs, x: (atMs - range.fromMs) / (range.toMs - range.fromMs) }))
-  for (const [index, line] of lines.entries()) writeLine(rows, buckets, { index, ...line })
+  for (const [index, line] of lines.entries()) writeLine(rows, buckets, index, line)
   // Unless the array is already frozen, Recharts freezes each of its rows.
   return Object.freeze(rows)
 }
 
 interface BucketedLine {
-  /** The index of the series. */
-  readonly index: number
   /** The maximum in each bucket that has a point, or null for a gap. */
   readonly values: ReadonlyMap<number, number | null>
   /** The buckets whose value is only a lower bound. */
   readonly lowerBounds: ReadonlySet<number>
 }
 
+/** Reduces a line to one value per bucket. Buckets that no earlier line has used are added to `timeByBucket`. */
+function downsampleLine(
+  points: readonly ChartPoint[],
+  range: TimeRange,
+  bucketMs: number,
+  timeByBucket: Map<number, number>,
+): BucketedLine {
+  const toBucket = (atMs: number) => Math.floor((atMs - range.fromMs) / bucketMs)
+  const values = new Map<number, number | null>()
+  const lowerBounds = new Set<number>()
+  // From the last point before the range to the first one at or after its end.
+  const firstIndex = Math.max(0, firstAtOrAfter(points, range.fromMs) - 1)
+  const lastIndex = Math.min(points.length - 1, firstAtOrAfter(points, range.toMs))
+  for (let index = firstIndex; index <= lastIndex; index += 1) {
+    const { atMs, value, isLowerBound } = points[index] as ChartPoint
+    const nextPoint = points[index + 1]
+    const ownBucket = toBucket(atMs)
+    const nextBucket = ownBucket + 1
+    // A null value starts a gap in the line. If its bucket already has a value, the gap would be lost. So it moves to the next bucket,
+    // provided that the line resumes only after that one.
+    const isHiddenGap = value === null && values.has(ownBucket)
+    const movesToNextBucket = isHiddenGap && nextPoint !== undefined && toBucket(nextPoint.atMs) > nextBucket
+    const bucket = movesToNextBucket ? nextBucket : ownBucket
+    const rowTimeMs = movesToNextBucket ? range.fromMs + nextBucket * bucketMs : atMs
+    if (!timeByBucket.has(bucket)) timeByBucket.set(bucket, rowTimeMs)
+    values.set(bucket, pickHigher(value, values.get(bucket) ?? null))
+    if (isLowerBound === true) lowerBounds.add(bucket)
+  }
+  return { values, lowerBounds }
+}
+
+/** Any value wins over a gap (null), so a bucket is a gap only if it has no value at all. */
+function pickHigher(one: number | null, other: number | null): number | null {
+  if (one === null) return other
+  return other === null ? one : Math.max(one, other)
+}
+
 /** Writes a line's values into `rows`, which has one row per bucket. It interpolates in rows where only other lines have a point. */
 function writeLine(
   rows: MutableRow[],
   buckets: readonly (readonly [bucket: number, atMs: number])[],
-  { index, values, lowerBounds }: BucketedLine,
+  seriesIndex: number,
+  { values, lowerBounds }: BucketedLine,
 ): void {
-  const key = valueKey(index)
-  // The last row in which this line had a point, or -1 before the first.
-  let previousIndex = -1
+  const key = valueKey(seriesIndex)
+  // The last row in which this line had a point, and the index of the row after it.
+  let previousRow: MutableRow | undefined
+  let afterPreviousIndex = 0
   for (const [rowIndex, [bucket]] of buckets.entries()) {
+    const row = rows[rowIndex] as MutableRow
     const value = values.get(bucket)
-    const row = rows[rowIndex]
-    if (row === undefined) continue
     row[key] = value ?? null
-    if (value === undefined) continue
+    const hasPoint = value !== undefined
+    if (!hasPoint) continue
     // A lower bound also applies to the interpolated rows that lead up to it.
-    if (lowerBounds.has(bucket)) for (const it of rows.slice(previousIndex + 1, rowIndex + 1)) it[lowerBoundKey(index)] = true
-    const previousValue = previousIndex < 0 ? null : (rows[previousIndex]?.[key] ?? null)
-    if (previousValue !== null && value !== null) {
-      const startMs = rows[previousIndex]?.atMs ?? 0
-      const endMs = row.atMs
-      for (const between of rows.slice(previousIndex + 1, rowIndex))
-        between[key] = previousValue + ((value - previousValue) * (between.atMs - startMs)) / (endMs - startMs)
-    }
-    previousIndex = rowIndex
+    if (lowerBounds.has(bucket))
+      for (const it of rows.slice(afterPreviousIndex, rowIndex + 1)) it[lowerBoundKey(seriesIndex)] = true
+    const hasSkippedRows = afterPreviousIndex < rowIndex
+    if (previousRow !== undefined && hasSkippedRows)
+      interpolateRows(rows.slice(afterPreviousIndex, rowIndex), key, previousRow, row)
+    previousRow = row
+    afterPreviousIndex = rowIndex + 1
   }
+}
+
+/** Puts the rows between `from` and `to` on the straight line that joins those two. If either is a gap, the rows stay gaps. */
+function interpolateRows(rowsBetween: readonly MutableRow[], key: `s${number}`, from: ChartRow, to: ChartRow): void {
+  const fromValue = from[key] ?? null
+  const toValue = to[key] ?? null
+  if (fromValue === null || toValue === null) return
+  const rise = toValue - fromValue
+  const durationMs = to.atMs - from.atMs
+  for (const row of rowsBetween) row[key] = fromValue + (rise * (row.atMs - from.atMs)) / durationMs
 }

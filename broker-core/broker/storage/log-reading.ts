@@ -51,12 +51,16 @@ function readFrom(segment: Segment, position: number, query: ReadQuery): ReadRes
   if (sizeBytes === 0) return emptyRead(query.fromOffset)
   // The next fetch probably continues here, and can then skip the index lookup.
   segment.noteReadEnd(nextOffset, position + sizeBytes)
+  // The file returns fewer bytes than requested only at its end.
+  const hasReachedFileEnd = bytes.length < query.maxBytes
+  const returnsAllBytes = sizeBytes === bytes.length
+  const hasMoreRecords = nextOffset < query.belowOffset
   return {
-    chunks: [sizeBytes === bytes.length ? bytes : bytes.subarray(0, sizeBytes)],
+    chunks: [returnsAllBytes ? bytes : bytes.subarray(0, sizeBytes)],
     sizeBytes,
     firstBatchBaseOffset: batchBaseOffset(bytes, 0),
     nextOffset,
-    endsAtSegment: bytes.length < query.maxBytes && sizeBytes === bytes.length && nextOffset < query.belowOffset,
+    endsAtSegment: hasReachedFileEnd && returnsAllBytes && hasMoreRecords,
   }
 }
 
@@ -127,6 +131,12 @@ function findInRecords(
   return undefined
 }
 
+/** Kafka's value for a record without a timestamp. */
+const noTimestamp = -1
+
+/** A record must have a larger timestamp than this to replace `best`. Until there is a best record, any real timestamp will do. */
+const getTimestampToBeat = (best: TimedOffset | undefined): number => best?.timestampMs ?? noTimestamp
+
 /** For ListOffsets with MAX_TIMESTAMP: returns the first record with the largest timestamp of the whole log. */
 export function findOffsetOfMaxTimestamp(
   segments: SegmentList,
@@ -135,11 +145,11 @@ export function findOffsetOfMaxTimestamp(
 ): TimedOffset | undefined {
   let best: TimedOffset | undefined
   for (const segment of segments.from(logStartOffset)) {
-    if (segment.maxTimestampMs < 0 || segment.maxTimestampMs <= (best?.timestampMs ?? -1)) continue
+    if (segment.maxTimestampMs <= getTimestampToBeat(best)) continue
     const query = { timestampMs: segment.maxTimestampMs, fromOffset: logStartOffset }
     // The largest timestamp of the segment may be below the log start; then the rest of the segment is searched.
     const found = findInSegment(segment, compression, query) ?? findLargestTimestampFrom(segment, compression, logStartOffset)
-    if (found !== undefined && found.timestampMs > (best?.timestampMs ?? -1)) best = found
+    if (found !== undefined && found.timestampMs > getTimestampToBeat(best)) best = found
   }
   return best
 }
@@ -149,12 +159,13 @@ function findLargestTimestampFrom(segment: Segment, compression: Compression, fr
   let best: TimedOffset | undefined
   const start = segment.locate(fromOffset)
   if (start === undefined) return undefined
+  // The callback always returns true, so that all batches are scanned.
   segment.scanHeaders(start.position, (bytes, at, position) => {
-    if (batchMaxTimestamp(bytes, at) <= (best?.timestampMs ?? -1)) return true
+    if (batchMaxTimestamp(bytes, at) <= getTimestampToBeat(best)) return true
     // If the batch starts before `fromOffset`, the largest timestamp in its header may belong to an excluded record. The loop then
     // keeps looking for a record with a larger timestamp than the best so far, until there is none.
     const isWholeBatchIncluded = batchBaseOffset(bytes, at) >= fromOffset
-    let minTimestampMs = isWholeBatchIncluded ? batchMaxTimestamp(bytes, at) : (best?.timestampMs ?? -1) + 1
+    let minTimestampMs = isWholeBatchIncluded ? batchMaxTimestamp(bytes, at) : getTimestampToBeat(best) + 1
     for (;;) {
       const found = findInBatchAt(segment, position, compression, { timestampMs: minTimestampMs, fromOffset })
       if (found === undefined) return true

@@ -143,7 +143,7 @@ export class EventStore {
   }
 
   #removeExpiredDays(): void {
-    const oldest = toDayName(this.#nowMs() - (daysKept - 1) * dayMs)
+    const oldest = toDayName(findOldestKeptMs(this.#nowMs()))
     for (const dayName of this.#files.days()) if (dayName < oldest) this.#files.remove(dayName)
     this.#cache.discardBefore(oldest)
   }
@@ -159,14 +159,12 @@ export class EventStore {
   }
 
   /** Lists the days from an event's start to its end, without those that have expired. */
-  #listTouchedDays({ atMs, untilMs, isOpen }: TimelineEvent): string[] {
+  #listTouchedDays(event: TimelineEvent): string[] {
     const nowMs = this.#nowMs()
-    // The limit keeps an end in the far future from creating a file for each day until then.
-    const endMs = isOpen ? nowMs : Math.min(untilMs ?? atMs, nowMs + dayMs)
-    const lastMs = Math.max(atMs, endMs)
+    const firstMs = Math.max(event.atMs, findOldestKeptMs(nowMs))
+    const lastDay = toDayName(findLastStoredMs(event, nowMs))
     const days: string[] = []
-    const oldestMs = nowMs - (daysKept - 1) * dayMs
-    for (let at = Math.max(atMs, oldestMs); toDayName(at) <= toDayName(lastMs); at += dayMs) days.push(toDayName(at))
+    for (let atMs = firstMs; toDayName(atMs) <= lastDay; atMs += dayMs) days.push(toDayName(atMs))
     return days
   }
 
@@ -174,6 +172,19 @@ export class EventStore {
   #listDays(): string[] {
     return [...new Set([...this.#files.days(), ...this.#cache.days.keys()])].sort()
   }
+}
+
+/** Returns a time on the oldest day that is kept. Today counts as one of the `daysKept`. */
+const findOldestKeptMs = (nowMs: number): number => nowMs - (daysKept - 1) * dayMs
+
+/** Returns a time on the last day whose file gets the event. That is never before the event's start. */
+function findLastStoredMs({ atMs, untilMs, isOpen }: TimelineEvent, nowMs: number): number {
+  if (isOpen) return Math.max(atMs, nowMs)
+  if (untilMs === null) return atMs
+  // The limit keeps an end in the far future from creating a file for each day until then.
+  const tomorrowMs = nowMs + dayMs
+  const endMs = Math.min(untilMs, tomorrowMs)
+  return Math.max(atMs, endMs)
 }
 
 const mayBeInSeveralFiles = ({ isOpen, atMs, untilMs }: TimelineEvent): boolean =>

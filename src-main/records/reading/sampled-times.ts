@@ -22,6 +22,8 @@ export interface SampledTime {
 
 const readsMax = 240
 const readsAtOnce = 8
+/** The start of each range is read before any other position. */
+const startPriority = Number.MAX_SAFE_INTEGER
 
 interface SampleOptions {
   readonly samples: number
@@ -38,7 +40,7 @@ export async function sampleTimestamps(
 ): Promise<ReadonlyMap<number, readonly SampledTime[]>> {
   const samplesPerPartition = Math.min(samples, Math.floor(readsMax / Math.max(1, parts.length)))
   // The client may limit how many bytes it reads. Widely spaced positions come first, so that even a partial sample covers every range.
-  const positions = parts.flatMap(part => choosePositions(part, samplesPerPartition)).sort((a, b) => b.spacing - a.spacing)
+  const positions = parts.flatMap(part => choosePositions(part, samplesPerPartition)).sort((a, b) => b.priority - a.priority)
   const times = await mapConcurrently(positions, readsAtOnce, async position => {
     const timestampMs = await nextRecordTime(client, { topic, ...position }, signal).catch(error => void onError?.(error))
     return timestampMs === null || timestampMs === undefined ? [] : [{ ...position, timestampMs }]
@@ -61,18 +63,25 @@ export async function sampleTimestamps(
 
 /**
  * Returns the offsets to sample: the start, and the multiples of a power of two. These mostly stay the same while a partition grows, so
- * their batches have often been fetched before. `spacing` is the priority: every 8th position outranks every 4th, and so on.
+ * their batches have often been fetched before. Every 8th multiple has a higher priority than every 4th, and so on.
+ * Example: 8 samples of the offsets 100 to 999 are 128 apart. By priority, they are 100, then 512, then 256 and 768, then the other four.
  */
 function choosePositions({ partition, start, end }: PartitionPart, samples: number) {
   if (samples === 0) return []
-  const step = 2 ** Math.max(0, Math.ceil(Math.log2((end - start) / samples)))
-  const positions = [{ partition, offset: start, endOffset: end, spacing: Number.MAX_SAFE_INTEGER }]
+  const positions = [{ partition, offset: start, endOffset: end, priority: startPriority }]
   if (samples === 1) return positions
-  // `index & -index` is the largest power of two that divides `index`.
-  for (let index = Math.floor(start / step) + 1; index * step < end; index += 1)
-    positions.push({ partition, offset: index * step, endOffset: end, spacing: index & -index })
+  const step = roundUpToPowerOfTwo((end - start) / samples)
+  const firstMultipleAfterStart = Math.floor(start / step) + 1
+  for (let multiple = firstMultipleAfterStart; multiple * step < end; multiple += 1)
+    positions.push({ partition, offset: multiple * step, endOffset: end, priority: findPowerOfTwoFactor(multiple) })
   return positions
 }
+
+/** The result is at least 1. */
+const roundUpToPowerOfTwo = (value: number): number => 2 ** Math.max(0, Math.ceil(Math.log2(value)))
+
+/** Returns the largest power of two that divides an integer: 4 for 12, and 1 for any odd number. */
+const findPowerOfTwoFactor = (integer: number): number => integer & -integer
 
 /** Whether the samples ascend. `toleranceMs` allows for the small inversions that concurrent producers cause. */
 export function areTimestampsAscending(samples: readonly SampledTime[], toleranceMs: number): boolean {
@@ -92,21 +101,35 @@ export interface Buckets {
   readonly count: number
 }
 
-/** Spreads each sample's offsets over the time until the next sample. Offsets outside the buckets are ignored. */
+/**
+ * Spreads each sample's offsets over the time until the next sample. Offsets outside the buckets are ignored.
+ * Example: a sample of 10 offsets is at the start of bucket 2, and the next at the start of bucket 5. Buckets 2 to 4 get 3, 3 and 4.
+ */
 export function sampledCounts(samples: readonly SampledTime[], { fromMs, bucketMs, count }: Buckets): number[] {
   const counts = Array.from({ length: count }, () => 0)
-  for (const [index, { timestampMs, offsets }] of samples.entries()) {
-    // These three are times, measured in buckets since `fromMs`.
-    const spreadStart = (timestampMs - fromMs) / bucketMs
-    const nextSample = ((samples[index + 1]?.timestampMs ?? timestampMs) - fromMs) / bucketMs
-    const spreadEnd = Math.abs(nextSample - spreadStart) <= spreadBucketsMax ? nextSample : spreadStart
-    const steps = Math.max(1, Math.ceil(Math.abs(spreadEnd - spreadStart)))
-    for (let step = 0; step < steps; step += 1) {
-      const bucket = Math.floor(spreadStart + ((spreadEnd - spreadStart) * step) / steps)
-      // Divides the offsets into whole numbers that add up exactly.
-      const offsetsInStep = Math.floor((offsets * (step + 1)) / steps) - Math.floor((offsets * step) / steps)
-      if (bucket >= 0 && bucket < count) counts[bucket] = (counts[bucket] ?? 0) + offsetsInStep
+  // A position is a time, measured in buckets since `fromMs`: 2.5 is the middle of bucket 2.
+  const toPosition = (sample: SampledTime) => (sample.timestampMs - fromMs) / bucketMs
+  for (const [index, sample] of samples.entries()) {
+    const nextSample = samples[index + 1]
+    const position = toPosition(sample)
+    // The distance is negative if the next sample has an earlier timestamp.
+    const distanceToNext = nextSample === undefined ? 0 : toPosition(nextSample) - position
+    const isNextClose = Math.abs(distanceToNext) <= spreadBucketsMax
+    const spreadDistance = isNextClose ? distanceToNext : 0
+    // One share for each bucket of the distance. Without a distance, the sample's own bucket gets all offsets.
+    const shareCount = Math.max(1, Math.ceil(Math.abs(spreadDistance)))
+    for (let shareIndex = 0; shareIndex < shareCount; shareIndex += 1) {
+      const bucket = Math.floor(position + (spreadDistance * shareIndex) / shareCount)
+      if (bucket >= 0 && bucket < count)
+        counts[bucket] = (counts[bucket] ?? 0) + computeShare(sample.offsets, shareIndex, shareCount)
     }
   }
   return counts
+}
+
+/** Returns one of `shareCount` whole numbers that are nearly equal, and add up to exactly `total`. */
+function computeShare(total: number, shareIndex: number, shareCount: number): number {
+  const sumBefore = Math.floor((total * shareIndex) / shareCount)
+  const sumAfter = Math.floor((total * (shareIndex + 1)) / shareCount)
+  return sumAfter - sumBefore
 }

@@ -16,6 +16,10 @@ export interface RetentionSettings {
 
 /** Ages are read for at most this many segments, since each opens a file. Any further ones are not shown as due. */
 const agesReadMax = 1_000
+/** A negative retention setting means that there is no limit. */
+const keepEverything: RetentionSettings = { deletesByPolicy: false, retentionMs: -1, retentionBytes: -1 }
+/** Kafka's value for a missing timestamp. */
+const noTimestamp = -1
 
 export interface SegmentStates {
   readonly states: readonly SegmentState[]
@@ -31,8 +35,10 @@ export function computeSegmentStates(
 ): SegmentStates {
   const summaries = summarizeSegments(segments, nowMs)
   const limits = {
-    ...(settings ?? { deletesByPolicy: false, retentionMs: -1, retentionBytes: -1 }),
+    ...(settings ?? keepEverything),
+    // Without a checkpoint, no segment counts as being below the log start.
     logStartOffset: logStart ?? 0,
+    // Retention spares records that are not replicated yet. Without a checkpoint, all of them count as replicated.
     highWatermark: highWatermark ?? Number.POSITIVE_INFINITY,
     nowMs,
   }
@@ -41,18 +47,23 @@ export function computeSegmentStates(
     if (index < deletableCount) return 'deletable'
     // `nextOffset` is the base offset of the following segment.
     if (nextOffset === undefined) return 'active'
-    return nextOffset <= (cleanerOffset ?? 0) ? 'compacted' : 'sealed'
+    // The log cleaner has compacted everything below its checkpoint, and nothing if it has none.
+    const compactedBelowOffset = cleanerOffset ?? 0
+    return nextOffset <= compactedBelowOffset ? 'compacted' : 'sealed'
   })
   const oldestKept = summaries[deletableCount]
-  const willExpire = limits.deletesByPolicy && limits.retentionMs >= 0 && oldestKept !== undefined && oldestKept.sizeBytes > 0
+  const deletesByAge = limits.deletesByPolicy && limits.retentionMs >= 0
+  const willExpire = deletesByAge && oldestKept !== undefined && oldestKept.sizeBytes > 0
   return { states, nextDeletionMs: willExpire ? oldestKept.newestMs + limits.retentionMs : null }
 }
 
 /** Timestamps and the log end are read lazily. The retention rule usually only needs those of the first segment. */
 function summarizeSegments(segments: readonly StoredSegment[], nowMs: number): SegmentSummary[] {
   let readCount = 0
+  // A segment that is not read counts as just written, so that it is not due because of its age. Its end offset is unknown.
+  const unread: Newest = { timestampMs: nowMs, endOffset: Number.POSITIVE_INFINITY }
   const read = (segment: StoredSegment): Newest => {
-    if (readCount >= agesReadMax) return { timestampMs: nowMs, endOffset: Number.POSITIVE_INFINITY }
+    if (readCount >= agesReadMax) return unread
     readCount += 1
     return newestIfReadable(segment)
   }
@@ -110,9 +121,11 @@ export function newestIfReadable(segment: StoredSegment): Newest {
  * entry, so their headers are read. The same is done if the time index has no timestamp.
  */
 function readNewest(segment: StoredSegment): Newest {
-  let timestampMs = newestTimeMs(segment) ?? -1
+  let timestampMs = newestTimeMs(segment) ?? noTimestamp
   let endOffset = segment.nextOffset ?? segment.baseOffset
-  if (segment.nextOffset === undefined || timestampMs < 0) {
+  const isActive = segment.nextOffset === undefined
+  const hasIndexedTimestamp = timestampMs > noTimestamp
+  if (isActive || !hasIndexedTimestamp) {
     const index = offsetEntries(segment)
     const lastIndexedPosition = index.count === 0 ? 0 : index.at(index.count - 1).position
     for (const batch of readBatchHeaders(segment, lastIndexedPosition)) {
@@ -122,5 +135,6 @@ function readNewest(segment: StoredSegment): Newest {
       endOffset = Math.max(endOffset, batch.lastOffset + 1)
     }
   }
-  return { timestampMs: timestampMs >= 0 ? timestampMs : segment.modifiedMs, endOffset }
+  // As in the broker, the file's modification time is used if no record has a timestamp.
+  return { timestampMs: timestampMs > noTimestamp ? timestampMs : segment.modifiedMs, endOffset }
 }

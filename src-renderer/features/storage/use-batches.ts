@@ -30,6 +30,8 @@ export interface VisibleBatches {
 
 /** A wide screen cannot show more batches than this. */
 const batchesMax = 1_500
+/** With a higher estimate, no batches are shown at all. The margin allows for the estimate being too high. */
+const estimateMax = 2 * batchesMax
 const batchesPerCall = 500
 /** Small segments return few batches per call. The estimate is then trusted after this many calls. */
 const callsForEstimate = 3
@@ -65,7 +67,10 @@ export function useBatches(
   return batches
 }
 
-/** Reads from left to right, and stops once the first batches show that there are too many. */
+/**
+ * Reads the visible batches from left to right. It stops early in two cases, and then returns an estimate of their number: without any
+ * batches if the first ones show that there are far too many, and with those loaded so far once they reach `batchesMax`.
+ */
 export async function loadVisibleBatches(
   segments: readonly { readonly baseOffset: number }[],
   items: readonly StripItem[],
@@ -79,26 +84,44 @@ export async function loadVisibleBatches(
   for (let index = firstInView(items, view); index < items.length; index += 1) {
     const { start, size } = items[index] as StripItem
     const segment = segments[index]?.baseOffset ?? 0
-    // `at` and `end` are positions in the segment's file.
-    const end = Math.min(size, view.to - start)
-    for (let at = Math.max(0, view.from - start); at < end; ) {
-      const window = await read(segment, Math.floor(at))
+    // The visible part of the segment, as positions in its file.
+    const visibleFrom = Math.max(0, view.from - start)
+    const visibleTo = Math.min(size, view.to - start)
+    let position = visibleFrom
+    while (position < visibleTo) {
+      const window = await read(segment, Math.floor(position))
+      const firstBatch = window.batches[0]
       const lastBatch = window.batches.at(-1)
-      if (lastBatch === undefined) break
+      if (firstBatch === undefined || lastBatch === undefined) break
+      const windowEnd = lastBatch.position + lastBatch.sizeBytes
       loaded.push({ segment, start, window })
       loadedBatchCount += window.batches.length
-      loadedBytes += lastBatch.position + lastBatch.sizeBytes - (window.batches[0]?.position ?? 0)
-      const visibleBytes = Math.min(view.to, findStripEnd(items)) - view.from
-      const estimate = Math.round((loadedBatchCount * visibleBytes) / Math.max(1, loadedBytes))
+      loadedBytes += windowEnd - firstBatch.position
+
+      const estimate = estimateVisibleBatches(items, view, loadedBatchCount, loadedBytes)
       const isEstimateReliable = loadedBatchCount >= batchesPerCall || loaded.length >= callsForEstimate
-      if (estimate > batchesMax * 2 && isEstimateReliable) return { loaded: [], estimate }
+      const hasFarTooMany = isEstimateReliable && estimate > estimateMax
+      if (hasFarTooMany) return { loaded: [], estimate }
       if (loadedBatchCount >= batchesMax) return { loaded, estimate }
       onProgress([...loaded])
-      at = lastBatch.position + lastBatch.sizeBytes
+      position = windowEnd
     }
-    if (start + size >= view.to) break
+    const isLastVisibleSegment = start + size >= view.to
+    if (isLastVisibleSegment) break
   }
   return { loaded, estimate: null }
+}
+
+/** Extrapolates from the loaded batches: if 500 of them take up 1 MB, and 8 MB are visible, the estimate is 4,000. */
+function estimateVisibleBatches(
+  items: readonly StripItem[],
+  view: StripView,
+  loadedBatchCount: number,
+  loadedBytes: number,
+): number {
+  // The view may extend past the last segment.
+  const visibleBytes = Math.min(view.to, findStripEnd(items)) - view.from
+  return Math.round((loadedBatchCount * visibleBytes) / Math.max(1, loadedBytes))
 }
 
 const findStripEnd = (items: readonly StripItem[]): number => {

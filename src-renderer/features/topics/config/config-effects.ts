@@ -8,6 +8,8 @@ import type { ChangeLine } from './config-changes.ts'
 import { texts } from './config-texts.ts'
 
 const words = texts.effects
+/** In `retention.ms` and `retention.bytes`, any negative value means that there is no limit. */
+const noLimit = -1
 
 /** How a config change affects existing records. */
 export interface Effect {
@@ -29,7 +31,8 @@ export function findRetentionChange(
 ): RetentionChange | undefined {
   const currentConfigs = toValueMap(entries)
   const proposedConfigs = new Map([...currentConfigs, ...lines.map(line => [line.name, line.after ?? ''] as const)])
-  const [currentMs, proposedMs] = [currentConfigs, proposedConfigs].map(findEffectiveRetentionMs) as [number, number]
+  const currentMs = findEffectiveRetentionMs(currentConfigs)
+  const proposedMs = findEffectiveRetentionMs(proposedConfigs)
   if (proposedMs >= currentMs) return undefined
   return { name: lines.some(line => line.name === 'retention.ms') ? 'retention.ms' : 'cleanup.policy', retentionMs: proposedMs }
 }
@@ -38,8 +41,9 @@ const toValueMap = (entries: readonly ConfigEntryView[]) => new Map(entries.map(
 
 /** Returns Infinity if records are never deleted by age. */
 function findEffectiveRetentionMs(configs: ReadonlyMap<string, string>): number {
-  const retentionMs = Number(configs.get('retention.ms') ?? -1)
-  return hasDeletePolicy(configs) && retentionMs >= 0 ? retentionMs : Number.POSITIVE_INFINITY
+  const retentionMs = Number(configs.get('retention.ms') ?? noLimit)
+  const hasTimeLimit = retentionMs >= 0
+  return hasDeletePolicy(configs) && hasTimeLimit ? retentionMs : Number.POSITIVE_INFINITY
 }
 
 const hasDeletePolicy = (configs: ReadonlyMap<string, string>): boolean =>
@@ -64,16 +68,21 @@ export const findDeletionChange = (lines: readonly ChangeLine[]): string | undef
 
 const listedGroupsMax = 3
 
+/** Counts the records that retention is going to delete, whether in its next check or in a later one. */
+const countExpiring = ({ records, laterRecords }: { readonly records: number; readonly laterRecords: number }): number =>
+  records + laterRecords
+
 /**
  * Describes what the next retention check would delete with the proposed configs, compared with the current ones. `laterRecords` have
  * expired too, but survive that check because their segment also has newer records.
  */
 export function describeDeletionEffect({ now: current, tried: proposed }: Pick<TopicForecast, 'now' | 'tried'>): Effect {
-  if (proposed === null || proposed.records + proposed.laterRecords === 0) return { text: words.nothingDeleted, isLoss: false }
-  const extraRecords = proposed.records - current.records
-  if (extraRecords + proposed.laterRecords - current.laterRecords <= 0) return { text: words.noMore, isLoss: false }
+  if (proposed === null || countExpiring(proposed) === 0) return { text: words.nothingDeleted, isLoss: false }
+  if (countExpiring(proposed) <= countExpiring(current)) return { text: words.noMore, isLoss: false }
   // The difference is only worth mentioning if the current configs delete some records too.
-  const extraRecordsText = current.records === 0 || extraRecords <= 0 ? null : formatCount(extraRecords)
+  const extraRecords = proposed.records - current.records
+  const mentionsDifference = current.records > 0 && extraRecords > 0
+  const extraRecordsText = mentionsDifference ? formatCount(extraRecords) : null
   const parts = [
     ...(proposed.records === 0
       ? []
@@ -100,7 +109,7 @@ export function estimateEffect(
 ): Effect | undefined {
   switch (line.name) {
     case 'retention.bytes':
-      return hasDeletePolicy(toValueMap(entries)) ? estimateSizeEffect(Number(line.after ?? -1), partitions) : undefined
+      return hasDeletePolicy(toValueMap(entries)) ? estimateSizeEffect(Number(line.after ?? noLimit), partitions) : undefined
     case 'cleanup.policy': {
       const startsCompacting = line.after?.includes('compact') === true && line.before?.includes('compact') !== true
       return startsCompacting ? { text: words.compacted, isLoss: true } : undefined
@@ -114,12 +123,14 @@ export function estimateEffect(
   }
 }
 
-/** Estimates the loss, assuming that all of a partition's records have the same size. */
+/** Estimates the loss, assuming that a partition's records have equal sizes: 1,000 records in 4 MB lose 250 under a limit of 3 MB. */
 function estimateSizeEffect(bytesMax: number, partitions: readonly PartitionView[]): Effect | undefined {
   if (bytesMax < 0) return undefined
   const excessRecords = partitions.reduce((sum, { sizeBytes, startOffset, endOffset }) => {
     if (sizeBytes === null || startOffset === null || endOffset === null || sizeBytes <= bytesMax) return sum
-    return sum + Math.round(((endOffset - startOffset) * (sizeBytes - bytesMax)) / sizeBytes)
+    const recordCount = endOffset - startOffset
+    const excessBytes = sizeBytes - bytesMax
+    return sum + Math.round((recordCount * excessBytes) / sizeBytes)
   }, 0)
   return excessRecords === 0
     ? { text: words.nothingDeleted, isLoss: false }
