@@ -78,9 +78,6 @@ function balanceCounts(
   }
 }
 
-/** Added to a broker's replica count if the partition already uses its rack, because a new rack matters more than even counts. */
-const usedRackPenalty = 1_000_000
-
 /** Returns the broker for one more replica of a partition: the one with the fewest replicas, on an unused rack if possible. */
 function chooseNextBroker(
   replicas: readonly number[],
@@ -88,12 +85,12 @@ function chooseNextBroker(
   racks: ReadonlyMap<number, string | null>,
 ): number {
   const usedRacks = new Set(replicas.map(brokerId => racks.get(brokerId)).filter(rack => rack !== null))
-  const candidates = [...replicaCounts].filter(([brokerId]) => !replicas.includes(brokerId))
-  const computeCost = ([brokerId, count]: readonly [number, number]) => {
-    const rack = racks.get(brokerId) ?? null
-    return count + (rack !== null && usedRacks.has(rack) ? usedRackPenalty : 0)
-  }
-  return candidates.reduce((best, candidate) => (computeCost(candidate) < computeCost(best) ? candidate : best))[0]
+  const brokers = [...replicaCounts].map(([brokerId, count]) => ({ brokerId, count, rack: racks.get(brokerId) ?? null }))
+  const candidates = brokers.filter(({ brokerId }) => !replicas.includes(brokerId))
+  // An unused rack matters more than even counts. A broker without a rack never shares one.
+  const onUnusedRack = candidates.filter(({ rack }) => rack === null || !usedRacks.has(rack))
+  const preferred = onUnusedRack.length > 0 ? onUnusedRack : candidates
+  return preferred.reduce((emptiest, candidate) => (candidate.count < emptiest.count ? candidate : emptiest)).brokerId
 }
 
 /** Makes another replica the preferred leader (the first in its list) if that evens out the leaders. Changes `assignments`. */

@@ -15,12 +15,20 @@ const timeoutShare = 0.75
  * been idle for too long. `row` is the coordinator's view of the transaction, and undefined if no coordinator knows it.
  */
 export function isBlocking(row: TransactionRow | undefined, lastActiveAtMs: number, nowMs: number): boolean {
+  // If the start is unknown, the producer's last activity is the earliest time at which the transaction is known to have been open.
   const startedAtMs = row?.startedAtMs ?? lastActiveAtMs
-  const timeoutMs = row?.timeoutMs ?? Number.POSITIVE_INFINITY
-  const isCloseToTimeout = nowMs - startedAtMs >= Math.max(pauseMinMs, timeoutShare * timeoutMs)
-  if (isCloseToTimeout) return true
-  const activeMs = lastActiveAtMs - startedAtMs
-  const usualPauseMs = Math.min(pauseMaxMs, Math.max(pauseMinMs, activeMs))
-  const allowedPauseMs = flinkIdPattern.test(row?.transactionalId ?? '') ? checkpointPauseMs : usualPauseMs
-  return nowMs - lastActiveAtMs >= allowedPauseMs
+  if (isCloseToTimeout(nowMs - startedAtMs, row?.timeoutMs ?? null)) return true
+  const isFlink = row !== undefined && flinkIdPattern.test(row.transactionalId)
+  const allowedPauseMs = isFlink ? checkpointPauseMs : computeAllowedPauseMs(lastActiveAtMs - startedAtMs)
+  const idleMs = nowMs - lastActiveAtMs
+  return idleMs >= allowedPauseMs
 }
+
+/** `timeoutMs` is null if it is unknown. However short the timeout is, a transaction may stay open for `pauseMinMs`. */
+function isCloseToTimeout(openMs: number, timeoutMs: number | null): boolean {
+  if (timeoutMs === null) return false
+  return openMs >= pauseMinMs && openMs >= timeoutShare * timeoutMs
+}
+
+/** A producer that was active for 1 s may pause for 5 s. After 12 s, it may pause for 12 s, and after a minute, for 30 s. */
+const computeAllowedPauseMs = (activeMs: number): number => Math.min(pauseMaxMs, Math.max(pauseMinMs, activeMs))

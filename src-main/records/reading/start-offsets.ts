@@ -83,7 +83,9 @@ const hasOffsets = ({ startOffset, endOffset }: SessionPartition): boolean => st
 function narrowToRange(bounds: SessionPartition, range: SourceRange | undefined): SessionPartition {
   if (range === undefined) return bounds
   const endOffset = Math.min(bounds.endOffset, range.to)
-  return { ...bounds, startOffset: Math.min(Math.max(bounds.startOffset, range.from), endOffset), endOffset }
+  const startOffset = Math.max(bounds.startOffset, range.from)
+  // If the log and the range don't overlap, the start would be after the end. The result is then empty.
+  return { ...bounds, startOffset: Math.min(startOffset, endOffset), endOffset }
 }
 
 function chooseStartOffset(start: Start, { log, offsetAtStartTime }: BoundedPartition): number {
@@ -127,8 +129,10 @@ export function unreadableNote(unreadable: ReadonlyMap<number, ClientErrorCode>)
 /** The note also gives the time of the topic's last record, if the brokers can report it. */
 async function describeNothingAfter(client: KafkaClient, request: BoundsRequest): Promise<string> {
   const last = await lookUpMaxTimestamps(client, request)
-  const lastMs = Math.max(-1, ...last.map(response => response.timestampMs))
-  const lastRecordText = lastMs < 0 ? '' : `; the last record is from ${new Date(lastMs).toISOString()}`
+  // ListOffsets reports -1 for a partition without a timestamp.
+  const timestampsMs = last.map(response => response.timestampMs).filter(timestampMs => timestampMs >= 0)
+  const lastRecordText =
+    timestampsMs.length === 0 ? '' : `; the last record is from ${new Date(Math.max(...timestampsMs)).toISOString()}`
   return `no records at or after this time${lastRecordText}`
 }
 

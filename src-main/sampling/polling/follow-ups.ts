@@ -40,7 +40,7 @@ const spareCacheEntries = 1_000
 type Job = 'members' | 'timestamps'
 
 interface FinishedPoll {
-  /** True every few seconds, when a poll recomputes the cluster's totals. The jobs then consider all groups, not only those on screen. */
+  /** True for one poll every few seconds, which also recomputes the cluster's totals. Work that covers all groups waits for that poll. */
   readonly renewsTotals: boolean
   /** True while a large cluster is getting its first samples, for which the user is waiting. */
   readonly isWarmingUp: boolean
@@ -67,12 +67,12 @@ export class FollowUps {
     this.#sources = sources
   }
 
-  start(atMs: number, { renewsTotals, isWarmingUp }: FinishedPoll): void {
+  start(atMs: number, { renewsTotals: coversAllGroups, isWarmingUp }: FinishedPoll): void {
     const { budget, groups, onScreen, unread } = this.#sources
-    const candidates = renewsTotals ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
+    const candidates = coversAllGroups ? groups.all : onScreen.groups.list().flatMap(name => groups.get(name) ?? [])
     // While the user is waiting, an overdrawn budget is reset to zero, so that the job can run.
     if (isWarmingUp) budget.forgive('members')
-    if (renewsTotals) unread.entriesMax = countCommittedOffsets(groups.all) + spareCacheEntries
+    if (coversAllGroups) unread.entriesMax = countCommittedOffsets(groups.all) + spareCacheEntries
     this.#startUnlessRunning('members', () => this.#describeGroups(atMs, candidates))
     this.#startUnlessRunning('timestamps', () => this.#readTimestamps(atMs, candidates))
   }
@@ -132,7 +132,7 @@ export class FollowUps {
     const groupsMax = isLimited ? timestampGroupsMax : candidates.length
     await unread.readTimestamps({
       atMs,
-      groups: takeHighest(candidates, groupsMax, group => this.#rankForTimestamps(group)),
+      groups: this.#chooseGroupsForTimestamps(candidates, groupsMax),
       probe,
       signal: stopped,
       concurrency: isLimited ? limitedConcurrency : concurrency,
@@ -151,44 +151,47 @@ export class FollowUps {
     return groups.has(group) ? visibleRowOverdraftBytes : 0
   }
 
-  /** Groups with a higher rank get their timestamps first: those on screen, then those with members, then the empty ones. */
-  #rankForTimestamps({ group, needsTimestamps, needsSampleForLagAge, lag, state }: TrackedGroup): number {
+  /** Returns the groups in the order in which they get their timestamps: those on screen, then those with members, then the empty ones. */
+  #chooseGroupsForTimestamps(candidates: readonly TrackedGroup[], groupsMax: number): TrackedGroup[] {
     const { budget, onScreen } = this.#sources
-    if (!needsTimestamps) return ranks.skipped
-    if (onScreen.groups.isOpen(group)) return ranks.pageIsOpen
-    if (onScreen.groups.has(group)) return ranks.inVisibleRow
-    // The age of a lag can also be estimated from two samples of the offsets, if they are close together. That is much cheaper than a
-    // fetch from each partition. If a group's last two samples were too far apart, it gets an extra sample soon, so its fetches can wait.
-    const { stepMs: timeBetweenSamplesMs } = lag.now
-    const getsExtraSample = needsSampleForLagAge && state !== 'Empty' && timeBetweenSamplesMs > closeSamplesMs
-    if (budget.isLimited && getsExtraSample) return ranks.skipped
-    const lagPerRead = measureLagPerRead(lag)
-    return state === 'Empty' ? scaleBelowOne(lagPerRead) : ranks.withMembersMin + lagPerRead
+    const withOpenPage: TrackedGroup[] = []
+    const inVisibleRow: TrackedGroup[] = []
+    const withMembers: TrackedGroup[] = []
+    const empty: TrackedGroup[] = []
+    for (const candidate of candidates) {
+      if (!candidate.needsTimestamps) continue
+      const canWait = budget.isLimited && getsExtraSample(candidate)
+      if (onScreen.groups.isOpen(candidate.group)) withOpenPage.push(candidate)
+      else if (onScreen.groups.has(candidate.group)) inVisibleRow.push(candidate)
+      else if (candidate.state === 'Empty') empty.push(candidate)
+      else if (!canWait) withMembers.push(candidate)
+    }
+    // `takeHighest` leaves out a score of 0, which here means no known lag. Adding 1 keeps such a group if it has members.
+    const bestWithMembers = takeHighest(withMembers, groupsMax, it => 1 + measureLagPerFetch(it))
+    const bestEmpty = takeHighest(empty, groupsMax, measureLagPerFetch)
+    return [...withOpenPage, ...inVisibleRow, ...bestWithMembers, ...bestEmpty].slice(0, groupsMax)
   }
 }
 
-/** The ranks that `#rankForTimestamps` returns. An empty group ranks between 0 and 1, so it comes after every group with members. */
-const ranks = {
-  pageIsOpen: 2 * Number.MAX_SAFE_INTEGER,
-  inVisibleRow: Number.MAX_SAFE_INTEGER,
-  /** The other groups with members rank from here upwards, by their lag. */
-  withMembersMin: 1,
-  /** `takeHighest` leaves these groups out. */
-  skipped: 0,
-} as const
+/**
+ * The age of a lag can also be estimated from two samples of the offsets, if they are close together. That is much cheaper than a fetch
+ * from each partition. So if the last two samples of a group with members were too far apart, the poller soon takes an extra one.
+ */
+function getsExtraSample({ needsSampleForLagAge, lag }: TrackedGroup): boolean {
+  const { stepMs: timeBetweenSamplesMs } = lag.now
+  return needsSampleForLagAge && timeBetweenSamplesMs > closeSamplesMs
+}
 
 const countCommittedOffsets = (groups: readonly TrackedGroup[]): number =>
   groups.reduce((count, group) => count + (group.committedCount ?? 0), 0)
 
 /**
  * Divides the benefit of reading a group's timestamps by the cost. The benefit is the mean lag of its partitions, and the cost is one
- * fetch for each partition. So a group with thousands of partitions does not hold up the others.
+ * fetch for each partition, so the lag is divided by the partition count twice. A lag of 1,000 scores 250 in 2 partitions, but only 0.1
+ * in 100 partitions. This keeps a group with thousands of partitions from holding up the others.
  */
-function measureLagPerRead({ now, partitionCount }: TrackedGroup['lag']): number {
+function measureLagPerFetch({ lag: { now, partitionCount } }: TrackedGroup): number {
   const meanLag = (knownRecords(now.lag) ?? 0) / partitionCount
   const fetchCount = partitionCount
   return meanLag / fetchCount
 }
-
-/** Maps a value that is not negative into the range from 0 to 1, and preserves the order. */
-const scaleBelowOne = (value: number): number => value / (1 + value)

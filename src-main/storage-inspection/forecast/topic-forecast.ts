@@ -93,7 +93,10 @@ const predictFromFiles =
     return topic.partitions.map(({ partition }, index) => {
       const state = { config, readers: topic.readers.get(partition) ?? [], nowMs: sources.nowMs() }
       const deletion = forecastDeletion(logs[index] as ReplicaLog, state)
-      return { ...deletion, laterRecords: Math.max(0, (firstUnexpiredOffsets.get(partition) ?? 0) - deletion.logStart) }
+      // If the new log start is 100 and the first unexpired offset is 130, then 30 expired records remain until their segment is deleted.
+      const firstUnexpired = firstUnexpiredOffsets.get(partition)
+      const laterRecords = firstUnexpired === undefined ? 0 : Math.max(0, firstUnexpired - deletion.logStart)
+      return { ...deletion, laterRecords }
     })
   }
 
@@ -105,19 +108,22 @@ const predictFromOffsets =
     return topic.partitions.map(partition => {
       const { startOffset, endOffset, sizeBytes } = partition
       if (startOffset === null || endOffset === null) return noDeletion
-      const startBySize = config.delete ? estimateStartBySize(partition, config.retentionBytes) : 0
-      const logStart = Math.max(startOffset, firstUnexpiredOffsets.get(partition.partition) ?? 0, startBySize)
-      const records = logStart - startOffset
+      const startByAge = firstUnexpiredOffsets.get(partition.partition)
+      const startBySize = config.delete ? estimateStartBySize(partition, config.retentionBytes) : undefined
+      // The limit that deletes more decides. One that does not apply leaves the start where it is.
+      const newStartOffset = Math.max(startOffset, startByAge ?? startOffset, startBySize ?? startOffset)
+      const records = newStartOffset - startOffset
+      const storedRecords = endOffset - startOffset
       return {
         records,
         laterRecords: 0,
-        bytes: Math.round(((sizeBytes ?? 0) * records) / Math.max(1, endOffset - startOffset)),
-        groups: countGroupLosses(logStart, startOffset, topic.readers.get(partition.partition) ?? []),
+        bytes: sizeBytes === null ? 0 : Math.round((sizeBytes * records) / Math.max(1, storedRecords)),
+        groups: countGroupLosses(newStartOffset, startOffset, topic.readers.get(partition.partition) ?? []),
       }
     })
   }
 
-/** The first offset of each partition that is not older than retention.ms. Empty if time-based retention is off. */
+/** The first offset of each partition that is not older than retention.ms. Omits failed lookups, and is empty without such a limit. */
 async function fetchFirstUnexpiredOffsets(
   { name, partitions }: Topic,
   { delete: hasDeletePolicy, retentionMs }: LogConfig,
@@ -136,8 +142,15 @@ async function fetchFirstUnexpiredOffsets(
   )
 }
 
-/** Estimates the first offset that remains if the partition is limited to `bytesMax`. Returns 0 if the limit deletes nothing. */
-function estimateStartBySize({ startOffset, endOffset, sizeBytes }: PartitionView, bytesMax: number): number {
-  if (startOffset === null || endOffset === null || sizeBytes === null || bytesMax < 0 || sizeBytes <= bytesMax) return 0
-  return startOffset + Math.round(((endOffset - startOffset) * (sizeBytes - bytesMax)) / sizeBytes)
+/**
+ * Estimates the first offset that remains under retention.bytes. Returns undefined if that limit deletes nothing, or the size is unknown.
+ * Example: the offsets 0 to 1,000 take 100 MB. A limit of 60 MB deletes 40% of them, so the log then starts at 400.
+ */
+function estimateStartBySize({ startOffset, endOffset, sizeBytes }: PartitionView, retentionBytes: number): number | undefined {
+  if (startOffset === null || endOffset === null || sizeBytes === null) return undefined
+  const isUnlimited = retentionBytes < 0
+  const excessBytes = sizeBytes - retentionBytes
+  if (isUnlimited || excessBytes <= 0) return undefined
+  const storedRecords = endOffset - startOffset
+  return startOffset + Math.round((storedRecords * excessBytes) / sizeBytes)
 }

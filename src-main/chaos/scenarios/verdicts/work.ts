@@ -94,28 +94,49 @@ export function inconclusiveIfIdle(verdict: ScenarioVerdict, expectation: Expect
 
 /** Returns an explanation if a fault on a broker missed the application, because the application did not depend on that broker. */
 function findMiss(disruption: Disruption, { history, logs }: Evidence): string | undefined {
-  const { planned, sentence, fromMs, activeMs = fromMs, untilMs } = disruption
+  const { planned, sentence } = disruption
   const { broker, follower: followerFault, cut: networkCut, topic } = planned?.fault ?? {}
   if (broker === undefined) return undefined
-  const produced = history.produced.filter(isFromApplication)
-  // `activeMs` is when the fault had reached every broker. A request that arrived earlier counts if its response came after that.
-  const isDuringFault = ({ atMs, answeredMs }: ClientEvent) => Math.max(atMs, answeredMs) >= activeMs && atMs <= untilMs
+  // A fault that names no topic affects every topic with a replica on the broker.
   const affectedLogs = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))
   const affectedTopics = new Set(affectedLogs.map(it => nameHash(it.topic)))
+  const isInAffectedTopic = (event: ClientEvent) => affectedTopics.has(event.topic)
   if (followerFault !== undefined) {
-    // A slow follower delays only records with acks=all (-1), and fetches. A fetch may get those records only after the fault has ended.
-    const isHit =
-      produced.some(it => it.acks < 0 && affectedTopics.has(it.topic) && isDuringFault(it)) ||
-      history.fetched.some(it => affectedTopics.has(it.topic) && it.atMs >= fromMs)
-    return isHit
-      ? undefined
-      : `This fault missed the application, which sent no record with acks=all that depended on it: ${sentence}`
+    if (dependedOnFollower(history, disruption, isInAffectedTopic)) return undefined
+    return `This fault missed the application, which sent no record with acks=all that depended on it: ${sentence}`
   }
-  // A leader that is cut off from the other brokers can lose only records that it accepts with acks=0 or acks=1 during the fault.
-  const weaklyAcked = produced.filter(it => networkCut !== undefined && it.broker === broker && it.acks >= 0)
-  if (weaklyAcked.length > 0 && !weaklyAcked.some(isDuringFault))
+  if (networkCut !== undefined && hasEscapedNetworkCut(history, disruption, broker))
     return `This fault missed the application, which does not use acks=all but sent no record to that broker meanwhile: ${sentence}`
+  const produced = history.produced.filter(isFromApplication)
   const events = [...produced, ...history.fetched, ...history.commitRequests, ...history.assignments]
-  const isHit = events.some(it => it.broker === broker || affectedTopics.has(it.topic))
-  return isHit ? undefined : `This fault missed the application, which does not use that broker: ${sentence}`
+  const usesBroker = events.some(it => it.broker === broker || isInAffectedTopic(it))
+  return usesBroker ? undefined : `This fault missed the application, which does not use that broker: ${sentence}`
+}
+
+/** A slow follower delays only records with acks=all, and fetches. A fetch may get those records only after the fault has ended. */
+function dependedOnFollower(
+  { produced, fetched }: RequestHistory,
+  fault: Disruption,
+  isInAffectedTopic: (event: ClientEvent) => boolean,
+): boolean {
+  const sentWithAcksAll = produced.filter(it => isFromApplication(it) && hasAcksAll(it))
+  const hasDelayedRecord = sentWithAcksAll.some(it => isInAffectedTopic(it) && isDuringFault(it, fault))
+  return hasDelayedRecord || fetched.some(it => isInAffectedTopic(it) && it.atMs >= fault.fromMs)
+}
+
+/**
+ * A leader that is cut off from the other brokers can lose only records that it accepts with acks=0 or acks=1 during the fault. Returns
+ * true if the application sent such records to that broker, but only at other times.
+ */
+function hasEscapedNetworkCut({ produced }: RequestHistory, fault: Disruption, broker: number): boolean {
+  const weaklyAcked = produced.filter(it => isFromApplication(it) && it.broker === broker && !hasAcksAll(it))
+  return weaklyAcked.length > 0 && !weaklyAcked.some(it => isDuringFault(it, fault))
+}
+
+/** The protocol encodes acks=all as -1. */
+const hasAcksAll = ({ acks }: ClientEvent): boolean => acks < 0
+
+/** `activeMs` is when the fault had reached every broker. A request that arrived earlier counts if its response came after that. */
+function isDuringFault({ atMs, answeredMs }: ClientEvent, { fromMs, activeMs = fromMs, untilMs }: Disruption): boolean {
+  return Math.max(atMs, answeredMs) >= activeMs && atMs <= untilMs
 }

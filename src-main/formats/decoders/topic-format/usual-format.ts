@@ -88,10 +88,17 @@ export function isDominant<Part>(runs: readonly (readonly Part[])[], test: (it: 
   return uniformRuns.length >= runs.length * majorityShare
 }
 
-/** Whether nearly all parts pass the test. A fifth may fail in a run of up to 15, three in one of up to 30, and a tenth beyond that. */
+/** Whether nearly all parts pass the test. */
 function isUniform<Part>(run: readonly Part[], test: (it: Part) => boolean): boolean {
-  const exceptionsMax = Math.max(run.length / 10, Math.min(3, run.length / 5))
-  return run.length - count(run, test) <= exceptionsMax
+  const exceptionCount = run.length - count(run, test)
+  return exceptionCount <= countAllowedExceptions(run.length)
+}
+
+/** A tenth of a long run may differ. Shorter runs get a larger share: 2 of 10 parts, 3 of 20, and 5 of 50. */
+function countAllowedExceptions(runLength: number): number {
+  if (runLength <= 15) return runLength / 5
+  if (runLength <= 30) return 3
+  return runLength / 10
 }
 
 const count = <Part>(run: readonly Part[], test: (it: Part) => boolean): number => run.filter(test).length

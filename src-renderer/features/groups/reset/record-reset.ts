@@ -30,10 +30,15 @@ export function reviewRecordReset(move: RecordMove, row: ResetRow | undefined): 
   if (row.from === null) return allow(words.noCommit(row.to, row.to - row.startOffset))
   const { back: replayedCount, ahead: skippedCount } = countMovedRecords([row])
   // The texts count only the other records that are affected: neither the picked one, nor a marker just before it.
-  const earlierCount = Math.max(0, skippedCount - (followsMarker ? 2 : 1))
-  const laterCount = replayedCount - 1
-  if (kind === 'skip') return row.from > offset ? reject(words.alreadyPast) : allow(words.skips(earlierCount))
+  if (kind === 'skip') {
+    if (row.from > offset) return reject(words.alreadyPast)
+    // Example: a group at 40 skips the record at 43, and so moves by 4 offsets. If 42 is a marker, it skips 2 earlier records.
+    const markerCount = followsMarker ? 1 : 0
+    const earlierCount = Math.max(0, skippedCount - 1 - markerCount)
+    return allow(words.skips(earlierCount))
+  }
   if (row.from <= offset) return reject(words.notReached)
+  const laterCount = replayedCount - 1
   return transaction === 'aborted'
     ? { text: words.replaysAborted(laterCount), isAllowed: true }
     : allow(words.replays(laterCount))

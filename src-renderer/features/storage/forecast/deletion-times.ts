@@ -21,12 +21,17 @@ export function forecastDeletionTimes(
     // `isDeleted` means that the next retention check will delete the segment.
     if (segment.isDeleted) return { atMs: asOfMs, isEstimate: false }
     const bySizeMs = estimateDeletionBySizeMs(segment, roll.bytesPerSecond, asOfMs)
-    const { dueMs: byAgeMs } = segment
-    if (byAgeMs === null && bySizeMs === null) return { atMs: null, isEstimate: false }
-    const isEstimate = bySizeMs !== null && (byAgeMs === null || bySizeMs < byAgeMs)
-    earliestMs = Math.max(earliestMs, (isEstimate ? bySizeMs : byAgeMs) ?? earliestMs)
-    return { atMs: earliestMs, isEstimate }
+    const ownTime = pickEarlierTime(segment.dueMs, bySizeMs)
+    if (ownTime.atMs === null) return ownTime
+    earliestMs = Math.max(earliestMs, ownTime.atMs)
+    return { atMs: earliestMs, isEstimate: ownTime.isEstimate }
   })
+}
+
+/** A time is null if its limit does not delete the segment. If both are equal, the age wins, because it is no estimate. */
+function pickEarlierTime(byAgeMs: number | null, bySizeMs: number | null): DeletionTime {
+  const isSizeFirst = bySizeMs !== null && (byAgeMs === null || bySizeMs < byAgeMs)
+  return isSizeFirst ? { atMs: bySizeMs, isEstimate: true } : { atMs: byAgeMs, isEstimate: false }
 }
 
 /** Forecasts when the active segment rolls, by age or, at the recent produce rate, by size. Returns null if unknown. */
