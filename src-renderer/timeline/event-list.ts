@@ -34,23 +34,41 @@ export interface LoadedPeriod extends TimeRange {
   readonly response: TimelineWindow
 }
 
-/** Returns the time after which all events are loaded. */
-export const completeFromMs = ({ response: { events, total }, fromMs }: LoadedPeriod): number =>
-  total <= events.length ? fromMs : (events[0]?.atMs ?? Number.POSITIVE_INFINITY)
+/** Returns the time after which all events are loaded. It is Infinity if the period has events, but none of them is listed. */
+export function completeFromMs({ response: { events, total }, fromMs }: LoadedPeriod): number {
+  const areAllListed = total <= events.length
+  if (areAllListed) return fromMs
+  const [oldestListed] = events
+  return oldestListed?.atMs ?? Number.POSITIVE_INFINITY
+}
+
+/**
+ * Returns the step that contains a time. With 10 steps from 0 s to 100 s, 25 s is in step 2, and times from 100 s on count as step 9.
+ * Undefined if the time is before the period, or if there are no steps.
+ */
+function findStep(atMs: number, { fromMs, toMs }: TimeRange, stepCount: number): number | undefined {
+  const elapsedShare = (atMs - fromMs) / (toMs - fromMs)
+  const step = Math.min(stepCount - 1, Math.floor(elapsedShare * stepCount))
+  return step >= 0 ? step : undefined
+}
+
+const findMiddleOfStepMs = (step: number, { fromMs, toMs }: TimeRange, stepCount: number): number =>
+  fromMs + ((step + 0.5) / stepCount) * (toMs - fromMs)
 
 /** Returns placeholders for the events that are not loaded: one count per kind and step, positioned in the middle of the step. */
-function listPlaceholders({ response, fromMs, toMs }: LoadedPeriod): AxisItem[] {
+function listPlaceholders(period: LoadedPeriod): AxisItem[] {
+  const { response } = period
   // Start with the counts of all events, and subtract each listed event from its step.
   const unlistedCountsByKind = new Map(Object.entries(response.counts).map(([kind, counts]) => [kind, [...counts]]))
   for (const { kind, atMs } of response.events) {
     const counts = unlistedCountsByKind.get(kind) ?? []
-    const step = Math.min(counts.length - 1, Math.floor(((atMs - fromMs) / (toMs - fromMs)) * counts.length))
-    if (step >= 0) counts[step] = (counts[step] ?? 0) - 1
+    const step = findStep(atMs, period, counts.length)
+    if (step !== undefined) counts[step] = (counts[step] ?? 0) - 1
   }
   const items: AxisItem[] = []
   for (const [kind, counts] of unlistedCountsByKind) {
     for (const [step, count] of counts.entries()) {
-      const atMs = fromMs + ((step + 0.5) / counts.length) * (toMs - fromMs)
+      const atMs = findMiddleOfStepMs(step, period, counts.length)
       if (count > 0) items.push({ kind: kind as ShownKind, atMs, endMs: atMs, level: 'info', count, event: null })
     }
   }
@@ -73,12 +91,12 @@ export function axisItems(
   const placeholders = listPlaceholders(whole)
   if (part === undefined) return sortByTime([...placeholders, ...newest])
   const knownIds = new Set(events.map(({ id }) => id))
-  return sortByTime([
-    ...placeholders.filter(({ atMs }) => atMs < part.fromMs || atMs >= part.toMs),
-    ...listPlaceholders(part).filter(({ atMs }) => atMs < allLoadedFromMs),
-    ...part.response.events.filter(({ id }) => !knownIds.has(id)).map(itemOf),
-    ...newest,
-  ])
+  // Within its own period, `part` replaces the placeholders of the whole timeline with its events and its own placeholders.
+  const placeholdersOutsidePart = placeholders.filter(({ atMs }) => atMs < part.fromMs || atMs >= part.toMs)
+  // From `allLoadedFromMs` on, `newest` has every event, so placeholders would count them twice.
+  const placeholdersInPart = listPlaceholders(part).filter(({ atMs }) => atMs < allLoadedFromMs)
+  const older = part.response.events.filter(({ id }) => !knownIds.has(id)).map(itemOf)
+  return sortByTime([...placeholdersOutsidePart, ...placeholdersInPart, ...older, ...newest])
 }
 
 const sortByTime = (items: readonly AxisItem[]): readonly AxisItem[] => items.toSorted((a, b) => a.atMs - b.atMs)

@@ -89,11 +89,8 @@ export class TailCache {
 
   /** Each buffer is twice as large as the previous one, within limits, so that an idle partition uses little memory. */
   #addBuffer(previous: TailBuffer | undefined, bytesMin: number, baseOffset: number): TailBuffer {
-    const preferredBytes = Math.min(
-      bufferBytesMax,
-      this.#budget.bytesMax,
-      Math.max(bufferBytesMin, (previous?.bytes.length ?? 0) * 2),
-    )
+    const doubledBytes = previous === undefined ? bufferBytesMin : Math.max(bufferBytesMin, previous.bytes.length * 2)
+    const preferredBytes = Math.min(doubledBytes, bufferBytesMax, this.#budget.bytesMax)
     const bytes = new Uint8Array(Math.max(preferredBytes, bytesMin))
     const buffer: TailBuffer = { owner: this, bytes, usedBytes: 0, appendStarts: [], baseOffset, lastOffset: -1 }
     this.#buffers.push(buffer)

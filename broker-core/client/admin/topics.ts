@@ -70,7 +70,11 @@ interface TopicDefaults {
   readonly replicationFactor: number
 }
 
-const leftToBroker: TopicDefaults = { partitions: -1, replicationFactor: -1 }
+/** How a CreateTopics request leaves out the partition count or the replication factor. */
+const unspecified = -1
+const isSpecified = (count: number | undefined): count is number => (count ?? unspecified) !== unspecified
+
+const leftToBroker: TopicDefaults = { partitions: unspecified, replicationFactor: unspecified }
 /** From this version of CreateTopics (KIP-464, Kafka 2.4), -1 selects the broker's default partition count or replication factor. */
 const firstVersionWithDefaults = 4
 
@@ -80,7 +84,7 @@ async function fetchDefaultsForOldBroker(
   topics: readonly TopicToCreate[],
   options: RetryOptions,
 ): Promise<TopicDefaults> {
-  const hasBothCounts = (topic: TopicToCreate) => (topic.partitions ?? -1) !== -1 && (topic.replicationFactor ?? -1) !== -1
+  const hasBothCounts = (topic: TopicToCreate) => isSpecified(topic.partitions) && isSpecified(topic.replicationFactor)
   if (topics.every(hasBothCounts)) return leftToBroker
   const versions = await client.retry(() => client.versionsOf(createTopicsApi, { to: 'controller' }), options)
   const maxVersion = versions?.[1]
@@ -88,19 +92,20 @@ async function fetchDefaultsForOldBroker(
   const broker = { type: 'broker', name: String([...client.cluster().brokers.keys()][0]) } as const
   const names = ['num.partitions', 'default.replication.factor']
   const [brokerConfigs] = await describeConfigs(client, [broker], { ...options, names }).catch(() => [])
-  const [partitions = -1, replicationFactor = -1] = names.map(name =>
-    Number(brokerConfigs?.configs.find(config => config.name === name)?.value ?? -1),
-  )
-  return { partitions, replicationFactor }
+  const readDefault = (name: string) => Number(brokerConfigs?.configs.find(config => config.name === name)?.value ?? unspecified)
+  return { partitions: readDefault('num.partitions'), replicationFactor: readDefault('default.replication.factor') }
 }
 
 function toRequestTopic(topic: TopicToCreate, defaults: TopicDefaults) {
-  const valueOrDefault = (name: keyof TopicDefaults) => ((topic[name] ?? -1) === -1 ? defaults[name] : (topic[name] as number))
+  const partitions = isSpecified(topic.partitions) ? topic.partitions : defaults.partitions
+  const replicationFactor = isSpecified(topic.replicationFactor) ? topic.replicationFactor : defaults.replicationFactor
   const assignments = (topic.assignments ?? []).map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
+  // Assignments imply both counts, and the broker rejects a request that also states them.
+  const hasAssignments = assignments.length > 0
   return {
     name: topic.name,
-    numPartitions: assignments.length > 0 ? -1 : valueOrDefault('partitions'),
-    replicationFactor: assignments.length > 0 ? -1 : valueOrDefault('replicationFactor'),
+    numPartitions: hasAssignments ? unspecified : partitions,
+    replicationFactor: hasAssignments ? unspecified : replicationFactor,
     assignments,
     configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({ name, value })),
   }

@@ -43,11 +43,7 @@ export function batchesInAnswer(
     // `end` is -1 if the batch is incomplete or its length is invalid. Most responses end with an incomplete batch. A damaged length
     // looks the same, but is detected when the next response starts with it.
     if (end === -1 && batches.length > 0 && isCutOff(bytes, at)) break
-    const isOld = isOldMessage(bytes, at, end, crc32c)
-    const problem = isOld
-      ? undefined
-      : (problemAt(bytes, at, crc32c) ?? findOffsetProblem(bytes, at, end, nextOffset, highWatermark))
-    if (isOld) {
+    if (isOldMessage(bytes, at, end, crc32c)) {
       const converted = convertOldMessages(bytes, at, codecs)
       const isUnreadable = converted.end === at
       if (isUnreadable) return { batches, unclear: batches.length === 0 ? bytes : undefined }
@@ -55,13 +51,17 @@ export function batchesInAnswer(
       at = converted.end
       const last = converted.batches.at(-1)
       if (last !== undefined) nextOffset = (last instanceof Uint8Array ? batchLastOffset(last, 0) : last.lastOffset) + 1
-    } else if (problem === undefined) {
+      continue
+    }
+    const problem = problemAt(bytes, at, crc32c) ?? findOffsetProblem(bytes, at, end, nextOffset, highWatermark)
+    if (problem === undefined) {
       batches.push(bytes.subarray(at, end))
       nextOffset = batchLastOffset(bytes, at) + 1
       at = end
     } else {
       const nextBatchStart = nextBatchAt(bytes, at, Math.max(fetchOffset, nextOffset), crc32c)
-      if (nextBatchStart === -1) return { batches, unclear: batches.length === 0 ? bytes : undefined }
+      const isEndOfDamageUnknown = nextBatchStart === -1
+      if (isEndOfDamageUnknown) return { batches, unclear: batches.length === 0 ? bytes : undefined }
       const damaged = damagedBatch(bytes.subarray(at, nextBatchStart), problem, {
         from: Math.max(nextOffset, 0),
         to: batchBaseOffset(bytes, nextBatchStart) - 1,
@@ -89,22 +89,41 @@ const isCutOff = (bytes: Uint8Array, at: number): boolean =>
 
 const baseOffsetBytes = 8
 
+/** What is known about the offsets of damaged bytes without trusting their header. */
+interface DamageBounds {
+  /** The first offset after the previous batch, or 0 if no batch comes before the damage. */
+  readonly from: number
+  /** The last offset before the next batch. */
+  readonly to: number
+  /** The fetch offset. */
+  readonly requested: number
+}
+
+const clamp = (offset: number, min: number, max: number): number => Math.max(min, Math.min(offset, max))
+
 /**
- * Works out which offsets the damaged bytes cover. `from` and `to` are the first and last offset between the neighbouring batches, and
- * `requested` is the fetch offset. The offsets in the damaged header are used only if they are plausible.
+ * Works out which offsets the damaged bytes cover. The offsets in the damaged header are used only if they are plausible.
+ * Example: a fetch at offset 12 returns damaged bytes, and then a batch that starts at 20. If the header claims 10 to 17, that is the
+ * result. If it is unreadable, the result is 12 to 19.
  */
-export function damagedBatch(
-  bytes: Uint8Array,
-  damage: string,
-  { from, to, requested }: { readonly from: number; readonly to: number; readonly requested: number },
-): DamagedBatch {
-  const lastOffset = claimedLastOffset(bytes, Math.max(from, Math.min(requested, to)), to) ?? to
-  const claimedFirstOffset = bytes.length < baseOffsetBytes ? -1 : batchBaseOffset(bytes, 0)
-  const isInRange = claimedFirstOffset >= from && claimedFirstOffset <= lastOffset
-  // `from` is 0 if no batch comes before the damage. The damaged part must then not start after the fetch offset.
-  const isPlausible = isInRange && (from > 0 || claimedFirstOffset <= requested)
-  const firstOffset = isPlausible ? claimedFirstOffset : Math.max(from, Math.min(requested, lastOffset))
+export function damagedBatch(bytes: Uint8Array, damage: string, bounds: DamageBounds): DamagedBatch {
+  const { from, to, requested } = bounds
+  // A broker returns no batch that ends before the fetch offset.
+  const lastOffsetMin = clamp(requested, from, to)
+  const lastOffset = claimedLastOffset(bytes, lastOffsetMin, to) ?? to
+  const firstOffset = readPlausibleFirstOffset(bytes, bounds, lastOffset) ?? clamp(requested, from, lastOffset)
   return { firstOffset, lastOffset, damage, bytes }
+}
+
+/** Returns the base offset in a damaged header, or undefined if it is missing or implausible. */
+function readPlausibleFirstOffset(bytes: Uint8Array, { from, requested }: DamageBounds, lastOffset: number): number | undefined {
+  if (bytes.length < baseOffsetBytes) return undefined
+  const claimedOffset = batchBaseOffset(bytes, 0)
+  const isInRange = claimedOffset >= from && claimedOffset <= lastOffset
+  if (!isInRange) return undefined
+  // Damage at the start of a response must include the fetch offset.
+  const hasPreviousBatch = from > 0
+  return hasPreviousBatch || claimedOffset <= requested ? claimedOffset : undefined
 }
 
 /** The high watermark may be older than the records, so an offset counts as damaged only if it is this far past it. */
@@ -120,11 +139,26 @@ function findOffsetProblem(
 ): string | undefined {
   const base = batchBaseOffset(bytes, at)
   const last = batchLastOffset(bytes, at)
-  const hasFollowingBatch = end + batchHeaderBytes <= bytes.length && batchMagic(bytes, end) === currentMagic
-  const followingBase = hasFollowingBatch ? batchBaseOffset(bytes, end) : Number.POSITIVE_INFINITY
-  // If the following batch overlaps even the previous one, the damaged offset is its own.
-  const isFollowingDamaged = followingBase < nextOffset
-  const isInOrder = base >= Math.max(nextOffset, 0) && (last < followingBase || isFollowingDamaged)
+  const startsAfterPrevious = base >= 0 && base >= nextOffset
+  const isInOrder = startsAfterPrevious && !overlapsFollowingBatch(bytes, end, last, nextOffset)
   const isPossible = isInOrder && last <= highWatermark + offsetsPastHighWatermarkMax
   return isPossible ? undefined : `impossible offset: ${base}`
+}
+
+/**
+ * Whether a batch that ends at `lastOffset` overlaps the one at the position `followingAt`, and is to blame for that.
+ * `offsetAfterPrevious` is where the batch before these two ends, exclusive.
+ */
+function overlapsFollowingBatch(
+  bytes: Uint8Array,
+  followingAt: number,
+  lastOffset: number,
+  offsetAfterPrevious: number,
+): boolean {
+  const hasFollowingBatch = followingAt + batchHeaderBytes <= bytes.length && batchMagic(bytes, followingAt) === currentMagic
+  if (!hasFollowingBatch) return false
+  const followingBase = batchBaseOffset(bytes, followingAt)
+  // If the following batch overlaps even the previous one, the damaged offset is its own.
+  const isFollowingDamaged = followingBase < offsetAfterPrevious
+  return followingBase <= lastOffset && !isFollowingDamaged
 }

@@ -22,8 +22,9 @@ export function explainDeletion(evidence: RecordEvidence, offset: number, append
   const request = findFirstDeleteRequest(evidence, offset, appendTime)
   const retentionEvents = listRetentionEvents(evidence, offset, appendTime)
   if (request === undefined) return describeRetention(evidence, retentionEvents, { fromMs: appendTime.fromMs, toMs: deletedByMs })
-  const mayHaveExpiredFirst = deletedByMs < request.time.fromMs || retentionEvents.some(it => it.atMs < request.time.fromMs)
-  if (request.result === 'unknown' || mayHaveExpiredFirst) return describeUnexplainedDeletion(evidence)
+  const wasGoneBeforeRequest = deletedByMs < request.time.fromMs
+  const hasRetentionRunFirst = retentionEvents.some(it => it.atMs < request.time.fromMs)
+  if (request.result === 'unknown' || wasGoneBeforeRequest || hasRetentionRunFirst) return describeUnexplainedDeletion(evidence)
   const text = `${clientName(request.client)} deleted it with DeleteRecords. ${describeLogStart(evidence)}`
   return createEvent('deleted', text, { ...attributeToClient(request.client), time: request.time, cause: 'delete-records' })
 }
@@ -48,20 +49,30 @@ export function describeUnexplainedDeletion(evidence: RecordEvidence): HistoryEv
   return createEvent('deleted', text, { link: { kind: 'topic-config', topic: evidence.topic } })
 }
 
-/**
- * The record was deleted within `bounds`. Each replica applies retention by itself, so the events narrow that down: the record was not
- * deleted before the first replica's event, and was gone after the leader's.
- */
+/** `bounds` is the period within which the record is known to have been deleted. */
 function describeRetention(evidence: RecordEvidence, retentionEvents: readonly TimelineEvent[], bounds: Period): HistoryEvent {
   const { topic, log } = evidence
   const firstEvent = retentionEvents[0]
   const eventAtLeader = retentionEvents.find(it => !isSummary(it) && it.brokerId === log?.leaderId)
-  const toMs = Math.min(bounds.toMs, eventAtLeader?.atMs ?? Infinity)
-  const notBeforeMs = Math.max(bounds.fromMs, firstEvent?.atMs ?? 0)
-  const time = { fromMs: Math.min(toMs, notBeforeMs), toMs }
+  const time = narrowDeletionTime(bounds, firstEvent, eventAtLeader)
   const reason = firstEvent === undefined || isSummary(firstEvent) ? null : firstEvent.reason
   const text = `Retention deleted it${reason ? `: ${reason}` : ''}. ${describeLogStart(evidence)}`
   return createEvent('deleted', text, { time, cause: 'retention', link: { kind: 'topic-config', topic } })
+}
+
+/**
+ * Each replica applies retention by itself. The record was not deleted before the first replica's event, and was gone after the leader's.
+ * For example, a follower's event at 10:02 and the leader's at 10:03 narrow 10:00–10:10 down to 10:02–10:03.
+ */
+function narrowDeletionTime(
+  bounds: Period,
+  firstEvent: TimelineEvent | undefined,
+  eventAtLeader: TimelineEvent | undefined,
+): Period {
+  const toMs = eventAtLeader === undefined ? bounds.toMs : Math.min(bounds.toMs, eventAtLeader.atMs)
+  const notBeforeMs = Math.max(bounds.fromMs, firstEvent?.atMs ?? 0)
+  // If the two bounds contradict each other, the period shrinks to its end.
+  return { fromMs: Math.min(toMs, notBeforeMs), toMs }
 }
 
 /** A retention event that summarizes several deletions has no offset. */
@@ -88,7 +99,8 @@ function listRetentionEvents({ retention }: RecordEvidence, offset: number, appe
   return retention.filter(event => {
     const isAfterAppend = (event.untilMs ?? event.atMs) >= appendTime.fromMs
     // A summary doesn't say how far the log start offset has moved, so it may have moved past any record.
-    const newLogStartOffset = event.offset ?? Infinity
-    return isAfterAppend && newLogStartOffset > offset
+    const newLogStartOffset = event.offset
+    const mayHavePassedRecord = typeof newLogStartOffset !== 'number' || newLogStartOffset > offset
+    return isAfterAppend && mayHavePassedRecord
   })
 }

@@ -15,18 +15,23 @@ export function findRejection(
   // A gap is a part of the topic that was not searched. Stopping at the limit of matches only leaves out older records.
   const maySearchHaveMissedNewer = searchResult.coverage.gaps.some(it => it.reason !== 'limit')
   if (maySearchHaveMissedNewer) return undefined
-  const newestInLogMs = newestMatch?.timestampMs ?? -Infinity
-  // `batch.keys` maps each key to the timestamp of its record.
-  const isNewer = (batch: RejectedBatch) => (batch.keys.get(key) ?? -Infinity) > newestInLogMs
-  const rejection = listRejections(observedRequests).findLast(isNewer)
+  const newestInLogMs = newestMatch?.timestampMs ?? null
+  const rejection = listRejections(observedRequests).findLast(batch => hasNewerRecord(batch, key, newestInLogMs))
   if (rejection === undefined) return undefined
 
   // The producer may have retried successfully, and retention may have deleted that record since. Retention deletes the oldest records
   // first, so this is ruled out if the partition still has a record from before the rejection.
   const hasOlderMatchInPartition = rejection.partition === newestMatch?.partition
-  const rejectedRecordMs = rejection.keys.get(key) ?? 0
+  const rejectedRecordMs = rejection.keys.get(key)!
   const isDeletionRuledOut = hasOlderMatchInPartition || hasAllRecordsSince(rejectedRecordMs, rejection.partition, logStarts)
   return isDeletionRuledOut ? rejection : undefined
+}
+
+/** Whether the batch has a record with this key that is newer than the one in the log. `newestInLogMs` is null if the log has none. */
+function hasNewerRecord({ keys: timestampsByKey }: RejectedBatch, key: string, newestInLogMs: number | null): boolean {
+  const rejectedRecordMs = timestampsByKey.get(key)
+  if (rejectedRecordMs === undefined) return false
+  return newestInLogMs === null || rejectedRecordMs > newestInLogMs
 }
 
 /**
@@ -36,8 +41,10 @@ export function findRejection(
 function hasAllRecordsSince(timestampMs: number, partition: number, logStarts: readonly LogStart[] | null): boolean {
   if (logStarts === null) return false
   const oldestRemaining = logStarts.find(it => it.partition === partition)
-  if (oldestRemaining === undefined) return true
-  return (oldestRemaining.timestampMs ?? Infinity) < timestampMs
+  const hasNoDeletions = oldestRemaining === undefined
+  if (hasNoDeletions) return true
+  // Without a timestamp, the partition is empty or the age of its first record is unknown.
+  return oldestRemaining.timestampMs !== undefined && oldestRemaining.timestampMs < timestampMs
 }
 
 /** Lists the batches that any broker has rejected, oldest first. */

@@ -28,21 +28,15 @@ export function concludeComparison(
   counted: Figures,
   { delays, hints, comparesContent, ranges, inFlightAgeMs }: Observations,
 ): Comparison {
-  // If old records of the first topic were deleted, their copies look like extra records. Timestamps can tell the two apart, but only
-  // if the delay is known to be short. Otherwise all extra records are doubtful, and are left out.
-  const mayHaveLongDelay = (delays.at(-1) ?? Infinity) > deletionMarginMs
-  const doubtfulExtraCount = mayHaveLongDelay && ranges.first.some(isTruncated) ? (counted.counts.extra ?? 0) : 0
+  const doubtfulExtraCount = mayExtraStemFromDeleted(ranges.first, delays) ? (counted.counts.extra ?? 0) : 0
   const figures = doubtfulExtraCount > 0 ? omitExtra(counted) : counted
-  const { first, second, counts, paired } = figures
-  const extraCount = comparesContent ? (counts.extra ?? 0) : 0
-  const isDifferent = counts.missing + counts.duplicated + counts.outOfOrder + extraCount > 0
-  const uncheckedCount = counts.inFlight + counts.unverified + first.withoutLink + (comparesContent ? doubtfulExtraCount : 0)
-  // A gap in the coverage is a part of a topic that could not be read.
-  const isIncomplete = first.records === 0 || uncheckedCount + first.coverage.gaps.length + second.coverage.gaps.length > 0
-  const delayPercentile = (share: number) => delays[Math.max(0, Math.ceil(share * delays.length) - 1)]!
-  const zeroDelayCount = delays.includes(0) ? delays.lastIndexOf(0) - delays.indexOf(0) + 1 : 0
-  const keepsTimestamps = zeroDelayCount > delays.length / 2
-  const hasDelay = delays.length > 0 && !keepsTimestamps
+  const { first, counts, paired } = figures
+  const hasExtraContent = comparesContent && (counts.extra ?? 0) > 0
+  const hasDoubtfulContent = comparesContent && doubtfulExtraCount > 0
+  const isDifferent = counts.missing > 0 || counts.duplicated > 0 || counts.outOfOrder > 0 || hasExtraContent
+  const isIncomplete = first.records === 0 || hasUncheckedRecords(figures) || hasDoubtfulContent
+  const keepsTimestamps = areMostlyZero(delays)
+  const delay = delays.length === 0 || keepsTimestamps ? null : summarizeDelays(delays)
   const notes = [
     first.records === 0 && `No records of ${first.topic} were selected, so nothing was compared.`,
     describeTruncation('first', ranges.first),
@@ -50,29 +44,57 @@ export function concludeComparison(
     doubtfulExtraCount > 0 &&
       `The second topic has ${plural(doubtfulExtraCount, 'record')} whose source may be among the deleted ones.`,
     keepsTimestamps && 'The delay is unknown: the records keep their timestamps, as in a mirror.',
-    hasDelay && delayPercentile(0) < 0 && 'Some delays are negative: the clocks differ, or the timestamps are event times.',
+    delay !== null && delay.minMs < 0 && 'Some delays are negative: the clocks differ, or the timestamps are event times.',
     paired > 0 && paired < first.records && `Order and delay cover the ${plural(paired, 'record')} whose counterpart is certain.`,
     paired === 0 && first.records > 0 && 'Order and delay are unknown, because no record has a certain counterpart.',
     counts.inFlight > 0 && 'A record counts as in flight until later ones have overtaken it, unless the topics are settled.',
     inFlightAgeMs > notableAgeMs &&
       `The oldest listed record that is possibly in flight is ${formatDuration(inFlightAgeMs)} old.`,
     counts.unverified > 0 && 'Deleted, compacted, unreadable or unselected records may explain what is not verifiable.',
-    extraCount > 0 && counts.missing + counts.inFlight > 0 && 'A record whose content has changed is listed once for each topic.',
+    hasExtraContent &&
+      counts.missing + counts.inFlight > 0 &&
+      'A record whose content has changed is listed once for each topic.',
     ...hints,
   ]
   return {
     state: isDifferent ? 'different' : isIncomplete ? 'incomplete' : 'equal',
     ...figures,
-    delay: hasDelay
-      ? {
-          pairs: delays.length,
-          minMs: delayPercentile(0),
-          medianMs: delayPercentile(0.5),
-          p99Ms: delayPercentile(0.99),
-          maxMs: delayPercentile(1),
-        }
-      : null,
+    delay,
     notes: notes.filter(note => note !== false),
+  }
+}
+
+/**
+ * If old records of the first topic were deleted, their copies look like extra records. Timestamps can tell the two apart, but only
+ * if the delay is known to be short. Otherwise all extra records are doubtful, and are left out.
+ */
+function mayExtraStemFromDeleted(firstRanges: readonly OffsetRange[], sortedDelays: Float64Array): boolean {
+  const longestDelayMs = sortedDelays.at(-1)
+  const mayHaveLongDelay = longestDelayMs === undefined || longestDelayMs > deletionMarginMs
+  return mayHaveLongDelay && firstRanges.some(isTruncated)
+}
+
+function hasUncheckedRecords({ first, second, counts }: Figures): boolean {
+  const hasUnreadParts = first.coverage.gaps.length > 0 || second.coverage.gaps.length > 0
+  return counts.inFlight > 0 || counts.unverified > 0 || first.withoutLink > 0 || hasUnreadParts
+}
+
+/** Whether more than half of the delays are 0. In a sorted list, the zeros are adjacent. */
+function areMostlyZero(sortedDelays: Float64Array): boolean {
+  if (!sortedDelays.includes(0)) return false
+  const zeroCount = sortedDelays.lastIndexOf(0) - sortedDelays.indexOf(0) + 1
+  return zeroCount > sortedDelays.length / 2
+}
+
+/** `sortedDelays` must not be empty. Percentiles use the nearest rank: of 10 delays, the median is the 5th, and p99 is the 10th. */
+function summarizeDelays(sortedDelays: Float64Array): NonNullable<Comparison['delay']> {
+  const findPercentile = (share: number) => sortedDelays[Math.ceil(share * sortedDelays.length) - 1]!
+  return {
+    pairs: sortedDelays.length,
+    minMs: sortedDelays[0]!,
+    medianMs: findPercentile(0.5),
+    p99Ms: findPercentile(0.99),
+    maxMs: sortedDelays.at(-1)!,
   }
 }
 

@@ -46,6 +46,7 @@ export function computePartitionLag(
   const { topic, partition, offset, shareLag } = committed
   const endOffset = logs.end(committed) ?? null
   const startOffset = findRelevantStartOffset(committed, endOffset, logs)
+  // The group continues at its committed offset, unless the log is known to start after that.
   const nextOffset = Math.max(offset, startOffset ?? 0)
   // Without the start offset, deleted records would count as lag.
   const lag = startOffset === undefined ? null : countLag(committed, nextOffset, endOffset)
@@ -64,8 +65,15 @@ export function computePartitionLag(
     isBehind,
     lagMs,
     recordsPastEnd: endOffset === null ? 0 : Math.max(0, offset - endOffset),
-    removed: endOffset === null ? 0 : Math.max(0, Math.min(nextOffset, endOffset) - offset),
+    removed: endOffset === null ? 0 : countRemoved(offset, nextOffset, endOffset),
   }
+}
+
+/** Counts the offsets that were deleted before the group consumed them. */
+function countRemoved(committedOffset: number, nextOffset: number, endOffset: number): number {
+  // The start and end offsets are read separately, so the start may have passed this end offset.
+  const removedUntilOffset = Math.min(nextOffset, endOffset)
+  return Math.max(0, removedUntilOffset - committedOffset)
 }
 
 /** The log start offset only matters to a group that has not reached the end, and counts as 0 otherwise. Undefined if it is unknown. */
@@ -78,8 +86,10 @@ function findRelevantStartOffset(committed: Committed, endOffset: number | null,
 function countLag({ offset, shareLag }: Committed, nextOffset: number, endOffset: number | null): number | null {
   const isCommitWithinLog = endOffset !== null && offset <= endOffset
   if (!isCommitWithinLog) return null
+  const remainingOffsets = endOffset - nextOffset
   // The broker reports a share group's lag itself. It can be lower, because records are acknowledged out of order.
-  return Math.max(0, Math.min(endOffset - nextOffset, shareLag ?? Number.POSITIVE_INFINITY))
+  const lag = typeof shareLag === 'number' ? Math.min(remainingOffsets, shareLag) : remainingOffsets
+  return Math.max(0, lag)
 }
 
 type TimeLag = Pick<PartitionLag, 'isBehind' | 'lagMs'>

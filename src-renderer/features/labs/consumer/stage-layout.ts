@@ -42,27 +42,20 @@ const cardsInRowMax = 10
 const cardHeaderPx = 40
 const actionsPx = 34
 const wideCardMinPx = 176
+/** A card has room for this multiple of an even share of the partitions, so that it rarely grows when partitions move. */
+const chipHeadroom = 1.25
 
 /** Positions all cards and partitions. Partitions are not children of the cards, so that they can animate from one to another. */
 export function layoutGroupStage(members: readonly LabMemberView[], partitions: number, widthPx: number): GroupStageLayout {
   const chipPx = partitions <= 24 ? 26 : 22
   // The distance from one chip to the next.
   const chipPitchPx = chipPx + chipGapPx
-  const columnsThatFit = Math.max(1, Math.min(cardsInRowMax, Math.floor((widthPx + gapPx) / (cardWidthMinPx + gapPx))))
-  // Includes the button that adds a member.
-  const cardCount = Math.min(labMembersMax, members.length + 1)
-  const rows = Math.ceil(cardCount / columnsThatFit)
-  const columns = Math.max(Math.min(columnsMin, columnsThatFit), Math.ceil(cardCount / rows))
+  const { rows, columns } = chooseGrid(members.length, widthPx)
   const cardWidthPx = Math.floor((widthPx - gapPx * (columns - 1)) / columns)
   const isWide = cardWidthPx >= wideCardMinPx
   const paddingPx = isWide ? 10 : 6
-  const chipsInRow = Math.max(1, Math.floor((cardWidthPx - 2 * paddingPx + chipGapPx) / chipPitchPx))
-  // Leave room for slightly more than an even share, so that cards rarely grow when partitions move.
-  const chipsMax = Math.max(
-    Math.ceil((partitions / Math.max(1, members.length)) * 1.25),
-    ...members.map(one => one.partitions.length),
-  )
-  const chipRows = Math.max(1, Math.ceil(chipsMax / chipsInRow))
+  const chipsInRow = countFitting(cardWidthPx - 2 * paddingPx, chipPx, chipGapPx)
+  const chipRows = Math.max(1, Math.ceil(countChipSlots(members, partitions) / chipsInRow))
   const cardHeightPx = cardHeaderPx + chipRows * chipPitchPx + (isWide ? actionsPx : 4)
   const locateCard = (index: number): Point => ({
     x: (index % columns) * (cardWidthPx + gapPx),
@@ -83,6 +76,28 @@ export function layoutGroupStage(members: readonly LabMemberView[], partitions: 
   const shelved = placeOnShelf(chips, { widthPx, chipPitchPx, y: shelfY })
   const free = locateCard(members.length)
   return { heightPx: shelfY + chipPx, cardWidthPx, cardHeightPx, chipPx, isWide, cards, chips, free, shelfY, shelved }
+}
+
+/** Returns how many items fit side by side, but at least one. The last item needs no gap after it. */
+const countFitting = (availablePx: number, itemPx: number, itemGapPx: number): number =>
+  Math.max(1, Math.floor((availablePx + itemGapPx) / (itemPx + itemGapPx)))
+
+/** Spreads the cards evenly over as few rows as possible. For example, if 8 columns fit, 10 cards get 2 rows of 5. */
+function chooseGrid(memberCount: number, widthPx: number): { rows: number; columns: number } {
+  const columnsThatFit = Math.min(cardsInRowMax, countFitting(widthPx, cardWidthMinPx, gapPx))
+  // Includes the button that adds a member, unless the group is full.
+  const cardCount = Math.min(labMembersMax, memberCount + 1)
+  const rows = Math.ceil(cardCount / columnsThatFit)
+  const neededColumns = Math.ceil(cardCount / rows)
+  const reservedColumns = Math.min(columnsMin, columnsThatFit)
+  return { rows, columns: Math.max(reservedColumns, neededColumns) }
+}
+
+/** Returns how many chips each card must have room for. All cards are the same size, so the fullest one counts too. */
+function countChipSlots(members: readonly LabMemberView[], partitions: number): number {
+  const evenShare = partitions / Math.max(1, members.length)
+  const assignedCounts = members.map(member => member.partitions.length)
+  return Math.max(Math.ceil(evenShare * chipHeadroom), ...assignedCounts)
 }
 
 /** Two members can claim the same partition. Running members are placed last, so that the partition appears on their card. */
